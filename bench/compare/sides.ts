@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Stalls } from '@samsa/base/node'
-import { ClusterProcesses } from '@samsa/test/cluster-processes'
 import { runTool } from './run-tool.ts'
 
 const stallWatch = new URL('stall-watch.ts', import.meta.url).href
@@ -13,13 +12,11 @@ const START_MS_MAX = 60_000
 /** What is deleted between rounds is gone before the next one, on both sides. */
 const DELETE_AT_ONCE = 'log.segment.delete.delay.ms=0'
 
-/** A cluster under measurement: one broker, or several. */
+/** One broker under measurement, alone in its cluster. */
 export interface Side {
   readonly name: string
   readonly bootstrap: string
-  /** Of the first broker. */
   readonly pid: number
-  readonly pids: readonly number[]
   stop(): Promise<void>
 }
 
@@ -46,11 +43,8 @@ export function peersKit(): string {
   return kit
 }
 
-/**
- * Starts both, with one node each or three that are broker and controller; none is left behind when one does
- * not come up, or when the process is interrupted.
- */
-export async function startSides(nodes: 1 | 3 = 1): Promise<Sides> {
+/** Starts both; none is left behind when one does not come up, or when the process is interrupted. */
+export async function startSides(): Promise<Sides> {
   const kit = peersKit()
   const folder = mkdtempSync(join(tmpdir(), 'samsa-compare-'))
   const started: Side[] = []
@@ -62,9 +56,9 @@ export async function startSides(nodes: 1 | 3 = 1): Promise<Sides> {
   process.once('SIGINT', interrupted)
   process.once('SIGTERM', interrupted)
   try {
-    const samsa = await (nodes === 1 ? startSamsa(join(folder, 'samsa')) : startSamsaCluster())
+    const samsa = await startSamsa(join(folder, 'samsa'))
     started.push(samsa)
-    const apache = await startApache(kit, join(folder, 'apache'), nodes)
+    const apache = await startApache(kit, join(folder, 'apache'))
     started.push(apache)
     return { samsa, apache, stop }
   } catch (error) {
@@ -102,18 +96,7 @@ async function startSamsa(folder: string): Promise<SamsaSide> {
     if (existsSync(stallsFile)) stalls = stallsTextOf(readFileSync(stallsFile, 'utf8'))
   }
   const bootstrap = ready.listeners['PLAINTEXT']!
-  const { pid } = ready
-  return { name: 'Samsa', bootstrap, pid, pids: [pid], stop, stallsText: () => stalls }
-}
-
-async function startSamsaCluster(): Promise<SamsaSide> {
-  const cluster = await ClusterProcesses.start([DELETE_AT_ONCE])
-  const { bootstrap, pids } = cluster
-  const stop = async (): Promise<void> => {
-    await cluster.stop()
-    await cluster.remove()
-  }
-  return { name: 'Samsa', bootstrap, pid: pids[0]!, pids, stop, stallsText: () => '' }
+  return { name: 'Samsa', bootstrap, pid: ready.pid, stop, stallsText: () => stalls }
 }
 
 function stallsTextOf(json: string): string {
@@ -122,12 +105,10 @@ function stallsTextOf(json: string): string {
   return `Samsa's event loop stood still for more than 50 ms ${stallCount} times in all, warm-up included (${longest}).`
 }
 
-async function startApache(kit: string, folder: string, nodes: number): Promise<Side> {
+async function startApache(kit: string, folder: string): Promise<Side> {
   const kafka = join(kit, 'kafka')
-  const start = ['server', 'start', '--dir', folder, '--nodes', String(nodes), '--heap', '1g']
-  const { bootstrap, pids, version } = JSON.parse(
-    await runTool(kafka, [...start, '--config', DELETE_AT_ONCE]),
-  ) as {
+  const start = ['server', 'start', '--dir', folder, '--heap', '1g', '--config', DELETE_AT_ONCE]
+  const { bootstrap, pids, version } = JSON.parse(await runTool(kafka, start)) as {
     bootstrap: string
     pids: number[]
     version: string
@@ -136,7 +117,6 @@ async function startApache(kit: string, folder: string, nodes: number): Promise<
     name: `Apache Kafka ${version}`,
     bootstrap,
     pid: pids[0]!,
-    pids,
     stop: async () => void (await runTool(kafka, ['server', 'stop', '--dir', folder, '--remove'])),
   }
 }

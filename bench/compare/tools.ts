@@ -8,7 +8,6 @@ import { peersKit, startSides } from './sides.ts'
 
 const USAGE = `usage: pnpm bench compare-tools   (needs SAMSA_PEERS_KIT)
 Apache Kafka's own Java performance tools against both brokers, by the kit; about 25 minutes.
-  --nodes 1|3         brokers on each side; of three, each record has three copies (1)
   --suite quick|full  (quick)
   --rounds N          (3)
   --cells REGEX       only some cells
@@ -21,7 +20,6 @@ export async function compareTools(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({
     args: [...args],
     options: {
-      nodes: { type: 'string', default: '1' },
       suite: { type: 'string', default: 'quick' },
       rounds: { type: 'string', default: '3' },
       cells: { type: 'string' },
@@ -32,36 +30,24 @@ export async function compareTools(args: readonly string[]): Promise<void> {
     },
   })
   if (values.help) return void process.stdout.write(`${USAGE}\n`)
-  const nodes = values.nodes === '3' ? 3 : 1
-  if (String(nodes) !== values.nodes) throw new Error(`--nodes is 1 or 3, not ${values.nodes}`)
   const bench = join(peersKit(), 'bench')
   const folder = mkdtempSync(join(tmpdir(), 'samsa-tools-'))
-  const sides = await startSides(nodes)
+  const sides = await startSides()
   try {
     const { apache, samsa } = sides
     const table = join(folder, 'table.md')
     await runTool(bench, [
       'compare',
-      ...['--a', apache.bootstrap, '--a-pids', apache.pids.join(','), '--a-name', 'Apache'],
-      ...['--b', samsa.bootstrap, '--b-pids', samsa.pids.join(','), '--b-name', samsa.name],
-      ...[
-        '--rf',
-        values.nodes,
-        '--suite',
-        values.suite,
-        '--rounds',
-        values.rounds,
-        '--markdown',
-        table,
-      ],
+      ...['--a', apache.bootstrap, '--a-pids', String(apache.pid), '--a-name', 'Apache'],
+      ...['--b', samsa.bootstrap, '--b-pids', String(samsa.pid), '--b-name', samsa.name],
+      ...['--suite', values.suite, '--rounds', values.rounds, '--markdown', table],
       ...['--wait-quiet', values['wait-quiet'], '--out', values.out ?? join(folder, 'raw.json')],
       ...(values.cells === undefined ? [] : ['--cells', values.cells]),
     ])
     await sides.stop()
     const text = `${readFileSync(table, 'utf8').trim()}\n\n${machineText()}. ${samsa.stallsText()}`
     process.stdout.write(`${text}\n`)
-    if (values.markdown !== undefined)
-      writeSection(values.markdown, nodes === 1 ? 'tools' : 'cluster', text)
+    if (values.markdown !== undefined) writeSection(values.markdown, 'tools', text)
   } finally {
     await sides.stop()
     rmSync(folder, { recursive: true, force: true })

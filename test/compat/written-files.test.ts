@@ -132,5 +132,6 @@ test('kafka-metadata-shell looks into a snapshot of the metadata', async ({ skip
   }
   // It writes to the terminal, past what the shell of tools hears.
   const outcome = await runTool(kit!, step, { bootstrap: '', folder })
-  expect(outcome.output.trim().split('\n').at(-1)).toBe('seen')
+  // Another thread of the tool logs the snapshot's footer, before the answer or after it.
+  expect(outcome.output.split('\n').map((line) => line.trim())).toContain('seen')
 })
