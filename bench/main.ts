@@ -1,3 +1,4 @@
+import { compareCluster } from './cluster/command.ts'
 import { cold } from './cold/command.ts'
 import { commands as timeCommands } from './commands/command.ts'
 import { compareCleaningLatency } from './compare/cleaning-latency.ts'
@@ -9,6 +10,7 @@ import { micro } from './micro/command.ts'
 import { records } from './records/command.ts'
 import { saturate } from './saturate/command.ts'
 import { starts } from './starts/command.ts'
+import { threads } from './threads/command.ts'
 
 const USAGE = `usage: pnpm bench COMMAND [--help]
   micro                what the hot paths cost, one after another
@@ -17,6 +19,8 @@ const USAGE = `usage: pnpm bench COMMAND [--help]
   records              a million short records through samsa produce and consume
   compare-saturation   the same on Samsa and Apache Kafka, interleaved   (SAMSA_PEERS_KIT)
   compare-tools        Apache Kafka's own tools on both, interleaved     (SAMSA_PEERS_KIT)
+  compare-cluster      three nodes of both: load, fail-over, many topics (SAMSA_PEERS_KIT)
+  threads              several nodes in one process: start, memory, CPU, independence
   embed                how long a node for a test takes until its first record
   starts               how long both take to start on the same data      (SAMSA_PEERS_KIT)
   compaction           what the log cleaners of both read in a second    (SAMSA_PEERS_KIT)
@@ -30,6 +34,8 @@ const commands: ReadonlyMap<string, (args: readonly string[]) => Promise<void>> 
   ['records', records],
   ['compare-saturation', compareSaturation],
   ['compare-tools', compareTools],
+  ['compare-cluster', compareCluster],
+  ['threads', threads],
   ['starts', starts],
   ['embed', embed],
   ['compaction', compareCompaction],

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { loneNodeConfig } from '@samsa/broker'
 import { formatStorage } from '@samsa/broker/server'
+import { median } from '../median.ts'
 import { machineText, markdownTable, writeSection } from '../compare/markdown.ts'
 import { createTopic, fill, freePort } from '../starts/served-topic.ts'
 import { type BrokerName, type DataDirectory, StartedBroker } from '../starts/started-broker.ts'
@@ -117,8 +118,4 @@ async function rateOf(read: () => Promise<number>): Promise<number> {
 function row(what: string, { apache, samsa }: Figures): string[] {
   const [theirs, ours] = [median(apache), median(samsa)]
   return [what, theirs.toFixed(0), ours.toFixed(0), (ours / theirs).toFixed(2)]
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((one, other) => one - other)[values.length >> 1] ?? Number.NaN
 }

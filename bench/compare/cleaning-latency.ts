@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as after } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { CODEC_NONE } from '@samsa/protocol'
+import { median } from '../median.ts'
 import { BenchTopics } from '../saturate/bench-topics.ts'
 import { whenServing } from '../starts/served-topic.ts'
 import { type BrokerName, type Cleaning, cleanings, withNode } from './cleaning-broker.ts'
@@ -168,10 +169,6 @@ async function runRound(side: Side, round: number, quietMs: number): Promise<Rou
 function quantile(arrivals: readonly Arrival[], fraction: number): number {
   const sorted = arrivals.map(({ tookMs }) => tookMs).toSorted((one, other) => one - other)
   return sorted[Math.floor(fraction * (sorted.length - 1))] ?? Number.NaN
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((one, other) => one - other)[values.length >> 1] ?? Number.NaN
 }
 
 function tableOf(sides: readonly Side[]): string {

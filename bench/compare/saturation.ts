@@ -1,6 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
+import { median } from '../median.ts'
+import { progress } from '../progress.ts'
 import type { ShapeResult } from '../saturate/run-shape.ts'
 import { SHAPES } from '../saturate/shapes.ts'
 import { machineText, markdownTable, writeSection } from './markdown.ts'
@@ -132,15 +134,4 @@ function reportOf(
   }
   const about = `Medians of ${rounds} interleaved rounds of ${seconds} s each; ratio: Samsa ÷ Apache.`
   return `${about} ${machineText()}.\n\n${markdownTable(rows)}`
-}
-
-function median(values: readonly number[]): number {
-  const sorted = [...values].sort((one, other) => one - other)
-  const middle = sorted.length >> 1
-  const upper = sorted[middle] ?? Number.NaN
-  return sorted.length % 2 === 1 ? upper : ((sorted[middle - 1] ?? Number.NaN) + upper) / 2
-}
-
-function progress(text: string): void {
-  process.stderr.write(`${text}\n`)
 }

@@ -10,7 +10,7 @@ import { runTool } from './run-tool.ts'
 const stallWatch = new URL('stall-watch.ts', import.meta.url).href
 const START_MS_MAX = 60_000
 /** What is deleted between rounds is gone before the next one, on both sides. */
-const DELETE_AT_ONCE = 'log.segment.delete.delay.ms=0'
+export const DELETE_AT_ONCE = 'log.segment.delete.delay.ms=0'
 
 /** One broker under measurement, alone in its cluster. */
 export interface Side {

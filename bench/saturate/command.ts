@@ -1,7 +1,11 @@
 import { printTable } from '../micro/measure.ts'
 import { BenchTopics } from './bench-topics.ts'
 import { parseSaturate, SATURATE_USAGE } from './options.ts'
+import type { LoopTime } from './process-stats.ts'
 import { runShape, type ShapeResult } from './run-shape.ts'
+import { STALL_MS_MIN } from './stall-probe.ts'
+
+const STALLS_SHOWN = 10
 
 /**
  * `pnpm bench saturate`: replays encoded requests as fast as a broker takes them. Batches carry no
@@ -18,8 +22,32 @@ export async function saturate(args: readonly string[]): Promise<void> {
   } finally {
     topics.close()
   }
-  if (isJson) process.stdout.write(`${JSON.stringify(results)}\n`)
-  else printTable(tableOf(results))
+  if (isJson) return void process.stdout.write(`${JSON.stringify(results)}\n`)
+  printTable(tableOf(results))
+  for (const result of results) process.stdout.write(`\n${stallLines(result).join('\n')}\n`)
+}
+
+function stallLines({ longestWaitMs, loopTime, shape, stalls }: ShapeResult): readonly string[] {
+  const longest = stalls.toSorted((one, other) => other.tookMs - one.tookMs).slice(0, STALLS_SHOWN)
+  return [
+    `${shape}: ${stalls.length} stalls over ${STALL_MS_MIN} ms, longest wait ${longestWaitMs.toFixed(0)} ms`,
+    ...(loopTime === null ? [] : [`  all the time: ${loopTimeText(loopTime)}`]),
+    ...longest.map((stall) => {
+      const parts = [
+        `  ${stall.tookMs.toFixed(0)} ms at ${(stall.atMs / 1000).toFixed(1)} s`,
+        ...(stall.loopTime === null ? [] : [loopTimeText(stall.loopTime)]),
+        ...(stall.sleptIn === undefined ? [] : [`in ${stall.sleptIn}`]),
+        `this client stood still for ${stall.ownPauseMs.toFixed(0)} ms`,
+      ]
+      return parts.join('; ')
+    }),
+  ]
+}
+
+function loopTimeText({ queuedMs, runningMs, wallMs }: LoopTime): string {
+  const share = (ms: number): string => `${((100 * Math.max(0, ms)) / wallMs).toFixed(0)} %`
+  const asleep = share(wallMs - runningMs - queuedMs)
+  return `the main thread ran ${share(runningMs)}, waited for a core ${share(queuedMs)}, slept ${asleep}`
 }
 
 function tableOf(results: readonly ShapeResult[]): readonly (readonly string[])[] {

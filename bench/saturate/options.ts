@@ -51,7 +51,7 @@ export function parseSaturate(args: readonly string[]): SaturateCommand | undefi
   }
 }
 
-function addressOf(text: string): Address {
+export function addressOf(text: string): Address {
   const colon = text.lastIndexOf(':')
   return { host: text.slice(0, colon), port: Number(text.slice(colon + 1)) }
 }

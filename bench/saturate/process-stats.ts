@@ -21,3 +21,35 @@ export function ownCpuSeconds(): number {
   const { user, system } = process.cpuUsage()
   return (user + system) / 1e6
 }
+
+/** Where the time of a process's main thread went; for the rest of it the thread slept. */
+export interface LoopTime {
+  readonly wallMs: number
+  readonly runningMs: number
+  /** Ready to run while others had the cores. */
+  readonly queuedMs: number
+}
+
+/** Counters that only mean something to `loopTimeBetween`. */
+export function loopTimeOf(pid: number): LoopTime {
+  const [runningNs, queuedNs] = readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ')
+  return {
+    wallMs: performance.now(),
+    runningMs: Number(runningNs) / 1e6,
+    queuedMs: Number(queuedNs) / 1e6,
+  }
+}
+
+export function loopTimeBetween(before: LoopTime, after: LoopTime): LoopTime {
+  return {
+    wallMs: after.wallMs - before.wallMs,
+    runningMs: after.runningMs - before.runningMs,
+    queuedMs: after.queuedMs - before.queuedMs,
+  }
+}
+
+/** The function of the kernel in which the main thread sleeps; undefined while it runs. */
+export function sleepingPlaceOf(pid: number): string | undefined {
+  const name = readFileSync(`/proc/${pid}/wchan`, 'utf8')
+  return name === '0' ? undefined : name
+}

@@ -16,13 +16,17 @@ import type { Tally } from './tally.ts'
 const VERSION = 12
 const RESPONSE_BYTES_MAX = 1024 * 1024
 
-/** One Produce request of acks=1 that carries these batches, one for each partition from 0 on. */
-export function produceFrame(topic: string, batches: readonly Uint8Array[]): Buffer {
-  const partitionData = batches.map((batch, index) =>
+/** One Produce request that carries these batches, by their partitions. */
+export function produceFrame(
+  topic: string,
+  batches: Iterable<readonly [number, Uint8Array]>,
+  acks: 1 | -1,
+): Buffer {
+  const partitionData = [...batches].map(([index, batch]) =>
     produceRequestTopicPartition({ index, records: recordsOf(batch) }),
   )
   const topicData = [produceRequestTopic({ name: topic, partitionData })]
-  return frameOf(produceApi, VERSION, produceRequest({ acks: 1, timeoutMs: 30_000, topicData }))
+  return frameOf(produceApi, VERSION, produceRequest({ acks, timeoutMs: 30_000, topicData }))
 }
 
 /**
@@ -77,6 +81,11 @@ export class ProduceLoad {
   startCounted(count: number, inFlight: number): void {
     this.#sendsLeft = count
     this.start(Math.min(count, inFlight))
+  }
+
+  /** In place of `start`: one request, which no other follows by itself. */
+  sendOne(): void {
+    this.startCounted(1, 1)
   }
 
   /** Sends no more; resolves once everything under way is answered and the connection is closed. */

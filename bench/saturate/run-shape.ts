@@ -2,9 +2,17 @@ import type { Address } from '@samsa/base'
 import type { BenchTopics } from './bench-topics.ts'
 import { FetchLoad } from './fetch-load.ts'
 import { batchOf } from './payload.ts'
-import { cpuSecondsOf, ownCpuSeconds, residentMegabytesOf } from './process-stats.ts'
+import {
+  cpuSecondsOf,
+  type LoopTime,
+  loopTimeBetween,
+  loopTimeOf,
+  ownCpuSeconds,
+  residentMegabytesOf,
+} from './process-stats.ts'
 import { produceFrame, ProduceLoad } from './produce-load.ts'
 import type { Shape } from './shapes.ts'
+import { StallProbe, type Waits } from './stall-probe.ts'
 import { Tally } from './tally.ts'
 
 export interface SaturateOptions {
@@ -21,7 +29,7 @@ export interface SaturateOptions {
 }
 
 /** One shape measured. MB and GB are 10^6 and 10^9 bytes of record batches as they cross the wire. */
-export interface ShapeResult {
+export interface ShapeResult extends Waits {
   readonly shape: string
   readonly seconds: number
   readonly requests: number
@@ -33,6 +41,8 @@ export interface ShapeResult {
   readonly latencyP50Ms: number
   readonly latencyP99Ms: number
   readonly serverResidentMegabytes: number | null
+  /** What the broker's main thread did meanwhile. */
+  readonly loopTime: LoopTime | null
 }
 
 interface Load {
@@ -83,7 +93,7 @@ function produceLoads(
   tally: Tally,
   onFailure: (error: Error) => void,
 ): ProduceLoad[] {
-  const frame = produceFrame(topic, batches)
+  const frame = produceFrame(topic, batches.entries(), 1)
   const bytes = batches.reduce((sum, batch) => sum + batch.length, 0)
   return Array.from(
     { length: options.connections },
@@ -158,6 +168,7 @@ async function measured(
   const tally = new Tally()
   let fail: (error: Error) => void = () => {}
   const failed = new Promise<never>((_, reject) => (fail = reject))
+  const probe = await StallProbe.open(options.address, options.pid)
   const loads = open(tally, fail)
   const during = (milliseconds: number): Promise<void> =>
     Promise.race([new Promise<void>((resolve) => setTimeout(resolve, milliseconds)), failed])
@@ -166,14 +177,16 @@ async function measured(
     await during(options.warmUpSeconds * 1000)
     const before = snapshot(options.pid)
     tally.begin()
-    await during(options.seconds * 1000)
+    const waits = await probe.during(during(options.seconds * 1000))
     tally.end()
     const after = snapshot(options.pid)
     await Promise.race([Promise.all(loads.map((load) => load.stop())), failed])
-    return resultOf(shape, tally, batchBytes, before, after)
+    return { ...resultOf(shape, tally, batchBytes, before, after), ...waits }
   } catch (error) {
     for (const load of loads) load.destroy()
     throw error
+  } finally {
+    probe.close()
   }
 }
 
@@ -182,6 +195,7 @@ interface Snapshot {
   readonly serverCpuSeconds: number
   readonly clientCpuSeconds: number
   readonly residentMegabytes: number
+  readonly loopTime: LoopTime | null
 }
 
 function snapshot(pid: number | undefined): Snapshot {
@@ -190,6 +204,7 @@ function snapshot(pid: number | undefined): Snapshot {
     serverCpuSeconds: pid === undefined ? Number.NaN : cpuSecondsOf(pid),
     clientCpuSeconds: ownCpuSeconds(),
     residentMegabytes: pid === undefined ? Number.NaN : residentMegabytesOf(pid),
+    loopTime: pid === undefined ? null : loopTimeOf(pid),
   }
 }
 
@@ -199,7 +214,7 @@ function resultOf(
   batchBytes: number,
   before: Snapshot,
   after: Snapshot,
-): ShapeResult {
+): Omit<ShapeResult, keyof Waits> {
   const seconds = (after.atMs - before.atMs) / 1000
   const serverCpu = after.serverCpuSeconds - before.serverCpuSeconds
   const known = (value: number): number | null => (Number.isNaN(value) ? null : value)
@@ -215,5 +230,6 @@ function resultOf(
     latencyP50Ms: tally.quantile(0.5),
     latencyP99Ms: tally.quantile(0.99),
     serverResidentMegabytes: known(after.residentMegabytes),
+    loopTime: before.loopTime && after.loopTime && loopTimeBetween(before.loopTime, after.loopTime),
   }
 }

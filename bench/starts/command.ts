@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { loneNodeConfig } from '@samsa/broker'
 import { formatStorage } from '@samsa/broker/server'
+import { median } from '../median.ts'
 import { machineText, markdownTable, writeSection } from '../compare/markdown.ts'
 import { createTopic, fill, freePort } from './served-topic.ts'
 import { type BrokerName, type DataDirectory, StartedBroker } from './started-broker.ts'
@@ -177,10 +178,6 @@ async function makeTopic(directory: DataDirectory, partitions: number): Promise<
 function row(what: string, figures: Figures, show: (value: number) => string): string[] {
   const [theirs, ours] = [median(figures.apache), median(figures.samsa)]
   return [what, show(theirs), show(ours), (ours / theirs).toFixed(2)]
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((one, other) => one - other)[values.length >> 1] ?? Number.NaN
 }
 
 function tell(

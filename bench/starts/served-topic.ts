@@ -26,10 +26,10 @@ const METADATA_VERSION = 9
 const PRODUCE_VERSION = 9
 const REQUESTS_IN_FLIGHT = 4
 
-export function connectTo(port: number): Promise<ClientConnection> {
+export function connectTo(port: number, host = '127.0.0.1'): Promise<ClientConnection> {
   const { net, clock } = createNodeDoors()
   return ClientConnection.open(
-    { host: '127.0.0.1', port },
+    { host, port },
     { net, clock, clientId: 'bench', requestMsMax: 60_000, responseBytesMax: 64 * 1024 * 1024 },
   )
 }

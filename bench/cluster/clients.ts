@@ -1,0 +1,91 @@
+import { createNodeDoors } from '@samsa/base/node'
+import {
+  Admin,
+  type ClusterOptions,
+  type KnownTopic,
+  Producer,
+  type ProducerOptions,
+  type ReplicaAssignment,
+} from '@samsa/client'
+import { eventually } from '@samsa/test/eventually'
+import { newBatchTools } from '../micro/batch-tools.ts'
+import { addressOf } from '../saturate/options.ts'
+
+const PATIENCE_MS = 600_000
+
+function optionsFor(bootstrap: string): ClusterOptions {
+  const { clock, net, random } = createNodeDoors()
+  const addresses = bootstrap.split(',').map(addressOf)
+  return {
+    clock,
+    net,
+    random,
+    bootstrap: addresses,
+    clientId: 'samsa-bench',
+    allowsTopicCreation: false,
+  }
+}
+
+/** With the defaults of Java's: acks=all, idempotent, batches of 16 KiB that linger for 5 ms. */
+export function newProducer(bootstrap: string, own: Partial<ProducerOptions> = {}): Producer {
+  return new Producer({
+    ...optionsFor(bootstrap),
+    tools: newBatchTools(),
+    batchBytesMax: 16_384,
+    ...own,
+  })
+}
+
+export async function withAdmin<Result>(
+  bootstrap: string,
+  use: (admin: Admin) => Promise<Result>,
+): Promise<Result> {
+  const admin = new Admin({
+    ...optionsFor(bootstrap),
+    operationMsMax: PATIENCE_MS,
+    requestMsMax: PATIENCE_MS,
+  })
+  try {
+    return await use(admin)
+  } finally {
+    admin.close()
+  }
+}
+
+/** The nodes lead the partitions in turn. */
+export function spreadOver(
+  ids: readonly number[],
+  partitions: number,
+  replicas: number,
+): ReplicaAssignment {
+  return Array.from({ length: partitions }, (_, partition) =>
+    Array.from({ length: replicas }, (_, replica) => ids[(partition + replica) % ids.length]!),
+  )
+}
+
+/** A topic whose leaders serve and whose replicas are in sync; it is deleted afterwards. */
+export function withTopic<Result>(
+  bootstrap: string,
+  assignment: ReplicaAssignment,
+  use: (topic: KnownTopic, admin: Admin) => Promise<Result>,
+): Promise<Result> {
+  return withAdmin(bootstrap, async (admin) => {
+    const name = `bench-${Date.now()}`
+    await admin.createTopic({ name, assignment, configs: { 'file.delete.delay.ms': '0' } })
+    for (const partition of assignment.keys()) await admin.endOffset({ topic: name, partition })
+    const result = await use(await whenInSync(admin, name), admin)
+    await admin.deleteTopic(name)
+    return result
+  })
+}
+
+export function whenInSync(admin: Admin, name: string): Promise<KnownTopic> {
+  const look = async (): Promise<KnownTopic | undefined> => {
+    const topic = await admin.describeTopic(name)
+    const isInSync = topic.partitions.every(
+      ({ inSyncReplicas, replicas }) => inSyncReplicas.length === replicas.length,
+    )
+    return isInSync ? topic : undefined
+  }
+  return eventually(`all replicas of ${name} are in sync`, look, PATIENCE_MS)
+}

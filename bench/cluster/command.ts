@@ -1,0 +1,166 @@
+import { parseArgs } from 'node:util'
+import { machineText, writeSection } from '../compare/markdown.ts'
+import { progress } from '../progress.ts'
+import { residentMegabytesOf } from '../saturate/process-stats.ts'
+import { spreadOver, withTopic } from './clients.ts'
+import { type Cluster, NODE_IDS, startApacheCluster, startSamsaCluster } from './clusters.ts'
+import { freezeLeader, killLeader } from './fail-over.ts'
+import { Figures } from './figures.ts'
+import { produceAtFixedRate } from './fixed-rate.ts'
+import { type LeaderLoadResult, loadLeaders } from './leader-load.ts'
+import { makeManyTopics } from './many-topics.ts'
+
+const USAGE = `usage: pnpm bench compare-cluster [load] [fail-over] [topics]   (needs SAMSA_PEERS_KIT)
+Three nodes of Samsa and of Apache Kafka, three replicas, acks=all; all parts take about 25 minutes.
+  --rounds N         (3)
+  --kills N          of Samsa's leaders, for each kind; of Apache Kafka's one a round (20)
+  --seconds N        of each load in each round (10)
+  --warm-seconds N   load on each side before the first round (60)
+  --alone            without Apache Kafka
+  --markdown FILE    where the tables go: between their markers`
+
+interface Plan {
+  readonly starts: readonly (() => Promise<Cluster>)[]
+  readonly rounds: number
+  readonly kills: number
+  readonly seconds: number
+  readonly warmSeconds: number
+}
+
+const ASSIGNMENT = spreadOver(NODE_IDS, 12, 3)
+const parts = new Map([
+  ['load', compareLoad],
+  ['fail-over', compareFailOver],
+  ['topics', compareTopics],
+])
+
+/** `pnpm bench compare-cluster`: a table for each part. */
+export async function compareCluster(args: readonly string[]): Promise<void> {
+  const { positionals, values } = parseArgs({
+    args: [...args],
+    allowPositionals: true,
+    options: {
+      rounds: { type: 'string', default: '3' },
+      kills: { type: 'string', default: '20' },
+      seconds: { type: 'string', default: '10' },
+      'warm-seconds': { type: 'string', default: '60' },
+      alone: { type: 'boolean', default: false },
+      markdown: { type: 'string' },
+      help: { type: 'boolean', default: false },
+    },
+  })
+  if (values.help) return void process.stdout.write(`${USAGE}\n`)
+  if (positionals.some((name) => !parts.has(name))) throw new Error(USAGE)
+  const plan = {
+    starts: values.alone ? [startSamsaCluster] : [startApacheCluster, startSamsaCluster],
+    rounds: Number(values.rounds),
+    kills: Number(values.kills),
+    seconds: Number(values.seconds),
+    warmSeconds: Number(values['warm-seconds']),
+  }
+  for (const [name, compare] of parts) {
+    if (positionals.length > 0 && !positionals.includes(name)) continue
+    const figures = new Figures()
+    await compare(plan, figures)
+    const text = `${figures.table()}\n\n${machineText()}.`
+    process.stdout.write(`${text}\n\n`)
+    if (values.markdown !== undefined) writeSection(values.markdown, `cluster ${name}`, text)
+  }
+}
+
+/** No node is left behind when something fails, or the process is interrupted. */
+async function withClusters(
+  starts: Plan['starts'],
+  use: (...clusters: Cluster[]) => Promise<void>,
+): Promise<void> {
+  const clusters: Cluster[] = []
+  let removed: Promise<unknown> | undefined
+  const remove = (): Promise<unknown> =>
+    (removed ??= Promise.all(clusters.map((one) => one.remove())))
+  const interrupted = (): void => void remove().finally(() => process.exit(130))
+  process.once('SIGINT', interrupted).once('SIGTERM', interrupted)
+  try {
+    for (const start of starts) clusters.push(await start())
+    await use(...clusters)
+  } finally {
+    await remove()
+    process.off('SIGINT', interrupted).off('SIGTERM', interrupted)
+  }
+}
+
+function compareLoad(
+  { rounds, seconds, starts, warmSeconds }: Plan,
+  figures: Figures,
+): Promise<void> {
+  const saturate = (cluster: Cluster): Promise<LeaderLoadResult> =>
+    withTopic(cluster.bootstrap, ASSIGNMENT, (topic, admin) =>
+      loadLeaders(topic, admin, { pids: cluster.pids(), seconds }),
+    )
+  const atFixedRate = ({ bootstrap }: Cluster) =>
+    withTopic(bootstrap, ASSIGNMENT, ({ name }) => produceAtFixedRate(bootstrap, name, seconds))
+  return withClusters(starts, async (...clusters) => {
+    for (const cluster of clusters) {
+      progress(`${cluster.name}: ${warmSeconds} s of load to warm up`)
+      for (let done = 0; done < warmSeconds; done += 2 * seconds) {
+        await atFixedRate(cluster)
+        await saturate(cluster)
+      }
+    }
+    for (let round = 0; round < rounds; round++) {
+      for (const cluster of round % 2 === 0 ? clusters : clusters.toReversed()) {
+        const { name } = cluster
+        const saturated = await saturate(cluster)
+        figures.add(name, 'saturated: MB/s', saturated.megabytesPerSecond)
+        figures.add(name, 'saturated: CPU s/GB of all nodes', saturated.cpuSecondsPerGigabyte)
+        figures.add(name, 'saturated: p99 ms', saturated.latencyP99Ms)
+        figures.add(
+          name,
+          'largest node afterwards, resident MB',
+          Math.max(...cluster.pids().map(residentMegabytesOf)),
+        )
+        const latencies = await atFixedRate(cluster)
+        figures.add(name, '5,000 records/s: p50 ms', latencies.quantile(0.5))
+        figures.add(name, '5,000 records/s: p99 ms', latencies.quantile(0.99))
+        figures.add(name, '5,000 records/s: longest ms', latencies.quantile(1))
+      }
+    }
+  })
+}
+
+async function compareFailOver({ kills, rounds, starts }: Plan, figures: Figures): Promise<void> {
+  for (const start of starts) {
+    await withClusters([start], async (cluster) => {
+      for (const leader of ['other node', 'active controller'] as const) {
+        const who = leader === 'other node' ? 'leader' : 'leader and active controller'
+        for (let round = 0; round < rounds; round++) {
+          figures.add(
+            cluster.name,
+            `${who} frozen: ms until replaced`,
+            await freezeLeader(cluster, leader),
+          )
+        }
+        for (let kill = 0; kill < (start === startSamsaCluster ? kills : rounds); kill++) {
+          figures.add(
+            cluster.name,
+            `${who} killed: ms until produce resumes`,
+            await killLeader(cluster, leader),
+          )
+        }
+      }
+    })
+  }
+}
+
+/** On new clusters: deleting so many partitions would weigh on the next round. */
+async function compareTopics({ rounds, starts }: Plan, figures: Figures): Promise<void> {
+  for (let round = 0; round < rounds; round++) {
+    for (const start of starts) {
+      await withClusters([start], async ({ bootstrap, name }) => {
+        const { answeredMs, ledMs, writtenMs } = await makeManyTopics(bootstrap)
+        figures.add(name, 'CreateTopics answered, s', answeredMs / 1000)
+        figures.add(name, 'all leaders serve, s', ledMs / 1000)
+        figures.add(name, 'a record committed in each partition, s', writtenMs / 1000)
+      })
+    }
+  }
+}

@@ -1,0 +1,34 @@
+import { Tally } from '../saturate/tally.ts'
+import { newProducer } from './clients.ts'
+import { paced } from './paced.ts'
+
+const RECORDS_PER_SECOND = 5000
+const RECORD_BYTES = 1024
+/** For connections and the producer's id. */
+const WARM_UP_SECONDS = 1
+
+/** How long each of 5,000 records a second takes from `send` to its acknowledgement. */
+export async function produceAtFixedRate(
+  bootstrap: string,
+  topic: string,
+  seconds: number,
+): Promise<Tally> {
+  const producer = newProducer(bootstrap)
+  const value = Buffer.alloc(RECORD_BYTES, 'x')
+  const tally = new Tally()
+  let failure: Error | undefined
+  const send = (): void => {
+    const sentMs = performance.now()
+    producer.send({ topic, value }).then(
+      () => tally.add(RECORD_BYTES, performance.now() - sentMs),
+      (error: Error) => (failure ??= error),
+    )
+  }
+  await paced(RECORDS_PER_SECOND, WARM_UP_SECONDS, send)
+  await producer.flush()
+  tally.begin()
+  await paced(RECORDS_PER_SECOND, seconds, send)
+  await producer.close()
+  if (failure !== undefined) throw failure
+  return tally
+}

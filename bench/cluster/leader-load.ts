@@ -1,0 +1,93 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import type { Admin, KnownTopic } from '@samsa/client'
+import { batchOf } from '../saturate/payload.ts'
+import { cpuSecondsOf } from '../saturate/process-stats.ts'
+import { produceFrame, ProduceLoad } from '../saturate/produce-load.ts'
+import { SHAPES } from '../saturate/shapes.ts'
+import { Tally } from '../saturate/tally.ts'
+import { paced } from './paced.ts'
+
+const SHAPE = SHAPES.find(({ name }) => name === 'produce 1KiB p12')!
+const CONNECTIONS = 4
+const IN_FLIGHT = 4
+
+export interface LeaderLoadOptions {
+  /** Of all nodes. */
+  readonly pids: readonly number[]
+  readonly seconds: number
+  /** As much as the nodes take where absent. */
+  readonly megabytesPerSecond?: number
+}
+
+/** Bytes count once, however many replicas get them. */
+export interface LeaderLoadResult {
+  readonly megabytesPerSecond: number
+  readonly cpuSecondsPerGigabyte: number
+  readonly latencyP99Ms: number
+}
+
+/**
+ * Replays Produce requests with acks=all at every leader of an empty topic, each with one full batch for
+ * every partition that it leads. Rejects if one fails, or the logs do not hold what was acknowledged.
+ */
+export async function loadLeaders(
+  topic: KnownTopic,
+  admin: Admin,
+  options: LeaderLoadOptions,
+): Promise<LeaderLoadResult> {
+  const batch = batchOf(SHAPE, 0)
+  const tally = new Tally()
+  const failure = Promise.withResolvers<never>()
+  const { brokers } = await admin.describeCluster()
+  const leaders = [...Map.groupBy(topic.partitions, ({ leaderId }) => leaderId)].map(
+    ([id, led]) => {
+      const address = brokers.find(({ nodeId }) => nodeId === id)!
+      const frame = produceFrame(
+        topic.name,
+        led.map(({ partition }) => [partition, batch]),
+        -1,
+      )
+      const open = (): ProduceLoad =>
+        new ProduceLoad(address, frame, batch.length * led.length, tally, failure.reject)
+      return { led, loads: Array.from({ length: CONNECTIONS }, open) }
+    },
+  )
+  const all = leaders.flatMap(({ loads }) => loads)
+  const run = async (): Promise<void> => {
+    if (options.megabytesPerSecond === undefined) {
+      for (const load of all) load.start(IN_FLIGHT)
+      await delay(options.seconds * 1000)
+    } else {
+      const perSecond =
+        (options.megabytesPerSecond * 1e6) / (batch.length * topic.partitions.length)
+      let round = 0
+      await paced(perSecond, options.seconds, () => {
+        for (const { loads } of leaders) loads[round % CONNECTIONS]!.sendOne()
+        round++
+      })
+    }
+    await Promise.all(all.map((load) => load.stop()))
+  }
+  const cpuSeconds = (): number => options.pids.reduce((sum, pid) => sum + cpuSecondsOf(pid), 0)
+  const [beganMs, cpuBefore] = [performance.now(), cpuSeconds()]
+  tally.begin()
+  try {
+    await Promise.race([run(), failure.promise])
+  } finally {
+    for (const load of all) load.destroy()
+  }
+  const result = {
+    megabytesPerSecond: tally.payloadBytes / 1000 / (performance.now() - beganMs),
+    cpuSecondsPerGigabyte: (cpuSeconds() - cpuBefore) / (tally.payloadBytes / 1e9),
+    latencyP99Ms: tally.quantile(0.99),
+  }
+  for (const { led, loads } of leaders) {
+    const sent = loads.reduce((sum, load) => sum + load.accepted, 0) * SHAPE.recordsPerBatch
+    for (const { partition } of led) {
+      const end = await admin.endOffset({ topic: topic.name, partition })
+      if (end !== sent)
+        throw new Error(`${topic.name}-${partition}: ${sent} records sent, ${end} in the log`)
+    }
+  }
+  return result
+}

@@ -1,0 +1,53 @@
+import { allOf, valueOf } from '@samsa/client'
+import { newProducer, withAdmin } from './clients.ts'
+
+const TOPICS = 100
+const PARTITIONS = 100
+/** Apache Kafka takes no request that makes more than 10,000 records. */
+const TOPICS_A_REQUEST = 10
+const PATIENCE_MS = 600_000
+
+/** Milliseconds since the first request. */
+export interface TopicsMade {
+  /** The controller has answered all requests. */
+  readonly answeredMs: number
+  /** The leader of every partition answers ListOffsets. */
+  readonly ledMs: number
+  /** Every partition has taken a record with acks=all. */
+  readonly writtenMs: number
+}
+
+/** Makes 100 topics of 100 partitions with three replicas, and leaves them there. */
+export function makeManyTopics(bootstrap: string): Promise<TopicsMade> {
+  const names = Array.from({ length: TOPICS }, (_, index) => `many-${index}`)
+  const partitions = names.flatMap((topic) =>
+    Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition })),
+  )
+  return withAdmin(bootstrap, async (admin) => {
+    await admin.connect()
+    const beganMs = performance.now()
+    for (let at = 0; at < TOPICS; at += TOPICS_A_REQUEST) {
+      const some = names.slice(at, at + TOPICS_A_REQUEST)
+      allOf(
+        await admin.createTopics(
+          some.map((name) => ({ name, partitions: PARTITIONS, replicationFactor: 3 })),
+        ),
+      )
+    }
+    const answeredMs = performance.now() - beganMs
+    await admin.describeTopic(names.at(-1)!)
+    const ends = await admin.listOffsets(partitions.map((one) => ({ ...one, at: 'latest' })))
+    for (const end of ends) valueOf(end)
+    const ledMs = performance.now() - beganMs
+    const producer = newProducer(bootstrap, {
+      deliveryMsMax: PATIENCE_MS,
+      operationMsMax: PATIENCE_MS,
+    })
+    try {
+      await producer.sendAll(partitions.map((one) => ({ ...one, value: 'first' })))
+      return { answeredMs, ledMs, writtenMs: performance.now() - beganMs }
+    } finally {
+      await producer.close()
+    }
+  })
+}

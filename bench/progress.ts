@@ -1,0 +1,4 @@
+/** On stderr, so that stdout has only the results. */
+export function progress(text: string): void {
+  process.stderr.write(`${text}\n`)
+}

@@ -1,0 +1,88 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import type { Address } from '@samsa/base'
+import type { ClientConnection } from '@samsa/client'
+import { apiVersionsApi, apiVersionsRequest } from '@samsa/protocol'
+import { connectTo } from '../starts/served-topic.ts'
+import { type LoopTime, loopTimeBetween, loopTimeOf, sleepingPlaceOf } from './process-stats.ts'
+
+export const STALL_MS_MIN = 50
+const INTERVAL_MS = 10
+
+/** One answer that took longer than `STALL_MS_MIN`. */
+export interface Stall {
+  /** Since the measurement began. */
+  readonly atMs: number
+  readonly tookMs: number
+  /** Null without the broker's pid. */
+  readonly loopTime: LoopTime | null
+  /** The function of the kernel in which the broker's main thread was last seen asleep. */
+  readonly sleptIn: string | undefined
+  /** The longest pause of the probe itself meanwhile: where that is as long, the whole machine stood still. */
+  readonly ownPauseMs: number
+}
+
+export interface Waits {
+  readonly stalls: readonly Stall[]
+  readonly longestWaitMs: number
+}
+
+/** A bystander that asks for ApiVersions every 10 ms. It needs no disk, so it waits as a heartbeat would. */
+export class StallProbe {
+  readonly #connection: ClientConnection
+  readonly #pid: number | undefined
+
+  private constructor(connection: ClientConnection, pid: number | undefined) {
+    this.#connection = connection
+    this.#pid = pid
+  }
+
+  static async open({ host, port }: Address, pid?: number): Promise<StallProbe> {
+    return new StallProbe(await connectTo(port, host), pid)
+  }
+
+  /** Asks until `work` is done, and rejects if that does. */
+  async during(work: Promise<unknown>): Promise<Waits> {
+    const state = { isDone: false }
+    const done = (): void => void (state.isDone = true)
+    work.then(done, done)
+    const beganMs = performance.now()
+    const stalls: Stall[] = []
+    let longestWaitMs = 0
+    while (!state.isDone) {
+      const wait = await this.#ask(beganMs)
+      longestWaitMs = Math.max(longestWaitMs, wait.tookMs)
+      if (wait.tookMs > STALL_MS_MIN) stalls.push(wait)
+      await delay(INTERVAL_MS)
+    }
+    await work
+    return { stalls, longestWaitMs }
+  }
+
+  close(): void {
+    this.#connection.close()
+  }
+
+  async #ask(beganMs: number): Promise<Stall> {
+    const pid = this.#pid
+    const before = pid === undefined ? null : loopTimeOf(pid)
+    const sentMs = performance.now()
+    let [awakeMs, ownPauseMs] = [sentMs, 0]
+    let sleptIn: string | undefined
+    const awake = (): void => {
+      ownPauseMs = Math.max(ownPauseMs, performance.now() - awakeMs - INTERVAL_MS)
+      awakeMs = performance.now()
+    }
+    const timer = setInterval(() => {
+      awake()
+      if (pid !== undefined) sleptIn = sleepingPlaceOf(pid) ?? sleptIn
+    }, INTERVAL_MS)
+    try {
+      await this.#connection.send(apiVersionsApi, 0, apiVersionsRequest())
+    } finally {
+      clearInterval(timer)
+    }
+    awake()
+    const loopTime = before && loopTimeBetween(before, loopTimeOf(pid!))
+    return { atMs: sentMs - beganMs, tookMs: awakeMs - sentMs, loopTime, sleptIn, ownPauseMs }
+  }
+}
