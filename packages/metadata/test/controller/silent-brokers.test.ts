@@ -5,14 +5,14 @@ import { SESSION_MS, TimedController } from '../support/timed-controller.ts'
 /** Sessions are looked at so often. */
 const LOOK_MS = SESSION_MS / 8
 
-test('a broker that keeps silent is fenced when its session is over, and opens when it is back', async () => {
+test('a broker that keeps silent is fenced as soon as its session is over, and opens when it is back', async () => {
   const scene = new TimedController(2)
   for (let passedMs = 0; passedMs < SESSION_MS; passedMs += 1000) {
     await scene.clock.advance(1000)
     expect(scene.fenced).toEqual([])
     scene.beat(2)
   }
-  await scene.clock.advance(LOOK_MS)
+  await scene.clock.advance(1)
   await turn()
   expect(scene.fenced).toEqual([1])
   scene.beat(1)
@@ -64,7 +64,7 @@ test('a process that stood still does not take that for the silence of others', 
 
 test('a heartbeat that has arrived and was not read yet counts', async () => {
   const scene = new TimedController(1)
-  const firstLookMs = 9 * LOOK_MS
+  const firstLookMs = SESSION_MS + 1
   scene.clock.setTimer(firstLookMs, () => setImmediate(() => scene.beat(1)))
   await scene.clock.advance(firstLookMs)
   await turn()

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '@samsa/base'
 import type { BrokerSession, BrokerSessions } from '../broker-sessions.ts'
 
-/** How often it looks within the length of a session, as Apache Kafka does. */
+/** Looks within the length of a session: one that comes late shows that this process stood still. */
 const LOOKS_PER_SESSION = 8
 
 export interface SessionWatchOptions {
@@ -37,10 +37,15 @@ export class SessionWatch {
     this.#timer?.cancel()
   }
 
+  /** After a period, or as soon as a session ends: its broker's partitions wait for that. */
   #lookLater(): void {
-    const { clock } = this.#options
-    this.#looksAtMs = clock.monotonicMs() + this.#periodMs
-    this.#timer = clock.setTimer(this.#periodMs, () => this.#look())
+    const { clock, sessions, timeoutMs } = this.#options
+    const nowMs = clock.monotonicMs()
+    const ending = sessions.silent(timeoutMs, nowMs + this.#periodMs)
+    const delayMs =
+      ending === undefined ? this.#periodMs : Math.max(0, ending.heardMs + timeoutMs - nowMs) + 1
+    this.#looksAtMs = nowMs + delayMs
+    this.#timer = clock.setTimer(delayMs, () => this.#look())
   }
 
   #look(): void {
