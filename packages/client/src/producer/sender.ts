@@ -34,6 +34,7 @@ export class Sender {
   #identity: ProducerIdentity | undefined
   #isObtainingIdentity: boolean
   #isWoken: boolean
+  #isWakeDue: boolean
   #isAborted: boolean
   /** For the batch that runs out of time first. */
   #expiry: Timer | undefined
@@ -51,6 +52,7 @@ export class Sender {
     this.#identity = undefined
     this.#isObtainingIdentity = false
     this.#isWoken = false
+    this.#isWakeDue = false
     this.#isAborted = false
     this.#expiry = undefined
   }
@@ -62,7 +64,7 @@ export class Sender {
     if (isFirst && lingerMs > 0) {
       this.#cluster.settings.timers.after(lingerMs, () => {
         queue.isDue = queue.hasOpenBatch
-        this.wake()
+        this.#wakeAfterTimers()
       })
     } else if (lingerMs === 0) queue.isDue = true
     if (queue.hasWork && queue.inFlight === undefined) this.wake()
@@ -75,6 +77,16 @@ export class Sender {
     void Promise.resolve().then(() => {
       this.#isWoken = false
       this.#pump()
+    })
+  }
+
+  /** Timers of thousands of partitions may be due together, and each look for work goes through all queues. */
+  #wakeAfterTimers(): void {
+    if (this.#isWakeDue) return
+    this.#isWakeDue = true
+    this.#cluster.settings.clock.afterIo(() => {
+      this.#isWakeDue = false
+      this.wake()
     })
   }
 
@@ -241,7 +253,7 @@ export class Sender {
   #later(failures: number): number {
     const waitMs = retryWaitMs(failures, this.#cluster.settings)
     void this.#cluster.refresh().catch(() => {})
-    this.#cluster.settings.timers.after(waitMs + 1, () => this.wake())
+    this.#cluster.settings.timers.after(waitMs + 1, () => this.#wakeAfterTimers())
     return waitMs
   }
 
