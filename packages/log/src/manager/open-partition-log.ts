@@ -36,20 +36,32 @@ export async function openInDirectory(
   const { topic, partition, config } = place
   const name = partitionName(topic, partition)
   const path = `${directory.path}/${place.folder ?? name}`
-  if (hints.files === undefined) await ensureDirectory(environment.disk, path, directory)
-  const topicId = await claimTopicId(environment, path, place)
-  const loaded = await loadLog(environment, path, config, hints)
+  const isNew =
+    hints.files === undefined && (await ensureDirectory(environment.disk, path, directory))
+  // A new directory is not searched: each look is a trip through the disk's pool, for thousands of partitions.
+  const topicId = await claimTopicId(
+    environment,
+    path,
+    isNew ? { ...place, foundId: ZERO_UUID } : place,
+  )
+  const loaded = await loadLog(environment, path, config, isNew ? { ...hints, files: [] } : hints)
   const identity = { topic, partition, name, topicId, path, directory }
   return new Log(environment, identity, config, loaded, owner)
 }
 
-async function ensureDirectory(disk: Disk, path: string, directory: DirectoryState): Promise<void> {
+/** True where it had to be made. */
+async function ensureDirectory(
+  disk: Disk,
+  path: string,
+  directory: DirectoryState,
+): Promise<boolean> {
   if ((await disk.status(path)) !== undefined) {
     if ((await partitionFiles(disk, path)) === undefined) throw new LogPlaceTakenError(path)
-    return
+    return false
   }
   await disk.makeDirectory(path)
   directory.isDirty = true
+  return true
 }
 
 /** The id in the directory; the wanted one where the directory has none. */
