@@ -15,21 +15,22 @@ export interface Cluster {
   pids(): readonly number[]
   /** Of a node that was sent SIGKILL; resolves once it serves. */
   startAgain(id: number): Promise<void>
+  kill(): Promise<void>
   /** Kills the nodes and deletes their data. */
   remove(): Promise<void>
 }
 
 export async function startSamsaCluster(): Promise<Cluster> {
   const cluster = await ClusterProcesses.start([DELETE_AT_ONCE])
+  const kill = async (): Promise<void> =>
+    void (await Promise.all(NODE_IDS.map((id) => cluster.kill(id))))
   return {
     name: 'Samsa',
     bootstrap: cluster.bootstrap,
     pids: () => cluster.pids,
     startAgain: (id) => cluster.start(id),
-    async remove() {
-      await Promise.all(NODE_IDS.map((id) => cluster.kill(id)))
-      await cluster.remove()
-    },
+    kill,
+    remove: () => kill().then(() => cluster.remove()),
   }
 }
 
@@ -50,6 +51,7 @@ export async function startApacheCluster(): Promise<Cluster> {
     bootstrap: started.bootstrap,
     pids: () => started.pids,
     startAgain: async (id) => void (started = await start('--node', String(id))),
+    kill: async () => void (await server('kill')),
     remove: async () => void (await server('kill', '--remove')),
   }
 }

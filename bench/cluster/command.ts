@@ -68,11 +68,8 @@ export async function compareCluster(args: readonly string[]): Promise<void> {
   }
 }
 
-/** No node is left behind when something fails, or the process is interrupted. */
-async function withClusters(
-  starts: Plan['starts'],
-  use: (...clusters: Cluster[]) => Promise<void>,
-): Promise<void> {
+/** Removes the clusters that `use` adds, also when it fails or the process is interrupted. */
+async function withCleanUp(use: (clusters: Cluster[]) => Promise<void>): Promise<void> {
   const clusters: Cluster[] = []
   let removed: Promise<unknown> | undefined
   const remove = (): Promise<unknown> =>
@@ -80,8 +77,7 @@ async function withClusters(
   const interrupted = (): void => void remove().finally(() => process.exit(130))
   process.once('SIGINT', interrupted).once('SIGTERM', interrupted)
   try {
-    for (const start of starts) clusters.push(await start())
-    await use(...clusters)
+    await use(clusters)
   } finally {
     await remove()
     process.off('SIGINT', interrupted).off('SIGTERM', interrupted)
@@ -98,7 +94,8 @@ function compareLoad(
     )
   const atFixedRate = ({ bootstrap }: Cluster) =>
     withTopic(bootstrap, ASSIGNMENT, ({ name }) => produceAtFixedRate(bootstrap, name, seconds))
-  return withClusters(starts, async (...clusters) => {
+  return withCleanUp(async (clusters) => {
+    for (const start of starts) clusters.push(await start())
     for (const cluster of clusters) {
       progress(`${cluster.name}: ${warmSeconds} s of load to warm up`)
       for (let done = 0; done < warmSeconds; done += 2 * seconds) {
@@ -129,7 +126,9 @@ function compareLoad(
 
 async function compareFailOver({ kills, rounds, starts }: Plan, figures: Figures): Promise<void> {
   for (const start of starts) {
-    await withClusters([start], async (cluster) => {
+    await withCleanUp(async (clusters) => {
+      const cluster = await start()
+      clusters.push(cluster)
       for (const leader of ['other node', 'active controller'] as const) {
         const who = leader === 'other node' ? 'leader' : 'leader and active controller'
         for (let round = 0; round < rounds; round++) {
@@ -151,16 +150,21 @@ async function compareFailOver({ kills, rounds, starts }: Plan, figures: Figures
   }
 }
 
-/** On new clusters: deleting so many partitions would weigh on the next round. */
+/**
+ * Each round on new clusters. Their data stays until the end: ext4 makes files slowly for a while after many
+ * were deleted.
+ */
 async function compareTopics({ rounds, starts }: Plan, figures: Figures): Promise<void> {
-  for (let round = 0; round < rounds; round++) {
-    for (const start of starts) {
-      await withClusters([start], async ({ bootstrap, name }) => {
-        const { answeredMs, ledMs, writtenMs } = await makeManyTopics(bootstrap)
-        figures.add(name, 'CreateTopics answered, s', answeredMs / 1000)
-        figures.add(name, 'all leaders serve, s', ledMs / 1000)
-        figures.add(name, 'a record committed in each partition, s', writtenMs / 1000)
-      })
+  const turns = Array.from({ length: rounds }, () => starts).flat()
+  await withCleanUp(async (clusters) => {
+    for (const start of turns) {
+      const cluster = await start()
+      clusters.push(cluster)
+      const { answeredMs, ledMs, writtenMs } = await makeManyTopics(cluster.bootstrap)
+      figures.add(cluster.name, 'CreateTopics answered, s', answeredMs / 1000)
+      figures.add(cluster.name, 'all leaders serve, s', ledMs / 1000)
+      figures.add(cluster.name, 'a record committed in each partition, s', writtenMs / 1000)
+      await cluster.kill()
     }
-  }
+  })
 }
