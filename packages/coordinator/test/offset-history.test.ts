@@ -52,7 +52,6 @@ interface Commit {
 
 interface Fetch {
   readonly call: Call<Record<string, number> | number>
-  readonly isStable: boolean
   /** What somebody was told before it was asked. */
   readonly atLeast: number
   /** What was asked to be committed before it was. */
@@ -67,7 +66,7 @@ class History {
   /** Answers that contradict an earlier one. */
   readonly contradictions: string[] = []
   #value = 0
-  /** Nothing below it may be told to those who ask for stable offsets. */
+  /** Nothing below it may be fetched. */
   #known = 0
 
   constructor(bench: GroupBench) {
@@ -117,7 +116,7 @@ class History {
 
   #fetch(isStable: boolean): void {
     const call = this.#bench.offsets('g', isStable)
-    this.#fetches.push({ call, isStable, atLeast: this.#known, atMost: this.#value })
+    this.#fetches.push({ call, atLeast: this.#known, atMost: this.#value })
   }
 
   /** Answers that have come: what they tell counts for all who ask after them. */
@@ -125,10 +124,10 @@ class History {
     for (const { call, value } of this.#commits) {
       if (call.value?.[0] === 0) this.#known = Math.max(this.#known, value)
     }
-    for (const { call, isStable, atLeast, atMost } of this.#fetches) {
+    for (const { call, atLeast, atMost } of this.#fetches) {
       if (call.value === undefined || typeof call.value === 'number') continue
       const told = call.value['t-0'] ?? 0
-      if (told > atMost || (isStable && told < atLeast)) {
+      if (told > atMost || told < atLeast) {
         this.contradictions.push(`${told} is not within ${atLeast} and ${atMost}`)
       }
       this.#known = Math.max(this.#known, told)

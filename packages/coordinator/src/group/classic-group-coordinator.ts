@@ -210,7 +210,7 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     const refused = (errorCode: number): OffsetFetchResponseGroup =>
       offsetFetchResponseGroup({ groupId, errorCode: fetchRefusal(errorCode) })
     if (this.#isClosed) return refused(ErrorCode.COORDINATOR_NOT_AVAILABLE)
-    if (!requireStable) {
+    if (!requireStable && !this.#mayHaveStaleOffsets(partition, groupId)) {
       return this.#runtime.read(
         partition,
         (shard, epoch) => fetchOffsets(shard, group, { epoch, requireStable }),
@@ -224,6 +224,13 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
       refused,
     })
     return response
+  }
+
+  /** A follower hears of the high watermark late: as the new leader it may read below acknowledged commits. */
+  #mayHaveStaleOffsets(partition: number, groupId: string): boolean {
+    const shard = this.#runtime.shard(partition)
+    if (shard?.hasUncommittedLoad !== true) return false
+    return shard.state.offsets.hasChangedSince(groupId, shard.registry.committedEpoch)
   }
 
   deleteOffsets(request: OffsetDeleteRequest): Admission<OffsetDeleteResponse> {

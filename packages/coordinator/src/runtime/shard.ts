@@ -74,6 +74,8 @@ export class Shard<State extends ShardState> {
   #phase: 'loading' | 'starting' | 'active' | 'closed'
   /** End of what is in the log, by the offsets that this shard has loaded and written. */
   #writtenEpoch: number
+  /** Where the log ended when it was loaded. */
+  #loadedEpoch: number
   #isCommitting: boolean
   /** `#commitWaiter` waits. */
   #isAwaitingCommit: boolean
@@ -107,6 +109,7 @@ export class Shard<State extends ShardState> {
     }
     this.#phase = 'loading'
     this.#writtenEpoch = 0
+    this.#loadedEpoch = 0
     this.#isCommitting = false
     this.#isAwaitingCommit = false
     this.state = factory({
@@ -126,6 +129,11 @@ export class Shard<State extends ShardState> {
 
   get isClosed(): boolean {
     return this.#phase === 'closed'
+  }
+
+  /** Loaded records lie above the high watermark: the leader before may have acknowledged them. */
+  get hasUncommittedLoad(): boolean {
+    return this.registry.committedEpoch < this.#loadedEpoch
   }
 
   /** NONE when operations may run, else why not. */
@@ -168,6 +176,7 @@ export class Shard<State extends ShardState> {
   *start(endOffset: Offset): Generator<void, void> {
     if (this.#phase !== 'loading') return
     this.beginLoaded(endOffset)
+    this.#loadedEpoch = endOffset
     this.#phase = 'starting'
     yield* this.state.onLoaded()
     if (this.#phase === 'starting') this.#phase = 'active'

@@ -86,6 +86,15 @@ export class OffsetStore {
     }
   }
 
+  /** Whether the group's latest offsets differ from those at `epoch`. */
+  hasChangedSince(groupId: string, epoch: number): boolean {
+    const differ = (one: number, other: number): boolean =>
+      [...this.entries(groupId, one)].some(
+        ({ topic, partition, stored }) => this.get(groupId, topic, partition, other) !== stored,
+      )
+    return differ(LATEST, epoch) || differ(epoch, LATEST)
+  }
+
   /** Latest offsets of one topic. */
   *entriesOfTopic(groupId: string, topic: string): Iterable<OffsetEntry> {
     const partitions = this.#groups.get(groupId)?.get(topic)
