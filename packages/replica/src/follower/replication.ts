@@ -183,9 +183,10 @@ export class Replication implements SessionMember {
       if (this.isOver) return
       const errorCode = await appended(this.#log, { origin: 'replication', leaderEpoch, bytes })
       if (this.isOver) return
-      if (errorCode !== ErrorCode.NONE) return this.#refused(errorCode)
-      this.#enter(onAppended())
-      this.#keepUp(answer)
+      if (errorCode === ErrorCode.NONE) this.#enter(onAppended())
+      else this.#refused(errorCode)
+      // On a full disk too: what the leader has deleted makes room.
+      if (!this.isOver) this.#keepUp(answer)
     })
   }
 
@@ -261,7 +262,7 @@ export class Replication implements SessionMember {
     this.end()
   }
 
-  /** The log has all that the leader had sent: now its other news hold. */
+  /** The log does not diverge from the leader's: high watermark and log start hold as far as it reaches. */
   #keepUp(answer: FetchResponseTopicPartition): void {
     const log = this.#log
     const { logEndOffset } = log

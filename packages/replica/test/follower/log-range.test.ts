@@ -60,3 +60,40 @@ test('a log that has lost its epochs is not cut at the high watermark, and still
     expect(await follower.content()).toEqual(await leader.content())
   })
 })
+
+test('a follower that diverged catches up with a leader whose log begins in the middle of a batch', async () => {
+  await inCluster(2, async ({ brokers, pass }) => {
+    const [leader, follower] = [brokers[0]!, brokers[1]!]
+    await leader.fill(1, 10)
+    await follower.fill(1, 15)
+    leader.lead(2)
+    await leader.writeBatch(10)
+    await leader.log.deleteRecordsBefore(offset(13))
+    follower.follow(leader, 2)
+    await pass(2000)
+    expect(await follower.content()).toEqual(await leader.content())
+    expect(follower.log.logStartOffset).toBe(13)
+  })
+})
+
+test('a follower whose disk is full deletes the records that its leader has deleted', async () => {
+  await inCluster(2, async ({ brokers, pass, until }) => {
+    const [leader, follower] = [brokers[0]!, brokers[1]!]
+    leader.lead(1)
+    await leader.write(10)
+    follower.follow(leader, 1)
+    await until(() => follower.partition.highWatermark === 10)
+    const full = follower.host.volume.inject({
+      operation: 'write',
+      code: 'DISK_FULL',
+      times: Infinity,
+    })
+    await leader.write(1)
+    await until(() => full.hits > 0)
+    await leader.log.deleteRecordsBefore(offset(7))
+    await pass(2000)
+    expect([follower.log.logStartOffset, follower.log.logEndOffset]).toEqual([7, 10])
+    full.remove()
+    await until(() => follower.log.logEndOffset === 11)
+  })
+})

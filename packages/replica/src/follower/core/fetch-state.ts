@@ -112,18 +112,21 @@ export function onAnswer(
     return written(state, { kind: 'truncate', to: truncationOffset(log, end) })
   }
   if (records === null || records.sizeBytes === 0) return KEPT_UP
-  return onRecords(state, log, bytesOf(records), terms)
+  return onRecords(state, log, bytesOf(records), offset(answer.logStartOffset), terms)
 }
 
 function onRecords(
   state: FetchState,
   log: FollowerLog,
   records: Uint8Array,
+  leaderStartOffset: Offset,
   terms: FetchTerms,
 ): FetchStep {
+  // A log with nothing but what its leader has deleted counts as empty.
+  const logStartOffset = offset(Math.max(log.logStartOffset, leaderStartOffset))
   const { bytes, fault, restartOffset } = checkFetched(
     records,
-    log,
+    { logStartOffset, logEndOffset: log.logEndOffset },
     terms.leaderEpoch,
     terms.checksum,
   )

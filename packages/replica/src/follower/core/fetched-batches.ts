@@ -25,7 +25,7 @@ export interface FetchedBatches {
  */
 export function checkFetched(
   bytes: Uint8Array,
-  log: FollowerLog,
+  log: Pick<FollowerLog, 'logStartOffset' | 'logEndOffset'>,
   leaderEpoch: LeaderEpoch,
   checksum: Checksum,
 ): FetchedBatches {
