@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { leaderEpoch, nodeId } from '@samsa/base'
+import { leaderEpoch, nodeId, uuid } from '@samsa/base'
 import { turn, until } from '@samsa/testkit/by-hand'
 import { batch } from './support/batches.ts'
 import { FakeController } from './support/fake-controller.ts'
@@ -206,4 +206,36 @@ test('metadata ends a proposal whose outcome is not known, and makes a late answ
   await three.read('t', 2)
   await turn()
   expect(controller.wanted).toEqual(['0 after 2: 1/9 2/20 3/30'])
+})
+
+test('a repeated proposal names a follower with the broker epoch in which it had caught up', async () => {
+  await using it = await led()
+  const { controller, node, two } = it
+  await two.read('t', 2)
+  await turn()
+  // It comes back with an empty disk while the controller does not answer.
+  node.setBroker(2, { epoch: 21 })
+  two.epoch = 21
+  await two.read('t', 0)
+  controller.refuse(undefined)
+  await node.clock.advance(100)
+  expect(controller.wanted).toEqual(['0 after 0: 1/9 2/20'])
+})
+
+test('a follower that hears of a new topic before its leader stays in sync', async () => {
+  await using it = await led({ isr: [1, 2] })
+  const { controller, node, two } = it
+  const id = uuid('EjRWeJCrze9-3LoJh2VDIQ')
+  const early = two.fetch({ t: 2, [id]: 0 }, { sessionEpoch: 0, maxWaitMs: 500 })
+  await until(() => node.partition('t').highWatermark === 2, 'the fetch has come')
+  node.publish([{ ...node.image.topics.byName('t')!, name: 'u', id }])
+  await node.replicas.whenSettled()
+  await node.clock.advance(600)
+  const { sessionId } = await early
+  for (let sessionEpoch = 1; sessionEpoch <= 6; sessionEpoch++) {
+    await two.fetch({}, { sessionId, sessionEpoch })
+    await node.clock.advance(LAG_MS / 3)
+  }
+  await turn()
+  expect(controller.wanted).toEqual([])
 })

@@ -183,7 +183,11 @@ export class FetchOperation implements SessionPoll {
   #swept(): void {
     const { countedBytes, erroneousCount, mustAnswer } = this.#sweep
     const count = this.#session?.size ?? this.#partitions.length
-    const isEnough = countedBytes >= this.#minBytes || mustAnswer || erroneousCount === count
+    // A follower may know a new topic first. It has to ask again: only a request that has just come counts
+    // as its progress, and appends to a partition that is not here yet would not wake this one.
+    const isFollowerRefused = erroneousCount > 0 && this.#terms!.follower !== undefined
+    const isRefused = isFollowerRefused || erroneousCount === count
+    const isEnough = countedBytes >= this.#minBytes || mustAnswer || isRefused
     if (this.#isFinal || this.#waitMs <= 0 || isEnough) return this.#respond()
     this.#park()
   }

@@ -25,8 +25,8 @@ export function alterPartitionOf(
   changes: readonly ProposedChange[],
 ): AlterPartitionRequest {
   const byTopic = Map.groupBy(changes, ({ topicId }) => topicId)
-  const epochIn = (role: Leading, id: NodeId): number =>
-    id === brokerId ? brokerEpoch : (followerIn(role, id)?.brokerEpoch ?? UNTOLD_BROKER_EPOCH)
+  const epochIn = (proposal: InSyncProposal, id: NodeId): number =>
+    id === brokerId ? brokerEpoch : (followerIn(proposal, id)?.brokerEpoch ?? UNTOLD_BROKER_EPOCH)
   const changeOf = (change: ProposedChange): AlterPartitionRequestTopicPartition => {
     const { partition: partitionIndex, role, proposal } = change
     return alterPartitionRequestTopicPartition({
@@ -35,7 +35,7 @@ export function alterPartitionOf(
       partitionEpoch: role.partitionEpoch,
       newIsrWithEpochs: proposal.inSync.map((id) => ({
         brokerId: id,
-        brokerEpoch: epochIn(role, id),
+        brokerEpoch: epochIn(proposal, id),
         unknownTaggedFields: null,
       })),
     })

@@ -20,7 +20,10 @@ export function expansionOf(
   if (logEndOffset < highWatermark || logEndOffset < role.epochStartOffset) return undefined
   if (!isEligible(follower, brokers)) return undefined
   // By id, as Apache Kafka's leaders name them: tools print them as they stand.
-  return { inSync: [...role.inSync, id].sort((one, other) => one - other) }
+  return {
+    inSync: [...role.inSync, id].sort((one, other) => one - other),
+    followers: role.followers,
+  }
 }
 
 /** Who has not caught up since `sinceMs` leaves. */
@@ -34,7 +37,7 @@ export function shrinkOf(
     const follower = followerIn(role, id)
     return follower === undefined || isCaughtUp(follower, logEndOffset, sinceMs)
   })
-  return inSync.length === role.inSync.length ? undefined : { inSync }
+  return inSync.length === role.inSync.length ? undefined : { inSync, followers: role.followers }
 }
 
 /** What the controller says to a proposal; all but the code is of the partition as it is then. */

@@ -16,16 +16,16 @@ test.each([
   ['has everything', 10, undefined, true],
   ['has all that is committed, and the start of the epoch', 8, undefined, true],
   ['lacks what is committed', 7, undefined, false],
-  ['has a change under way before it', 10, { inSync: [nodeId(1)] }, false],
+  ['has a change under way before it', 10, { inSync: [nodeId(1)], followers: [] }, false],
 ])('a follower that %s', (_what, end, proposal, joins) => {
   const role = { ...knowing(leadingOf([1, 2, 3], [1], 5), 2, at(end)), proposal }
-  const expected = joins ? { inSync: [1, 2] } : undefined
+  const expected = joins ? { inSync: [1, 2], followers: role.followers } : undefined
   expect(expansionOf(role, nodeId(2), offset(8), brokers)).toEqual(expected)
 })
 
 test('who is proposed to be in sync stands in the order of ids, whoever has joined last', () => {
   const role = knowing(leadingOf([3, 1, 2], [1, 3], 5), 2, at(10))
-  expect(expansionOf(role, nodeId(2), offset(8), brokers)).toEqual({ inSync: [1, 2, 3] })
+  expect(expansionOf(role, nodeId(2), offset(8), brokers)).toMatchObject({ inSync: [1, 2, 3] })
 })
 
 test('a follower does not join before it has what there was when the epoch began', () => {
@@ -44,9 +44,9 @@ test('all that have not caught up in time leave at once, who has everything neve
   role = knowing(role, 2, { ...at(10), caughtUpMs: 0 })
   role = knowing(role, 3, { ...at(9), caughtUpMs: 49 })
   role = knowing(role, 4, { ...at(9), caughtUpMs: 50 })
-  expect(shrinkOf(role, offset(10), 50)).toEqual({ inSync: [1, 2, 4] })
+  expect(shrinkOf(role, offset(10), 50)).toMatchObject({ inSync: [1, 2, 4] })
   expect(shrinkOf(role, offset(10), 49)).toBeUndefined()
-  const proposal = { inSync: [nodeId(1)] }
+  const proposal = { inSync: [nodeId(1)], followers: [] }
   expect(shrinkOf({ ...role, proposal }, offset(10), 50)).toBeUndefined()
 })
 
@@ -78,7 +78,7 @@ test.each([
 })
 
 test('only a committed change changes who is in sync', () => {
-  const role = { ...leadingOf([1, 2], [1]), proposal: { inSync: answer.inSync } }
+  const role = { ...leadingOf([1, 2], [1]), proposal: { inSync: answer.inSync, followers: [] } }
   expect(settled(role, answer, 'kept')).toBe(role)
   expect(settled(role, answer, 'dropped')).toEqual({ ...role, proposal: undefined })
   const { inSync, partitionEpoch } = answer

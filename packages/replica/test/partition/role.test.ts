@@ -48,7 +48,7 @@ test('replicas that are added are unheard of, those removed are forgotten', () =
 })
 
 test('a proposal ends with the next version of the partition, not with one that was known', () => {
-  const proposal = { inSync: [nodeId(1), nodeId(2)] }
+  const proposal = { inSync: [nodeId(1), nodeId(2)], followers: [] }
   const role = { ...leadingOf([1, 2], [1]), partitionEpoch: 5, proposal }
   const versions = [5, 6].map((partitionEpoch) => {
     const image = imageOf([1, 2], { partitionEpoch, leaderEpoch: role.epoch })
@@ -124,7 +124,7 @@ test.each([
 test('a replica that is proposed is waited for, one that may not join is not', () => {
   const role = knowing(leadingOf([1, 2], [1]), 2, { ...at(4), caughtUpMs: 50 })
   const fenced = brokersOf([1, 2], { 2: { isFenced: true } })
-  const proposed = { ...role, proposal: { inSync: [nodeId(1), nodeId(2)] } }
+  const proposed = { ...role, proposal: { inSync: [nodeId(1), nodeId(2)], followers: [] } }
   expect(committedEndOf(role, offset(9), fenced, 0)).toBe(9)
   expect(committedEndOf(proposed, offset(9), fenced, 0)).toBe(4)
 })

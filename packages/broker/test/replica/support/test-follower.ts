@@ -1,4 +1,4 @@
-import type { Uuid } from '@samsa/base'
+import { type Uuid, uuid } from '@samsa/base'
 import { fetchApi, type FetchResponse, type FetchRequestTopicPartition } from '@samsa/protocol'
 import { fetchOf, partitionsOf } from './requests.ts'
 import { values } from './batches.ts'
@@ -51,8 +51,9 @@ export class TestFollower implements Disposable {
     return errorCode === 0 ? values(records).join(' ') : `error ${errorCode}`
   }
 
+  /** A topic that the node does not know is given by its id. */
   #idOf(topic: string): Uuid {
-    return this.#node.image.topics.byName(topic)!.id
+    return this.#node.image.topics.byName(topic)?.id ?? uuid(topic)
   }
 
   [Symbol.dispose](): void {

@@ -16,6 +16,11 @@ export interface Following {
 /** In-sync replicas that the controller was asked for, and has not refused. */
 export interface InSyncProposal {
   readonly inSync: readonly NodeId[]
+  /**
+   * As they were when it was made. Every request names their broker epochs of then (KIP-903): a broker that
+   * has registered anew since may have lost what it had.
+   */
+  readonly followers: readonly FollowerProgress[]
 }
 
 /** This node leads the partition. */
@@ -87,7 +92,10 @@ export function begun(role: Leading, logEndOffset: Offset, nowMs: number): Leadi
 }
 
 /** The replica on another node, if it has one. */
-export function followerIn({ followers }: Leading, id: NodeId): FollowerProgress | undefined {
+export function followerIn(
+  { followers }: Leading | InSyncProposal,
+  id: NodeId,
+): FollowerProgress | undefined {
   for (const follower of followers) if (follower.id === id) return follower
   return undefined
 }
