@@ -1,10 +1,11 @@
 /** What a history must not show, by name. */
 export const anomalies = {
   'lost-write': 'acknowledged with acks=all, and not where it was said to be',
+  unseen: 'acknowledged with acks=all, and never read although the topic was read to its end',
   'misplaced-write': 'acknowledged at one place, read at another one only',
   duplicate: 'a record of an idempotent producer is in the log twice',
   reordered: 'records of an idempotent producer lie in another order than they were sent',
-  'two-values': 'an offset has one value for one reader, another one for another',
+  'two-values': 'an offset has one value for one client, another one for another',
   'two-epochs': 'a record was written by one leader for one reader, by another one for another',
   'epoch-back': 'a leader of an earlier epoch wrote after one of a later one',
   vanished: 'a record that one reader was given was not there for another one',

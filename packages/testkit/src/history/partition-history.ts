@@ -93,6 +93,11 @@ export class PartitionHistory {
     this.#end = { offset, from: reader?.span.from ?? -1, at }
   }
 
+  /** Place in the history where a reader had read all that there is. */
+  get endedAt(): number | undefined {
+    return this.#end?.at
+  }
+
   /** Where the end was told that the offset is beyond; undefined where it is not. */
   endBefore(offset: number): number | undefined {
     return this.#end !== undefined && offset >= this.#end.offset ? this.#end.at : undefined

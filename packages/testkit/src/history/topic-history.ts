@@ -16,6 +16,8 @@ export class TopicHistory {
   /** By value, in the order of sending. */
   readonly #writes: Map<string, Write>
   readonly #copies: Copy[]
+  /** Acknowledged writes at offsets that no reader came to, by partition and offset. */
+  readonly #unread: Map<string, Write>
   readonly #name: string
   readonly #gaps: GapRule
   readonly #findings: Findings
@@ -24,6 +26,7 @@ export class TopicHistory {
     this.partitions = new Map()
     this.#writes = new Map()
     this.#copies = []
+    this.#unread = new Map()
     this.#name = name
     this.#gaps = gaps
     this.#findings = findings
@@ -71,6 +74,8 @@ export class TopicHistory {
       write.readEpoch = epoch
     } else if (write.readOffset !== offset || write.readPartition !== partition) {
       this.#copies.push({ write, where: `${name} at ${offset}`, at })
+    } else if (write.readEpoch < 0) {
+      write.readEpoch = epoch
     } else if (epoch >= 0 && write.readEpoch !== epoch) {
       const what = `${name}: ${textAt(offset, write)} of epoch ${write.readEpoch} and ${epoch}`
       this.#findings.add('two-epochs', what, write.readAt, at)
@@ -154,8 +159,20 @@ export class TopicHistory {
       return
     }
     const missedAt = this.#missedAt(partition, offset, there)
-    if (missedAt === undefined) return
+    if (missedAt === undefined) return this.#checkUnread(write, what)
     this.#findings.add('lost-write', what, sentAt, settledAt, missedAt)
+  }
+
+  #checkUnread(write: Write, what: string): void {
+    const { offset, partition, sentAt, settledAt } = write
+    const place = `${partition} ${offset}`
+    const rival = this.#unread.get(place)
+    if (rival !== undefined) {
+      this.#findings.add('two-values', `${what}, and ${rival.value}`, rival.settledAt, settledAt)
+    } else if (offset >= 0) this.#unread.set(place, write)
+    if (this.#gaps === 'compaction') return
+    const ended = [...this.partitions.values()].find(({ endedAt }) => endedAt !== undefined)
+    if (ended !== undefined) this.#findings.add('unseen', what, sentAt, settledAt, ended.endedAt!)
   }
 
   /** Where a reader was that should have had what was acknowledged there. */

@@ -62,6 +62,16 @@ const stories: Readonly<Record<string, Story>> = {
     history: [...first, send('b'), acknowledged('b', -1), position(0), read('a', 0), end(1)],
     proof: [2, 3, 6],
   },
+  'two records are acknowledged at one offset, which nobody reads': {
+    name: 'two-values',
+    history: [...first, ...written('b', 0, 'other')],
+    proof: [1, 3],
+  },
+  'the log begins behind an acknowledged record': {
+    name: 'unseen',
+    history: [...two, position(1), read('b', 1), end(2)],
+    proof: [0, 1, 6],
+  },
   'a record is behind the place that its answer said': {
     name: 'misplaced-write',
     history: [send('a'), acknowledged('a', 0), read('a', 1)],
@@ -210,6 +220,9 @@ test('each anomaly has a story', () => {
 })
 
 const allowed: Readonly<Record<string, readonly [history: readonly Operation[], HistoryRules?]>> = {
+  'only the second reader of a record is told its epoch': [
+    [...first, read('a', 0), read('a', 0, 'other', 3)],
+  ],
   'a record that only the leader had is lost with it': [
     [send('a', 'one', 1), acknowledged('a', 0, 'one'), ...written('b', 0), read('b', 0), end(1)],
   ],
@@ -230,7 +243,7 @@ const allowed: Readonly<Record<string, readonly [history: readonly Operation[], 
   'a reader goes back where it is sent': [
     [...two, read('a', 0), read('b', 1), position(0), read('a', 0)],
   ],
-  'a reader begins somewhere': [[...two, read('b', 1), end(2)]],
+  'a reader begins somewhere': [[...two, read('b', 1)]],
   'offsets between transactions have no records': [
     [...first, ...written('b', 3), read('a', 0), read('b', 3), end(5)],
     transactional,
