@@ -19,7 +19,11 @@ const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
 export const nameOf = (id: number): string => `n${id}`
 
 /** A broker and controller that is one of `count`, as its operator configures it. */
-export function configOf(id: number, count: number): StaticConfig {
+export function configOf(
+  id: number,
+  count: number,
+  properties: readonly string[] = [],
+): StaticConfig {
   const ids = Array.from({ length: count }, (_, index) => index + 1)
   const voters = ids.map((voter) => `${voter}@${nameOf(voter)}:${CONTROLLER_PORT}`)
   const inSyncMin = Math.min(count, 2)
@@ -44,6 +48,7 @@ export function configOf(id: number, count: number): StaticConfig {
       'replica.lag.time.max.ms=3000',
       // What only one node has must outlast a power cut.
       ...(count === 1 ? ['log.flush.interval.messages=1'] : []),
+      ...properties,
     ].join('\n'),
   })
   if (!loaded.ok) throw loaded.failure[0]!

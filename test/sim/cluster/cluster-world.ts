@@ -12,6 +12,8 @@ export interface ClusterWorldOptions {
   /** Nothing happens but what operators do, and no client may notice that. */
   readonly isCalm?: boolean
   readonly settings?: Partial<SimulationSettings>
+  /** Further lines of each node's configuration. */
+  readonly properties?: readonly string[]
   /** Told what happens, for whoever looks into a seed. */
   readonly say?: ((line: string) => void) | undefined
 }
@@ -33,7 +35,14 @@ export class ClusterWorld {
   readonly isCalm: boolean
   readonly #say: ((line: string) => void) | undefined
 
-  constructor({ isCalm = false, nodes, say, seed, settings = {} }: ClusterWorldOptions) {
+  constructor({
+    isCalm = false,
+    nodes,
+    properties,
+    say,
+    seed,
+    settings = {},
+  }: ClusterWorldOptions) {
     this.simulation = new Simulation({ seed, settings })
     this.random = this.simulation.random('faults')
     this.history = []
@@ -42,7 +51,7 @@ export class ClusterWorld {
     this.#say = say
     this.nodes = Array.from({ length: nodes }, (_, index) => {
       const host = this.simulation.host(nameOf(index + 1))
-      const config = configOf(index + 1, nodes)
+      const config = configOf(index + 1, nodes, properties)
       return new ClusterNode(index + 1, host, config, this.#loggerOf(host.name), (node, error) =>
         this.fail(new Error(`${node.name}: ${error.message}`, { cause: error })),
       )

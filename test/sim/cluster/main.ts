@@ -16,7 +16,7 @@ const { values } = parseArgs({
   options: {
     seed: { type: 'string' },
     seeds: { type: 'string' },
-    nodes: { type: 'string', default: '1' },
+    nodes: { type: 'string', default: '3' },
     trace: { type: 'boolean', default: false },
     bail: { type: 'boolean', default: false },
   },
