@@ -5,6 +5,7 @@
 import { spawnSync } from 'node:child_process'
 import process from 'node:process'
 import { fileURLToPath } from 'node:url'
+import { controllerMutants } from './controller-mutants.ts'
 import { type Mutant, planted } from './mutant.ts'
 import { mutants } from './mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
@@ -72,10 +73,35 @@ const simulatedCluster: Suite = {
   words: ['test/sim/cluster/main.ts', '--nodes', '3', '--seeds', '8', '--bail'],
 }
 
+/** By the folder that they look at. They reach orders of events that one fault at a time seldom brings. */
+const models: readonly (readonly [folder: RegExp, name: string, file: string])[] = [
+  [
+    /metadata/,
+    'invariants of the controller',
+    'packages/metadata/test/controller/invariants.test.ts',
+  ],
+  [
+    /metadata/,
+    'transcripts of the controller',
+    'packages/metadata/test/controller/transcripts.test.ts',
+  ],
+  [
+    /role|in-sync/,
+    'model of a leader',
+    'packages/replica/test/partition/committed.property.test.ts',
+  ],
+  [/follower/, 'histories of followers', 'packages/replica/test/follower/histories.test.ts'],
+  [/fetch/, 'model of fetches', 'packages/broker/test/replica/fetch-model.test.ts'],
+  [/coordinator/, 'histories of offsets', 'packages/coordinator/test/offset-history.test.ts'],
+]
+const modelSuites = models.map(([folder, name, file]) => ({ folder, name, words: vitest(file) }))
+
 /** Those that are general about what the bug is in. */
 function suitesFor(mutant: Mutant): readonly Suite[] {
   const { file } = mutant
-  if (replicationMutants.includes(mutant)) return [simulatedCluster]
+  if (controllerMutants.includes(mutant) || replicationMutants.includes(mutant)) {
+    return [...modelSuites.filter(({ folder }) => folder.test(file)), simulatedCluster]
+  }
   if (file.startsWith('packages/raft/src/core/')) return [...quorumSuites, simulatedQuorum]
   return file.startsWith('packages/raft/')
     ? [simulatedQuorum, powerCuts]

@@ -1,6 +1,12 @@
+import { controllerMutants } from './controller-mutants.ts'
 import type { Mutant } from './mutant.ts'
 import { raftMutants } from './raft-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
 import { storageMutants } from './storage-mutants.ts'
 
-export const mutants: readonly Mutant[] = [...storageMutants, ...raftMutants, ...replicationMutants]
+export const mutants: readonly Mutant[] = [
+  ...storageMutants,
+  ...raftMutants,
+  ...controllerMutants,
+  ...replicationMutants,
+]

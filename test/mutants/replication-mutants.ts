@@ -1,9 +1,10 @@
 import type { Mutant } from './mutant.ts'
 
 const replica = 'packages/replica/src'
+const coordinator = 'packages/coordinator/src'
 const role = `${replica}/partition/role`
 
-/** Bugs that replication has had somewhere, or nearly: on the leader, the follower, and the controller. */
+/** Bugs that replication has had somewhere, or nearly: on the leader, the follower, and the coordinator. */
 export const replicationMutants: readonly Mutant[] = [
   {
     name: 'high-watermark-is-the-leaders-end',
@@ -48,12 +49,6 @@ export const replicationMutants: readonly Mutant[] = [
     replace: 'return offset(Math.min(ownEnd, endOffset + 1, log.logEndOffset))',
   },
   {
-    name: 'new-leader-in-the-same-epoch',
-    file: 'packages/metadata/src/delta/topics-delta-builder.ts',
-    find: 'isLeaderKept ? before.leaderEpoch : leaderEpoch(before.leaderEpoch + 1)',
-    replace: 'before.leaderEpoch',
-  },
-  {
     name: 'replicated-batches-get-the-epoch-of-now',
     file: 'packages/log/src/partition/stamp-batches.ts',
     find: "if (entry.origin === 'replication') continue",
@@ -70,5 +65,61 @@ export const replicationMutants: readonly Mutant[] = [
     file: `${replica}/partition/partition-replicas.ts`,
     find: 'if (image.partitionEpoch < this.#role.partitionEpoch) return false',
     replace: 'if (image.partitionEpoch > this.#role.partitionEpoch + 1) return false',
+  },
+  {
+    name: 'proposed-replica-is-not-waited-for',
+    file: `${role}/role.ts`,
+    find: 'return inSync.includes(id) || proposal?.inSync.includes(id) === true',
+    replace: 'return inSync.includes(id)',
+  },
+  {
+    name: 'joins-below-the-high-watermark',
+    file: `${replica}/in-sync/proposals.ts`,
+    find: 'logEndOffset < highWatermark || ',
+    replace: '',
+  },
+  {
+    name: 'joins-before-the-epochs-start',
+    file: `${replica}/in-sync/proposals.ts`,
+    find: ' || logEndOffset < role.epochStartOffset',
+    replace: '',
+  },
+  {
+    name: 'progress-outlives-another-leader',
+    file: `${role}/role.ts`,
+    find: ' && epoch - before.epoch <= 1',
+    replace: '',
+  },
+  {
+    name: 'fetch-ignores-the-leader-epoch',
+    file: `${replica}/fetch/look.ts`,
+    find: 'if (epochRefusal !== ErrorCode.NONE) return epochRefusal',
+    replace: '',
+  },
+  {
+    name: 'follower-cuts-at-its-high-watermark',
+    file: `${replica}/follower/replication.ts`,
+    find: 'if (isOffline) return this.end()',
+    replace:
+      'if (isOffline) return this.end()\n    this.#state = FINDING\n    void this.#truncate(this.partition.highWatermark)',
+  },
+  {
+    name: 'follower-forgets-producers',
+    file: 'packages/log/src/partition/plan-append.ts',
+    find: '      position = batch.endPosition\n',
+    replace:
+      '      position = batch.endPosition\n      if (isReplicated) this.producerUpdates = NOTHING\n',
+  },
+  {
+    name: 'offsets-count-before-their-commit',
+    file: `${coordinator}/runtime/shard.ts`,
+    find: 'Math.min(this.#log.highWatermark, this.#writtenEpoch)',
+    replace: 'this.#writtenEpoch',
+  },
+  {
+    name: 'new-coordinator-serves-old-offsets',
+    file: `${coordinator}/runtime/shard.ts`,
+    find: 'this.#loadedEpoch = endOffset',
+    replace: '',
   },
 ]

@@ -44,7 +44,7 @@ const step = fc.record({
   kind: fc.constantFrom(
     ...['fence', 'fence', 'unfence', 'unfence', 'unfence', 'shutdown', 'restart', 'restart'],
     ...['isr', 'isr', 'isr', 'isr', 'move', 'move', 'cancel', 'elect', 'prefer', 'tend'],
-    ...['unclean', 'minimum', 'forget'],
+    ...['unclean', 'minimum', 'forget', 'stalePartition', 'staleBrokers'],
   ),
   broker: fc.constantFrom(...BROKERS),
   topic: fc.constantFrom(...TOPICS),
@@ -87,6 +87,11 @@ function changingIsr({ cluster: { brokers }, topics }: MetadataImage, given: Ste
   const partition = topic.partitions[given.partition]!
   const { leader, leaderEpoch, partitionEpoch, replicas, leaderRecoveryState } = partition
   const newIsr = replicas.filter((id) => id === leader || given.ids.includes(id))
+  const newIsrWithEpochs = newIsr.map((brokerId) => ({
+    brokerId,
+    brokerEpoch: (brokers.get(brokerId)?.epoch ?? 0) + Number(given.kind === 'staleBrokers'),
+    unknownTaggedFields: null,
+  }))
   const isRecovering = leaderRecoveryState === 1 && given.number === 0
   return alterPartition(
     alterPartitionRequest({
@@ -99,8 +104,8 @@ function changingIsr({ cluster: { brokers }, topics }: MetadataImage, given: Ste
             alterPartitionRequestTopicPartition({
               partitionIndex: given.partition,
               leaderEpoch,
-              partitionEpoch,
-              newIsr,
+              partitionEpoch: partitionEpoch - Number(given.kind === 'stalePartition'),
+              newIsrWithEpochs,
               leaderRecoveryState: isRecovering ? 1 : 0,
             }),
           ],
@@ -141,6 +146,8 @@ function operationOf(image: MetadataImage, given: Step): ControllerOperation<unk
     case 'forget':
       return given.number === 0 ? unregisterBroker(id) : undefined
     case 'isr':
+    case 'stalePartition':
+    case 'staleBrokers':
       return changingIsr(image, given)
     case 'move':
     case 'cancel':
@@ -169,10 +176,7 @@ function expectSound({ cluster: { brokers }, topics }: MetadataImage, usesElr: b
       if (!usesElr) expect([elr, isr.length > 0]).toEqual([[], true])
       if (leader === NO_NODE_ID) continue
       expect(isr).toContain(leader)
-      expect([leader, isActive({ brokers, controllers: new Map() }, leader)]).toEqual([
-        leader,
-        true,
-      ])
+      expect(isr.filter((id) => !isActive({ brokers, controllers: new Map() }, id))).toEqual([])
     }
   }
 }
@@ -198,6 +202,7 @@ test.each([false, true])(
           expect(before.topics.size).toBe(TOPICS.length)
           // Checks as well that a replay of the log is the image that was decided.
           bench.run(operation)
+          if (given.kind.startsWith('stale')) expect(bench.image.offset).toBe(before.offset)
           expectSound(bench.image, usesElr)
           for (const { id, partitions } of bench.image.topics.values()) {
             const earlier = before.topics.byId(id)!.partitions
