@@ -83,7 +83,9 @@ function targetsOf(change: PartitionChange): Targets {
   if (!change.usesEligibleLeaderReplicas) return { ...targets, eligible: eligibleLeaderReplicas }
   if (isr.length >= change.minInsyncReplicas) return { ...targets, eligible: [] }
   const candidates = new Set([...eligibleLeaderReplicas, ...partition.isr])
-  const eligible = [...candidates].filter((id) => !isr.includes(id) && id !== uncleanReplica)
+  const eligible = [...candidates].filter(
+    (id) => targets.replicas.includes(id) && !isr.includes(id) && id !== uncleanReplica,
+  )
   return { ...targets, eligible }
 }
 

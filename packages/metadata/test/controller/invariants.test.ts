@@ -214,3 +214,11 @@ test.each([false, true])(
     )
   },
 )
+
+test('a replica that a move removes is not eligible, even below min.insync.replicas', () => {
+  const bench = cluster(true)
+  bench.run(configuring('on-2', 'min.insync.replicas', '2'))
+  bench.run(moving({ kind: 'move', broker: 1, topic: 'on-2', partition: 1, ids: [3], number: 0 }))
+  const partition = bench.image.topics.byName('on-2')!.partitions[1]
+  expect(partition).toMatchObject({ replicas: [3], eligibleLeaderReplicas: [] })
+})
