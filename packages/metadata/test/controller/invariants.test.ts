@@ -37,6 +37,7 @@ import { ControllerBench, plainRules, registrationOf } from '../support/controll
 import { level } from '../support/records.ts'
 
 const BROKERS = [1, 2, 3, 4]
+const MIN_IN_SYNC_MAX = 3
 const TOPICS = ['on-1', 'on-2', 'on-3', 'on-4']
 
 const ids = fc.uniqueArray(fc.constantFrom(...BROKERS), { minLength: 1 })
@@ -163,7 +164,11 @@ function operationOf(image: MetadataImage, given: Step): ControllerOperation<unk
     case 'unclean':
       return configuring(given.topic, 'unclean.leader.election.enable', `${given.number > 2}`)
     default:
-      return configuring(given.topic, 'min.insync.replicas', `${1 + (given.number % 3)}`)
+      return configuring(
+        given.topic,
+        'min.insync.replicas',
+        `${1 + (given.number % MIN_IN_SYNC_MAX)}`,
+      )
   }
 }
 
@@ -173,6 +178,8 @@ function expectSound({ cluster: { brokers }, topics }: MetadataImage, usesElr: b
       expect(new Set(replicas).size).toBe(replicas.length)
       expect(replicas).toEqual(expect.arrayContaining([...isr, ...elr]))
       expect(isr.filter((id) => elr.includes(id))).toEqual([])
+      // Such an ISR commits records that other replicas lack.
+      if (isr.length >= MIN_IN_SYNC_MAX) expect(elr).toEqual([])
       if (!usesElr) expect([elr, isr.length > 0]).toEqual([[], true])
       if (leader === NO_NODE_ID) continue
       expect(isr).toContain(leader)
