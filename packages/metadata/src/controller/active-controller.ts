@@ -85,6 +85,8 @@ export class ActiveController implements Controller, LoadedController {
   #watch: SessionWatch | undefined
   #duties: Duties | undefined
   #lastWriteMs: number
+  /** Of the last record that was written, until the node's image has it. */
+  #uncommittedOffset: Offset | undefined
   #waiters: Waiter[]
 
   constructor(options: ActiveControllerOptions) {
@@ -95,6 +97,7 @@ export class ActiveController implements Controller, LoadedController {
     this.#watch = undefined
     this.#duties = undefined
     this.#lastWriteMs = 0
+    this.#uncommittedOffset = undefined
     this.#waiters = []
   }
 
@@ -137,6 +140,7 @@ export class ActiveController implements Controller, LoadedController {
     this.#duties?.end()
     this.#options.missing?.resign()
     this.#sessions.clear()
+    this.#uncommittedOffset = undefined
     this.#waiters = []
     for (const waiter of waiters) waiter.refused(ErrorCode.NOT_CONTROLLER)
   }
@@ -164,8 +168,8 @@ export class ActiveController implements Controller, LoadedController {
     }
     this.#heard(decision, lastOffset)
     if (decision.rest !== undefined) return this.#submitLater(decision.rest, refuse)
-    // What a decision read may not be committed yet: its answer waits for that.
-    const awaited = lastOffset ?? this.#waiters.at(-1)?.lastOffset
+    // The answer also waits for what the decision has read, and for what its earlier parts have written.
+    const awaited = this.#uncommittedOffset
     if (awaited === undefined) return answer(decision.response)
     return this.#answerAt(awaited, decision.response, refuse)
   }
@@ -179,6 +183,7 @@ export class ActiveController implements Controller, LoadedController {
     if (log === undefined) return
     // Records of a later leader may stand where ours did.
     if (image.leaderEpoch > log.epoch) return this.resign()
+    if (image.offset >= (this.#uncommittedOffset ?? Infinity)) this.#uncommittedOffset = undefined
     while (this.#waiters.length > 0 && this.#waiters[0]!.lastOffset <= image.offset) {
       const waiter = this.#waiters.shift()!
       this.sums.commits++
@@ -203,6 +208,7 @@ export class ActiveController implements Controller, LoadedController {
 
   #write(log: DecisionLog, decision: Decision<unknown> | PartialDecision<unknown>): Offset {
     const lastOffset = log.write(decision)
+    this.#uncommittedOffset = lastOffset
     this.sums.records += decision.records.length
     this.#lastWriteMs = this.#options.clock.monotonicMs()
     return lastOffset

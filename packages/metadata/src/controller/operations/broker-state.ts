@@ -72,11 +72,15 @@ export function unfenceBroker(brokerId: NodeId): ControllerOperation<void> {
       const broker = image.cluster.brokers.get(brokerId)
       assert(broker !== undefined, `broker ${brokerId} is registered`)
       if (!broker.isFenced) return nothing
-      const joining = { event: { joining: brokerId }, concerns: isLeaderless }
+      // In later parts the image alone says who may lead: the broker may have been fenced again.
+      const eventIn = (latest: MetadataImage): PartitionsEvent => ({
+        event: latest === image ? { joining: brokerId } : {},
+        concerns: isLeaderless,
+      })
       return beforePartitions(
         name,
         [change(broker, { fenced: NO }, FENCED_VERSION)],
-        (latest) => registrationOf(latest, broker) && joining,
+        eventIn,
       ).decide(image, context)
     },
   }

@@ -1,0 +1,56 @@
+import { Completion, nodeId } from '@samsa/base'
+import {
+  alterPartitionRequest,
+  alterPartitionRequestTopic,
+  alterPartitionRequestTopicPartition,
+  alterPartitionResponse,
+  ErrorCode,
+} from '@samsa/protocol'
+import { testUuid } from '@samsa/testkit/by-hand'
+import { expect, test } from 'vitest'
+import { alterPartition } from '../../src/controller/operations/alter-partition.ts'
+import { fenceBroker, unfenceBroker } from '../../src/controller/operations/broker-state.ts'
+import { TURN_PARTITIONS_MAX } from '../../src/controller/parts.ts'
+import { ControllerBench, unrefused } from '../support/controller-bench.ts'
+import { partition, topic } from '../support/records.ts'
+
+const topicId = testUuid(1)
+const indexes = Array.from({ length: TURN_PARTITIONS_MAX + 1 }, (_, index) => index)
+
+/** One partition more than a turn decides on, all led by broker 1. */
+function benchWith(replicas: number[]): ControllerBench {
+  const bench = new ControllerBench().addBrokers(2)
+  const fields = { replicas, isr: replicas, directories: [] }
+  bench.write([topic('a', topicId), ...indexes.map((index) => partition(topicId, index, fields))])
+  return bench
+}
+
+test('a smaller ISR is not acknowledged before it is committed, though the last turn writes nothing', async () => {
+  const { clock, controller, image } = benchWith([1, 2])
+  const partitions = indexes.map((partitionIndex) => {
+    const newIsr = partitionIndex < TURN_PARTITIONS_MAX ? [1] : [1, 2]
+    return alterPartitionRequestTopicPartition({ partitionIndex, newIsr })
+  })
+  const request = alterPartitionRequest({
+    brokerId: 1,
+    brokerEpoch: image.cluster.brokers.get(nodeId(1))!.epoch,
+    topics: [alterPartitionRequestTopic({ topicId, partitions })],
+  })
+  const { response } = controller.submit(alterPartition(request), (errorCode) =>
+    alterPartitionResponse({ errorCode }),
+  )
+  clock.turn()
+  controller.resign()
+  const { errorCode } = response instanceof Completion ? await response.toPromise() : response
+  expect(errorCode).toBe(ErrorCode.NOT_CONTROLLER)
+})
+
+test('a broker that is fenced while it is being elected is elected no further', () => {
+  const bench = benchWith([1])
+  bench.run(fenceBroker(nodeId(1)))
+  bench.controller.submit(unfenceBroker(nodeId(1)), unrefused)
+  bench.run(fenceBroker(nodeId(1)))
+  expect(bench.image.topics.byId(topicId)!.partitions.filter(({ leader }) => leader === 1)).toEqual(
+    [],
+  )
+})
