@@ -280,3 +280,27 @@ test('a dial tells a host that refuses from one that listens and from one that s
   })
   expect(answers).toEqual(['reached', 'refused', 'unknown', 'unknown'])
 })
+
+test('an address that was never reached neither hides nor delays a death', async () => {
+  const scene = new Scene()
+  scene.answers.set('outside', 'unknown')
+  await scene.register(2, 20, { hosts: ['inside', 'outside'] })
+  const connection = scene.connect(2, 20)
+  scene.lead()
+  scene.answers.set('inside', 'refused')
+  scene.answers.set('outside', Promise.withResolvers<DialAnswer>().promise)
+  connection.close()
+  await scene.clock.advance(100)
+  expect(scene.dead).toEqual(['2 20'])
+})
+
+test('a broker that dies while its unfencing commits is dialled', async () => {
+  const scene = new Scene()
+  scene.lead()
+  await scene.register(2, 20, { isFenced: true })
+  scene.answers.set('host-2', 'refused')
+  scene.connect(2, 20).close()
+  await scene.register(2, 20)
+  await scene.clock.advance(100)
+  expect(scene.dead).toEqual(['2 20'])
+})

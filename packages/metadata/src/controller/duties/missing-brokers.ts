@@ -1,4 +1,11 @@
-import type { Address, Clock, Logger, NodeId, Timer } from '@samsa/base'
+import {
+  type Address,
+  addressText,
+  type Clock,
+  type Logger,
+  type NodeId,
+  type Timer,
+} from '@samsa/base'
 import type { BrokerRegistrationImage, ClusterImage } from '../../image/image.ts'
 import type { Dial, DialAnswer } from './dial.ts'
 
@@ -43,7 +50,7 @@ export function isProvenDead(wasReached: boolean, answers: readonly DialAnswer[]
  * controller follows the registrations and tries their addresses, so that it knows whom it can reach. The
  * active one misses a broker that has no connection to it:
  *
- * | state | it connects | the connection of its last heartbeat ends | time passes | all its addresses refuse | another answer |
+ * | state | it connects | the connection of its last heartbeat ends | time passes | all addresses that were reached refuse | another answer |
  * | --- | --- | --- | --- | --- | --- |
  * | present | – | expected | – | – | – |
  * | expected | present | – | missed after 100 ms, and dialled | – | – |
@@ -139,7 +146,9 @@ export class MissingBrokers {
     }
     broker.isFenced = isFenced
     broker.addresses = endpoints
-    if (!opens || broker.wasReached) return
+    if (!opens) return
+    // Its connection may have ended while it was still fenced.
+    if (broker.wasReached) return this.#expect(broker, RETURN_MS_MAX)
     // It listens by now.
     broker.tries = 0
     this.#dialIn(broker, 0)
@@ -164,6 +173,20 @@ export class MissingBrokers {
     broker.timer = this.#options.clock.setTimer(delayMs, () => void this.#dial(broker))
   }
 
+  /**
+   * Dials all addresses, and answers for those that were reached before, if there are any. An address for
+   * clients outside may never answer here.
+   */
+  #dialAddresses({ addresses, reached }: RegisteredBroker): Promise<readonly DialAnswer[]> {
+    const answers = addresses.map(async (address) => {
+      const answer = await this.#options.dial(address)
+      if (answer === 'reached') reached.add(addressText(address))
+      return answer
+    })
+    const known = answers.filter((_, index) => reached.has(addressText(addresses[index]!)))
+    return Promise.all(known.length > 0 ? known : answers)
+  }
+
   async #dial(broker: RegisteredBroker): Promise<void> {
     broker.timer = undefined
     if (broker.wasReached && !this.#isAbsent(broker)) return
@@ -171,8 +194,7 @@ export class MissingBrokers {
     const { dials } = broker
     const { clock } = this.#options
     const sinceMs = clock.monotonicMs()
-    const answers = await Promise.all(broker.addresses.map((to) => this.#options.dial(to)))
-    if (answers.includes('reached')) broker.wasReached = true
+    const answers = await this.#dialAddresses(broker)
     const isForgotten = this.#registered.get(broker.brokerId) !== broker
     // What happened meanwhile has it dialled anew: these answers may be older than its absence.
     if (isForgotten || broker.timer !== undefined || broker.dials !== dials) return
@@ -200,8 +222,8 @@ class RegisteredBroker implements BrokerLife {
   isFenced: boolean
   /** This controller is active only since a moment ago: a living broker needs longer to find it than a dial takes. */
   isOnItsWay: boolean
-  /** It has answered on one of its addresses. */
-  wasReached: boolean
+  /** The addresses on which it has answered, as `host:port`. */
+  readonly reached: Set<string>
   /** To reach it for the first time, after the first one. */
   tries: number
   dials: number
@@ -213,10 +235,14 @@ class RegisteredBroker implements BrokerLife {
     this.addresses = endpoints
     this.isFenced = isFenced
     this.isOnItsWay = false
-    this.wasReached = false
+    this.reached = new Set()
     this.tries = 0
     this.dials = 0
     this.timer = undefined
+  }
+
+  get wasReached(): boolean {
+    return this.reached.size > 0
   }
 }
 
