@@ -95,10 +95,13 @@ export interface RaftClient {
    */
   append(epoch: LeaderEpoch, records: readonly MetadataRecord[]): Offset
 
+  /** Whether this node leads static voters that have all described themselves. */
+  canFinalizeVoters(): boolean
+
   /**
    * Raises `kraft.version` from 0 to 1: from then on the log says who votes, beginning with this node
    * at these addresses (KIP-853). Answers the offset of the last record that says so. Asserts that the
-   * version is 0 and that all voters have described themselves (`finalizableVoters`). Throws
+   * version is 0 and that all voters have described themselves (`canFinalizeVoters`). Throws
    * `RaftNotLeaderError` and `RaftLogFailedError` as `append` does.
    */
   finalizeVoters(epoch: LeaderEpoch, endpoints: readonly VoterEndpoint[]): Offset

@@ -19,14 +19,16 @@ export const updateFeaturesHandler: SharedHandler<UpdateFeaturesRequest, UpdateF
   isForController: () => true,
 
   admit(request, context) {
-    const { controller, nodeId } = context.services
+    const { controller, nodeId, quorum } = context.services
     const refusal = clusterRefusal(context, 'alter')
     if (refusal !== null) {
       const { errorCode, message } = refusal
       return answer(updateFeaturesResponse({ errorCode, errorMessage: message }))
     }
     const tellsFeatures = context.version <= FEATURES_VERSION_MAX
-    return controller.submit(updateFeatures({ request, nodeId, tellsFeatures }), (errorCode) =>
+    const hasUndescribedVoter = !quorum.canFinalizeVoters()
+    const operation = updateFeatures({ request, nodeId, tellsFeatures, hasUndescribedVoter })
+    return controller.submit(operation, (errorCode) =>
       updateFeaturesResponse({ errorCode, errorMessage: null }),
     )
   },

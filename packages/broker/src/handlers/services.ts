@@ -27,7 +27,12 @@ export interface ControllerServices {
   readonly controller: Controller
   readonly quorum: Pick<
     RaftClient,
-    'highWatermark' | 'leaderAndEpoch' | 'nodeId' | 'observerStates' | 'voterStates'
+    | 'canFinalizeVoters'
+    | 'highWatermark'
+    | 'leaderAndEpoch'
+    | 'nodeId'
+    | 'observerStates'
+    | 'voterStates'
   >
   /** This node's replica of the metadata log, as others ask it. */
   readonly raft: RaftService

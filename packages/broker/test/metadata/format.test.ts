@@ -89,6 +89,11 @@ test('features are written by name, those at level 0 are not', async () => {
 describe('what cannot be formatted', () => {
   const refusals: [string, Partial<FormatOptions>, new (...args: never[]) => Error][] = [
     ['a cluster id with a slash', { clusterId: 'a/b' }, FormatOptionError],
+    [
+      'eligible leader replicas at an old metadata.version',
+      { metadataVersion: 22, features: new Map([['eligible.leader.replicas.version', 1]]) },
+      FormatOptionError,
+    ],
     ['an empty cluster id', { clusterId: '' }, FormatOptionError],
     [
       'a level that is not finished',

@@ -1,6 +1,10 @@
 import { FeatureLevelError, MetadataVersionError } from './errors.ts'
 import type { FeaturesImage, MetadataImage } from './image.ts'
-import { METADATA_VERSION_MAX, METADATA_VERSION_MIN } from './metadata-version.ts'
+import {
+  ELIGIBLE_LEADER_REPLICAS,
+  METADATA_VERSION_MAX,
+  METADATA_VERSION_MIN,
+} from './metadata-version.ts'
 
 export const METADATA_VERSION = 'metadata.version'
 export const KRAFT_VERSION = 'kraft.version'
@@ -56,6 +60,18 @@ export function checkFeatures(features: FeaturesImage, tolerates: boolean): void
 }
 
 const NOT_SUPPORTED: { readonly min: number; readonly max: number } = { min: 0, max: 0 }
+
+/** Why a feature cannot have the level at that `metadata.version`, in Kafka's words; null when it can. */
+export function dependencyComplaint(
+  feature: string,
+  level: number,
+  metadataVersion: number,
+): string | null {
+  const isTurnedOn = feature === ELIGIBLE_LEADER_REPLICAS_VERSION && level > 0
+  if (!isTurnedOn || metadataVersion >= ELIGIBLE_LEADER_REPLICAS) return null
+  const needed = `${METADATA_VERSION} level ${ELIGIBLE_LEADER_REPLICAS}`
+  return `${feature} could not be set to ${level} because it depends on ${needed}`
+}
 
 /** KIP-966: partitions keep replicas that may lead although the ISR has lost them. */
 export function usesEligibleLeaderReplicas(features: FeaturesImage): boolean {

@@ -19,7 +19,7 @@ import {
 import type { BatchTools } from '@samsa/protocol'
 import { firstVoters, writeSnapshot } from '@samsa/raft'
 import { featureRecords, writeBootstrap } from './bootstrap.ts'
-import { checkFeatures, METADATA_VERSION } from './features.ts'
+import { checkFeatures, dependencyComplaint, METADATA_VERSION } from './features.ts'
 import type { InitialVoter } from './initial-voters.ts'
 import { holdsMovedMetadata, refuseOwnerlessData } from './ownerless-data.ts'
 import { partitionsWithData } from './partitions-with-data.ts'
@@ -150,6 +150,11 @@ function checkOptions({ clusterId, directories, metadataVersion, features }: For
   }
   const levels = new Map([...features, [METADATA_VERSION, metadataVersion] as const])
   checkFeatures({ metadataVersion, levels }, false)
+  for (const [feature, level] of features) {
+    const complaint = dependencyComplaint(feature, level, metadataVersion)
+    if (complaint !== null)
+      throw new FormatOptionError(`${complaint}: choose a later --release-version.`)
+  }
 }
 
 /** What a shell takes away or replaces would be part of the folder's name. */

@@ -11,7 +11,7 @@ const NO_EPOCH_BUMP_ON_ISR_SHRINK = 12
 const METADATA_TRANSACTIONS = 13
 const CONTROLLER_REGISTRATION = 15
 const DIRECTORY_ASSIGNMENT = 17
-const ELIGIBLE_LEADER_REPLICAS = 23
+export const ELIGIBLE_LEADER_REPLICAS = 23
 const CORDONED_DIRECTORIES = 30
 
 /** Levels that brought new records, or new fields in them. */

@@ -78,6 +78,10 @@ export class MemoryRaft implements RaftClient {
     return this.#push(epoch, records, [])
   }
 
+  canFinalizeVoters(): boolean {
+    return this.#kraftVersion === 0
+  }
+
   finalizeVoters(epoch: LeaderEpoch, endpoints: readonly VoterEndpoint[]): Offset {
     this.#kraftVersion = 1
     return this.#push(

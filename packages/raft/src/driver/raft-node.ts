@@ -16,6 +16,7 @@ import type { PartitionLog } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
 import {
   awaitedVoters,
+  finalizableVoters,
   type InboundId,
   initialState,
   isActive,
@@ -312,6 +313,10 @@ export class RaftNode implements RaftClient, RaftService {
       throw new RaftBatchTooLargeError(bytes.length, BATCH_BYTES_MAX)
     }
     return runner.append(place, bytes, records, [])
+  }
+
+  canFinalizeVoters(): boolean {
+    return finalizableVoters(this.#config, this.state) !== undefined
   }
 
   finalizeVoters(epoch: LeaderEpoch, endpoints: readonly VoterEndpoint[]): Offset {

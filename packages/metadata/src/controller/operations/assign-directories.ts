@@ -8,8 +8,8 @@ import {
   assignReplicasToDirsResponseDirectoryTopicPartition,
   ErrorCode,
 } from '@samsa/protocol'
-import { isDirectoryOnline } from '../../image/directory-ids.ts'
-import type { MetadataImage } from '../../image/image.ts'
+import { isDirectoryOnline, isReplicaOnDisk } from '../../image/directory-ids.ts'
+import type { MetadataImage, PartitionImage } from '../../image/image.ts'
 import { hasDirectoryAssignment } from '../../image/metadata-version.ts'
 import type { ElectionConfigs } from '@samsa/config'
 import type { ControllerOperation, MetadataRecord } from '../controller.ts'
@@ -117,12 +117,24 @@ class Assigning {
     const record = partitionChange({
       ...this.#ruled(topic, partitionId, moved),
       targetDirectories,
+      uncleanReplica: this.#mayBeEmpty(partition) ? this.#brokerId : undefined,
       targetIsr: this.#isOnline(directoryId)
         ? partition.isr
         : partition.isr.filter((id) => id !== this.#brokerId),
     })
     if (record !== undefined) this.records.push(record)
     return ErrorCode.NONE
+  }
+
+  /**
+   * The replica's directory was lost, and others have the committed records. The broker may have begun the
+   * replica anew, so it is no eligible leader any more, however cleanly the broker had stopped.
+   */
+  #mayBeEmpty(partition: PartitionImage): boolean {
+    if (isReplicaOnDisk(this.#image.cluster.brokers.get(this.#brokerId), partition)) return false
+    return [...partition.isr, ...partition.eligibleLeaderReplicas].some(
+      (id) => id !== this.#brokerId,
+    )
   }
 
   #isOnline(directoryId: Uuid): boolean {

@@ -11,6 +11,7 @@ import {
 } from '@samsa/protocol'
 import { type MetadataRecord, metadataRecord } from '@samsa/raft'
 import {
+  dependencyComplaint,
   ELIGIBLE_LEADER_REPLICAS_VERSION,
   KRAFT_VERSION,
   knownFeatures,
@@ -27,6 +28,8 @@ export interface UpdateFeaturesInput {
   readonly nodeId: NodeId
   /** Outcomes by feature are told (v0-1). */
   readonly tellsFeatures: boolean
+  /** A static voter has not told the leader its directory yet, so `kraft.version` cannot rise. */
+  readonly hasUndescribedVoter?: boolean
 }
 
 /** What a client allows (KIP-584). */
@@ -51,7 +54,7 @@ export function updateFeatures(
       const records: MetadataRecord[] = []
       let finalizedVoter: readonly EndpointImage[] | undefined
       for (const update of updatesOf(request)) {
-        const complaint = complaintAbout(update, image, nodeId)
+        const complaint = complaintAbout(update, image, input)
         if (complaint !== null) return { records: [], response: refused(complaint) }
         if (update.feature === ELIGIBLE_LEADER_REPLICAS_VERSION && update.level > 0) {
           records.unshift(...minInsyncRecords(image.configs, electionConfigs))
@@ -77,9 +80,13 @@ function updatesOf({ featureUpdates }: UpdateFeaturesRequest): Iterable<Update> 
 }
 
 /** Why a feature cannot have the level, in Kafka's words; null when it can. */
-function complaintAbout(update: Update, image: MetadataImage, nodeId: NodeId): string | null {
+function complaintAbout(
+  update: Update,
+  image: MetadataImage,
+  input: UpdateFeaturesInput,
+): string | null {
   const { feature, level, upgradeType } = update
-  const why = generalComplaint(update, image, nodeId)
+  const why = generalComplaint(update, image, input.nodeId) ?? unmetCondition(update, image, input)
   if (why !== null) return `Invalid update version ${level} for feature ${feature}. ${why}`
   const current = image.features.metadataVersion
   if (feature !== METADATA_VERSION || level >= current || !losesMetadata(current, level))
@@ -118,6 +125,20 @@ function generalComplaint(
   }
   const isKnown = feature === METADATA_VERSION || knownFeatures.includes(feature)
   return isKnown ? null : `Feature ${feature} not found.`
+}
+
+/** What the level needs and the cluster lacks, even with the other updates of the request. */
+function unmetCondition(
+  update: Update,
+  image: MetadataImage,
+  { hasUndescribedVoter = false, request }: UpdateFeaturesInput,
+): string | null {
+  if (hasUndescribedVoter && raisesKraftVersion(update, image)) {
+    return 'Not every voter has told the active controller its directory: start all controllers and ask again.'
+  }
+  const asked = request.featureUpdates.findLast(({ feature }) => feature === METADATA_VERSION)
+  const metadataVersion = asked?.maxVersionLevel ?? image.features.metadataVersion
+  return dependencyComplaint(update.feature, update.level, metadataVersion)
 }
 
 function raisesKraftVersion({ feature, level }: Update, { features }: MetadataImage): boolean {
