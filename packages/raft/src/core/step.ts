@@ -142,7 +142,10 @@ function onFailed(turn: Turn, to: OutboundId, failure: SendFailure): void {
   // No process of the leader runs: nobody has to wait for its silence to be long enough. Should it be
   // seen so only from here, the others still hear it and refuse.
   const isLeaderGone = role.name === 'follower' && failure === 'refused' && link.peerId === leaderId
-  if (isLeaderGone && turn.isElectable && !isLogBusy && !isStopping) toProspective(turn)
+  if (!isLeaderGone) return
+  if (turn.isElectable && !isLogBusy && !isStopping) return toProspective(turn)
+  // An observer begins leader discovery, and a voter that cannot stand now grants pre-votes.
+  turn.update({ role: { ...role, fetchDeadlineMs: Math.min(role.fetchDeadlineMs, turn.nowMs) } })
 }
 
 /**
