@@ -5,6 +5,7 @@ import {
   defaultLevels,
   formatDirectories,
   type FormatResult,
+  lookAtDirectory,
   METADATA_VERSION_MAX,
 } from '@samsa/metadata'
 import { directoriesOf, givenUpDirectories, metadataSettingsOf } from './directory-settings.ts'
@@ -33,6 +34,9 @@ export async function formatNode(options: FormatNodeOptions): Promise<FormatResu
   const { doors, metadataVersion = METADATA_VERSION_MAX, tools } = options
   const config = await locateDirectories(doors.disk, options.config)
   const { metadataDirectory, isChosen } = metadataSettingsOf(config)
+  // A formatted metadata directory knows its voters.
+  const { meta } = await lookAtDirectory(doors.disk, metadataDirectory)
+  const initialQuorum = options.initialQuorum ?? (meta === null ? undefined : 'found')
   return formatDirectories({
     disk: doors.disk,
     clock: doors.clock,
@@ -45,7 +49,7 @@ export async function formatNode(options: FormatNodeOptions): Promise<FormatResu
     nodeId: config.nodeId,
     metadataVersion,
     features: new Map([...defaultLevels(metadataVersion), ...(options.features ?? [])]),
-    initialVoters: initialVotersOf(config, options.initialQuorum),
+    initialVoters: initialVotersOf(config, initialQuorum),
     ignoresFormatted: options.ignoresFormatted ?? false,
     givenUp: givenUpDirectories(config),
     ...(options.prepare && { prepare: options.prepare }),

@@ -59,6 +59,13 @@ function votersOf(
 function isAlone({ bootstrapServers }: StaticConfig, endpoints: readonly Address[]): boolean {
   return (
     bootstrapServers.length === 1 ||
-    bootstrapServers.every(({ port }) => endpoints.some((own) => own.port === port))
+    bootstrapServers.every((server) => endpoints.some((own) => isSameListener(own, server)))
   )
+}
+
+const loopbackHosts: readonly string[] = ['localhost', '127.0.0.1', '::1']
+
+/** The port alone says nothing: controllers on hosts of their own usually all have the same one. */
+function isSameListener(own: Address, { host, port }: Address): boolean {
+  return port === own.port && (host === own.host || loopbackHosts.includes(host))
 }
