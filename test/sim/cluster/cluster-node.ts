@@ -150,7 +150,8 @@ export class ClusterNode {
   }
 }
 
-async function remove(disk: Disk, path: string): Promise<void> {
+/** A file, or a folder with all that is in it. */
+export async function remove(disk: Disk, path: string): Promise<void> {
   const status = await disk.status(path)
   if (status?.isDirectory !== true) return disk.unlink(path)
   for (const name of await disk.list(path)) await remove(disk, `${path}/${name}`)

@@ -93,7 +93,8 @@ export class BrokerPart {
       onMoved: (log) => this.#reports.placed(log),
     })
     watched.stage = 'registering'
-    await serving.listeners.server.start()
+    const bindsLate = this.#bindsLate()
+    if (!bindsLate) await serving.listeners.server.start()
     await this.#patiently('lets this broker join', this.#lifecycle.register())
     metadata.reader.subscribe(
       new RegistrationRenewal(this.#parts.nodeId, () => void this.#lifecycle.registerAgain()),
@@ -104,11 +105,26 @@ export class BrokerPart {
     followCordoned(nodeConfig, logs, () => this.#lifecycle.tell())
     // A new controller learns at once who is there.
     metadata.leaders.onChange(() => this.#lifecycle.tell())
+    // The controller misses a broker that has had no connection for 100 ms.
+    this.#heartbeats.onDisconnected = () => this.#lifecycle.tell()
     watched.stage = 'opening partitions'
     await serving.open()
+    if (bindsLate) await serving.listeners.server.start()
     await this.#patiently('opens this broker to clients', this.#lifecycle.open())
     await serving.replicas.whenSettled()
     this.#checkReach()
+  }
+
+  /**
+   * In a cluster the ports stay closed until the broker asks to be unfenced: clients go to other brokers, and
+   * the active controller sees that an earlier process is dead. That needs addresses that are known unbound.
+   */
+  #bindsLate(): boolean {
+    const { config, metadata, nodeId } = this.#parts
+    if (metadata.raft.voters().every((id) => id === nodeId)) return false
+    return registeredEndpoints(config, false, new Map()).every(
+      ({ host, port }) => host !== '' && port > 0,
+    )
   }
 
   #checkReach(): void {
@@ -153,6 +169,7 @@ export class BrokerPart {
       conditions: metadata.conditions,
       heartbeatMs,
       registrationMsMax,
+      onReplaced: (error) => metadata.fail(error),
       description: {
         clusterId,
         incarnationId,

@@ -242,6 +242,11 @@ export class NodeAssembly implements RunningNode {
       return voter === undefined ? `node ${id}` : `node ${id} at ${addressText(voter)}`
     }
     const told = (): string => {
+      const awaited = metadata.raft.awaitedVoters.map(nameOf)
+      if (awaited.length > 0) {
+        const why = 'the metadata log here is new, so it needs a leader or all voters'
+        return `waiting for the metadata quorum: ${why}; not heard from yet: ${awaited.join(', ')}`
+      }
       const voters = metadata.raft.voters().map(nameOf)
       return voters.length === 0
         ? 'waiting for the metadata quorum: nobody at controller.quorum.bootstrap.servers has answered yet'

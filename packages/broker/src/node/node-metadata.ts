@@ -69,6 +69,11 @@ export class NodeMetadata {
     return this.#failure.orRejected(work)
   }
 
+  /** Fails the node, and its start where that is under way. */
+  fail(error: Error): void {
+    this.#failure.happened(error)
+  }
+
   /** Whoever waits through `orFailed` is told so: others may take as long as they like. */
   giveUp(reason: Error): void {
     this.#failure.giveUp(reason)

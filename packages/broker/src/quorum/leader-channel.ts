@@ -45,12 +45,15 @@ export class LeaderChannel implements ControllerChannel {
   readonly #pauses: Set<() => void>
   #connection: ClientConnection | undefined
   #isClosed: boolean
+  /** Called when the connection has ended, unless this channel hung up itself. */
+  onDisconnected: () => void
 
   constructor(options: LeaderChannelOptions) {
     this.#options = options
     this.#pauses = new Set()
     this.#connection = undefined
     this.#isClosed = false
+    this.onDisconnected = () => {}
     this.#stopWatching = options.leaders.onChange(() => this.#leaderChanged())
   }
 
@@ -124,6 +127,9 @@ export class LeaderChannel implements ControllerChannel {
       requestMsMax: attemptMsMax,
       responseBytesMax: RESPONSE_BYTES_MAX,
     })
+    connection.onClosed = () => {
+      if (this.#connection === connection) this.onDisconnected()
+    }
     this.#connection = connection
     return connection
   }
@@ -139,8 +145,9 @@ export class LeaderChannel implements ControllerChannel {
   }
 
   #hangUp(): void {
-    this.#connection?.close()
+    const connection = this.#connection
     this.#connection = undefined
+    connection?.close()
   }
 
   #pause(ms: number): Promise<void> {

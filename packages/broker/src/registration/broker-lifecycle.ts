@@ -28,7 +28,7 @@ export interface BrokerDescription {
   readonly rack: string | null
   /** From the marker of a clean stop; −1 when there was none (KIP-966). */
   readonly previousBrokerEpoch: number
-  /** What other nodes and clients are told to dial. The listeners are bound. */
+  /** What other nodes and clients are told to dial. */
   endpoints(): readonly EndpointImage[]
   /** `directory.id` of each log directory that is online. */
   directories(): readonly Uuid[]
@@ -50,6 +50,8 @@ export interface BrokerLifecycleOptions {
   readonly heartbeatMs: number
   /** `initial.broker.registration.timeout.ms`. */
   readonly registrationMsMax: number
+  /** Another process has registered with this node id. The node has to stop: both would lead its partitions. */
+  readonly onReplaced: (error: RegistrationError) => void
 }
 
 /** Another process may still be known by this id: its session has to end first. */
@@ -72,6 +74,8 @@ const LOOK_MS = 100
  * | opening | let clients in | open, once the controller has let them in |
  * | open | let clients in | leaving: `leave` |
  * | leaving | take my partitions | gone, once the controller says that it may stop |
+ *
+ * A registered broker is gone as soon as the metadata has a later registration of another process.
  */
 type State = 'fenced' | 'gone' | 'leaving' | 'open' | 'opening' | 'unregistered'
 
@@ -132,8 +136,24 @@ export class BrokerLifecycle {
         clock.setTimer(REGISTER_AGAIN_MS, resolve)
       })
     }
+    void this.#watchForSuccessor()
     await conditions.when(({ cluster }) => cluster.brokers.get(nodeId)?.epoch === this.#brokerEpoch)
     if (this.#state === 'unregistered') this.#state = 'fenced'
+  }
+
+  async #watchForSuccessor(): Promise<void> {
+    const { conditions, description, nodeId, onReplaced } = this.#options
+    await conditions.when(({ cluster }) => {
+      const broker = cluster.brokers.get(nodeId)
+      if (broker === undefined) return false
+      return broker.epoch > this.#brokerEpoch && broker.incarnationId !== description.incarnationId
+    })
+    if (this.#state === 'gone') return
+    this.close()
+    const why = `another process has registered with node.id=${nodeId}`
+    onReplaced(
+      new RegistrationError(`Broker ${nodeId} stops: ${why}. Give each node an id of its own.`),
+    )
   }
 
   /** Says anew what it is, and stays as open as it was: there may be more room for it now. */
@@ -147,7 +167,10 @@ export class BrokerLifecycle {
     if (this.#state !== 'fenced') return
     this.#state = 'opening'
     this.tell()
-    await conditions.when(({ cluster }) => cluster.brokers.get(nodeId)?.isFenced === false)
+    await conditions.when(({ cluster }) => {
+      const broker = cluster.brokers.get(nodeId)
+      return broker?.epoch === this.#brokerEpoch && !broker.isFenced
+    })
     if (this.#state === 'opening') this.#state = 'open'
   }
 
@@ -240,7 +263,7 @@ export class BrokerLifecycle {
     this.#isBeating = false
     if (this.#state !== 'gone') this.#noteRefusal(response)
     if (response !== undefined) this.#answeredMs = this.#options.clock.monotonicMs()
-    if (this.#state === 'leaving' && (response === undefined || response.shouldShutDown)) {
+    if (this.#state === 'leaving' && endsShutdown(response)) {
       return this.#gone.resolve()
     }
     if (this.#state === 'gone') return
@@ -260,6 +283,15 @@ export class BrokerLifecycle {
       refusedHeartbeats[errorCode] ?? 'the controller does not take the heartbeats of this broker'
     this.#options.logger.log('warn', why, { error: errorName(errorCode) })
   }
+}
+
+/** A broker that is no longer registered has nothing to hand over. */
+function endsShutdown(response: BrokerHeartbeatResponse | undefined): boolean {
+  return (
+    response === undefined ||
+    response.shouldShutDown ||
+    response.errorCode === ErrorCode.STALE_BROKER_EPOCH
+  )
 }
 
 const refusedHeartbeats: Readonly<Record<number, string>> = {

@@ -62,6 +62,7 @@ beforeEach(() => {
     conditions,
     heartbeatMs: 2000,
     registrationMsMax: 1000,
+    onReplaced: () => {},
     description: {
       clusterId: 'c',
       incarnationId: testUuid(1),

@@ -1,0 +1,127 @@
+import { type Logger, silentLogger, uuid } from '@samsa/base'
+import { formatNode, loadStaticConfig, type RunningNode, startNode } from '@samsa/broker'
+import { ClientConnection } from '@samsa/client'
+import {
+  type Api,
+  describeQuorumApi,
+  describeQuorumRequest,
+  type DescribeQuorumRequest,
+  describeQuorumRequestTopic,
+  describeQuorumRequestTopicPartition,
+  CLUSTER_METADATA,
+  metadataApi,
+  metadataRequest,
+} from '@samsa/protocol'
+import { Simulation } from '@samsa/testkit'
+import { DATA, simulatedTools } from './simulated-node.ts'
+
+export const CLUSTER_ID: string = uuid('Xn4T2NfGSnq7zQqTzP3uWg')
+export const CONTROLLERS: readonly string[] = ['c1', 'c2', 'c3']
+const STATIC_VOTERS = 'controller.quorum.voters=1@c1:9093,2@c2:9093,3@c3:9093'
+
+export const quorumQuestion: DescribeQuorumRequest = describeQuorumRequest({
+  topics: [
+    describeQuorumRequestTopic({
+      topicName: CLUSTER_METADATA,
+      partitions: [describeQuorumRequestTopicPartition()],
+    }),
+  ],
+})
+
+const isController = (name: string): boolean => name.startsWith('c')
+
+/**
+ * Controllers and brokers with default settings, each on a host whose name gives role and node id: `c1` is a
+ * controller, `b4` a broker, and `b4-twin` another process with the same id.
+ */
+export class RoleCluster {
+  readonly simulation: Simulation = new Simulation({ seed: 1 })
+  /** Messages of all nodes, each behind the name of its host. */
+  readonly logged: string[] = []
+
+  /** Formats what is not formatted; resolves when the node serves. */
+  async start(name: string, quorum: string = STATIC_VOTERS): Promise<RunningNode> {
+    const host = this.simulation.host(name)
+    if (host.state !== 'running') host.restart()
+    const loaded = loadStaticConfig({
+      propertiesText: [
+        isController(name)
+          ? `process.roles=controller\nlisteners=CONTROLLER://${name}:9093`
+          : `process.roles=broker\nlisteners=PLAINTEXT://${name}:9092`,
+        `node.id=${name[1]}`,
+        'controller.listener.names=CONTROLLER',
+        `log.dirs=${DATA}`,
+        quorum,
+      ].join('\n'),
+    })
+    if (!loaded.ok) throw loaded.failure[0]!
+    const logger: Logger = {
+      ...silentLogger,
+      isEnabled: (level) => level === 'warn',
+      log: (_level, message) => void this.logged.push(`${name}: ${message}`),
+      child: () => logger,
+      atLevel: () => logger,
+    }
+    const options = { config: loaded.value, doors: host.doors, tools: simulatedTools() }
+    await formatNode({ ...options, clusterId: CLUSTER_ID, ignoresFormatted: true })
+    return startNode({ ...options, logger })
+  }
+
+  /** Starts the three controllers and these brokers, and returns the brokers. */
+  async startWith(...brokers: readonly string[]): Promise<RunningNode[]> {
+    await Promise.all(CONTROLLERS.map((name) => this.start(name)))
+    return Promise.all(brokers.map((name) => this.start(name)))
+  }
+
+  /** In the newest version, on a connection of its own. */
+  async ask<Request, Response>(
+    host: string,
+    api: Api<Request, Response>,
+    request: Request,
+  ): Promise<Response> {
+    const { clock, net } = this.simulation.host('client').doors
+    const connection = await ClientConnection.open(
+      { host, port: isController(host) ? 9093 : 9092 },
+      { net, clock, clientId: 'test', requestMsMax: 60_000, responseBytesMax: 1_000_000 },
+    )
+    try {
+      return await connection.send(api, connection.versionOf(api), request)
+    } finally {
+      connection.close()
+    }
+  }
+
+  /** Host of the active controller, asked through a broker. */
+  async activeController(broker: string): Promise<string> {
+    const described = await this.ask(broker, describeQuorumApi, quorumQuestion)
+    return `c${described.topics[0]!.partitions[0]!.leaderId}`
+  }
+
+  /** Ids of the unfenced brokers, as that broker has them. */
+  async unfenced(broker: string): Promise<number[]> {
+    const { brokers } = await this.ask(broker, metadataApi, metadataRequest({ topics: [] }))
+    return brokers.map(({ nodeId }) => nodeId).sort((a, b) => a - b)
+  }
+
+  /** Simulated time. */
+  pass(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      this.simulation.after(ms, resolve)
+    })
+  }
+
+  /** Simulated milliseconds that the work takes. */
+  async timeOf(work: Promise<unknown>): Promise<number> {
+    const fromMs = this.simulation.nowMs
+    await work
+    return this.simulation.nowMs - fromMs
+  }
+}
+
+/** The body of a test that runs in a cluster of its own. */
+export function inCluster(play: (cluster: RoleCluster) => Promise<void>): () => Promise<void> {
+  return () => {
+    const cluster = new RoleCluster()
+    return cluster.simulation.complete(() => play(cluster))
+  }
+}
