@@ -12,7 +12,8 @@ import { clusterRefusal } from '../answers/authorized-operations.ts'
 
 /**
  * AlterPartitionReassignments, v0-1 (KIP-455, KIP-860). Decided by the controller. A move to a broker
- * that is registered and down begins, and goes on until it is cancelled or the broker is back.
+ * that is registered and down begins, and goes on until it is cancelled or the broker is back. A move
+ * to a broker that serves is refused.
  */
 export const alterPartitionReassignmentsHandler: SharedHandler<
   AlterPartitionReassignmentsRequest,
@@ -31,6 +32,7 @@ export const alterPartitionReassignmentsHandler: SharedHandler<
       return answer(alterPartitionReassignmentsResponse({ errorMessage: '' }))
     }
     if (request.timeoutMs <= 0) return answer(refused(ErrorCode.REQUEST_TIMED_OUT))
-    return context.services.controller.submit(alterPartitionReassignments(request), refused)
+    const operation = alterPartitionReassignments(request, { allowsCopying: false })
+    return context.services.controller.submit(operation, refused)
   },
 }
