@@ -52,7 +52,7 @@ import { assignReplicasToDirsHandler } from './073-assign-replicas-to-dirs.ts'
 import { listConfigResourcesHandler } from './074-list-config-resources.ts'
 import { describeTopicPartitionsHandler } from './075-describe-topic-partitions.ts'
 import { addRaftVoterHandler } from './080-add-raft-voter.ts'
-import { removeRaftVoterHandler } from './081-remove-raft-voter.ts'
+import { fixedVotersHandler, removeRaftVoterHandler } from './081-remove-raft-voter.ts'
 import { updateRaftVoterHandler } from './082-update-raft-voter.ts'
 import type { QuorumServices } from './quorum-handler.ts'
 
@@ -134,7 +134,7 @@ export const controllerHandlers: readonly AnyHandler<ControllerServices>[] = [
   allocateProducerIdsHandler,
   controllerRegistrationHandler,
   assignReplicasToDirsHandler,
-  removeRaftVoterHandler,
+  fixedVotersHandler,
   updateRaftVoterHandler,
 ]
 
