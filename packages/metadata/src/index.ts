@@ -1,4 +1,8 @@
-export type { AlteredResource, ConfigResource } from './configs/alter/alter-resource.ts'
+export {
+  type AlteredResource,
+  alterResource,
+  type ConfigResource,
+} from './configs/alter/alter-resource.ts'
 export {
   alterOperation,
   applied,
@@ -29,7 +33,12 @@ export {
   noProducerIds,
   type ProducerIdsBlock,
 } from './controller/operations/allocate-producer-ids.ts'
-export { alterConfigs, refuseToAlter } from './controller/operations/alter-configs.ts'
+export {
+  alterConfigs,
+  type AlterConfigsInput,
+  type AlterOutcome,
+  refuseToAlter,
+} from './controller/operations/alter-configs.ts'
 export { alterPartition } from './controller/operations/alter-partition.ts'
 export {
   alterPartitionReassignments,

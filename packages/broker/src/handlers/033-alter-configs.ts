@@ -1,8 +1,9 @@
 import { alterConfigsApi, alterConfigsResponse } from '@samsa/protocol'
 import type { AlterConfigsRequest, AlterConfigsResponse } from '@samsa/protocol'
-import { alterConfigs, alterOperation, refuseToAlter } from '@samsa/metadata'
+import { type AlteredResource, alterOperation } from '@samsa/metadata'
 import { resourcesToReplace } from '../answers/requested-resources.ts'
-import type { SharedHandler } from './services.ts'
+import type { SharedContext, SharedHandler } from './services.ts'
+import { admitAlteration, isForwardedWhole } from '../answers/split-alteration.ts'
 
 const SET = alterOperation.set
 
@@ -13,22 +14,26 @@ const SET = alterOperation.set
 export const alterConfigsHandler: SharedHandler<AlterConfigsRequest, AlterConfigsResponse> = {
   api: alterConfigsApi,
   versions: [0, 2],
-  isForController: () => true,
+  isForController: (request, context) => isForwardedWhole(context, resourcesOf(request, context)),
 
   admit(request, context) {
-    const { config, controller } = context.services
-    const resources = request.resources.map(({ resourceType, resourceName, configs }) => ({
-      resourceType,
-      resourceName,
-      configs: configs.map(({ name, value }) => ({ name, value, configOperation: SET })),
-    }))
+    const { config } = context.services
     const input = {
-      resources: resourcesToReplace(context, resources),
+      resources: resourcesOf(request, context),
       validateOnly: request.validateOnly,
       startup: config.startup,
       respond: (responses: AlterConfigsResponse['responses']) =>
         alterConfigsResponse({ responses }),
     }
-    return controller.submit(alterConfigs(input), (errorCode) => refuseToAlter(input, errorCode))
+    return admitAlteration(context, alterConfigsApi, request, input)
   },
+}
+
+function resourcesOf(request: AlterConfigsRequest, context: SharedContext): AlteredResource[] {
+  const resources = request.resources.map(({ resourceType, resourceName, configs }) => ({
+    resourceType,
+    resourceName,
+    configs: configs.map(({ name, value }) => ({ name, value, configOperation: SET })),
+  }))
+  return resourcesToReplace(context, resources)
 }

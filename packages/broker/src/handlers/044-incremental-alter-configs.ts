@@ -3,10 +3,9 @@ import type {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
 } from '@samsa/protocol'
-import { resourceType } from '@samsa/config'
 import { resourcesToAlter } from '../answers/requested-resources.ts'
-import { alterConfigs, refuseToAlter } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
+import { admitAlteration, isForwardedWhole } from '../answers/split-alteration.ts'
 
 /**
  * IncrementalAlterConfigs, v0-1: topics, this broker, all brokers, groups, client metrics and this
@@ -18,12 +17,12 @@ export const incrementalAlterConfigsHandler: SharedHandler<
 > = {
   api: incrementalAlterConfigsApi,
   versions: [0, 1],
-  // Levels of loggers are this process's own.
-  isForController: ({ resources }) =>
-    resources.every((resource) => resource.resourceType !== resourceType.brokerLogger),
+  isForController: ({ resources }, context) =>
+    isForwardedWhole(context, resourcesToAlter(context, resources, true)),
 
-  admit({ resources, validateOnly }, context) {
-    const { config, controller } = context.services
+  admit(request, context) {
+    const { resources, validateOnly } = request
+    const { config } = context.services
     const input = {
       resources: resourcesToAlter(context, resources, validateOnly),
       validateOnly,
@@ -31,6 +30,6 @@ export const incrementalAlterConfigsHandler: SharedHandler<
       respond: (responses: IncrementalAlterConfigsResponse['responses']) =>
         incrementalAlterConfigsResponse({ responses }),
     }
-    return controller.submit(alterConfigs(input), (errorCode) => refuseToAlter(input, errorCode))
+    return admitAlteration(context, incrementalAlterConfigsApi, request, input)
   },
 }

@@ -118,7 +118,7 @@ export class Dispatcher<Services extends DispatcherServices> {
       if (!isTooMuch || handler.mayWantNoAnswer === true) return active.close(error.message)
       return this.#answer(active, handler.api.refusal(ErrorCode.INVALID_REQUEST, version))
     }
-    if (handler.isForController?.(request) === true) {
+    if (handler.isForController?.(request, active.context) === true) {
       // An interceptor is asked before the request leaves this node.
       if (this.#intercept !== undefined) return this.#run(active, request)
       if (this.#forward(active, request)) return
@@ -193,7 +193,7 @@ export class Dispatcher<Services extends DispatcherServices> {
     const request = { api: handler.api, version, clientId, body }
     return this.#intercept(request, () => {
       const decideHere = (): Admission<unknown> => handler.admit(body, context)
-      if (handler.isForController?.(body) !== true) return decideHere()
+      if (handler.isForController?.(body, context) !== true) return decideHere()
       const forwarded = this.#forwarder?.forward(active.frameBytes, connection)
       return forwarded === undefined
         ? decideHere()

@@ -31,7 +31,7 @@ export interface Handler<Request, Response, in Services> {
    * Whether the active controller decides the request: where that is another node, it is passed on to it.
    * `admit` is called all the same where no controller answers in time, and says so in the API's words.
    */
-  isForController?(request: Request): boolean
+  isForController?(request: Request, context: RequestContext<Services>): boolean
   /**
    * Called synchronously, in arrival order of the connection. The frame behind `view` fields lives
    * until effect and response have both settled.

@@ -73,6 +73,8 @@ export class InnerRequests<Services> {
     const { api, header, reader } = negotiated
     const { correlationId, requestApiVersion: version } = header
     const served = this.#table.get(api.key)!
+    // Votes, heartbeats and Envelopes belong to the connection that they came on.
+    if (served.handler.isForController === undefined) return refused(ErrorCode.INVALID_REQUEST)
     let request: unknown
     try {
       request = api.request.decode(reader, version)

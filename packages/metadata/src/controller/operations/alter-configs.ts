@@ -80,12 +80,15 @@ function respond<Response>(
   return input.respond(outcomes)
 }
 
-/** What every resource is answered where this node cannot decide. */
+/** The answer where this node cannot decide. Resources that have an outcome keep it. */
 export function refuseToAlter<Response>(
   input: AlterConfigsInput<Response>,
   errorCode: number,
 ): Response {
-  return respond(input, () => ({ errorCode, message: '' }))
+  return respond(input, (index) => {
+    const { outcome = { errorCode, message: '' } } = input.resources[index]!
+    return outcome
+  })
 }
 
 /**

@@ -1,0 +1,81 @@
+import { type Admission, answer, Completion } from '@samsa/base'
+import { layersOf, resourceType } from '@samsa/config'
+import {
+  alterConfigs,
+  type AlterConfigsInput,
+  type AlteredResource,
+  type AlterOutcome,
+  alterResource,
+  type ControllerChannel,
+  refuseToAlter,
+} from '@samsa/metadata'
+import { type Api, ErrorCode } from '@samsa/protocol'
+import type { SharedContext, SharedServices } from '../handlers/services.ts'
+
+/*
+ * Only a broker itself knows its loggers and the configuration that it was started with. It answers for
+ * the loggers and for invalid values of its own; the active controller decides the other resources.
+ */
+
+/** Whether a request can go to the active controller as it is. */
+export function isForwardedWhole(
+  context: SharedContext,
+  resources: readonly AlteredResource[],
+): boolean {
+  return resources.every((resource) => validated(context, resource).outcome === undefined)
+}
+
+/** Admits AlterConfigs or IncrementalAlterConfigs; `input` has the resources of `request`, in their order. */
+export function admitAlteration<
+  Request extends { readonly resources: readonly unknown[] },
+  Response extends { readonly responses: readonly AlterOutcome[] },
+>(
+  context: SharedContext,
+  api: Api<Request, Response>,
+  request: Request,
+  input: AlterConfigsInput<Response>,
+): Admission<Response> {
+  const channel = remoteController(context.services)
+  if (channel === undefined) {
+    return context.services.controller.submit(alterConfigs(input), (errorCode) =>
+      refuseToAlter(input, errorCode),
+    )
+  }
+  const resources = input.resources.map((resource) => validated(context, resource))
+  const local = refuseToAlter({ ...input, resources }, ErrorCode.REQUEST_TIMED_OUT)
+  const isOpen = (index: number): boolean => resources[index]!.outcome === undefined
+  const open = request.resources.filter((_, index) => isOpen(index))
+  // A request that is open as a whole was forwarded already, and no controller has answered.
+  if (open.length === 0 || open.length === resources.length) return answer(local)
+  const effect = new Completion<void>()
+  const response = channel.ask(api, { ...request, resources: open }).map((remote) => {
+    effect.resolve()
+    const decided = new Map(remote?.responses.map((outcome) => [keyOf(outcome), outcome]))
+    return input.respond(local.responses.map((outcome) => decided.get(keyOf(outcome)) ?? outcome))
+  })
+  return { effect, response }
+}
+
+const keyOf = (outcome: AlterOutcome): string => `${outcome.resourceType} ${outcome.resourceName}`
+
+/** Undefined on the active controller, and on the listeners of controllers. */
+function remoteController({
+  nodeId,
+  quorum,
+  toController,
+}: SharedServices & { readonly toController?: ControllerChannel }): ControllerChannel | undefined {
+  if (toController === undefined) return undefined
+  return quorum.leaderAndEpoch().leaderId === nodeId ? undefined : toController
+}
+
+/** With the refusal as its outcome, where the resource is this broker and the values do not fit it. */
+function validated({ services }: SharedContext, resource: AlteredResource): AlteredResource {
+  const isOwn =
+    resource.resourceType === resourceType.broker &&
+    resource.resourceName === String(services.nodeId)
+  if (!isOwn || resource.outcome !== undefined) return resource
+  const [image, { startup }] = [services.metadata.image(), services.config]
+  const layers = layersOf(startup, image.configs)
+  const values = alterResource(image, startup, layers, resource, resource.alteration)
+  return values.ok ? resource : { ...resource, outcome: values.failure }
+}

@@ -1,0 +1,177 @@
+import {
+  alterConfigsApi,
+  alterConfigsRequest,
+  alterPartitionReassignmentsApi,
+  alterPartitionReassignmentsRequest,
+  alterPartitionReassignmentsRequestTopic,
+  alterPartitionReassignmentsRequestTopicPartition,
+  createTopicsApi,
+  createTopicsRequest,
+  createTopicsRequestTopic,
+  createTopicsRequestTopicAssignment,
+  describeQuorumApi,
+  envelopeApi,
+  envelopeRequest,
+  ErrorCode,
+  incrementalAlterConfigsApi,
+  incrementalAlterConfigsRequest,
+  incrementalAlterConfigsRequestResource,
+  type IncrementalAlterConfigsRequestResource,
+  incrementalAlterConfigsRequestResourceConfig,
+  metadataApi,
+  metadataRequest,
+  removeRaftVoterApi,
+  removeRaftVoterRequest,
+  updateFeaturesApi,
+  updateFeaturesRequest,
+  updateFeaturesRequestFeatureUpdate,
+} from '@samsa/protocol'
+import { expect, test } from 'vitest'
+import {
+  CLUSTER_ID,
+  CONTROLLERS,
+  inCluster,
+  quorumQuestion,
+  type RoleCluster,
+} from './support/role-cluster.ts'
+
+const { NONE, INVALID_REQUEST } = ErrorCode
+const resourceType = { topic: 2, broker: 4, brokerLogger: 8 } as const
+
+function setting(
+  type: number,
+  resourceName: string,
+  name: string,
+  value: string,
+): IncrementalAlterConfigsRequestResource {
+  const configs = [incrementalAlterConfigsRequestResourceConfig({ name, value })]
+  return incrementalAlterConfigsRequestResource({ resourceType: type, resourceName, configs })
+}
+
+async function alter(
+  cluster: RoleCluster,
+  host: string,
+  ...resources: IncrementalAlterConfigsRequestResource[]
+): Promise<number[]> {
+  const request = incrementalAlterConfigsRequest({ resources })
+  const { responses } = await cluster.ask(host, incrementalAlterConfigsApi, request)
+  return responses.map(({ errorCode }) => errorCode)
+}
+
+async function finalizeVoters(cluster: RoleCluster): Promise<number> {
+  const featureUpdates = [
+    updateFeaturesRequestFeatureUpdate({ feature: 'kraft.version', maxVersionLevel: 1 }),
+  ]
+  return (await cluster.ask('b4', updateFeaturesApi, updateFeaturesRequest({ featureUpdates })))
+    .errorCode
+}
+
+test(
+  'every node changes the levels of its own loggers',
+  inCluster(async (cluster) => {
+    await cluster.startWith('b4')
+    for (const host of ['b4', ...CONTROLLERS]) {
+      const level = setting(resourceType.brokerLogger, host[1]!, 'kafka.log', 'ERROR')
+      expect(await alter(cluster, host, level)).toEqual([NONE])
+    }
+  }),
+)
+
+test(
+  'a broker validates its own configs, and the controller decides the rest of the request',
+  inCluster(async (cluster) => {
+    await cluster.startWith('b4')
+    const threads = (count: number) =>
+      setting(resourceType.broker, '4', 'num.io.threads', String(count))
+    const defaults = setting(resourceType.broker, '', 'log.retention.ms', '5000')
+    const unknown = setting(resourceType.topic, 'none', 'retention.ms', '1')
+    const resources = [defaults, threads(100), unknown]
+    const codes = [NONE, INVALID_REQUEST, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]
+    expect(await alter(cluster, 'b4', ...resources)).toEqual(codes)
+    const { responses } = await cluster.ask(
+      'b4',
+      alterConfigsApi,
+      alterConfigsRequest({ resources: resources.slice(1) }),
+    )
+    expect(responses.map(({ errorCode }) => errorCode)).toEqual(codes.slice(1))
+    expect(await alter(cluster, 'b4', threads(9))).toEqual([NONE])
+  }),
+)
+
+test(
+  'an Envelope around a request that brokers do not forward is INVALID_REQUEST',
+  inCluster(async (cluster) => {
+    await cluster.startWith('b4')
+    const apiVersions = Buffer.from('0012000000000001ffff', 'hex')
+    const request = envelopeRequest({
+      requestData: { pieces: [apiVersions], sizeBytes: apiVersions.length },
+      requestPrincipal: Buffer.from('\0\0\u0005User\u0002a\0\0'),
+      clientHostAddress: Buffer.from([127, 0, 0, 1]),
+    })
+    const { errorCode } = await cluster.ask(
+      await cluster.activeController('b4'),
+      envelopeApi,
+      request,
+    )
+    expect(errorCode).toBe(INVALID_REQUEST)
+  }),
+)
+
+test(
+  'kraft.version does not rise while a voter is away, and does when it is back',
+  inCluster(async (cluster) => {
+    await cluster.startWith('b4')
+    const away = await cluster.activeController('b4')
+    cluster.simulation.host(away).kill('process')
+    await cluster.pass(5000)
+    expect(await finalizeVoters(cluster)).toBe(ErrorCode.INVALID_UPDATE_VERSION)
+    await cluster.start(away)
+    await cluster.pass(5000)
+    expect(await finalizeVoters(cluster)).toBe(NONE)
+  }),
+)
+
+test(
+  'RemoveRaftVoter is UNSUPPORTED_VERSION, since no voter could be added again',
+  inCluster(async (cluster) => {
+    await cluster.startWith('b4')
+    await cluster.pass(5000)
+    expect(await finalizeVoters(cluster)).toBe(NONE)
+    const { topics } = await cluster.ask('b4', describeQuorumApi, quorumQuestion)
+    const { currentVoters, leaderId } = topics[0]!.partitions[0]!
+    const { replicaDirectoryId: voterDirectoryId, replicaId: voterId } = currentVoters[0]!
+    const request = removeRaftVoterRequest({ clusterId: CLUSTER_ID, voterId, voterDirectoryId })
+    const { errorCode } = await cluster.ask(`c${leaderId}`, removeRaftVoterApi, request)
+    expect(errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION)
+  }),
+)
+
+test(
+  'a move to another running broker is INVALID_REPLICA_ASSIGNMENT; another order, or a move to a broker that is down, is carried out',
+  inCluster(async (cluster) => {
+    const [, , third] = await cluster.startWith('b4', 'b5', 'b6')
+    const assignments = [createTopicsRequestTopicAssignment({ brokerIds: [4, 5] })]
+    const topic = createTopicsRequestTopic({
+      name: 't',
+      numPartitions: -1,
+      replicationFactor: -1,
+      assignments,
+    })
+    await cluster.ask('b4', createTopicsApi, createTopicsRequest({ topics: [topic] }))
+    const move = async (replicas: number[]): Promise<number> => {
+      const partitions = [alterPartitionReassignmentsRequestTopicPartition({ replicas })]
+      const topics = [alterPartitionReassignmentsRequestTopic({ name: 't', partitions })]
+      const request = alterPartitionReassignmentsRequest({ topics })
+      const { responses } = await cluster.ask('b4', alterPartitionReassignmentsApi, request)
+      return responses[0]!.partitions[0]!.errorCode
+    }
+    expect(await move([4, 6])).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT)
+    expect(await move([5, 4])).toBe(NONE)
+    await third!.stop()
+    expect(await move([4, 6])).toBe(NONE)
+    await cluster.start('b6')
+    await cluster.pass(3000)
+    const { topics } = await cluster.ask('b4', metadataApi, metadataRequest({ topics: null }))
+    expect(topics[0]!.partitions).toMatchObject([{ replicaNodes: [4, 6], isrNodes: [4, 6] }])
+  }),
+)
