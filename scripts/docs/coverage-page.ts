@@ -44,8 +44,10 @@ const tail = `
 ## What does not, or not yet
 
 - PLAINTEXT. TLS, SASL, ACLs and quotas are planned.
-- Controllers may lose their vote, on their own listener, and get none later than at the first start: AddRaftVoter is
-  planned, and so is that brokers pass on RemoveRaftVoter. Apache Kafka's controllers may follow the metadata log.
+- Moves of partitions between brokers are planned: a new replica on a running broker is refused with
+  INVALID_REPLICA_ASSIGNMENT. Replicas may be reordered, dropped, or assigned to a broker that is down.
+- The voters are those of the first start: AddRaftVoter is planned, and RemoveRaftVoter is refused with
+  UNSUPPORTED_VERSION. Apache Kafka's controllers may follow the metadata log.
 - Consumers read from leaders alone: their rack is ignored (KIP-392).
 - Records of the message formats 0 and 1, which old data directories bring along, are read, and not copied to other nodes.
 - Transactions are planned: a transactional id gets an error that clients do not retry. Those that a data directory
