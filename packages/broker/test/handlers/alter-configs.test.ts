@@ -41,37 +41,34 @@ function told(client: ConfigClient, ...configurationKeys: string[]): unknown[] {
   return (results[0]?.configs ?? []).map((one) => [one.name, one.value, one.configSource])
 }
 
-test.each([0, 1, 2])(
-  'F11: AlterConfigs v%i sets a topic back to what it does not name',
-  (version) => {
-    const client = new ConfigClient()
-    client.cluster.createTopic('t')
-    client.cluster.configure(TOPIC, 't', {
-      'retention.ms': '12345678',
-      'flush.ms': '1000',
-      'cleanup.policy': 'compact',
-    })
-    const keys = ['cleanup.policy', 'flush.ms', 'max.message.bytes', 'retention.ms']
-    const before = told(client, ...keys)
-    const changes = { 'retention.ms': '999999', 'max.message.bytes': '2000000' }
+test.each([0, 1, 2])('AlterConfigs v%i sets a topic back to what it does not name', (version) => {
+  const client = new ConfigClient()
+  client.cluster.createTopic('t')
+  client.cluster.configure(TOPIC, 't', {
+    'retention.ms': '12345678',
+    'flush.ms': '1000',
+    'cleanup.policy': 'compact',
+  })
+  const keys = ['cleanup.policy', 'flush.ms', 'max.message.bytes', 'retention.ms']
+  const before = told(client, ...keys)
+  const changes = { 'retention.ms': '999999', 'max.message.bytes': '2000000' }
 
-    client.ask(alterConfigsHandler, topicRequest(changes, true), version)
-    expect(told(client, ...keys)).toEqual(before)
+  client.ask(alterConfigsHandler, topicRequest(changes, true), version)
+  expect(told(client, ...keys)).toEqual(before)
 
-    const { responses } = client.ask(alterConfigsHandler, topicRequest(changes), version)
-    expect(responses).toMatchObject([{ errorCode: 0, errorMessage: null, resourceName: 't' }])
-    expect(told(client, ...keys)).toEqual([
-      ['cleanup.policy', 'delete', 5],
-      ['flush.ms', '9223372036854775807', 5],
-      ['max.message.bytes', '2000000', 1],
-      ['retention.ms', '999999', 1],
-    ])
-    expect(client.config.topics.of('t')).toMatchObject({
-      maxMessageBytes: 2_000_000,
-      isCompacted: false,
-    })
-  },
-)
+  const { responses } = client.ask(alterConfigsHandler, topicRequest(changes), version)
+  expect(responses).toMatchObject([{ errorCode: 0, errorMessage: null, resourceName: 't' }])
+  expect(told(client, ...keys)).toEqual([
+    ['cleanup.policy', 'delete', 5],
+    ['flush.ms', '9223372036854775807', 5],
+    ['max.message.bytes', '2000000', 1],
+    ['retention.ms', '999999', 1],
+  ])
+  expect(client.config.topics.of('t')).toMatchObject({
+    maxMessageBytes: 2_000_000,
+    isCompacted: false,
+  })
+})
 
 test('a resource that AlterConfigs names twice is refused, and others of the request are not', () => {
   const client = new ConfigClient()

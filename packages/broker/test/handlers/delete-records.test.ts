@@ -34,7 +34,7 @@ async function cut(
 }
 
 test.each([0, 1, 2])(
-  'F08: v%i moves the log start up, never down, never past the end',
+  'v%i moves the log start up, never down, never past the end',
   async (version) => {
     await using node = await TestNode.start()
     await node.createTopic('t')
@@ -60,7 +60,7 @@ test.each([0, 1, 2])(
   },
 )
 
-test('F08: what was deleted stays deleted over a crash', async () => {
+test('what was deleted stays deleted over a crash', async () => {
   await using first = await TestNode.start()
   const id = await first.createTopic('t')
   const client = first.client()
@@ -76,7 +76,7 @@ test('F08: what was deleted stays deleted over a crash', async () => {
   expect((await listOffset(again, 't', -1)).offset).toBe(3)
 })
 
-test('F08: a topic that is only compacted keeps its records: error 44', async () => {
+test('a topic that is only compacted keeps its records: error 44', async () => {
   await using node = await TestNode.start()
   await node.createTopics({
     compacted: { configs: { 'cleanup.policy': 'compact' } },

@@ -86,7 +86,7 @@ test('the zero id, and a name in its place, are topics that nobody has', async (
   expect(told(await fetch(client, [['', 0, 0]]))).toEqual(['-0: error 3'])
 })
 
-test('F02: a fetch at the end waits for max_wait and no longer', async () => {
+test('a fetch at the end waits for max_wait and no longer', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -97,7 +97,7 @@ test('F02: a fetch at the end waits for max_wait and no longer', async () => {
   expect(told(await pending.answered())).toEqual(['t-0:'])
 })
 
-test('F02: a waiting fetch ends with the record that is produced meanwhile', async () => {
+test('a waiting fetch ends with the record that is produced meanwhile', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using reader = node.client()
@@ -110,7 +110,7 @@ test('F02: a waiting fetch ends with the record that is produced meanwhile', asy
   expect(node.wheel.count).toBe(timers)
 })
 
-test('F02: below min_bytes a fetch waits, and then gives what there is', async () => {
+test('below min_bytes a fetch waits, and then gives what there is', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -319,7 +319,7 @@ test('an unknown topic does not keep the others from waiting, but alone it is an
   expect(told(await pending.answered())).toEqual(['t-0:', 'nope-0: error 3', 't-7: error 3'])
 })
 
-test('F02: deleting the topic under waiting fetches ends them at once', async () => {
+test('deleting the topic under waiting fetches ends them at once', async () => {
   await using node = await TestNode.start()
   const id = await node.createTopic('t')
   await node.createTopic('u')

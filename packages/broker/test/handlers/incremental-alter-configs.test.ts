@@ -37,7 +37,7 @@ test.each([0, 1])('v%i changes what the node goes by', (version) => {
   expect(client.config.topics.of('t').log.retentionMs).toBe(604_800_000)
 })
 
-test('F11: keys that a change does not name stay as they are, with their source', () => {
+test('keys that a change does not name stay as they are, with their source', () => {
   const client = new ConfigClient()
   client.cluster.createTopic('t')
   client.cluster.configure(2, 't', {

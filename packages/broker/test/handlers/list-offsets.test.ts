@@ -23,7 +23,7 @@ async function fill(client: TestClient): Promise<void> {
   }
 }
 
-test('F03: a time gives the first record that is not older, with its own timestamp', async () => {
+test('a time gives the first record that is not older, with its own timestamp', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -49,7 +49,7 @@ test('F03: a time gives the first record that is not older, with its own timesta
   }
 })
 
-test('F03: on an emptied log a time gives nothing, and both ends are the log start', async () => {
+test('on an emptied log a time gives nothing, and both ends are the log start', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()

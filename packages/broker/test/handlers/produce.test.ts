@@ -372,7 +372,7 @@ test('requests of one connection are appended and answered in their order', asyn
   expect(read?.records?.sizeBytes).toBeGreaterThan(900_000)
 })
 
-test('F05: an idempotent producer whose state is gone goes on with any sequence', async () => {
+test('an idempotent producer whose state is gone goes on with any sequence', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()

@@ -29,14 +29,14 @@ import { isReachableAt, type Voter, voterOf, withoutVoter, withVoter } from './v
  * It ends when the record is committed; a leader that is no voter any more resigns then.
  */
 
-type Refusal = Pick<ChangeVotersResponse, 'error' | 'message'>
-const accepted: Refusal = { error: 'NONE', message: null }
+type ChangeResult = Pick<ChangeVotersResponse, 'error' | 'message'>
+const accepted: ChangeResult = { error: 'NONE', message: null }
 
 export function onAddRaftVoter(turn: Turn, from: InboundId, request: AddRaftVoterRequest): void {
   const { endpoints, isAnsweredWhenCommitted, timeoutMs, voter: key } = request
   const { config, nowMs, voters } = turn
   const api = 'AddRaftVoter'
-  const refuse = (refusal: Refusal): void => turn.reply(from, { api, ...refusal })
+  const refuse = (refusal: ChangeResult): void => turn.reply(from, { api, ...refusal })
 
   const peer = peerAt(config, key.id, endpoints)
   const refusal = changeRefusal(turn, key)
@@ -141,7 +141,7 @@ export function onRemoveRaftVoter(
 }
 
 /** Why the voters cannot be changed now; undefined when they can. */
-export function changeRefusal(turn: Turn, key: ReplicaKey): Refusal | undefined {
+export function changeRefusal(turn: Turn, key: ReplicaKey): ChangeResult | undefined {
   const { epoch, highWatermark, role, voters } = turn.state
   const error: RaftError = leaderError(turn.state, epoch)
   if (role.name !== 'leader' || error !== 'NONE') {
@@ -184,7 +184,7 @@ export function beginUnawaited(turn: Turn, voter: Voter): void {
   })
 }
 
-function answerChange(turn: Turn, refusal: Refusal): void {
+function answerChange(turn: Turn, refusal: ChangeResult): void {
   const { role } = turn.state
   if (role.name !== 'leader' || role.change === null) return
   const { change } = role
@@ -193,7 +193,7 @@ function answerChange(turn: Turn, refusal: Refusal): void {
   setChange(turn, { ...change, from: null, deadlineMs: Infinity })
 }
 
-function endChange(turn: Turn, refusal: Refusal): void {
+function endChange(turn: Turn, refusal: ChangeResult): void {
   answerChange(turn, refusal)
   setChange(turn, null)
 }
@@ -214,7 +214,7 @@ export function proceedWithChange(turn: Turn, { change }: Leader): void {
   }
   if (change.deadlineMs > turn.nowMs) return
   const message = 'The new voters were not committed in time; they may still be.'
-  const late: Refusal = { error: 'REQUEST_TIMED_OUT', message }
+  const late: ChangeResult = { error: 'REQUEST_TIMED_OUT', message }
   // What is in the log stays there, and bars the next change until it is committed.
   if (change.stage === 'asked') endChange(turn, late)
   else answerChange(turn, late)

@@ -12,7 +12,7 @@ export interface PendingBatch {
   readonly batch: CommittedBatch
 }
 
-export interface AppendQueueOptions {
+export interface QuorumAppendQueueOptions {
   readonly clock: Clock
   readonly log: PartitionLog
   readonly epoch: LeaderEpoch
@@ -36,8 +36,8 @@ export interface AppendQueueOptions {
  * | writing | waits | writing if some wait, else idle | what waits is written too | failed | what waits is dropped; stopped with the group |
  * | failed, stopped | dropped | – | – | – | – |
  */
-export class AppendQueue {
-  readonly #options: AppendQueueOptions
+export class QuorumAppendQueue {
+  readonly #options: QuorumAppendQueueOptions
   #waiting: PendingBatch[]
   /** Groups that are written or synced. */
   #underWay: number
@@ -46,7 +46,7 @@ export class AppendQueue {
   #linger: Timer | undefined
   #onIdle: (() => void)[]
 
-  constructor(options: AppendQueueOptions) {
+  constructor(options: QuorumAppendQueueOptions) {
     this.#options = options
     this.#waiting = []
     this.#underWay = 0

@@ -28,7 +28,7 @@ import { unmarkNew } from '../store/new-log.ts'
 import { writeQuorumState } from '../store/quorum-state.ts'
 import { SNAPSHOT_BYTES_MAX } from '../store/snapshot-files.ts'
 import type { RaftTransport } from '../transport.ts'
-import { AppendQueue } from './append-queue.ts'
+import { QuorumAppendQueue } from './append-queue.ts'
 import type { ListenerFeed } from './listener-feed.ts'
 
 export interface EffectRunnerOptions {
@@ -60,7 +60,7 @@ export class EffectRunner {
   #unmarked: Promise<void>
   /** Changes of the log other than a leader's appends. */
   #change: Promise<void>
-  #queue: AppendQueue | undefined
+  #queue: QuorumAppendQueue | undefined
   #nextOffset: Offset
   /** Where the log ended when it was last logged that nothing fetched continues it. */
   #refusedAt: number
@@ -205,7 +205,7 @@ export class EffectRunner {
     if (role.name !== 'leader' || own !== epoch) return
     log.beginEpoch(epoch)
     this.#nextOffset = log.view.endOffset
-    const queue = new AppendQueue({
+    const queue = new QuorumAppendQueue({
       clock,
       log: log.log,
       epoch,

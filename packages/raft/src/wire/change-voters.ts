@@ -97,18 +97,18 @@ export const removeRaftVoterWire: WireApi<
   }),
 }
 
-interface Refusal {
+interface WireResult {
   readonly errorCode: number
   readonly errorMessage: string | null
 }
 
 /** People ask these: they are told what is wrong. */
-function otherCluster(asked: string | null, { clusterId }: WireTerms): Refusal {
+function otherCluster(asked: string | null, { clusterId }: WireTerms): WireResult {
   const errorMessage = `This is the cluster ${clusterId}, and the request is for ${asked}.`
   return { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID, errorMessage }
 }
 
 /** Apache Kafka always has a word, for success too: NONE. */
-function writeAnswer({ error, message }: core.ChangeVotersResponse): Refusal {
+function writeAnswer({ error, message }: core.ChangeVotersResponse): WireResult {
   return { errorCode: codeOf(error), errorMessage: message ?? error }
 }
