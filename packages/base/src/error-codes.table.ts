@@ -321,8 +321,10 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     remedy: 'Send the request to the controller that leads now.',
   },
   RAFT_VOTERS: {
-    meaning: 'The only voter of the metadata quorum is this node with another directory.id.',
-    remedy: 'Write the directory.id that the message tells into meta.properties.',
+    meaning:
+      'The only voter of the metadata quorum is this node with another directory.id, or controller.quorum.voters leaves out several voters that the node last ran with.',
+    remedy:
+      'Write the directory.id that the message tells into meta.properties, or correct the list.',
   },
 
   STORAGE_ALREADY_FORMATTED: {

@@ -37,6 +37,8 @@ export {
   parseQuorumState,
   type QuorumState,
   readQuorumState,
+  parseStoredVoters,
+  readStoredVoters,
   writeQuorumState,
 } from './store/quorum-state.ts'
 export { RaftNode, type RaftNodeOptions, type SnapshotContent } from './driver/raft-node.ts'

@@ -1,4 +1,4 @@
-import { type Doors, type Logger, type Uuid, type Wheel, ZERO_UUID } from '@samsa/base'
+import { type Doors, type Logger, type NodeId, type Uuid, type Wheel, ZERO_UUID } from '@samsa/base'
 import type { PartitionLog } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
 import {
@@ -7,6 +7,8 @@ import {
   type MetadataRecord,
   RaftNode,
   type RaftTransport,
+  RaftVotersError,
+  readStoredVoters,
   type SnapshotRetention,
 } from '@samsa/raft'
 import type { RaftConfig, Voter } from '@samsa/raft/core'
@@ -83,7 +85,8 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
   const onFailure = (error: Error): void => failure.happened(error)
   const loader = new MetadataLoader({ clock: doors.clock, onFailure })
   const leaders = new LeaderWatch()
-  const raft = openQuorum(options, onFailure)
+  const storedVoters = await readStoredVoters(doors.disk, options.log.path)
+  const raft = openQuorum(options, staticVotersOf(options, storedVoters), onFailure)
   raft.register(loader)
   const snapshots = new SnapshotGenerator({
     clock: doors.clock,
@@ -97,6 +100,7 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
   raft.register(leaders)
   await raft.load()
   checkOnlyVote(raft.state, quorum.self)
+  if (raft.kraftVersion() === 0) checkVotersKept(options, storedVoters)
   await loader.whenIdle()
   const { features } = loader.image()
   checkFeatures(features, options.toleratesFeatures)
@@ -133,8 +137,40 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
   })
 }
 
-function openQuorum(options: OpenMetadataOptions, onFailure: (error: Error) => void): RaftNode {
-  const { doors, log, logger, nodeDirectories, quorum, staticVoters, tools, transport } = options
+/**
+ * With two voters fewer this node could be elected without a voter that has all committed records, and the
+ * others would be asked to give them up. One voter fewer is safe: any two majorities still overlap.
+ */
+function checkVotersKept(options: OpenMetadataOptions, stored: readonly NodeId[]): void {
+  const { log, quorum, staticVoters } = options
+  const listed = staticVoters.map(({ id }) => id)
+  if (log.logEndOffset === 0 || !listed.includes(quorum.self.id)) return
+  const dropped = stored.filter((id) => !listed.includes(id))
+  if (dropped.length < 2) return
+  throw new RaftVotersError(
+    String(quorum.self.id),
+    stored.map(String),
+    `Its controller.quorum.voters leaves out ${dropped.join(', ')}, which would split the cluster: give all ` +
+      `nodes the same list. If those voters are gone for good, take them out of currentVoters in ${log.path}/quorum-state`,
+  )
+}
+
+/** A controller that was the only static voter stays that without `controller.quorum.voters`. */
+function staticVotersOf(options: OpenMetadataOptions, stored: readonly NodeId[]): readonly Voter[] {
+  const { endpoints, listenerName: name, self } = options.quorum
+  const wasAlone = options.startup.isController && stored.length === 1 && stored[0] === self.id
+  if (options.staticVoters.length === 0 && wasAlone) return [staticVoter(self.id, endpoints)]
+  return options.staticVoters
+    .map(({ host, id, port }) => staticVoter(id, [{ name, host, port }]))
+    .sort((one, other) => one.id - other.id)
+}
+
+function openQuorum(
+  options: OpenMetadataOptions,
+  staticVoters: readonly Voter[],
+  onFailure: (error: Error) => void,
+): RaftNode {
+  const { doors, log, logger, nodeDirectories, quorum, tools, transport } = options
   return new RaftNode({
     ...doors,
     logger,
@@ -142,9 +178,7 @@ function openQuorum(options: OpenMetadataOptions, onFailure: (error: Error) => v
     // Voters change by request alone.
     config: { ...quorum, isJoining: false, kraftVersionMax: KRAFT_VERSION_MAX },
     log,
-    staticVoters: staticVoters
-      .map((voter) => staticVoter(voter, quorum.listenerName))
-      .sort((one, other) => one.id - other.id),
+    staticVoters,
     ...(nodeDirectories && { formerDirectories: nodeDirectories }),
     appendLingerMs: options.appendLingerMs,
     retention: options.snapshots.retention,
@@ -154,11 +188,11 @@ function openQuorum(options: OpenMetadataOptions, onFailure: (error: Error) => v
 }
 
 /** Known by its id, whatever its directory. */
-function staticVoter({ host, id, port }: QuorumVoter, name: string): Voter {
+function staticVoter(id: NodeId, endpoints: Voter['endpoints']): Voter {
   return {
     id,
     directoryId: ZERO_UUID,
-    endpoints: [{ name, host, port }],
+    endpoints,
     kraftVersionMin: 0,
     kraftVersionMax: KRAFT_VERSION_MAX,
   }

@@ -85,6 +85,18 @@ export function parseQuorumState(text: string, path: string): QuorumState {
   }
 }
 
+/** The static voters that the file's text lists; none in version 1. Throws `RaftFileFormatError`. */
+export function parseStoredVoters(text: string, path: string): readonly NodeId[] {
+  return (parsed(text, path).currentVoters ?? []).map(({ voterId }) => nodeId(voterId))
+}
+
+/** The static voters with which the replica in that directory last ran. */
+export async function readStoredVoters(disk: Disk, directory: string): Promise<readonly NodeId[]> {
+  const path = `${directory}/${QUORUM_STATE_FILE}`
+  const text = await readTextFile(disk, path, QUORUM_STATE_BYTES_MAX)
+  return text === undefined ? [] : parseStoredVoters(text, path)
+}
+
 function parsed(text: string, path: string): QuorumStateData {
   try {
     return parseStoredState(text).state
