@@ -385,6 +385,9 @@ importers:
       '@samsa/log':
         specifier: workspace:*
         version: link:../packages/log
+      '@samsa/metadata':
+        specifier: workspace:*
+        version: link:../packages/metadata
       '@samsa/protocol':
         specifier: workspace:*
         version: link:../packages/protocol

@@ -26,6 +26,13 @@ says, while logs are checked after a crash:
 
 A log directory that is lost is named there as well; the node stays ready for the partitions in the others.
 
+A node that serves adds its view of the quorum and of all partitions of the cluster. Neither makes it unready. Without a
+majority of the voters \`leader\` is null, and the counts are the last that the node knew:
+
+\`\`\`text
+{"status":"ready","quorum":{"state":"follower","leader":1,"epoch":3},"offlinePartitions":0,"underReplicatedPartitions":52}
+\`\`\`
+
 \`\`\`yaml
 # prometheus.yml
 scrape_configs:
@@ -59,8 +66,9 @@ const absent = `
 | \`container_memory_usage_bytes\`, \`container_cpu_usage_seconds_total\`, \`container_last_seen\` | Kubernetes (cAdvisor) |
 | \`kubelet_volume_stats_available_bytes\`, \`kubelet_volume_stats_capacity_bytes\` | Kubernetes (kubelet); elsewhere \`samsa_log_directory_free_bytes\` says the same |
 | \`kafka_topic_…\`, \`kafka_consumergroup_…\`, \`kafka_broker_info\`: offsets and lag by group | kafka_exporter, a program of its own |
-| \`kafka_server_brokertopicmetrics_replicationbytesin_total\`, \`kafka_server_replicafetchermanager_…\` | replicas on other nodes |
-| \`kafka_server_raftmetrics_election_latency_avg\` | a metadata quorum of several nodes; the one member elects itself |
+| \`kafka_server_brokertopicmetrics_replicationbytesin_total\`, \`kafka_server_replicafetchermanager_…\` | not counted yet |
+| \`kafka_server_raftmetrics_election_latency_avg\` | not measured yet |
+| \`kafka_server_raftchannelmetrics_…\`, \`kafka_server_raftmetrics_fetch_records_rate\` with several voters | not counted yet |
 | \`kafka_coordinator_transaction_…\` | transactions |
 | \`kafka_network_requestmetrics_throttletimems\` | quotas |
 | \`…_count_total\` | the JMX exporter from 1.0 on, for what earlier ones call \`…_count\`, as Samsa does |

@@ -55,6 +55,9 @@ test('a long recovery can be watched over HTTP, until the node is ready', async 
     reason: expect.stringMatching(/^loading logs: 2 of 3, \d+ bytes checked$/) as string,
     logs: { found: 3, loaded: 2 },
   })
-  expect(seen.ready).toEqual({ status: 200, text: '{"status":"ready"}\n' })
+  expect(seen.ready).toEqual({
+    status: 200,
+    text: '{"status":"ready","quorum":{"state":"leader","leader":1,"epoch":2},"offlinePartitions":0,"underReplicatedPartitions":0}\n',
+  })
   expect(seen.gone.status).toBe(-1)
 })

@@ -12,6 +12,8 @@ export class ControllerTotals implements MetadataPublisher {
   partitions: number
   /** Without a leader. */
   offlinePartitions: number
+  /** With a leader, and fewer replicas in sync than they have, not counting those that are being added. */
+  underReplicatedPartitions: number
   /** Led by another replica than the first. */
   imbalancedPartitions: number
   /** Leaders that were not in sync, and may have lost records. */
@@ -22,6 +24,7 @@ export class ControllerTotals implements MetadataPublisher {
   constructor() {
     this.partitions = 0
     this.offlinePartitions = 0
+    this.underReplicatedPartitions = 0
     this.imbalancedPartitions = 0
     this.uncleanElections = 0
     this.eligibleElections = 0
@@ -48,9 +51,11 @@ export class ControllerTotals implements MetadataPublisher {
     else this.uncleanElections++
   }
 
-  #add({ leader, replicas }: PartitionImage, sign: 1 | -1): void {
+  #add({ addingReplicas, isr, leader, replicas }: PartitionImage, sign: 1 | -1): void {
     this.partitions += sign
     if (leader === NO_NODE_ID) this.offlinePartitions += sign
+    else if (isr.length < replicas.length - addingReplicas.length)
+      this.underReplicatedPartitions += sign
     if (leader !== replicas[0]) this.imbalancedPartitions += sign
   }
 }

@@ -10,6 +10,19 @@ export interface HealthFacts {
   readonly isFenced: boolean
   /** Log directories that the disk does not give any more. */
   readonly offlineDirectories: readonly string[]
+  /** Undefined until the metadata log is open. */
+  readonly cluster: ClusterFacts | undefined
+}
+
+/** The whole cluster as this node knows it; without a leader of the quorum, as it last knew it. */
+export interface ClusterFacts {
+  readonly quorum: {
+    readonly state: string
+    readonly leader: number | null
+    readonly epoch: number
+  }
+  readonly offlinePartitions: number
+  readonly underReplicatedPartitions: number
 }
 
 /** What a probe is told: a status for machines, the rest for people. */
@@ -26,10 +39,11 @@ export function livenessOf({ failure }: HealthFacts): Health {
 
 /**
  * Whether clients are served. A directory that is lost takes its partitions with it and no others, so
- * it is told and the node stays ready.
+ * it is told and the node stays ready. So is the state of the cluster: to restart this node, or to keep
+ * clients from it, would not mend that.
  */
 export function readinessOf(facts: HealthFacts): Health {
-  const { failure, stage, logs, isFenced, offlineDirectories } = facts
+  const { cluster, failure, stage, logs, isFenced, offlineDirectories } = facts
   const offline = offlineDirectories.length === 0 ? {} : { offlineDirectories }
   const notReady = (status: string, reason: string, more: object = {}): Health => ({
     isGood: false,
@@ -42,7 +56,8 @@ export function readinessOf(facts: HealthFacts): Health {
     const checked = checkedBytes === 0 ? '' : `, ${checkedBytes} bytes checked`
     return notReady('starting', `${stage}: ${loaded} of ${found}${checked}`, { logs })
   }
-  if (stage !== 'serving') return notReady('starting', stage)
-  if (isFenced) return notReady('fenced', 'the controller keeps clients away from this broker')
-  return { isGood: true, page: { status: 'ready', ...offline } }
+  if (stage !== 'serving') return notReady('starting', stage, cluster && { quorum: cluster.quorum })
+  if (isFenced)
+    return notReady('fenced', 'the controller keeps clients away from this broker', cluster)
+  return { isGood: true, page: { status: 'ready', ...cluster, ...offline } }
 }

@@ -1,5 +1,11 @@
 import { type HttpAnswer, type HttpRequest, textAnswer } from '../http/http-message.ts'
-import { type Health, type HealthFacts, livenessOf, readinessOf } from './health.ts'
+import {
+  type ClusterFacts,
+  type Health,
+  type HealthFacts,
+  livenessOf,
+  readinessOf,
+} from './health.ts'
 import type { MetricsPage } from './metrics-page.ts'
 import type { WatchedNode } from './watched-node.ts'
 
@@ -45,5 +51,16 @@ function healthFacts(node: WatchedNode): HealthFacts {
     offlineDirectories: (logs?.directories ?? [])
       .filter(({ isOffline }) => isOffline)
       .map(({ path }) => path),
+    cluster: clusterFacts(node),
+  }
+}
+
+function clusterFacts({ metadata, totals }: WatchedNode): ClusterFacts | undefined {
+  if (metadata === undefined) return undefined
+  const { leaderEpoch: epoch, liveLeaderId: leader = null } = metadata
+  return {
+    quorum: { state: metadata.raft.standing().role, leader, epoch },
+    offlinePartitions: totals.offlinePartitions,
+    underReplicatedPartitions: totals.underReplicatedPartitions,
   }
 }

@@ -1,6 +1,7 @@
-import { addressText, NamedLoggers, nodeId } from '@samsa/base'
+import { NamedLoggers, nodeId } from '@samsa/base'
 import type { Address, Doors, Logger, MemoryPool, Metrics, NodeId, Uuid, Wheel } from '@samsa/base'
 import { openLogManager, type LogDirectory, type LogManager } from '@samsa/log'
+import { checkFeatures } from '@samsa/metadata'
 import type { BatchTools } from '@samsa/protocol'
 import type { VoterEndpoint } from '@samsa/raft'
 import { bootstrapPeers } from '@samsa/raft/core'
@@ -32,6 +33,7 @@ import { ControllerServing } from './controller-serving.ts'
 import { NodeHttp } from './node-http.ts'
 import type { NodeParts } from './node-parts.ts'
 import { patiently } from './patience.ts'
+import { quorumObstacle, QuorumReport } from './quorum-report.ts'
 import { registeredEndpoints } from './registered-endpoints.ts'
 import type { RunningNode } from './running-node.ts'
 import { type NodeSurvey, surveyNode } from './survey-node.ts'
@@ -69,6 +71,8 @@ export class NodeAssembly implements RunningNode {
   readonly #fail: (error: Error) => void
   readonly #watched: WatchedNode
   readonly #http: NodeHttp | undefined
+  /** They log what is wrong with the quorum, until the node stops. */
+  readonly #reports: { close(): void }[]
   #clusterId: string
   #survey: NodeSurvey | undefined
   #logs: LogManager | undefined
@@ -92,6 +96,7 @@ export class NodeAssembly implements RunningNode {
       resolve(error)
     }
     this.#http = this.#createHttp()
+    this.#reports = []
     this.#clusterId = ''
     this.#survey = undefined
     this.#logs = undefined
@@ -174,6 +179,7 @@ export class NodeAssembly implements RunningNode {
   /** A node whose metadata failed cannot say goodbye. */
   leave(): Promise<void> {
     this.#watched.stage = 'stopping'
+    for (const report of this.#reports) report.close()
     this.#leaving ??= (
       this.#metadata?.orFailed(this.#broker?.leave() ?? Promise.resolve()) ?? Promise.resolve()
     ).catch((error: Error) => {
@@ -192,6 +198,7 @@ export class NodeAssembly implements RunningNode {
   }
 
   async abandon(): Promise<void> {
+    for (const report of this.#reports) report.close()
     this.#registration?.close()
     await this.#broker?.close()
     await this.#controller?.listeners.close()
@@ -234,29 +241,17 @@ export class NodeAssembly implements RunningNode {
     }
   }
 
-  #joinQuorum(metadata: NodeMetadata): Promise<void> {
-    const logger = this.#loggers.get('kafka.controller')
-    const { quorumVoters } = this.#options.config
-    const nameOf = (id: NodeId): string => {
-      const voter = quorumVoters.find((it) => it.id === id)
-      return voter === undefined ? `node ${id}` : `node ${id} at ${addressText(voter)}`
-    }
-    const told = (): string => {
-      const awaited = metadata.raft.awaitedVoters.map(nameOf)
-      if (awaited.length > 0) {
-        const why = 'the metadata log here is new, so it needs a leader or all voters'
-        return `waiting for the metadata quorum: ${why}; not heard from yet: ${awaited.join(', ')}`
-      }
-      const voters = metadata.raft.voters().map(nameOf)
-      return voters.length === 0
-        ? 'waiting for the metadata quorum: nobody at controller.quorum.bootstrap.servers has answered yet'
-        : `waiting for the metadata quorum: a majority of its voters has to be there: ${voters.join(', ')}`
-    }
-    return patiently(
-      { clock: this.#options.doors.clock, logger },
-      told,
-      metadata.orFailed(metadata.start()),
-    )
+  async #joinQuorum(metadata: NodeMetadata): Promise<void> {
+    const { config, doors } = this.#options
+    const teller = { clock: doors.clock, logger: this.#loggers.get('kafka.controller') }
+    const told = (): string =>
+      `waiting for the metadata quorum: ${quorumObstacle(metadata, config)}`
+    await patiently(teller, told, metadata.orFailed(metadata.start()))
+    // Only now does a node of several know which levels are committed.
+    checkFeatures(metadata.reader.image().features, this.#config.flag('samsa.features.tolerate'))
+    const report = new QuorumReport({ ...teller, config, metadata })
+    this.#reports.push(report)
+    report.start()
   }
 
   #registerController(parts: NodeParts, controller: ControllerServing, incarnationId: Uuid): void {
@@ -271,9 +266,14 @@ export class NodeAssembly implements RunningNode {
       endpoints: registeredEndpoints(config, true, controller.listeners.server.addresses),
     })
     metadata.reader.subscribe(registrar)
-    metadata.reader.subscribe(
-      new VotersCheck(config.quorumVoters, this.#loggers.get('kafka.controller')),
-    )
+    const check = new VotersCheck({
+      clock: parts.doors.clock,
+      logger: this.#loggers.get('kafka.controller'),
+      listed: config.quorumVoters,
+      quorum: metadata.raft,
+    })
+    this.#reports.push(check)
+    metadata.reader.subscribe(check)
   }
 
   #openChannel(

@@ -1,4 +1,4 @@
-import type { LeaderEpoch } from '@samsa/base'
+import type { LeaderEpoch, NodeId } from '@samsa/base'
 import type { RaftNode } from '@samsa/raft'
 import type {
   ActiveController,
@@ -49,6 +49,13 @@ export class NodeMetadata {
   /** Of the quorum, as this node has it. */
   get leaderEpoch(): LeaderEpoch {
     return this.raft.leaderAndEpoch().epoch
+  }
+
+  /** The leader of the quorum, unless it has fallen silent: a replica goes on naming that one until there is another. */
+  get liveLeaderId(): NodeId | undefined {
+    const { leaderId, role } = this.raft.state
+    const isLive = role.name === 'leader' || (role.name === 'follower' && role.isLeaderHeard)
+    return isLive ? leaderId : undefined
   }
 
   /**

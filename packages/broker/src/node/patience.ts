@@ -1,7 +1,7 @@
 import type { Clock, Logger } from '@samsa/base'
 
 /** How often people are told what a node still waits for. */
-const TELL_EVERY_MS = 10_000
+export const TELL_EVERY_MS = 10_000
 
 /** Settles as `work` does; until then the log says every ten seconds what is waited for. */
 export async function patiently<Value>(

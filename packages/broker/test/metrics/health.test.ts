@@ -8,6 +8,7 @@ function facts(some: Partial<HealthFacts>): HealthFacts {
     logs: { found: 0, loaded: 0, checkedBytes: 0 },
     isFenced: false,
     offlineDirectories: [],
+    cluster: undefined,
     ...some,
   }
 }

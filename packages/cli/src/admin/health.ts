@@ -1,11 +1,24 @@
 import { addressText, BrokerError, partitionName } from '@samsa/base'
-import type { Admin, LogDirectory, PartitionDescription, TopicDescription } from '@samsa/client'
+import type {
+  Admin,
+  LogDirectory,
+  PartitionDescription,
+  QuorumDescription,
+  TopicDescription,
+} from '@samsa/client'
 import { counted, sizeText } from '../frame/text.ts'
 
 /** A file system that has less left is as good as full: a segment may take a gibibyte. */
 const FREE_SHARE_MIN = 0.05
 /** Partitions that a problem names. */
 const NAMES_MAX = 3
+/** A voter fetches twice a second, news or not. */
+const VOTER_SILENCE_MS_MAX = 5000
+
+export interface VoterHealth {
+  readonly nodeId: number
+  readonly isAway: boolean
+}
 
 export interface GroupLagSum {
   readonly groupId: string
@@ -30,6 +43,8 @@ export interface Health {
   /** Null where no controller answers. */
   readonly controller: number | null
   readonly controllerEpoch: number | null
+  /** Of the metadata quorum; empty where no controller answers. */
+  readonly voters: readonly VoterHealth[]
   readonly brokers: readonly { readonly nodeId: number; readonly address: string }[]
   /** Without Kafka's own. */
   readonly topics: number
@@ -62,7 +77,11 @@ export async function healthOf(admin: Admin): Promise<Health> {
     directoriesOf(admin),
   ])
   // A broker answers in order: without a controller, whatever comes behind this one waits as long as it does.
-  const quorum = await orTold('no controller answers', admin.describeQuorum())
+  const quorum = await orTold(
+    'the metadata quorum needs a majority of its voters, and no controller answers',
+    admin.describeQuorum(),
+  )
+  const voters = quorum === undefined ? [] : votersOf(quorum)
   const alive = new Set(cluster.brokers.map(({ nodeId }) => nodeId))
   const partitions = topics.flatMap(({ name, partitions: of }) =>
     of.map((partition) => ({ ...partition, name: partitionName(name, partition.partition) })),
@@ -74,6 +93,7 @@ export async function healthOf(admin: Admin): Promise<Health> {
     clusterId: cluster.clusterId,
     controller: quorum?.leaderId ?? null,
     controllerEpoch: quorum?.leaderEpoch ?? null,
+    voters,
     brokers: cluster.brokers.map(({ nodeId, ...address }) => ({
       nodeId,
       address: addressText(address),
@@ -86,12 +106,26 @@ export async function healthOf(admin: Admin): Promise<Health> {
     groups: groups ?? [],
     problems: [
       ...awayFrom(topics, alive),
+      ...voters
+        .filter(({ isAway }) => isAway)
+        .map(({ nodeId }) => `voter ${nodeId} of the metadata quorum is away`),
       ...partitionProblems(withoutLeader, underReplicated),
       ...directories.problems,
       ...directories.found.flatMap(directoryProblems),
       ...untold,
     ],
   }
+}
+
+/** By the leader's clock, which is in what it says of itself. */
+export function votersOf({ leaderId, voters }: QuorumDescription): readonly VoterHealth[] {
+  const nowMs = Math.max(...voters.map(({ lastFetchTimestamp }) => lastFetchTimestamp))
+  return voters
+    .map(({ lastFetchTimestamp, replicaId }) => ({
+      nodeId: replicaId,
+      isAway: replicaId !== leaderId && nowMs - lastFetchTimestamp > VOTER_SILENCE_MS_MAX,
+    }))
+    .sort((one, other) => one.nodeId - other.nodeId)
 }
 
 /** Addresses and attempts are of no interest on a screen that tells who is away. */
@@ -105,7 +139,9 @@ interface NamedPartition extends PartitionDescription {
 }
 
 function missingReplicas({ replicas, inSyncReplicas }: PartitionDescription): readonly number[] {
-  return replicas.filter((nodeId) => !inSyncReplicas.includes(nodeId))
+  return replicas
+    .filter((nodeId) => !inSyncReplicas.includes(nodeId))
+    .sort((one, other) => one - other)
 }
 
 /** A broker that is away concerns many partitions: they are one problem. */

@@ -23,6 +23,13 @@ const json = object('', {
   ),
   controller: nullable(number('node id of the active controller; null where none answers', 1)),
   controllerEpoch: nullable(number('', 4)),
+  voters: list(
+    'of the metadata quorum; empty where no controller answers',
+    object('', {
+      nodeId: number('', 1),
+      isAway: boolean('it has not fetched from the leader for 5 s', false),
+    }),
+  ),
   brokers: list(
     'those that are there',
     object('', { nodeId: number('', 1), address: string('', 'localhost:9092') }),
@@ -80,10 +87,13 @@ function statusText(health: Health): string {
       : `node ${health.controller}, epoch ${health.controllerEpoch}`
   const told = problems.slice(0, PROBLEMS_SHOWN_MAX).map((problem) => `  ${problem}\n`)
   const left = problems.length - told.length
+  const voters = health.voters.map(({ nodeId, isAway }) => `${nodeId}${isAway ? ' (away)' : ''}`)
+  const isCluster = voters.length > 1 || brokers.length > 1
   const head = facts([
     ['status', isWell ? 'well' : counted(problems.length, 'problem')],
     ['cluster', health.clusterId],
     ['controller', controller],
+    ...(isCluster && voters.length > 0 ? [['voters', voters.join(', ')] as const] : []),
     ['brokers', brokers.map(({ nodeId, address }) => `${nodeId} at ${address}`).join(', ')],
     ['topics', `${topics} with ${counted(partitions, 'partition')}`],
   ])

@@ -1,0 +1,88 @@
+import {
+  addressText,
+  type Clock,
+  type Logger,
+  NO_NODE_ID,
+  type NodeId,
+  type Timer,
+} from '@samsa/base'
+import type { StaticConfig } from '@samsa/config'
+import { latestVoters } from '@samsa/raft/core'
+import type { NodeMetadata } from './node-metadata.ts'
+import { TELL_EVERY_MS } from './patience.ts'
+
+/** What keeps this node from following the metadata log, for its operator. */
+export function quorumObstacle(
+  { liveLeaderId, raft }: NodeMetadata,
+  { bootstrapServers }: StaticConfig,
+): string {
+  const { voters } = latestVoters(raft.state.voters)
+  const nameOf = (id: NodeId): string => {
+    const endpoint = voters.find((voter) => voter.id === id)?.endpoints[0]
+    return endpoint === undefined ? `node ${id}` : `node ${id} at ${addressText(endpoint)}`
+  }
+  if (liveLeaderId !== undefined)
+    return `this node has yet to catch up with the leader, ${nameOf(liveLeaderId)}`
+  if (voters.length === 0) {
+    const servers = bootstrapServers.map(addressText).join(',')
+    return `no leader was found at controller.quorum.bootstrap.servers=${servers}`
+  }
+  if (raft.awaitedVoters.length > 0) {
+    const awaited = raft.awaitedVoters.map(nameOf).join(', ')
+    return `the metadata log of this node is new, so it votes only after it has heard from ${awaited}`
+  }
+  const all = raft.voters().map(nameOf).join(', ')
+  return `a majority of its voters has to be there, and all of them if one has a new disk: ${all}`
+}
+
+export interface QuorumReportOptions {
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly config: StaticConfig
+  readonly metadata: NodeMetadata
+}
+
+/** Logs who leads the metadata quorum, and every ten seconds that it has no leader. */
+export class QuorumReport {
+  readonly #options: QuorumReportOptions
+  #timer: Timer | undefined
+  #unsubscribe: (() => void) | undefined
+
+  constructor(options: QuorumReportOptions) {
+    this.#options = options
+    this.#timer = undefined
+    this.#unsubscribe = undefined
+  }
+
+  /** The only voter has nothing to report, and sets no timer. */
+  start(): void {
+    const { leaders, raft } = this.#options.metadata
+    if (raft.voters().every((id) => id === raft.nodeId)) return
+    this.#unsubscribe = leaders.onChange(() => this.#logLeader())
+    this.#logLeader()
+    this.#watch(0)
+  }
+
+  close(): void {
+    this.#unsubscribe?.()
+    this.#timer?.cancel()
+  }
+
+  #logLeader(): void {
+    const { logger, metadata } = this.#options
+    const { epoch, leaderId } = metadata.raft.leaderAndEpoch()
+    if (leaderId !== NO_NODE_ID)
+      logger.log('info', 'the metadata quorum has a leader', { leaderId, epoch })
+  }
+
+  /** It takes two checks in a row without a leader: one may fall into an ordinary election. */
+  #watch(missesBefore: number): void {
+    const { clock, config, logger, metadata } = this.#options
+    this.#timer = clock.setTimer(TELL_EVERY_MS / 2, () => {
+      const misses = metadata.liveLeaderId === undefined ? missesBefore + 1 : 0
+      if (misses === 2)
+        logger.log('warn', `the metadata quorum has no leader: ${quorumObstacle(metadata, config)}`)
+      this.#watch(misses % 2)
+    })
+  }
+}
