@@ -1,3 +1,4 @@
+export { nearestName } from '@samsa/base'
 export {
   type ClusterNode,
   clusterNodeProperties,
