@@ -5,16 +5,26 @@ import {
   type RunningNode,
   type StaticConfig,
 } from '@samsa/broker'
-import { freePorts, nodeFolderIn, nodesIn, startNodeThread } from '@samsa/broker/server'
+import {
+  clusterIdAmong,
+  ensurePortsFree,
+  freePorts,
+  nodeFolderIn,
+  nodesIn,
+  startNodeThread,
+  votersKnownIn,
+} from '@samsa/broker/server'
 import { dialAddress } from './client-listener.ts'
 import { askApiVersions } from './ask-api-versions.ts'
 import { CommandError } from './command-error.ts'
-import { configOf } from './config-of.ts'
-import { formatNew } from './data-directory.ts'
+import { checkedConfig, configOf } from './config-of.ts'
+import { areFormatted, formatNew } from './data-directory.ts'
 import type { Running } from './run-until-stopped.ts'
 import { startFailure } from './start-failure.ts'
 
 const HOST = 'localhost'
+/** After a restart the node that stopped last leads everything: with Kafka's default, for five minutes. */
+const BALANCE_SOON = 'leader.imbalance.check.interval.seconds=5'
 
 export interface DevClusterOptions {
   readonly brokers: number
@@ -29,6 +39,12 @@ export interface DevClusterOptions {
 
 /** Throws `CommandError` where the folder is that of another number of nodes: nothing is begun anew. */
 export function checkClusterFolder(folder: string, brokers: number): void {
+  const voters = votersKnownIn(folder)
+  if (voters > 1) {
+    throw new CommandError(
+      `${folder} has the data of one node of ${voters}: start all of them, with --brokers ${voters} and the folder that holds theirs as --data.`,
+    )
+  }
   const count = nodesIn(folder)
   if (count === 0 || count === brokers) return
   const has = count === 1 ? 'the data of a single node' : `the data of ${count} nodes`
@@ -53,22 +69,22 @@ export class DevCluster implements Running {
   /** Formats folders that are new, and starts all nodes at once. */
   static async start(options: DevClusterOptions, signal: AbortSignal): Promise<DevCluster> {
     const configs = await configsOf(options)
-    let clusterId: string | undefined
-    for (const config of configs) {
-      const formatting = { config, clusterId, portOption: options.port, optionOf: () => '--data' }
-      clusterId = (await formatNew(formatting)).clusterId
-    }
+    await formatAll(configs, options)
     const { logger } = options
-    const starting = configs.map((config) =>
-      startNodeThread({ config, logger, mayLackHttp: true, signal }),
+    // Where one node cannot start the others would wait for it.
+    const givingUp = new AbortController()
+    const either = AbortSignal.any([signal, givingUp.signal])
+    const starting = configs.map((config, index) =>
+      startNodeThread({ config, logger, mayLackHttp: true, signal: either }).catch(
+        (error: unknown) => {
+          givingUp.abort(startFailure(error, config, options.port + index))
+        },
+      ),
     )
-    const started = await Promise.allSettled(starting)
-    const nodes = started.flatMap((one) => (one.status === 'fulfilled' ? one.value : []))
-    const index = started.findIndex(({ status }) => status === 'rejected')
-    const refused = started[index]
-    if (refused?.status === 'rejected') {
-      await Promise.all(nodes.map((node) => node.stop()))
-      throw startFailure(refused.reason, configs[index]!, options.port)
+    const nodes = (await Promise.all(starting)).filter((node) => node !== undefined)
+    if (givingUp.signal.aborted) {
+      await new DevCluster(nodes, configs).stop()
+      throw givingUp.signal.reason
     }
     await Promise.all(nodes.map((node, at) => askApiVersions(dialAddress(node, configs[at]!))))
     return new DevCluster(nodes, configs)
@@ -89,6 +105,24 @@ export class DevCluster implements Running {
   }
 }
 
+/** New folders join the cluster of the others. Where a port is in use none is made. */
+async function formatAll(
+  configs: readonly StaticConfig[],
+  { port }: DevClusterOptions,
+): Promise<void> {
+  for (const [index, config] of configs.entries()) {
+    if (areFormatted(config)) continue
+    await ensurePortsFree(config).catch((error: unknown) => {
+      throw startFailure(error, config, port + index)
+    })
+  }
+  let clusterId = await clusterIdAmong(configs.flatMap(({ logDirs }) => logDirs))
+  for (const [index, config] of configs.entries()) {
+    const formatting = { config, clusterId, portOption: port + index, optionOf: () => '--data' }
+    clusterId = (await formatNew(formatting)).clusterId
+  }
+}
+
 async function configsOf(options: DevClusterOptions): Promise<readonly StaticConfig[]> {
   const { brokers, folder, httpPort, logger, overrides, port } = options
   // The quorum has to know its members' addresses before any of them runs.
@@ -103,7 +137,9 @@ async function configsOf(options: DevClusterOptions): Promise<readonly StaticCon
   return nodes.map((node, index) => {
     const http = httpPort === 0 ? 0 : httpPort + index
     const properties = clusterNodeProperties(node, nodes)
-    const propertiesText = `${properties}\nsamsa.http.address=${HOST}:${http}`
-    return configOf({ propertiesText, overrides }, undefined, logger)
+    const propertiesText = `${properties}\n${BALANCE_SOON}\nsamsa.http.address=${HOST}:${http}`
+    const sources = { propertiesText, overrides }
+    // The warnings are the same for all nodes.
+    return index === 0 ? configOf(sources, undefined, logger) : checkedConfig(sources, undefined)
   })
 }

@@ -1,5 +1,6 @@
-import { parseInitialControllers } from '@samsa/broker'
-import { type FormatStorageOptions, releaseLevel } from '@samsa/broker/server'
+import { parseInitialControllers, type StaticConfig } from '@samsa/broker'
+import { type FormatStorageOptions, needsClusterId, releaseLevel } from '@samsa/broker/server'
+import { CommandError } from './command-error.ts'
 import { flag, type Option, text, texts, type ValuesOf } from './frame/option.ts'
 import { UsageError } from './frame/usage-error.ts'
 
@@ -57,6 +58,18 @@ export function formattingOf(given: ValuesOf<FormatOptions>): Formatting {
     initialQuorum: quorumOf(given),
     metadataVersion: level?.value ?? named,
   }
+}
+
+/** For a command without `--cluster-id`. Rejects with `CommandError` where a fresh id would keep the node from the others. */
+export async function ensureClusterKnown(
+  config: StaticConfig,
+  { initialQuorum }: Formatting,
+): Promise<void> {
+  if (!(await needsClusterId(config, initialQuorum))) return
+  throw new CommandError(
+    `node ${config.nodeId} is new, and one of several. Say with --cluster-id which cluster it is of, the same ` +
+      'for all of them; samsa storage random-uuid prints an id.',
+  )
 }
 
 const METADATA_VERSION = 'metadata.version'

@@ -42,7 +42,10 @@ export function startFailure(
   }
   if (error instanceof BrokerError && error.code === 'LOG_DIRECTORY_IDENTITY') {
     const isNode = error.message.includes(' was formatted for node ')
-    const from = isNode ? 'node.id' : `${config.metadataLogDir}/meta.properties`
+    const isAskedFor = error.message.startsWith(`${config.metadataLogDir} was`)
+    const asker = portOption === undefined ? '--cluster-id' : 'the other nodes'
+    const ofCluster = isAskedFor ? asker : `${config.metadataLogDir}/meta.properties`
+    const from = isNode ? 'node.id' : ofCluster
     return new CommandError(`${error.message} The other id is that of ${from}.`, { cause: error })
   }
   return error

@@ -39,3 +39,48 @@ test('directories are formatted and told, for people and for programs', async ()
     uuid: expect.stringMatching(/^[\w-]{22}$/) as string,
   })
 })
+
+/** The file of a new node that looks for its quorum there. */
+function fileWith(servers: string): string {
+  const own = mkdtempSync(join(folder, 'node-'))
+  const file = join(own, 'server.properties')
+  const properties = loneNodeProperties({ logDir: join(own, 'data') })
+  writeFileSync(file, `${properties}\ncontroller.quorum.bootstrap.servers=${servers}`)
+  return file
+}
+
+test.each([
+  ['-t id', 'you must specify one of the following: --standalone'],
+  ['-N', 'Say with --cluster-id'],
+  ['-I 1@a:9093:AkZyXMFHSZWrMqbwxxZNxA,2@b:9093:BkZyXMFHSZWrMqbwxxZNxA', 'Say with --cluster-id'],
+  ['-s -f grup.version=0', '--feature grup.version=0: there is no such feature'],
+  ['-s -f kraft.version=2', 'this release supports no level above 1'],
+  ['-s -f kraft.version=0', 'the level is 0 with controller.quorum.voters and 1 without'],
+])('one of three controllers is not formatted with %s', async (options, reason) => {
+  const file = fileWith('a:9093,b:9093,c:9093')
+  const { code, stderr } = await run(['storage', 'format', '-c', file, ...options.split(' ')])
+  expect(code).toBe(1)
+  expect(stderr).toContain(reason)
+})
+
+test('a controller that may be meant to join another is told that it stands alone', async () => {
+  const format = (servers: string) => run(['storage', 'format', '-c', fileWith(servers)])
+  expect((await format('other:9093')).stderr).toContain('as a cluster by itself. If other:9093')
+  expect((await format('localhost:9093')).stderr).toBe('')
+})
+
+test('a --cluster-id that is not that of the folder is named as the other one', async () => {
+  const file = fileWith('a:9093,b:9093')
+  await run(['storage', 'format', '-c', file, '-s', '-t', 'one'])
+  const { stderr } = await run([
+    'broker',
+    'start',
+    file,
+    '--format',
+    '-t',
+    'two',
+    '--log-level',
+    'warn',
+  ])
+  expect(stderr).toContain('The other id is that of --cluster-id.')
+})

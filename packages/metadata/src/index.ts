@@ -90,6 +90,8 @@ export {
   checkFeatures,
   defaultLevels,
   finalizedFeaturesOf,
+  knownFeatures,
+  KRAFT_VERSION,
   METADATA_VERSION,
   supportedFeatures,
 } from './image/features.ts'

@@ -164,6 +164,8 @@ test('a folder of the own has one for each node, and is not begun anew by anothe
     await first.produce('kept', 'one')
     await first.stop()
     expect(readdirSync(directory).sort()).toEqual(['node-1', 'node-2', 'node-3'])
+    // Its records are on the others.
+    rmSync(join(directory, 'node-1'), { recursive: true })
     for (const brokers of [1, 5]) {
       const reason = `${directory} has the data of 3 nodes. Say brokers: 3`
       await expect(startKafka({ brokers, directory })).rejects.toThrow(reason)

@@ -2,13 +2,13 @@ import type { Doors } from '@samsa/base'
 import type { BatchTools } from '@samsa/protocol'
 import type { StaticConfig } from '@samsa/config'
 import {
-  defaultLevels,
   formatDirectories,
   type FormatResult,
   lookAtDirectory,
   METADATA_VERSION_MAX,
 } from '@samsa/metadata'
 import { directoriesOf, givenUpDirectories, metadataSettingsOf } from './directory-settings.ts'
+import { initialLevels } from './initial-levels.ts'
 import { type InitialQuorum, initialVotersOf } from './initial-quorum.ts'
 import { locateDirectories } from './locate-directories.ts'
 
@@ -34,9 +34,8 @@ export async function formatNode(options: FormatNodeOptions): Promise<FormatResu
   const { doors, metadataVersion = METADATA_VERSION_MAX, tools } = options
   const config = await locateDirectories(doors.disk, options.config)
   const { metadataDirectory, isChosen } = metadataSettingsOf(config)
-  // A formatted metadata directory knows its voters.
-  const { meta } = await lookAtDirectory(doors.disk, metadataDirectory)
-  const initialQuorum = options.initialQuorum ?? (meta === null ? undefined : 'found')
+  // Who votes was settled then: `--format` at every start needs no more options.
+  const isFormatted = (await lookAtDirectory(doors.disk, metadataDirectory)).meta !== null
   return formatDirectories({
     disk: doors.disk,
     clock: doors.clock,
@@ -48,8 +47,11 @@ export async function formatNode(options: FormatNodeOptions): Promise<FormatResu
     clusterId: options.clusterId ?? doors.random.uuid(),
     nodeId: config.nodeId,
     metadataVersion,
-    features: new Map([...defaultLevels(metadataVersion), ...(options.features ?? [])]),
-    initialVoters: initialVotersOf(config, initialQuorum),
+    features: initialLevels(config, metadataVersion, options.features ?? new Map()),
+    initialVoters: initialVotersOf(
+      config,
+      options.initialQuorum ?? (isFormatted ? 'found' : undefined),
+    ),
     ignoresFormatted: options.ignoresFormatted ?? false,
     givenUp: givenUpDirectories(config),
     ...(options.prepare && { prepare: options.prepare }),

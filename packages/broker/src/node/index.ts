@@ -1,6 +1,7 @@
 export { createBatchTools, loadNodeAccelerators, type NodeAccelerators } from './accelerators.ts'
-export { nodeFolderIn, nodesIn } from './cluster-folders.ts'
+export { nodeFolderIn, nodesIn, votersKnownIn } from './cluster-folders.ts'
 export { ensurePortsFree, freePorts } from './free-ports.ts'
+export { standaloneNotice } from './initial-quorum.ts'
 export type { RunningNode } from './running-node.ts'
 export { startNode, type StartNodeOptions } from './start-node.ts'
 export { startNodeThread } from './node-thread.ts'
@@ -9,6 +10,7 @@ export { createRealDoors } from './real-doors.ts'
 export { startRealNode, type RealNodeOptions } from './real-node.ts'
 export { releaseLevel } from '@samsa/metadata'
 export {
+  clusterIdAmong,
   describeStorage,
   formatStorage,
   needsClusterId,

@@ -1,4 +1,4 @@
-import type { Address } from '@samsa/base'
+import { type Address, addressText } from '@samsa/base'
 import { type InitialController, quorumEndpoints, type StaticConfig } from '@samsa/config'
 import { FormatOptionError, type InitialVoter } from '@samsa/metadata'
 
@@ -55,11 +55,31 @@ function votersOf(
   }))
 }
 
-/** Whether the quorum is to be found where this node is, and nowhere else. */
+/** One address may be any name of this node; several are other controllers unless each is plainly its own. */
 function isAlone({ bootstrapServers }: StaticConfig, endpoints: readonly Address[]): boolean {
   return (
-    bootstrapServers.length === 1 ||
-    bootstrapServers.every((server) => endpoints.some((own) => isSameListener(own, server)))
+    bootstrapServers.length === 1 || bootstrapServers.every((server) => isOwn(server, endpoints))
+  )
+}
+
+function isOwn({ host, port }: Address, endpoints: readonly Address[]): boolean {
+  const isLocal = ['localhost', '127.0.0.1', '::1'].includes(host)
+  return endpoints.some((own) => own.port === port && (isLocal || own.host === host))
+}
+
+/** What to tell when a controller was formatted to stand alone unasked, and may have been meant to join another. */
+export function standaloneNotice(
+  config: StaticConfig,
+  chosen: InitialQuorum | undefined,
+): string | undefined {
+  if (chosen !== undefined || !config.isController || config.quorumVoters.length > 0)
+    return undefined
+  const endpoints = quorumEndpoints(config, CONTROLLER_PORT)
+  const other = config.bootstrapServers.find((server) => !isOwn(server, endpoints))
+  if (other === undefined) return undefined
+  return (
+    `node ${config.nodeId} is formatted as a cluster by itself. If ${addressText(other)} is another controller that ` +
+    'it should join, empty its log directories and format them with --no-initial-controllers.'
   )
 }
 

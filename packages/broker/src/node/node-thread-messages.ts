@@ -22,6 +22,8 @@ export interface ServingNode {
 
 /** An error as it crosses threads: its class stays behind. */
 export interface ToldError {
+  /** It was a `BrokerError`: the world is at fault, and its message is for people. */
+  readonly isExpected: boolean
   readonly name: string
   readonly message: string
   readonly stack: string | undefined

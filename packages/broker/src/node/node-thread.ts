@@ -1,14 +1,28 @@
 import { existsSync } from 'node:fs'
 import { Worker } from 'node:worker_threads'
-import { type Address, assert, type Logger, logLevels, type NodeId } from '@samsa/base'
+import {
+  type Address,
+  assert,
+  BrokerError,
+  type Logger,
+  logLevels,
+  NetError,
+  type NodeId,
+} from '@samsa/base'
 import { errorOfReply } from '@samsa/base/node'
-import type { NodeNews, NodeOrder, NodeThreadData, ServingNode } from './node-thread-messages.ts'
+import type {
+  NodeNews,
+  NodeOrder,
+  NodeThreadData,
+  ServingNode,
+  ToldError,
+} from './node-thread-messages.ts'
 import type { RealNodeOptions } from './real-node.ts'
 import type { RunningNode } from './running-node.ts'
 
 /**
  * `startRealNode` in a thread of its own: several nodes of a process do not wait for each other's work.
- * Errors arrive with the same name, message and code, not as their classes.
+ * Errors arrive with the same name, message and code; of their classes `BrokerError` and `NetError` are kept.
  */
 export async function startNodeThread(options: RealNodeOptions): Promise<RunningNode> {
   const thread = new NodeThread(options)
@@ -102,9 +116,9 @@ class NodeThread implements RunningNode {
         this.#node = news.node
         return this.#serving.resolve()
       case 'refused':
-        return this.#serving.reject(errorOfReply(news.error))
+        return this.#serving.reject(errorOf(news.error))
       case 'failed':
-        return this.#failed.resolve(errorOfReply(news.error))
+        return this.#failed.resolve(errorOf(news.error))
       case 'left':
         return this.#left.resolve()
       case 'ended':
@@ -118,6 +132,14 @@ class NodeThread implements RunningNode {
     this.#failed.resolve(error)
     this.#ended.resolve()
   }
+}
+
+/** A message between threads keeps no class, and callers tell by it what is for people and what is a bug. */
+function errorOf(told: ToldError): Error {
+  const error = errorOfReply(told)
+  const { prototype } = told.name === 'NetError' ? NetError : BrokerError
+  if (told.isExpected) Object.setPrototypeOf(error, prototype)
+  return error
 }
 
 /** The program lies beside this one, among the sources as beside the bundle. */

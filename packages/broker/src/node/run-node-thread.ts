@@ -1,5 +1,12 @@
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
-import { assert, entryLogger, type LogFields, type Logger, type LogLevel } from '@samsa/base'
+import {
+  assert,
+  BrokerError,
+  entryLogger,
+  type LogFields,
+  type Logger,
+  type LogLevel,
+} from '@samsa/base'
 import type { NodeNews, NodeOrder, NodeThreadData, ToldError } from './node-thread-messages.ts'
 import { startRealNode } from './real-node.ts'
 
@@ -18,7 +25,7 @@ function threadLogger(tell: Tell, level: LogLevel): Logger {
 
 function told(error: unknown): ToldError {
   const { code, message, name, stack } = error as NodeJS.ErrnoException
-  return { code, message, name, stack }
+  return { code, message, name, stack, isExpected: error instanceof BrokerError }
 }
 
 /** The program of a thread that runs one node of several in a process. */

@@ -11,6 +11,7 @@ import {
 import { createBatchTools, loadNodeAccelerators } from './accelerators.ts'
 import { directoriesOf, metadataSettingsOf } from './directory-settings.ts'
 import { formatNode, type FormatNodeOptions } from './format-node.ts'
+import type { InitialQuorum } from './initial-quorum.ts'
 import { locateDirectories } from './locate-directories.ts'
 
 export interface FormatStorageOptions extends Pick<
@@ -51,15 +52,28 @@ export async function formatStorage(options: FormatStorageOptions): Promise<Form
  * Whether a node has to be told of which cluster it is: a new one would make up a cluster of its own, and wait
  * for the others of several for ever.
  */
-export async function needsClusterId(given: StaticConfig): Promise<boolean> {
+export async function needsClusterId(
+  given: StaticConfig,
+  chosen?: InitialQuorum,
+): Promise<boolean> {
   const { isController, nodeId, quorumVoters } = given
-  if (isController && quorumVoters.every(({ id }) => id === nodeId)) return false
+  const voters = typeof chosen === 'object' ? chosen : quorumVoters
+  const isJoining = chosen === 'found' && voters.length === 0
+  if (isController && !isJoining && voters.every(({ id }) => id === nodeId)) return false
   const { disk } = createNodeDoors()
   return (await clusterIdIn(disk, await locateDirectories(disk, given))) === undefined
 }
 
-async function clusterIdIn(disk: Disk, config: StaticConfig): Promise<string | undefined> {
-  for (const path of directoriesOf(config)) {
+function clusterIdIn(disk: Disk, config: StaticConfig): Promise<string | undefined> {
+  return clusterIdAmong(directoriesOf(config), disk)
+}
+
+/** That of the first of these log directories that is formatted. */
+export async function clusterIdAmong(
+  paths: readonly string[],
+  disk: Disk = createNodeDoors().disk,
+): Promise<string | undefined> {
+  for (const path of paths) {
     const { meta } = await lookAtDirectory(disk, path)
     if (meta !== null) return meta.clusterId
   }

@@ -1,10 +1,9 @@
 import { addressText } from '@samsa/base'
-import { needsClusterId } from '@samsa/broker/server'
-import { CommandError } from '../command-error.ts'
+import { standaloneNotice } from '@samsa/broker/server'
 import { configOf } from '../config-of.ts'
 import { createLogger } from '../create-logger.ts'
 import { formatNew } from '../data-directory.ts'
-import { formatOptions, formattingOf } from '../format-options.ts'
+import { ensureClusterKnown, formatOptions, formattingOf } from '../format-options.ts'
 import { command, type Command } from '../frame/command.ts'
 import { flag, text, word } from '../frame/option.ts'
 import { logLevelOption, nodeOptions } from '../node-options.ts'
@@ -60,19 +59,18 @@ A file that is enough for a node by itself, with --format:
     const readyFile = readyPath === undefined ? undefined : await ReadyFile.prepare(readyPath)
     if (options.format) {
       const clusterId = options['cluster-id']
-      if (clusterId === undefined && (await needsClusterId(config))) {
-        throw new CommandError(
-          `node ${config.nodeId} is new, and one of several. Say with --cluster-id which cluster it is of, the same ` +
-            'for all of them; samsa storage random-uuid prints an id.',
-        )
-      }
+      const formatting = formattingOf(options)
+      if (clusterId === undefined) await ensureClusterKnown(config, formatting)
       const { formatted } = await formatNew({
         config,
         clusterId,
         optionOf: () => 'log.dirs',
-        ...formattingOf(options),
+        ...formatting,
       })
       for (const path of formatted) logger.log('info', 'formatted', { path })
+      const notice = standaloneNotice(config, formatting.initialQuorum)
+      if (notice !== undefined && formatted.includes(config.metadataLogDir))
+        logger.log('warn', notice)
     }
     return runNode({
       config,

@@ -131,7 +131,7 @@ function clusterGreeting(cluster: DevCluster, folder: string, startupMs: number)
     `Samsa is ready: ${nodes.length} nodes (${startupMs} ms), data in ${join(folder, '/')}`,
     ...lines,
     '',
-    'Try, in another terminal:',
+    tryHeading(samsa),
     `  echo hello | ${samsa} produce greetings -b ${bootstrap}`,
     `  ${samsa} status -b ${bootstrap}`,
     'or any client of Kafka, with the same addresses.',
@@ -139,6 +139,11 @@ function clusterGreeting(cluster: DevCluster, folder: string, startupMs: number)
     'Ctrl-C stops all of them; the data stays.',
     '',
   ].join('\n')
+}
+
+/** In another folder npx would look for the package in a registry, where the name may be somebody else's. */
+function tryHeading(samsa: string): string {
+  return `Try, in another terminal${samsa === 'samsa' ? '' : ' in this folder'}:`
 }
 
 function foldersOf({ logDirs }: StaticConfig): string {
@@ -150,11 +155,9 @@ function greeting(node: RunningNode, config: StaticConfig, startupMs: number): s
   const where =
     address === undefined ? 'ready, without a listener for clients' : `ready on ${address}`
   const samsa = calledAs()
-  // Elsewhere npx would look for the package in a registry, where the name may be somebody else's.
-  const folder = samsa === 'samsa' ? '' : ' in this folder'
   const attempts = [
     '',
-    `Try, in another terminal${folder}:`,
+    tryHeading(samsa),
     `  echo hello | ${samsa} produce greetings -b ${address}`,
     `  ${samsa} consume greetings -b ${address}`,
     'or kcat, or any other client of Kafka, with the same address.',

@@ -1,8 +1,8 @@
 import type { StaticConfig } from '@samsa/broker'
-import { describeStorage, formatStorage, randomUuid } from '@samsa/broker/server'
+import { describeStorage, formatStorage, randomUuid, standaloneNotice } from '@samsa/broker/server'
 import { checkedConfig } from '../config-of.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
-import { formatOptions, formattingOf } from '../format-options.ts'
+import { ensureClusterKnown, formatOptions, formattingOf } from '../format-options.ts'
 import { flag, text } from '../frame/option.ts'
 import { outputOption } from '../frame/output.ts'
 import { boolean, list, number, object, string } from '../frame/shape.ts'
@@ -34,7 +34,7 @@ export const storageFormatCommand: Command = command({
       short: 't',
       value: 'ID',
       about: "the cluster's id (samsa storage random-uuid)",
-      without: 'a fresh one',
+      without: 'a fresh one, for a node that is alone',
     }),
     'ignore-formatted': flag({
       short: 'g',
@@ -46,11 +46,14 @@ export const storageFormatCommand: Command = command({
   json: formattedShape,
 
   async run({ options, terminal }) {
+    const node = await configFrom(options.config)
+    const formatting = formattingOf(options)
+    if (options['cluster-id'] === undefined) await ensureClusterKnown(node, formatting)
     const storage = await formatStorage({
-      config: await configFrom(options.config),
+      config: node,
       clusterId: options['cluster-id'],
       ignoreFormatted: options['ignore-formatted'],
-      ...formattingOf(options),
+      ...formatting,
     })
     const { clusterId, formatted, alreadyFormatted, away = [] } = storage
     const told = { clusterId, formatted, alreadyFormatted, away }
@@ -62,6 +65,8 @@ export const storageFormatCommand: Command = command({
         ...away.map((path) => `Left ${path} as it is: ${why}. Is its disk mounted?\n`),
       ].join(''),
     )
+    const notice = standaloneNotice(node, formatting.initialQuorum)
+    if (notice !== undefined && formatted.includes(node.metadataLogDir)) terminal.tell(notice)
     return ExitCode.done
   },
 })

@@ -23,6 +23,7 @@ export class NodeLives {
   readonly id: number
   readonly #options: NodeLivesOptions
   readonly #random: Random
+  #clusterId: string | undefined
   #isStarting: boolean
   #running: RunningNode | undefined
   /** Starts and stops, one after another. */
@@ -33,6 +34,7 @@ export class NodeLives {
     this.id = id
     this.#options = options
     this.#random = randomOf(settings.options.seed, id)
+    this.#clusterId = undefined
     this.#isStarting = false
     this.#running = undefined
     this.#changing = Promise.resolve()
@@ -51,6 +53,12 @@ export class NodeLives {
     return this.#isStarting
   }
 
+  /** Its log directory, where the test has named a `directory`. */
+  get keptFolder(): string | undefined {
+    const { settings, storage } = this.#options
+    return settings.options.directory === undefined ? undefined : storage.directory
+  }
+
   /** For a cluster that is new. */
   drawClusterId(): Uuid {
     return this.#random.uuid()
@@ -60,12 +68,13 @@ export class NodeLives {
    * Starts it, unless it runs; on files that are new it is made a node of the cluster `clusterId`. Whoever starts
    * a node that is stopping starts it once it has stopped.
    */
-  begin(signal: AbortSignal, clusterId?: Uuid): Promise<void> {
+  begin(signal: AbortSignal, clusterId?: string): Promise<void> {
     return this.#next(async () => {
       if (this.#running !== undefined) return
+      this.#clusterId = clusterId ?? this.#clusterId
       this.#isStarting = true
       try {
-        this.#running = await this.#start(signal, clusterId)
+        this.#running = await this.#start(signal)
       } finally {
         this.#isStarting = false
       }
@@ -90,7 +99,7 @@ export class NodeLives {
     return changed
   }
 
-  async #start(signal: AbortSignal, clusterId: Uuid | undefined): Promise<RunningNode> {
+  async #start(signal: AbortSignal): Promise<RunningNode> {
     const { places, settings, storage } = this.#options
     const { clock, logger, options, tools } = settings
     const doors: Doors = {
@@ -105,7 +114,8 @@ export class NodeLives {
       const properties = places.propertiesOf(this.id, storage.directory)
       const config = checkedConfig(properties, options.configs ?? {})
       const formatted = await doors.disk.status(`${storage.directory}/meta.properties`)
-      if (formatted === undefined) await formatNode({ config, doors, tools, clusterId })
+      if (formatted === undefined)
+        await formatNode({ config, doors, tools, clusterId: this.#clusterId })
       const intercept = this.#interceptor()
       const node = await startNode({ config, doors, tools, logger, intercept, signal })
       places.keep(this.id, node.addresses.get('PLAINTEXT')?.port ?? 0)

@@ -1,4 +1,5 @@
 import { NetError } from '@samsa/base'
+import { clusterIdAmong } from '@samsa/broker/server'
 import type { NodeLives } from './node-lives.ts'
 import type { Places } from './places.ts'
 
@@ -18,7 +19,9 @@ export async function startNodes(nodes: readonly NodeLives[], places: Places): P
 }
 
 async function startOnce(nodes: readonly NodeLives[]): Promise<void> {
-  const clusterId = nodes[0]!.drawClusterId()
+  // A node whose folder was removed joins the cluster of the others.
+  const kept = nodes.flatMap(({ keptFolder }) => keptFolder ?? [])
+  const clusterId = (await clusterIdAmong(kept)) ?? nodes[0]!.drawClusterId()
   // Where one cannot start the others would wait for it.
   const givingUp = new AbortController()
   const starting = nodes.map((node) =>

@@ -1,0 +1,35 @@
+import type { StaticConfig } from '@samsa/config'
+import {
+  defaultLevels,
+  FormatOptionError,
+  knownFeatures,
+  KRAFT_VERSION,
+  supportedFeatures,
+} from '@samsa/metadata'
+
+/** The feature levels that formatting writes, given those of `--feature`. Throws `FormatOptionError`. */
+export function initialLevels(
+  config: StaticConfig,
+  metadataVersion: number,
+  chosen: ReadonlyMap<string, number>,
+): ReadonlyMap<string, number> {
+  for (const [name, level] of chosen) {
+    const fault = faultOf(name, level, config)
+    if (fault !== undefined) throw new FormatOptionError(`--feature ${name}=${level}: ${fault}.`)
+  }
+  const levels = new Map([...defaultLevels(metadataVersion), ...chosen])
+  // The quorum keeps its level in a control record of its own.
+  levels.delete(KRAFT_VERSION)
+  return levels
+}
+
+function faultOf(name: string, level: number, { quorumVoters }: StaticConfig): string | undefined {
+  if (!knownFeatures.includes(name))
+    return `there is no such feature, only ${knownFeatures.toSorted().join(', ')}`
+  const max = supportedFeatures.find((range) => range.name === name)?.max ?? 0
+  if (level > max) return `this release supports no level above ${max}`
+  if (name === KRAFT_VERSION && level !== (quorumVoters.length > 0 ? 0 : 1)) {
+    return 'the level is 0 with controller.quorum.voters and 1 without'
+  }
+  return undefined
+}

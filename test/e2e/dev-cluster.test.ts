@@ -1,0 +1,69 @@
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import type { ReadyFile } from '../support/broker-process.ts'
+import { endProcess } from '../support/end-process.ts'
+import { eventually } from '../support/eventually.ts'
+import { programs } from '../support/samsa-server.ts'
+
+const cwd = mkdtempSync(join(tmpdir(), 'samsa-dev-cluster-'))
+const COMMAND_MS_MAX = 60_000
+
+afterAll(() => rmSync(cwd, { recursive: true }))
+
+function samsa(line: string, input = ''): string {
+  const options = { cwd, input, encoding: 'utf8', timeout: COMMAND_MS_MAX } as const
+  const { stdout, stderr } = spawnSync(
+    process.execPath,
+    [programs.bundle, ...line.split(' ')],
+    options,
+  )
+  return stdout + stderr
+}
+
+async function withCluster(use: (address: string) => void): Promise<void> {
+  const ready = join(cwd, 'ready.json')
+  const words = [programs.bundle, 'dev', '-n', '3', '-p', '0', '--ready-file', ready]
+  const child = spawn(process.execPath, words, { cwd, stdio: 'ignore' })
+  try {
+    const hasSettled = () => existsSync(ready) || child.exitCode !== null || undefined
+    await eventually('the cluster is ready', hasSettled, COMMAND_MS_MAX)
+    use((JSON.parse(readFileSync(ready, 'utf8')) as ReadyFile).listeners['PLAINTEXT']!)
+  } finally {
+    await endProcess(child, 'SIGTERM')
+  }
+  expect(child.exitCode).toBe(0)
+}
+
+test(
+  'the folder of three nodes stays theirs when that of one is removed',
+  { timeout: 3 * COMMAND_MS_MAX },
+  async () => {
+    await withCluster((address) => {
+      samsa(`produce greetings -b ${address}`, 'hello\n')
+      expect(samsa('dev -n 3 -p 0')).toMatch(/^samsa dev: cannot lock .*--data DIR --port N\.\n$/)
+    })
+    rmSync(join(cwd, '.samsa/node-1'), { recursive: true })
+    expect(samsa('dev -p 0')).toContain('has the data of 3 nodes')
+    expect(samsa('dev -p 0 -d .samsa/node-2')).toContain('has the data of one node of 3')
+    await withCluster((address) => {
+      expect(samsa(`consume greetings -e -b ${address}`)).toContain('hello\n')
+      expect(samsa(`status -b ${address}`)).toMatch(/^voters +1, 2, 3$/m)
+    })
+    rmSync(join(cwd, '.samsa/node-3'), { recursive: true })
+    expect(samsa('dev -n 2 -p 0')).toContain('has the data of 3 nodes')
+  },
+)
+
+test('where the port of the last node is in use no folder is made', async () => {
+  const other = createServer().listen(0, 'localhost')
+  await once(other, 'listening')
+  const said = samsa(`dev -n 3 -d new -p ${(other.address() as AddressInfo).port - 2}`)
+  other.close()
+  expect(said).toContain('is in use: stop the other program, or choose another with --port.')
+  expect(existsSync(join(cwd, 'new'))).toBe(false)
+})
