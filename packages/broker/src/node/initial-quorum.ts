@@ -82,10 +82,3 @@ export function standaloneNotice(
     'it should join, empty its log directories and format them with --no-initial-controllers.'
   )
 }
-
-const loopbackHosts: readonly string[] = ['localhost', '127.0.0.1', '::1']
-
-/** The port alone says nothing: controllers on hosts of their own usually all have the same one. */
-function isSameListener(own: Address, { host, port }: Address): boolean {
-  return port === own.port && (host === own.host || loopbackHosts.includes(host))
-}
