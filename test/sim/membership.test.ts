@@ -28,7 +28,7 @@ test(
     const starting = [cluster.start('c1'), cluster.start('c2')]
     await cluster.pass(11_000)
     expect(cluster.logged).toContainEqual(
-      expect.stringMatching(/^c1: .* all voters.*: node 3 at c3:9093$/),
+      expect.stringMatching(/^c1: .* is new.* heard from node 3 at c3:9093$/),
     )
     await Promise.all([...starting, cluster.start('c3')])
   }),
