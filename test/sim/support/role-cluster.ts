@@ -3,6 +3,9 @@ import { formatNode, loadStaticConfig, type RunningNode, startNode } from '@sams
 import { ClientConnection } from '@samsa/client'
 import {
   type Api,
+  createTopicsApi,
+  createTopicsRequest,
+  createTopicsRequestTopic,
   describeQuorumApi,
   describeQuorumRequest,
   type DescribeQuorumRequest,
@@ -13,11 +16,12 @@ import {
   metadataRequest,
 } from '@samsa/protocol'
 import { Simulation } from '@samsa/testkit'
+import { remove } from '../cluster/cluster-node.ts'
 import { DATA, simulatedTools } from './simulated-node.ts'
 
 export const CLUSTER_ID: string = uuid('Xn4T2NfGSnq7zQqTzP3uWg')
 export const CONTROLLERS: readonly string[] = ['c1', 'c2', 'c3']
-const STATIC_VOTERS = 'controller.quorum.voters=1@c1:9093,2@c2:9093,3@c3:9093'
+export const STATIC_VOTERS = 'controller.quorum.voters=1@c1:9093,2@c2:9093,3@c3:9093'
 
 export const quorumQuestion: DescribeQuorumRequest = describeQuorumRequest({
   topics: [
@@ -40,7 +44,11 @@ export class RoleCluster {
   readonly logged: string[] = []
 
   /** Formats what is not formatted; resolves when the node serves. */
-  async start(name: string, quorum: string = STATIC_VOTERS): Promise<RunningNode> {
+  async start(
+    name: string,
+    settings: string = STATIC_VOTERS,
+    initialQuorum?: Parameters<typeof formatNode>[0]['initialQuorum'],
+  ): Promise<RunningNode> {
     const host = this.simulation.host(name)
     if (host.state !== 'running') host.restart()
     const loaded = loadStaticConfig({
@@ -51,7 +59,7 @@ export class RoleCluster {
         `node.id=${name[1]}`,
         'controller.listener.names=CONTROLLER',
         `log.dirs=${DATA}`,
-        quorum,
+        settings,
       ].join('\n'),
     })
     if (!loaded.ok) throw loaded.failure[0]!
@@ -63,7 +71,7 @@ export class RoleCluster {
       atLevel: () => logger,
     }
     const options = { config: loaded.value, doors: host.doors, tools: simulatedTools() }
-    await formatNode({ ...options, clusterId: CLUSTER_ID, ignoresFormatted: true })
+    await formatNode({ ...options, clusterId: CLUSTER_ID, ignoresFormatted: true, initialQuorum })
     return startNode({ ...options, logger })
   }
 
@@ -89,6 +97,20 @@ export class RoleCluster {
     } finally {
       connection.close()
     }
+  }
+
+  /** Kills the node and empties its disk. */
+  async wipe(name: string): Promise<void> {
+    const host = this.simulation.host(name)
+    host.kill('process')
+    await remove(host.restart().disk, DATA)
+  }
+
+  /** Makes a topic of one partition through that node; the error code. */
+  async create(host: string, name: string, replicationFactor = 1): Promise<number> {
+    const topics = [createTopicsRequestTopic({ name, numPartitions: 1, replicationFactor })]
+    return (await this.ask(host, createTopicsApi, createTopicsRequest({ topics }))).topics[0]!
+      .errorCode
   }
 
   /** Host of the active controller, asked through a broker. */

@@ -76,6 +76,8 @@ export interface Net {
   listen(options: ListenOptions, onConnection: (socket: Socket) => void): Promise<Listener>
   /** Returns at once; `onConnect` or `onClose` tells how it went. */
   connect(to: Address): Socket
+  /** The name of this machine; absent where the door has none. */
+  hostName?(): string
 }
 
 export type NetFailure =

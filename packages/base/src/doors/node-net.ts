@@ -1,4 +1,5 @@
 import net from 'node:net'
+import { hostname } from 'node:os'
 
 import type { Address, ListenOptions, Listener, Net, Socket } from './net.ts'
 import { FileSending, LateSystemCalls, type SystemCalls } from './node-file-sending.ts'
@@ -63,6 +64,10 @@ export class NodeNet implements Net {
       options.readsIntoOwnBuffer === false
         ? undefined
         : new ReadBuffer(options.readBufferBytes ?? READ_BUFFER_BYTES)
+  }
+
+  hostName(): string {
+    return hostname()
   }
 
   async listen(options: ListenOptions, onConnection: (socket: Socket) => void): Promise<Listener> {

@@ -120,9 +120,9 @@ export class BrokerPart {
    * the active controller sees that an earlier process is dead. That needs addresses that are known unbound.
    */
   #bindsLate(): boolean {
-    const { config, metadata, nodeId } = this.#parts
+    const { metadata, nodeId } = this.#parts
     if (metadata.raft.voters().every((id) => id === nodeId)) return false
-    return registeredEndpoints(config, false, new Map()).every(
+    return registeredEndpoints(this.#parts, false, new Map()).every(
       ({ host, port }) => host !== '' && port > 0,
     )
   }
@@ -133,7 +133,7 @@ export class BrokerPart {
       dial: dialThrough(doors.net, doors.clock),
       logger: loggers.get('kafka.server'),
       cluster: metadata.reader.image().cluster,
-      endpoints: registeredEndpoints(config, false, this.addresses),
+      endpoints: registeredEndpoints(this.#parts, false, this.addresses),
       interBrokerListenerName: config.interBrokerListenerName,
     })
   }
@@ -173,7 +173,7 @@ export class BrokerPart {
       description: {
         clusterId,
         incarnationId,
-        endpoints: () => registeredEndpoints(config, false, this.addresses),
+        endpoints: () => registeredEndpoints(this.#parts, false, this.addresses),
         rack: config.rack,
         previousBrokerEpoch: epochOfCleanStop(logs.directories),
         directories: () => logs.directories.filter(({ isOffline }) => !isOffline).map(partId),

@@ -1,3 +1,4 @@
+import type { Address } from '@samsa/base'
 import { finalizedFeaturesOf, supportedFeatures } from '@samsa/metadata'
 import {
   type AnyHandler,
@@ -46,11 +47,29 @@ export function sharedServicesOf(
     loggers,
     config: nodeConfig,
     authorizer: allowEverything,
-    advertised: (listenerName, local) => advertisedAddress(config, listenerName, local),
+    advertised: (listenerName, local) =>
+      addressAmongBrokers(parts, listenerName) ?? advertisedAddress(config, listenerName, local),
     metadata: metadata.reader,
     controller: metadata.controller,
     quorum: metadata.raft,
   }
+}
+
+/**
+ * What other brokers tell clients of this one, which has to say the same: clients reconnect when the address
+ * of a broker changes. Undefined while no other broker serves.
+ */
+function addressAmongBrokers(
+  { metadata, nodeId }: NodeParts,
+  listenerName: string,
+): Address | undefined {
+  const { brokers } = metadata.reader.image().cluster
+  const own = brokers.get(nodeId)?.endpoints.find(({ name }) => name === listenerName)
+  if (own === undefined) return undefined
+  for (const { id, isFenced } of brokers.values()) {
+    if (id !== nodeId && !isFenced) return { host: own.host, port: own.port }
+  }
+  return undefined
 }
 
 /** The listeners of one kind, and how many connections they take. */

@@ -263,7 +263,7 @@ export class NodeAssembly implements RunningNode {
       logger: this.#loggers.get('kafka.controller'),
       channel,
       incarnationId,
-      endpoints: registeredEndpoints(config, true, controller.listeners.server.addresses),
+      endpoints: registeredEndpoints(parts, true, controller.listeners.server.addresses),
     })
     metadata.reader.subscribe(registrar)
     const check = new VotersCheck({
@@ -364,7 +364,7 @@ export class NodeAssembly implements RunningNode {
       quorum: {
         ...timeouts,
         self: { id: this.nodeId, directoryId: log.directoryId },
-        endpoints: config.isController ? knownEndpoints(config) : [],
+        endpoints: config.isController ? knownEndpoints(this.#options) : [],
         listenerName,
         bootstrap: bootstrapPeers(config.bootstrapServers),
       },
@@ -393,7 +393,7 @@ export class NodeAssembly implements RunningNode {
 }
 
 /** None while the system is still to choose a port: formatting has told the voters something. */
-function knownEndpoints(config: StaticConfig): readonly VoterEndpoint[] {
-  const endpoints = quorumEndpoints(config, 0)
+function knownEndpoints({ config, doors }: NodeAssemblyOptions): readonly VoterEndpoint[] {
+  const endpoints = quorumEndpoints(config, 0, doors.net.hostName?.())
   return endpoints.every(({ port }) => port > 0) ? endpoints : []
 }

@@ -82,7 +82,7 @@ export const topicKeysWithoutEffect: readonly string[] = [
  */
 export const brokerAbout: Readonly<Record<string, string>> = {
   'advertised.listeners':
-    'Addresses that clients are told to dial, one for each listener. Unset, a node that is alone answers with the address that was dialled.',
+    'Addresses that clients are told to dial, one for each listener. Unset, a node that is alone answers with the address that was dialled, and one of several with its host name.',
   'auto.create.topics.enable':
     'Whether asking for the metadata of a topic that does not exist makes it.',
   'auto.leader.rebalance.enable':

@@ -17,6 +17,10 @@ export class SimNet implements Net {
     this.#scratch = new Uint8Array(process.simulation.settings.deliveryBytesMax)
   }
 
+  hostName(): string {
+    return this.#process.host.name
+  }
+
   listen(options: ListenOptions, onConnection: (socket: Socket) => void): Promise<Listener> {
     const { simulation } = this.#process
     this.#process.record('net.listen', options.port)
