@@ -59,6 +59,7 @@ import { latestSnapshotIn, readSnapshot } from '../store/snapshot-files.ts'
 import type { RaftService, RaftTransport } from '../transport.ts'
 import { DeadlineTimer } from './deadline-timer.ts'
 import { EffectRunner } from './effect-runner.ts'
+import { ForeignVoters } from './foreign-voters.ts'
 import { ListenerFeed } from './listener-feed.ts'
 import { votersOfMoved } from './moved-log.ts'
 import { checkContinuity, readVoters } from './open-raft.ts'
@@ -106,6 +107,7 @@ export class RaftNode implements RaftClient, RaftService {
   readonly #options: RaftNodeOptions
   readonly #feed: ListenerFeed
   readonly #snapshots: SnapshotStore
+  readonly #foreignVoters: ForeignVoters
   readonly #timer: DeadlineTimer
   readonly #answers: Map<InboundId, (response: RaftResponse) => void>
   #config: RaftConfig
@@ -137,6 +139,7 @@ export class RaftNode implements RaftClient, RaftService {
       onFailed: (error) => this.#fail(error),
     })
     this.#snapshots = new SnapshotStore(options)
+    this.#foreignVoters = new ForeignVoters(config.self, options.logger)
     this.#timer = new DeadlineTimer(clock, (event) => this.#handle(event))
     this.#answers = new Map()
     this.#state = undefined
@@ -298,6 +301,8 @@ export class RaftNode implements RaftClient, RaftService {
 
   handle(request: RaftRequest, answer: (response: RaftResponse) => void): void {
     if (!this.#isStarted || this.#isOver) return
+    const refusal = this.#foreignVoters.refuse(this.state, request)
+    if (refusal !== undefined) return answer(refusal)
     const from = this.#nextInbound++
     this.#answers.set(from, answer)
     this.#handle({ kind: 'request', from, request })
