@@ -86,10 +86,11 @@ function absentIn(
 
 /** Once for each log directory: a partition may have been moved by hand, and be here all the same. */
 function tellMissing(
-  { logger, logs, survey }: LoadLogsOptions,
+  options: LoadLogsOptions,
   byDirectory: PartitionsByDirectory,
   missing: Iterable<Uuid>,
 ): void {
+  const { logger, logs, survey } = options
   const awayPaths = new Map([...survey.away].map(([path, id]) => [id, path]))
   // Told as such, and perhaps one of those that are missed: its id could not be read.
   const hasFailed = logs.directories.some(({ meta }) => meta.directoryId === ZERO_UUID)
@@ -99,15 +100,28 @@ function tellMissing(
     if (awayPath !== undefined) {
       logger.log('error', new LogDirectoryAwayError(awayPath, id).message, { partitions })
     } else if (partitions > 0 && !hasFailed) {
-      logger.log('error', missingText(id, survey.lastPaths.get(id)), { partitions })
+      const unshared = byDirectory
+        .get(id)
+        ?.filter(({ topic, partition }) => !isOnOtherNode(options, topic, partition))
+      const isReplicated = absentIn(logs, unshared) === 0
+      const text = missingText(id, survey.lastPaths.get(id), isReplicated)
+      logger.log(isReplicated ? 'warn' : 'error', text, { partitions })
     }
   }
 }
 
-function missingText(id: Uuid, path: string | undefined): string {
+/** Whether another node is in the ISR of the partition. */
+function isOnOtherNode({ image, nodeId }: LoadLogsOptions, topic: string, index: number): boolean {
+  const { isr } = image.topics.byName(topic)!.partitions[index]!
+  return isr.some((id) => id !== nodeId)
+}
+
+function missingText(id: Uuid, path: string | undefined, isReplicated: boolean): string {
   const where = path === undefined ? `directory.id=${id}` : `${path}, directory.id=${id}`
+  const what = `Partitions of this node lie in a log directory that is not here (${where}).`
+  if (isReplicated) return `${what} Other nodes have all of them, and they are replicated anew`
   return (
-    `Partitions of this node lie in a log directory that is not here (${where}). What other nodes have in sync is ` +
+    `${what} What other nodes have in sync is ` +
     'replicated anew, the rest stays offline: mount the disk, or name it in log.dirs again, and start the node ' +
     `anew. What is lost for good is given up with ${GIVEN_UP}=${id}`
   )

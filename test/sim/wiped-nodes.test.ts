@@ -1,0 +1,43 @@
+import { ErrorCode } from '@samsa/protocol'
+import { expect, test } from 'vitest'
+import { CONTROLLERS, inCluster } from './support/role-cluster.ts'
+
+test(
+  'a wiped voter that names itself as the only one leaves the other voters alone, and says so once per start',
+  inCluster(async (cluster) => {
+    await cluster.startWith('b4')
+    await cluster.create('b4', 't')
+    const active = await cluster.activeController('b4')
+    const wiped = CONTROLLERS.find((name) => name !== active)!
+    await cluster.wipe(wiped)
+    for (let starts = 0; starts < 4; starts++) {
+      const node = await cluster.start(wiped, `controller.quorum.voters=${wiped[1]}@${wiped}:9093`)
+      await cluster.pass(3000)
+      await node.stop()
+    }
+    expect(await cluster.create(active, 't')).toBe(ErrorCode.TOPIC_ALREADY_EXISTS)
+    expect(cluster.logged.filter((line) => line.includes('acts as a voter'))).toHaveLength(4)
+    await cluster.wipe(wiped)
+    await cluster.start(wiped)
+  }),
+)
+
+test(
+  'a wiped broker asks for its disk only where no other broker has the partitions',
+  inCluster(async (cluster) => {
+    const startWiped = async (): Promise<string> => {
+      await cluster.pass(1000)
+      await cluster.wipe('b4')
+      await cluster.start('b4')
+      return cluster.logged.splice(0).join('\n')
+    }
+    const [, other] = await cluster.startWith('b4', 'b5')
+    await cluster.create('b4', 'shared', 2)
+    const said = await startWiped()
+    expect(said).not.toContain('mount the disk')
+    expect(said).toContain('Other nodes have all of them')
+    await other!.stop()
+    await cluster.create('b4', 'own')
+    expect(await startWiped()).toContain('mount the disk')
+  }),
+)
