@@ -27,7 +27,14 @@ export const updateFeaturesHandler: SharedHandler<UpdateFeaturesRequest, UpdateF
     }
     const tellsFeatures = context.version <= FEATURES_VERSION_MAX
     const hasUndescribedVoter = !quorum.canFinalizeVoters()
-    const operation = updateFeatures({ request, nodeId, tellsFeatures, hasUndescribedVoter })
+    const voterIds = quorum.voterStates().map(({ id }) => id)
+    const operation = updateFeatures({
+      request,
+      nodeId,
+      tellsFeatures,
+      hasUndescribedVoter,
+      voterIds,
+    })
     return controller.submit(operation, (errorCode) =>
       updateFeaturesResponse({ errorCode, errorMessage: null }),
     )

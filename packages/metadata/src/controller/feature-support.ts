@@ -1,6 +1,7 @@
 import type { NodeId } from '@samsa/base'
 import { type FeatureRange, supportedFeatures } from '../image/features.ts'
 import type { MetadataImage } from '../image/image.ts'
+import { hasControllerRegistration } from '../image/metadata-version.ts'
 
 const NOT_SUPPORTED = { min: 0, max: 0 } as const
 
@@ -23,6 +24,18 @@ export function levelComplaint(
     if (complaint !== null) return complaint
   }
   return null
+}
+
+/** Names another voter that has never registered; null when all have, or controllers do not register yet. */
+export function unregisteredComplaint(
+  { cluster, features }: MetadataImage,
+  nodeId: NodeId,
+  voterIds: readonly NodeId[],
+): string | null {
+  if (!hasControllerRegistration(features.metadataVersion)) return null
+  const absent = voterIds.find((id) => id !== nodeId && !cluster.controllers.has(id))
+  if (absent === undefined) return null
+  return `Controller ${absent} has not registered, so its supported features are unknown: start it and ask again.`
 }
 
 function complaintOf(

@@ -20,7 +20,7 @@ import {
 import type { EndpointImage, MetadataImage } from '../../image/image.ts'
 import { losesMetadata } from '../../image/metadata-version.ts'
 import type { ControllerOperation } from '../controller.ts'
-import { levelComplaint } from '../feature-support.ts'
+import { levelComplaint, unregisteredComplaint } from '../feature-support.ts'
 import { minInsyncRecords } from './min-insync-records.ts'
 
 export interface UpdateFeaturesInput {
@@ -30,6 +30,8 @@ export interface UpdateFeaturesInput {
   readonly tellsFeatures: boolean
   /** A static voter has not told the leader its directory yet, so `kraft.version` cannot rise. */
   readonly hasUndescribedVoter?: boolean
+  /** The voters of the quorum; this node alone where absent. */
+  readonly voterIds?: readonly NodeId[]
 }
 
 /** What a client allows (KIP-584). */
@@ -86,7 +88,7 @@ function complaintAbout(
   input: UpdateFeaturesInput,
 ): string | null {
   const { feature, level, upgradeType } = update
-  const why = generalComplaint(update, image, input.nodeId) ?? unmetCondition(update, image, input)
+  const why = generalComplaint(update, image, input) ?? unmetCondition(update, image, input)
   if (why !== null) return `Invalid update version ${level} for feature ${feature}. ${why}`
   const current = image.features.metadataVersion
   if (feature !== METADATA_VERSION || level >= current || !losesMetadata(current, level))
@@ -101,13 +103,14 @@ function complaintAbout(
 function generalComplaint(
   { feature, level, upgradeType }: Update,
   image: MetadataImage,
-  nodeId: NodeId,
+  { nodeId, voterIds = [] }: UpdateFeaturesInput,
 ): string | null {
   if (upgradeType < UPGRADE || upgradeType > UNSAFE_DOWNGRADE) {
     return 'The controller does not support the given upgrade type.'
   }
   if (level < 0) return 'A feature version cannot be less than 0.'
-  const unsupported = levelComplaint(image, nodeId, feature, level)
+  const unsupported =
+    levelComplaint(image, nodeId, feature, level) ?? unregisteredComplaint(image, nodeId, voterIds)
   if (unsupported !== null) return unsupported
   const current = image.features.levels.get(feature) ?? 0
   if (level < current && upgradeType === UPGRADE) {
