@@ -18,6 +18,8 @@ import {
   incrementalAlterConfigsRequestResource,
   type IncrementalAlterConfigsRequestResource,
   incrementalAlterConfigsRequestResourceConfig,
+  listPartitionReassignmentsApi,
+  listPartitionReassignmentsRequest,
   metadataApi,
   metadataRequest,
   removeRaftVoterApi,
@@ -33,6 +35,7 @@ import {
   inCluster,
   quorumQuestion,
   type RoleCluster,
+  STATIC_VOTERS,
 } from './support/role-cluster.ts'
 
 const { NONE, INVALID_REQUEST } = ErrorCode
@@ -173,5 +176,59 @@ test(
     await cluster.pass(3000)
     const { topics } = await cluster.ask('b4', metadataApi, metadataRequest({ topics: null }))
     expect(topics[0]!.partitions).toMatchObject([{ replicaNodes: [4, 6], isrNodes: [4, 6] }])
+  }),
+)
+
+async function listMoves(cluster: RoleCluster, host: string): Promise<number> {
+  const request = listPartitionReassignmentsRequest()
+  return (await cluster.ask(host, listPartitionReassignmentsApi, request)).errorCode
+}
+
+test(
+  'a forwarded request that no controller answers is REQUEST_TIMED_OUT',
+  inCluster(async (cluster) => {
+    await cluster.startWith('b4')
+    for (const name of CONTROLLERS) cluster.simulation.host(name).freeze(60_000)
+    const codes = await Promise.all([
+      cluster.create('b4', 't'),
+      finalizeVoters(cluster),
+      listMoves(cluster, 'b4'),
+      cluster.ask('b4', describeQuorumApi, quorumQuestion).then(({ errorCode }) => errorCode),
+    ])
+    expect(codes).toEqual(codes.map(() => ErrorCode.REQUEST_TIMED_OUT))
+  }),
+)
+
+test(
+  'a controller that is not active answers NOT_CONTROLLER, and to DescribeQuorum NOT_LEADER_OR_FOLLOWER',
+  inCluster(async (cluster) => {
+    await cluster.startWith('b4')
+    const active = await cluster.activeController('b4')
+    const standby = CONTROLLERS.find((name) => name !== active)!
+    expect(await cluster.create(standby, 't')).toBe(ErrorCode.NOT_CONTROLLER)
+    expect(await listMoves(cluster, standby)).toBe(ErrorCode.NOT_CONTROLLER)
+    const { topics } = await cluster.ask(standby, describeQuorumApi, quorumQuestion)
+    expect(topics[0]!.partitions[0]!.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+  }),
+)
+
+test(
+  'no feature changes until every voter has registered',
+  inCluster(async (cluster) => {
+    await cluster.startWith('b4')
+    await cluster.pass(1000)
+    const voters = `${STATIC_VOTERS},5@c5:9093`
+    for (const name of CONTROLLERS) cluster.simulation.host(name).kill('process')
+    await Promise.all(CONTROLLERS.map((name) => cluster.start(name, voters)))
+    const feature = 'eligible.leader.replicas.version'
+    const featureUpdates = [updateFeaturesRequestFeatureUpdate({ feature, maxVersionLevel: 1 })]
+    const update = () =>
+      cluster.ask('b4', updateFeaturesApi, updateFeaturesRequest({ featureUpdates }))
+    const { errorCode, errorMessage } = await update()
+    expect(errorCode).toBe(ErrorCode.INVALID_UPDATE_VERSION)
+    expect(errorMessage).toContain('Controller 5 has not registered')
+    await cluster.start('c5', voters)
+    await cluster.pass(1000)
+    expect((await update()).errorCode).toBe(NONE)
   }),
 )

@@ -6,11 +6,11 @@ import {
   type AlteredResource,
   type AlterOutcome,
   alterResource,
-  type ControllerChannel,
   refuseToAlter,
 } from '@samsa/metadata'
 import { type Api, ErrorCode } from '@samsa/protocol'
-import type { SharedContext, SharedServices } from '../handlers/services.ts'
+import type { SharedContext } from '../handlers/services.ts'
+import { remoteController } from './remote-controller.ts'
 
 /*
  * Only a broker itself knows its loggers and the configuration that it was started with. It answers for
@@ -57,16 +57,6 @@ export function admitAlteration<
 }
 
 const keyOf = (outcome: AlterOutcome): string => `${outcome.resourceType} ${outcome.resourceName}`
-
-/** Undefined on the active controller, and on the listeners of controllers. */
-function remoteController({
-  nodeId,
-  quorum,
-  toController,
-}: SharedServices & { readonly toController?: ControllerChannel }): ControllerChannel | undefined {
-  if (toController === undefined) return undefined
-  return quorum.leaderAndEpoch().leaderId === nodeId ? undefined : toController
-}
 
 /** With the refusal as its outcome, where the resource is this broker and the values do not fit it. */
 function validated({ services }: SharedContext, resource: AlteredResource): AlteredResource {

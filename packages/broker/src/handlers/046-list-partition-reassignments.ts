@@ -1,5 +1,6 @@
 import { answer } from '@samsa/base'
 import {
+  ErrorCode,
   listPartitionReassignmentsApi,
   type ListPartitionReassignmentsRequest,
   type ListPartitionReassignmentsRequestTopic,
@@ -10,6 +11,7 @@ import {
 import { isReassigning, type TopicsImage } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { hasForwardingTimedOut } from '../answers/remote-controller.ts'
 
 /** ListPartitionReassignments, v0 (KIP-455): the moves under way; what does not move is not told. */
 export const listPartitionReassignmentsHandler: SharedHandler<
@@ -26,7 +28,14 @@ export const listPartitionReassignmentsHandler: SharedHandler<
       const { errorCode, message } = refusal
       return answer(listPartitionReassignmentsResponse({ errorCode, errorMessage: message }))
     }
-    const { topics: image } = context.services.metadata.image()
+    const { services } = context
+    if (services.quorum.leaderAndEpoch().leaderId !== services.nodeId) {
+      const errorCode = hasForwardingTimedOut(services)
+        ? ErrorCode.REQUEST_TIMED_OUT
+        : ErrorCode.NOT_CONTROLLER
+      return answer(listPartitionReassignmentsResponse({ errorCode, errorMessage: null }))
+    }
+    const { topics: image } = services.metadata.image()
     const topics = (request.topics ?? allOf(image))
       .map(({ name, partitionIndexes }) => ({
         name,

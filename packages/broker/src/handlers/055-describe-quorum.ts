@@ -14,6 +14,7 @@ import {
 import type { ReplicaState } from '@samsa/raft'
 import type { SharedContext, SharedHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { hasForwardingTimedOut } from '../answers/remote-controller.ts'
 
 /** From here on voters are told with their directories and addresses (KIP-853). */
 const DIRECTORY_VERSION = 2
@@ -32,6 +33,11 @@ export const describeQuorumHandler: SharedHandler<DescribeQuorumRequest, Describ
     if (refusal !== null) {
       const { errorCode, message } = refusal
       return answer(describeQuorumResponse({ errorCode, errorMessage: message }))
+    }
+    if (hasForwardingTimedOut(context.services)) {
+      return answer(
+        describeQuorumResponse({ errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage: null }),
+      )
     }
     if (!isMetadataLog(request)) return answer(notHere(request))
     const { quorum } = context.services

@@ -19,6 +19,7 @@ import {
   type RunningFollowers,
 } from '@samsa/replica'
 import { RefusedTopics } from '../answers/refused-topics.ts'
+import { controllerOfBroker } from '../answers/remote-controller.ts'
 import type { NodeServices } from '../handlers/services.ts'
 import { brokerHandlers } from '../handlers/table.ts'
 import type { ServedParts } from '../metrics/watched-node.ts'
@@ -164,8 +165,10 @@ export class BrokerServing {
     const parts = this.#parts
     const { doors, loggers, nodeId } = parts
     const { brokerEpoch, logs, toController } = this.#options
+    const shared = sharedServicesOf(parts)
     return {
-      ...sharedServicesOf(parts),
+      ...shared,
+      controller: controllerOfBroker(shared),
       replicas: this.replicas,
       logs,
       fetchSessions: this.#sessions,

@@ -170,11 +170,11 @@ describe('DescribeQuorum', () => {
     }
   })
 
-  test('a node that does not lead sends whoever asks to the one that does', async () => {
+  test('a broker that does not lead, and got no answer from the leader, says REQUEST_TIMED_OUT', async () => {
     using node = await nodeWithTopic()
     node.bench.raft.leaderAndEpoch = () => ({ leaderId: nodeId(2), epoch: leaderEpoch(7) })
     const told = await node.ask(describeQuorumApi, 2, quorum())
-    expect(codes(told)).toEqual([ErrorCode.NONE, ErrorCode.NOT_LEADER_OR_FOLLOWER])
+    expect(codes(told)).toEqual([ErrorCode.REQUEST_TIMED_OUT])
   })
 
   test('anything but the metadata log is not here', async () => {
