@@ -32,7 +32,13 @@ async function withCluster(use: (address: string) => void): Promise<void> {
   try {
     const hasSettled = () => existsSync(ready) || child.exitCode !== null || undefined
     await eventually('the cluster is ready', hasSettled, COMMAND_MS_MAX)
-    use((JSON.parse(readFileSync(ready, 'utf8')) as ReadyFile).listeners['PLAINTEXT']!)
+    const { bootstrap, listeners, nodes } = JSON.parse(readFileSync(ready, 'utf8')) as ReadyFile & {
+      bootstrap: string
+      nodes: ReadyFile[]
+    }
+    expect(nodes).toMatchObject([{ nodeId: 1, listeners }, { nodeId: 2 }, { nodeId: 3 }])
+    expect(bootstrap.split(',')).toHaveLength(3)
+    use(listeners['PLAINTEXT']!)
   } finally {
     await endProcess(child, 'SIGTERM')
   }

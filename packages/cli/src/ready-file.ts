@@ -4,6 +4,11 @@ import { addressText } from '@samsa/base'
 import type { RunningNode } from '@samsa/broker'
 import { isNotFound, systemError } from './system-error.ts'
 
+interface ReadyCluster {
+  readonly bootstrap: string
+  readonly nodes: readonly RunningNode[]
+}
+
 /** JSON for supervisors and tests about a node that serves: it is there for as long as the node is. */
 export class ReadyFile {
   readonly #path: string
@@ -31,16 +36,12 @@ export class ReadyFile {
 
   /**
    * pid, nodeId, clusterId, listeners by name, http where that is on, dataDirs and startupMs (since the
-   * process began). Written beside and renamed, so that whoever sees the file sees all of it.
+   * process began); of a cluster also bootstrap and nodes.
+   * Written beside and renamed, so that whoever sees the file sees all of it.
    */
-  async write(node: RunningNode, startupMs: number): Promise<void> {
-    const listeners = Object.fromEntries(
-      [...node.addresses].map(([name, address]) => [name, addressText(address)]),
-    )
-    const { nodeId, clusterId, httpAddress, logDirs } = node
-    const http = httpAddress && addressText(httpAddress)
-    const identity = { pid: process.pid, nodeId, clusterId }
-    const content = { ...identity, listeners, http, dataDirs: logDirs, startupMs }
+  async write(node: RunningNode, startupMs: number, cluster?: ReadyCluster): Promise<void> {
+    const all = cluster && { bootstrap: cluster.bootstrap, nodes: cluster.nodes.map(described) }
+    const content = { pid: process.pid, ...described(node), startupMs, ...all }
     const draft = `${this.#path}.${process.pid}.tmp`
     await this.#attempt(async () => {
       await writeFile(draft, `${JSON.stringify(content)}\n`)
@@ -64,4 +65,12 @@ export class ReadyFile {
       throw systemError(error, what, 'Choose another with --ready-file.')
     }
   }
+}
+
+function described({ addresses, clusterId, httpAddress, logDirs, nodeId }: RunningNode): object {
+  const listeners = Object.fromEntries(
+    [...addresses].map(([name, address]) => [name, addressText(address)]),
+  )
+  const http = httpAddress && addressText(httpAddress)
+  return { nodeId, clusterId, listeners, http, dataDirs: logDirs }
 }
