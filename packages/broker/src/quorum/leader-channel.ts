@@ -105,13 +105,26 @@ export class LeaderChannel implements ControllerChannel {
     if (address === undefined) return undefined
     const connection = this.#connectionTo(address)
     try {
-      await connection.ready
+      if (!(await this.#isReadyBy(connection, untilMs))) return undefined
       const leftMs = Math.max(1, untilMs - this.#options.clock.monotonicMs())
       return await connection.send(api, connection.versionOf(api), request, leftMs)
     } catch (error) {
       // Another controller may answer.
       if (error instanceof ClientError) return undefined
       throw error
+    }
+  }
+
+  /** A frozen controller accepts connections and answers nothing; the connection's own limit may end later. */
+  async #isReadyBy({ ready }: ClientConnection, untilMs: number): Promise<boolean> {
+    const { clock } = this.#options
+    const late = Promise.withResolvers<boolean>()
+    const leftMs = Math.max(1, untilMs - clock.monotonicMs())
+    const timer = clock.setTimer(leftMs, () => late.resolve(false))
+    try {
+      return await Promise.race([ready.then(() => true), late.promise])
+    } finally {
+      timer.cancel()
     }
   }
 
