@@ -83,7 +83,7 @@ export class CleanerWork {
 
   #mayBeCleaned(log: Log): boolean {
     if (!log.config.isCompacted || log.segmentCount === 1) return false
-    if (log.isBeingCleaned || this.#host.isMoving(log)) return false
+    if (!log.mayBeginCleaning || this.#host.isMoving(log)) return false
     return !log.isOffline && !this.#uncleanable.has(log)
   }
 
@@ -103,7 +103,7 @@ export class CleanerWork {
   async clean(part: CleanablePart, cleaner: number): Promise<boolean> {
     const { log } = part
     const { clock } = this.#environment
-    if (log.isBeingCleaned || this.#host.isMoving(log)) return false
+    if (!log.mayBeginCleaning || this.#host.isMoving(log)) return false
     try {
       await log.clean((signal) => this.#cleanNow(part, cleaner, signal))
       const highWatermark = this.#host.highWatermark(log)

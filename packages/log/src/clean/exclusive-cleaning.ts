@@ -5,18 +5,24 @@ import { StopSignal } from './stop-signal.ts'
 export class ExclusiveCleaning {
   #signal: StopSignal | undefined
   #ended: Promise<unknown>
+  #pauses: number
 
   constructor() {
     this.#signal = undefined
     this.#ended = Promise.resolve()
+    this.#pauses = 0
   }
 
   get isUnderWay(): boolean {
     return this.#signal !== undefined
   }
 
+  get mayBegin(): boolean {
+    return !this.isUnderWay && this.#pauses === 0
+  }
+
   run<Result>(clock: Clock, work: (signal: StopSignal) => Promise<Result>): Promise<Result> {
-    assert(this.#signal === undefined, 'a log is cleaned by one cleaner at a time')
+    assert(this.mayBegin, 'a log is cleaned by one cleaner at a time, and not during a pause')
     const signal = new StopSignal(clock)
     this.#signal = signal
     const result = work(signal).finally(() => {
@@ -24,6 +30,17 @@ export class ExclusiveCleaning {
     })
     this.#ended = result.catch(() => undefined)
     return result
+  }
+
+  /** Ends the cleaning under way, then runs `work`; no other may begin until that is done. */
+  async pausedFor(work: () => Promise<void>): Promise<void> {
+    this.#pauses++
+    try {
+      await this.end()
+      await work()
+    } finally {
+      this.#pauses--
+    }
   }
 
   /** Tells it to stop; resolves once it has, or at once when there is none. */

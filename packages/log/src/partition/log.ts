@@ -247,16 +247,15 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   truncateTo(at: Offset): Promise<void> {
-    return this.#truncate(() => truncateLog(this.core, at))
+    return this.#cleaning.pausedFor(() => this.#truncate(() => truncateLog(this.core, at)))
   }
 
   truncateFullyAndStartAt(at: Offset): Promise<void> {
-    return this.#truncate(() => restartLog(this.core, at))
+    return this.#cleaning.pausedFor(() => this.#truncate(() => restartLog(this.core, at)))
   }
 
   /** A failure half way takes the directory offline. */
-  async #truncate(work: () => Promise<void>): Promise<void> {
-    await this.stopCleaning()
+  #truncate(work: () => Promise<void>): Promise<void> {
     return this.#appender.exclusive(() =>
       this.#serial.run(async () => {
         this.core.ensureOnline()
@@ -278,6 +277,11 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
         }
       }),
     )
+  }
+
+  /** Not during a truncation: a cleaning would drop records for newer ones that are cut, or bring those back. */
+  get mayBeginCleaning(): boolean {
+    return this.#cleaning.mayBegin
   }
 
   get isBeingCleaned(): boolean {

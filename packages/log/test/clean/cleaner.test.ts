@@ -281,3 +281,20 @@ test('cleaning reads and writes no faster than it may, and stops at once when th
   await cleaning
   expect(readdirSync(workshop.path('.')).filter((name) => name.includes('cleaned'))).toEqual([])
 })
+
+test('no cleaning begins while a log is truncated', async () => {
+  await using workshop = await formatted()
+  const manager = await openCompacted(workshop)
+  const log = await logOf(manager)
+  for (let round = 0; round < 2; round += 1) {
+    await write(log, abc)
+    await log.roll()
+  }
+  await Promise.all([log.truncateTo(offset(3)), manager.runCleaner()])
+  expect((await contentOf(log)).flat()).toEqual(['0 a', '1 b', '2 c'])
+  expect(workshop.logger.lines.filter((line) => line.includes('clean'))).toEqual([])
+  await write(log, abc)
+  await log.roll()
+  await manager.runCleaner()
+  expect((await contentOf(log)).flat()).toEqual(['3 a', '4 b', '5 c'])
+})
