@@ -169,3 +169,29 @@ test('an acknowledged offset does not go back where the new leader knows an olde
   next.partition.catchUp()
   expect(fetches.map(({ now }) => now)).toEqual([{ 't-0': 2 }, { 't-0': 3 }])
 })
+
+/** A new leader whose first read of the log has failed. */
+async function afterFailedLoad(): Promise<GroupBench> {
+  const bench = await GroupBench.start()
+  bench.commit('g', { values: [1] })
+  const partition = bench.partition.reopened()
+  partition.readError = ErrorCode.KAFKA_STORAGE_ERROR
+  const next = await GroupBench.start({}, { partition })
+  expect(next.commit('g', { values: [2] }).now).toEqual([ErrorCode.NOT_COORDINATOR])
+  partition.readError = ErrorCode.NONE
+  return next
+}
+
+test('a load that failed is tried again in the same leader epoch', async () => {
+  const bench = await afterFailedLoad()
+  await bench.clock.advance(1100)
+  await bench.loaded()
+  expect(bench.offsets('g').now).toEqual({ 't-0': 1 })
+})
+
+test('a load that failed is not tried again once another node leads', async () => {
+  const bench = await afterFailedLoad()
+  bench.coordinator.onResigned(bench.partition)
+  await bench.clock.advance(1100)
+  expect(bench.partition.readsCount).toBe(1)
+})

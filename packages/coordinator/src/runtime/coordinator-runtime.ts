@@ -1,4 +1,4 @@
-import type { Admission, Clock, Logger, Wheel } from '@samsa/base'
+import type { Admission, Clock, Logger, Timer, Wheel } from '@samsa/base'
 import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
 import { ErrorCode, type BatchTools } from '@samsa/protocol'
 import type { CoordinatorLog } from './coordinator-log.ts'
@@ -6,6 +6,10 @@ import type { ShardFactory, ShardState, WriteOperation } from './operation.ts'
 import { PartitionShardLog } from './partition-shard-log.ts'
 import { Shard } from './shard.ts'
 import { ShardLoader, type LoadOutcome } from './shard-loader.ts'
+
+/** Pause before a load that failed is tried again; doubled each time. */
+const RETRY_MS_MIN = 1000
+const RETRY_MS_MAX = 60_000
 
 export interface CoordinatorRuntimeOptions<State extends ShardState> {
   /** `__consumer_offsets` and the like, for logs. */
@@ -29,6 +33,8 @@ export interface CoordinatorRuntimeOptions<State extends ShardState> {
 interface Served<State extends ShardState> {
   readonly log: CoordinatorLog
   readonly shard: Shard<State>
+  /** Set once its load has failed: the shard is closed, and this timer loads another. */
+  retry: Timer | undefined
 }
 
 /**
@@ -60,7 +66,7 @@ export class CoordinatorRuntime<State extends ShardState> {
     this.#load(log)
   }
 
-  #load(log: CoordinatorLog): void {
+  #load(log: CoordinatorLog, retryMs: number = RETRY_MS_MIN): void {
     const { clock, wheel, logger, tools, codec, factory } = this.#options
     const { partition } = log
     const shard = new Shard<State>(partition, log.leaderEpoch, factory, {
@@ -71,7 +77,8 @@ export class CoordinatorRuntime<State extends ShardState> {
       commitTimeoutMs: this.#options.commitTimeoutMsNow,
       onOutOfStep: () => this.#reload(log),
     })
-    this.#served.set(partition, { log, shard })
+    const served: Served<State> = { log, shard, retry: undefined }
+    this.#served.set(partition, served)
     const startMs = clock.monotonicMs()
     const loader = new ShardLoader(log, {
       tools,
@@ -92,7 +99,7 @@ export class CoordinatorRuntime<State extends ShardState> {
         outcome: outcome.kind,
         ms: Math.round(clock.monotonicMs() - startMs),
       })
-      this.#loaded(shard, outcome)
+      this.#loaded(served, outcome, retryMs)
     })
   }
 
@@ -113,6 +120,7 @@ export class CoordinatorRuntime<State extends ShardState> {
     const served = this.#served.get(partition)
     if (served === undefined) return
     this.#served.delete(partition)
+    served.retry?.cancel()
     served.shard.close()
   }
 
@@ -120,7 +128,7 @@ export class CoordinatorRuntime<State extends ShardState> {
     for (const partition of [...this.#served.keys()]) this.onResigned(partition)
   }
 
-  /** The shard of a partition, loading or active; undefined when this node does not lead it. */
+  /** The shard of a partition, in any state; undefined when this node does not lead it. */
   shard(partition: number): Shard<State> | undefined {
     return this.#served.get(partition)?.shard
   }
@@ -165,16 +173,22 @@ export class CoordinatorRuntime<State extends ShardState> {
     return look(shard.state, shard.registry.committedEpoch)
   }
 
-  #loaded(shard: Shard<State>, outcome: LoadOutcome): void {
+  #loaded(served: Served<State>, outcome: LoadOutcome, retryMs: number): void {
+    const { log, shard } = served
     if (shard.isClosed) return
     if (outcome.kind === 'loaded') return this.#start(shard, shard.start(outcome.endOffset))
-    if (outcome.kind === 'failed') {
-      this.#options.logger.log('error', 'a coordinator partition cannot be loaded', {
-        partition: this.#nameOf(shard.partition),
-        error: outcome.error.message,
-      })
-    }
-    this.onResigned(shard.partition)
+    if (outcome.kind === 'abandoned') return this.onResigned(shard.partition)
+    const { clock, logger, wheel } = this.#options
+    logger.log('error', 'a coordinator partition cannot be loaded', {
+      partition: this.#nameOf(shard.partition),
+      error: outcome.error.message,
+      retryMs,
+    })
+    shard.close()
+    // No other node serves its groups while this one leads, and a lack of descriptors or memory passes.
+    served.retry = wheel.schedule(clock.monotonicMs() + retryMs, () =>
+      this.#load(log, Math.min(2 * retryMs, RETRY_MS_MAX)),
+    )
   }
 
   #start(shard: Shard<State>, steps: Iterator<void>): void {
