@@ -66,7 +66,7 @@ const absent = `
 | \`container_memory_usage_bytes\`, \`container_cpu_usage_seconds_total\`, \`container_last_seen\` | Kubernetes (cAdvisor) |
 | \`kubelet_volume_stats_available_bytes\`, \`kubelet_volume_stats_capacity_bytes\` | Kubernetes (kubelet); elsewhere \`samsa_log_directory_free_bytes\` says the same |
 | \`kafka_topic_…\`, \`kafka_consumergroup_…\`, \`kafka_broker_info\`: offsets and lag by group | kafka_exporter, a program of its own |
-| \`kafka_server_brokertopicmetrics_replicationbytesin_total\`, \`kafka_server_replicafetchermanager_…\` | not counted yet |
+| \`kafka_server_replicafetchermanager_…\` other than \`maxlag\` | not counted yet |
 | \`kafka_server_raftmetrics_election_latency_avg\` | not measured yet |
 | \`kafka_server_raftchannelmetrics_…\`, \`kafka_server_raftmetrics_fetch_records_rate\` with several voters | not counted yet |
 | \`kafka_coordinator_transaction_…\` | transactions |

@@ -1,5 +1,6 @@
 import { Consumer, Producer } from '@samsa/client'
 import { expect, test } from 'vitest'
+import { getPage } from '../support/http-page.ts'
 import { type ClusterNode, SECOND_DIRECTORY } from './cluster/cluster-node.ts'
 import { ClusterWorld } from './cluster/cluster-world.ts'
 
@@ -106,3 +107,31 @@ test.for(Object.entries(hindrances))(
     })
   },
 )
+
+test('/metrics of a follower tell how far it lags and how many bytes it has replicated', async () => {
+  const world = new ClusterWorld({ seed: 1, nodes: 3, properties: ['samsa.http.address=9404'] })
+  const { nodes, operator, simulation } = world
+  const metric = async (host: string, series: string): Promise<number> => {
+    const { text } = await getPage(operator.options.net, { host, port: 9404 }, '/metrics')
+    return Number(text.split(`\nkafka_server_${series} `)[1]?.split('\n', 1)[0])
+  }
+  const maxLag = 'replicafetchermanager_maxlag{clientId="Replica"}'
+  const replicated = 'brokertopicmetrics_replicationbytesin_total'
+  await simulation.complete(async () => {
+    for (const node of nodes) await node.format()
+    for (const node of nodes) node.start()
+    await world.whole('after its start', WHOLE_MS_MAX)
+    await create(world, 'large')
+    const producer = new Producer(operator.options)
+    await producer.send({ topic: 'large', value: 'first' })
+    const release = hindrances['had a full disk']!(nodes[1]!)
+    for (const value of ['second', 'third']) await producer.send({ topic: 'large', value })
+    await operator.pass(2000)
+    expect([await metric('n2', maxLag), await metric('n3', maxLag)]).toEqual([2, 0])
+    release()
+    await world.whole('after the fault', WHOLE_MS_MAX)
+    const produced = await metric('n1', 'brokertopicmetrics_bytesin_total')
+    expect([await metric('n1', replicated), await metric('n2', replicated)]).toEqual([0, produced])
+    expect(await metric('n2', maxLag)).toBe(0)
+  })
+})

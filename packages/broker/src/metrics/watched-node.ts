@@ -4,7 +4,7 @@ import type { StaticConfig } from '@samsa/config'
 import type { RunningGroupCoordinator } from '@samsa/coordinator'
 import type { NodeMetadata } from '../node/node-metadata.ts'
 import type { RequestMetrics, Server } from '@samsa/network'
-import type { FetchSessionCache, LocalReplicaManager } from '@samsa/replica'
+import type { FetchSessionCache, LocalReplicaManager, RunningFollowers } from '@samsa/replica'
 import { ControllerTotals } from './controller-totals.ts'
 
 /** Where a node is between its start and its end, in this order. */
@@ -20,6 +20,7 @@ export type NodeStage =
 
 /** What of a node faces clients. */
 export interface ServedParts {
+  readonly followers: RunningFollowers
   readonly groups: RunningGroupCoordinator
   readonly replicas: LocalReplicaManager
   readonly sessions: FetchSessionCache

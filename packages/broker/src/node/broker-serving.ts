@@ -87,7 +87,12 @@ export class BrokerServing {
 
   /** What monitors look at. */
   get watched(): ServedParts {
-    return { groups: this.#groups, replicas: this.replicas, sessions: this.#sessions }
+    return {
+      followers: this.#followers,
+      groups: this.#groups,
+      replicas: this.replicas,
+      sessions: this.#sessions,
+    }
   }
 
   get listeners(): Listeners {

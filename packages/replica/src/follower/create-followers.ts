@@ -32,6 +32,10 @@ export interface FollowersOptions {
 export interface RunningFollowers extends Followers {
   /** How many records the leader has committed and the partition lacks; −1 while that is not known. */
   lag(partition: FollowedPartition): number
+  /** The largest `lag` of the partitions that are replicated; 0 where there is none. */
+  maxLag(): number
+  /** Of batches that were fetched and appended since the node began. */
+  readonly bytesIn: number
   /**
    * Ends all replication, before the wheel is closed; nothing is followed any more. `unfollow` still says when what
    * was begun on a log has ended.
@@ -76,7 +80,7 @@ class NodeFollowers implements RunningFollowers {
       brokerEpoch: () => options.brokerEpoch(),
       addressOf: (id) => options.addressOf(id),
     }
-    this.#tools = { backOffMs, checksum, clock, logger }
+    this.#tools = { backOffMs, checksum, clock, logger, traffic: { bytesIn: 0 } }
     this.#places = new Map()
     this.#fetchers = new Map()
     this.#unsubscribe = config.onChange([FETCHERS_KEY], () => this.#shareAnew())
@@ -105,6 +109,18 @@ class NodeFollowers implements RunningFollowers {
 
   lag(partition: FollowedPartition): number {
     return this.#places.get(partition)?.replication?.lag ?? -1
+  }
+
+  maxLag(): number {
+    let lag = 0
+    for (const { replication } of this.#places.values()) {
+      if (replication?.isOver === false) lag = Math.max(lag, replication.lag)
+    }
+    return lag
+  }
+
+  get bytesIn(): number {
+    return this.#tools.traffic.bytesIn
   }
 
   close(): void {

@@ -44,6 +44,8 @@ export interface ReplicationTools {
   readonly logger: Logger
   readonly checksum: Checksum
   readonly backOffMs: number
+  /** Of all batches that they have appended. */
+  readonly traffic: { bytesIn: number }
 }
 
 /** Who asks the leader on behalf of a replication. */
@@ -179,9 +181,10 @@ export class Replication implements SessionMember {
   ): Promise<void> {
     const { leaderEpoch } = this
     await this.#work(async () => {
-      if (restartOffset >= 0) await this.#cut((log) => log.truncateFullyAndStartAt(restartOffset))
+      if (restartOffset >= 0) await this.#startAt(restartOffset)
       if (this.isOver) return
       const errorCode = await appended(this.#log, { origin: 'replication', leaderEpoch, bytes })
+      if (errorCode === ErrorCode.NONE) this.#tools.traffic.bytesIn += bytes.length
       if (this.isOver) return
       if (errorCode === ErrorCode.NONE) this.#enter(onAppended())
       else this.#refused(errorCode)
@@ -193,7 +196,7 @@ export class Replication implements SessionMember {
   #truncate(to: Offset): Promise<void> {
     const { logEndOffset: end, latestLeaderEpoch: epoch } = this.#log
     return this.#work(async () => {
-      await this.#cut((log) => log.truncateTo(to))
+      await this.#cut(to)
       const isChanged = to < end || this.#log.latestLeaderEpoch !== epoch
       if (!this.isOver) this.#enter(onCut(this.#state, isChanged, this.#terms))
     })
@@ -201,25 +204,38 @@ export class Replication implements SessionMember {
 
   #restart(at: Offset): Promise<void> {
     return this.#work(async () => {
-      await this.#cut((log) => log.truncateFullyAndStartAt(at))
+      await this.#startAt(at)
       if (!this.isOver) this.#enter(onCut(this.#state, true, this.#terms))
     })
   }
 
-  /** The high watermark falls with the log end, whoever leads when it is done. */
-  async #cut(change: (log: PartitionLog) => Promise<void>): Promise<void> {
-    const log = this.#log
-    const { logEndOffset: from } = log
-    await change(log)
-    const { partition, name, leader } = this
-    const { logEndOffset: to, logStartOffset } = log
-    const { highWatermark } = partition
+  async #cut(at: Offset): Promise<void> {
+    const { logEndOffset: from } = this.#log
+    await this.#log.truncateTo(at)
+    const { logEndOffset: to } = this.#log
+    const { highWatermark } = this.partition
     if (to !== from) {
       const level = to < highWatermark ? 'warn' : 'info'
-      const fields = { partition: name, leader, from, to, highWatermark }
+      const fields = { partition: this.name, leader: this.leader, from, to, highWatermark }
       this.#tools.logger.log(level, 'a log was cut, as its leader has other records', fields)
     }
-    partition.followed(offset(Math.min(highWatermark, to)), logStartOffset)
+    this.#onTruncated()
+  }
+
+  /** Nothing is lost: the leader has deleted what is dropped here, or sends it again. */
+  async #startAt(at: Offset): Promise<void> {
+    const { logEndOffset: from } = this.#log
+    await this.#log.truncateFullyAndStartAt(at)
+    const fields = { partition: this.name, leader: this.leader, from, to: at }
+    this.#tools.logger.log('info', "a log begins anew, where its leader's log begins", fields)
+    this.#onTruncated()
+  }
+
+  /** The high watermark falls with the log end, whoever leads by now. */
+  #onTruncated(): void {
+    const { logEndOffset, logStartOffset } = this.#log
+    const { partition } = this
+    partition.followed(offset(Math.min(partition.highWatermark, logEndOffset)), logStartOffset)
   }
 
   /** Between two answers there is one such work; whoever waits for the log waits for its end. */

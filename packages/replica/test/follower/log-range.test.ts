@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { inCluster } from './support/cluster.ts'
 
 test('a follower that ends before its leader begins drops what it has and begins there', async () => {
-  await inCluster(2, async ({ brokers, until }) => {
+  await inCluster(2, async ({ brokers, logger, until }) => {
     const [leader, follower] = [brokers[0]!, brokers[1]!]
     await leader.fill(1, 30)
     await follower.fill(1, 10)
@@ -13,6 +13,8 @@ test('a follower that ends before its leader begins drops what it has and begins
     follower.follow(leader, 2)
     await until(() => follower.log.logEndOffset === 30)
     expect(follower.log.logStartOffset).toBe(20)
+    expect(logger.lines.join()).not.toContain('a log was cut')
+    expect(logger.lines.join()).toContain('a log begins anew')
     expect(await follower.content()).toEqual(await leader.content())
   })
 })

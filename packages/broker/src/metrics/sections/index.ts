@@ -1,6 +1,7 @@
 import type { Section } from '../section.ts'
 import { connectionsSection, requestQueueSection, softwareSection } from './connections.ts'
 import { controllerSection } from './controller.ts'
+import { fetchersSection, replicationInSection } from './fetchers.ts'
 import { groupsSection } from './groups.ts'
 import {
   directoryInstrumentsSection,
@@ -44,7 +45,7 @@ export const metricsSections: Readonly<Record<string, readonly Section[]>> = {
     fetchSessionsSection,
   ],
   Connections: [connectionsSection, softwareSection],
-  Replicas: [replicasSection, partitionsSection],
+  Replicas: [replicasSection, replicationInSection, fetchersSection, partitionsSection],
   Logs: [
     logsSection,
     logManagerSection,
