@@ -107,7 +107,13 @@ const anyRecord: fc.Arbitrary<ConsumedRecord> = fc
       maxLength: 3,
     }),
   })
-  .map((record) => ({ ...record, topic: 't', timestamp: Number(record.exactTimestamp) }))
+  .map((record) => ({
+    ...record,
+    topic: 't',
+    leaderEpoch: 0,
+    highWatermark: record.offset + 1,
+    timestamp: Number(record.exactTimestamp),
+  }))
 
 function written(records: readonly ConsumedRecord[], write: RecordWriter): Uint8Array {
   const output = new OutputBuffer()
@@ -172,6 +178,8 @@ describe('formats', () => {
     offset: 2,
     timestamp: 3,
     exactTimestamp: 3,
+    leaderEpoch: 0,
+    highWatermark: 100,
     key: bytes('k'),
     value: bytes('val'),
     headers: [

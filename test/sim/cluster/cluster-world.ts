@@ -33,6 +33,8 @@ export class ClusterWorld {
   /** How often each fault struck, and each rare thing was seen. */
   readonly seen: Map<string, number>
   readonly isCalm: boolean
+  /** Called with each operation as it is recorded. */
+  onOperation: ((operation: Operation) => void) | undefined
   readonly #say: ((line: string) => void) | undefined
 
   constructor({
@@ -48,6 +50,7 @@ export class ClusterWorld {
     this.history = []
     this.seen = new Map()
     this.isCalm = isCalm
+    this.onOperation = undefined
     this.#say = say
     this.nodes = Array.from({ length: nodes }, (_, index) => {
       const host = this.simulation.host(nameOf(index + 1))
@@ -126,7 +129,10 @@ export class ClusterWorld {
       random: this.simulation.random(`client/${name}`),
       brokers: this.nodes.map((node) => node.name),
       nowMs: () => this.simulation.nowMs,
-      record: (operation) => void this.history.push(operation),
+      record: (operation) => {
+        this.history.push(operation)
+        this.onOperation?.(operation)
+      },
       fail: (error) => this.fail(new Error(`${name}: ${error.message}`, { cause: error })),
     }
   }

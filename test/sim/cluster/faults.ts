@@ -2,6 +2,7 @@ import { crashModes, type Prng, type SimCuts } from '@samsa/testkit'
 import type { ClusterClient } from './cluster-client.ts'
 import { type ClusterNode, SECOND_DIRECTORY } from './cluster-node.ts'
 import type { ClusterWorld } from './cluster-world.ts'
+import type { OffsetWatch } from './offset-watch.ts'
 
 /** How long after a fault all must be well again. */
 const WHOLE_MS_MAX = 60_000
@@ -135,6 +136,31 @@ export async function harmOneByOne(world: ClusterWorld, forMs: number): Promise<
     await world.whole(`after ${node.name} ${name}`, WHOLE_MS_MAX)
     world.tell('the cluster is whole')
   }
+}
+
+/**
+ * The coordinator dies as a commit is acknowledged. Its followers have the commit, and may never hear of the high
+ * watermark that covers it.
+ */
+export async function killCoordinator(world: ClusterWorld, watch: OffsetWatch): Promise<void> {
+  const node = await new Promise<ClusterNode | undefined>((resolve) => {
+    // The members may all be down.
+    world.after(REST_MS_MAX, () => resolve(undefined))
+    world.onOperation = ({ kind }) => {
+      if (kind === 'committed') resolve(world.nodes.find(({ id }) => id === watch.coordinatorId))
+    }
+  })
+  world.onOperation = undefined
+  if (node === undefined) return
+  world.tell(`${node.name} is killed after a commit`)
+  world.saw('the coordinator is killed after a commit')
+  for (const other of world.nodes) {
+    if (other !== node) world.simulation.network.reset(node.name, other.name)
+  }
+  node.kill('process')
+  await world.operator.pass(1000)
+  node.start()
+  await world.whole(`after ${node.name} was killed as the coordinator`, WHOLE_MS_MAX)
 }
 
 /** Each node in turn is stopped and started, as for a new release. */

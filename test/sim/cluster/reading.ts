@@ -7,11 +7,14 @@ import { TOPIC, valueOf } from './producing.ts'
 export const GROUP = 'readers'
 
 const POLL_MS = 500
+/** The client's shortest pause before it sends a request again. */
+const RETRY_MS_MIN = 80
 
 function told(life: ClientLife, records: readonly ConsumedRecord[]): void {
   for (const one of records) {
-    const { offset, partition, topic } = one
-    life.record({ kind: 'read', client: life.name, topic, partition, offset, value: valueOf(one) })
+    const { highWatermark, leaderEpoch: epoch, offset, partition, topic } = one
+    const place = { client: life.name, topic, partition, offset }
+    life.record({ kind: 'read', ...place, value: valueOf(one), epoch, highWatermark })
   }
 }
 
@@ -26,7 +29,7 @@ function beginAt(
   }
 }
 
-/** Reads its share of the topic, commits now and then, and looks at what is committed. */
+/** Reads its share of the topic, and commits now and then. */
 export const inGroup: Work = async (life) => {
   const { name: client, random, record } = life
   const times = { sessionTimeoutMs: 6000, heartbeatIntervalMs: 1000, rebalanceTimeoutMs: 8000 }
@@ -38,14 +41,27 @@ export const inGroup: Work = async (life) => {
       return offset < 0 ? [] : [{ topic, partition, offset }]
     })
     for (const at of offsets) record({ kind: 'commit', client, group: GROUP, ...at })
+    const sentAtMs = life.nowMs()
     await consumer.commit(offsets)
+    if (life.nowMs() - sentAtMs >= RETRY_MS_MIN) {
+      // It may have been sent twice, and a request that was given up may still arrive, after later commits.
+      const lost = { client: `${client}/given-up`, group: GROUP }
+      for (const at of offsets) record({ kind: 'commit', ...lost, ...at })
+    }
     for (const at of offsets) record({ kind: 'committed', client, group: GROUP, ...at })
   }
   consumer.subscribe([TOPIC], {
     onRevoked: () => commit().catch(ensureClientError),
     onLost: () => undefined,
     onAssigned(partitions) {
-      record({ kind: 'assigned', client, group: GROUP, partitions })
+      const { generation } = consumer
+      record({
+        kind: 'assigned',
+        client,
+        group: GROUP,
+        partitions,
+        ...(generation >= 0 && { generation }),
+      })
       beginAt(life, consumer, partitions)
     },
   })
@@ -53,23 +69,12 @@ export const inGroup: Work = async (life) => {
     try {
       told(life, await consumer.poll(POLL_MS))
       if (random.chance(0.3)) await commit()
-      if (random.chance(0.05)) await lookAtCommitted(life, consumer)
     } catch (error) {
       ensureClientError(error)
       await life.pass(100)
     }
   }
   await consumer.close()
-}
-
-async function lookAtCommitted(life: ClientLife, consumer: Consumer): Promise<void> {
-  const partitions = await consumer.partitionsOf(TOPIC)
-  const asked = { client: life.name, group: GROUP }
-  for (const at of partitions) life.record({ kind: 'offsetAsked', ...asked, ...at })
-  const offsets = await consumer.committed(partitions)
-  for (const [index, at] of partitions.entries()) {
-    life.record({ kind: 'offsetFetched', ...asked, ...at, offset: offsets[index]! })
-  }
 }
 
 async function fromTheStart(life: ClientLife): Promise<Consumer> {

@@ -2,7 +2,8 @@ import type { SimulationSettings } from '@samsa/testkit'
 import { checkHistory, describe, type HistoryReport } from '@samsa/testkit/history'
 import type { ClusterClient } from './cluster-client.ts'
 import { ClusterWorld } from './cluster-world.ts'
-import { harmNobody, harmOneByOne, nag, restartInTurn } from './faults.ts'
+import { harmNobody, harmOneByOne, killCoordinator, nag, restartInTurn } from './faults.ts'
+import { OffsetWatch } from './offset-watch.ts'
 import { BATCH_BYTES_MAX, PARTITIONS, producing, TOPIC } from './producing.ts'
 import { auditing, following, GROUP, inGroup } from './reading.ts'
 import { compareReplicas } from './replicas.ts'
@@ -75,12 +76,15 @@ async function live(world: ClusterWorld): Promise<void> {
   })
   const members = [1, 2].map((number) => world.client(`member${number}`, inGroup))
   const readers = [...members, world.client('follower', following)]
+  const watch = new OffsetWatch(world)
+  const watcher = world.client('watcher', (life) => watch.run(life))
   if (world.isCalm) await restartInTurn(world)
   else {
     let isOver = false
     nag(world, [...producers, ...readers], () => isOver)
     await harmOneByOne(world, FAULTS_MS)
     isOver = true
+    await killCoordinator(world, watch)
   }
   world.tell('nothing fails any more')
   await proceed(world, producers, progress)
@@ -88,7 +92,7 @@ async function live(world: ClusterWorld): Promise<void> {
   if (world.isCalm) ensureNothingFailed(world)
   world.tell('all is written')
   await consumeAll(world)
-  await Promise.all(readers.map((reader) => reader.finish()))
+  await Promise.all([...readers, watcher].map((reader) => reader.finish()))
   await world.client('auditor', auditing).finish()
   world.tell('all is read')
   world.close()

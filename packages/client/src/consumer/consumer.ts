@@ -71,6 +71,11 @@ export class Consumer {
     return this.#states.map(({ topic, partition }) => ({ topic, partition }))
   }
 
+  /** Of the group, as this member last joined it; −1 while it is in none. */
+  get generation(): number {
+    return this.#group?.membership.identity.generationId ?? -1
+  }
+
   /** All partitions of a topic, for `assign`. Made by the broker where that is its way. */
   async partitionsOf(topic: string): Promise<readonly TopicPartition[]> {
     const { partitions } = await this.#cluster.topic(topic)

@@ -24,6 +24,10 @@ export interface ConsumedRecord {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   readonly headers: readonly RecordHeader[]
+  /** Of the leader that wrote its batch; −1 for none. */
+  readonly leaderEpoch: number
+  /** Of its partition, in the Fetch response that brought it. */
+  readonly highWatermark: number
 }
 
 const NO_HEADERS: readonly RecordHeader[] = []
@@ -48,6 +52,7 @@ export class FetchedRecords {
   readonly state: PartitionState
   readonly sizeBytes: number
   readonly #seeks: number
+  readonly #highWatermark: number
   readonly #tools: BatchTools
   readonly #checksCrcs: boolean
   readonly #aborted: AbortedBatches
@@ -65,6 +70,7 @@ export class FetchedRecords {
     this.state = state
     this.sizeBytes = bytes.length
     this.#seeks = state.seeks
+    this.#highWatermark = state.highWatermark
     this.#tools = tools
     this.#checksCrcs = checksCrcs
     this.#aborted = aborted
@@ -90,6 +96,7 @@ export class FetchedRecords {
   #takeFromBatch(records: ConsumedRecord[], countMax: number): void {
     const { state } = this
     const cursor = this.#cursor
+    const { leaderEpoch } = this.#walker.batch
     while (records.length < countMax) {
       if (!cursor.next()) {
         this.#isInBatch = false
@@ -110,6 +117,8 @@ export class FetchedRecords {
         key,
         value,
         headers,
+        leaderEpoch,
+        highWatermark: this.#highWatermark,
       })
       state.position = offset + 1
     }

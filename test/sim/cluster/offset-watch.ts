@@ -1,0 +1,146 @@
+import { ClientConnection, ClientError } from '@samsa/client'
+import {
+  ErrorCode,
+  javaHash,
+  metadataApi,
+  metadataRequest,
+  metadataRequestTopic,
+  offsetFetchApi,
+  offsetFetchRequest,
+  offsetFetchRequestTopic,
+} from '@samsa/protocol'
+import type { ClientLife } from './cluster-client.ts'
+import { CLIENT_PORT, nameOf } from './cluster-node.ts'
+import type { ClusterWorld } from './cluster-world.ts'
+import { PARTITIONS, TOPIC } from './producing.ts'
+import { GROUP } from './reading.ts'
+
+const PAUSE_MS = 250
+/** A new coordinator's high watermark is behind for a few milliseconds only. */
+const FAIL_OVER_PAUSE_MS = 2
+const FAIL_OVER_TRIES_MAX = 150
+
+const partitionIndexes = Array.from({ length: PARTITIONS }, (_, index) => index)
+
+/** Of the group's partition of `__consumer_offsets`, as one node knows it. */
+interface Leadership {
+  readonly leaderId: number
+  readonly leaderEpoch: number
+}
+
+/**
+ * Fetches the group's offsets again and again, mostly without RequireStable, and records them.
+ *
+ * A deposed coordinator that has not heard of its successor serves old offsets, in Apache Kafka too. So each
+ * round first asks the nodes for the leader epoch. With min ISR 2, two nodes know the epoch of a commit that
+ * was acknowledged: among all nodes but one, at least one does. The leader of the highest epoch that these name
+ * must serve every commit that was acknowledged before the round began.
+ */
+export class OffsetWatch {
+  /** The node that returned offsets in the last round; undefined where none did. */
+  coordinatorId: number | undefined
+  readonly #world: ClusterWorld
+  readonly #connections: Map<number, ClientConnection>
+  /** Nodes that still owe an answer. */
+  readonly #busy: Set<number>
+
+  constructor(world: ClusterWorld) {
+    this.coordinatorId = undefined
+    this.#world = world
+    this.#connections = new Map()
+    this.#busy = new Set()
+  }
+
+  async run(life: ClientLife): Promise<void> {
+    // The group has no coordinator yet, and there is no hurry.
+    let failures = FAIL_OVER_TRIES_MAX
+    while (!life.isOver) {
+      this.coordinatorId = await this.#round(life)
+      failures = this.coordinatorId === undefined ? failures + 1 : 0
+      const isFailingOver = failures > 0 && failures < FAIL_OVER_TRIES_MAX
+      await life.pass(isFailingOver ? FAIL_OVER_PAUSE_MS : life.random.integer(PAUSE_MS))
+    }
+    for (const connection of this.#connections.values()) connection.close()
+  }
+
+  async #round(life: ClientLife): Promise<number | undefined> {
+    const asked = { client: life.name, group: GROUP, topic: TOPIC }
+    for (const partition of partitionIndexes)
+      life.record({ kind: 'offsetAsked', ...asked, partition })
+    const id = await this.#findCoordinator(life)
+    if (id === undefined) return undefined
+    const request = offsetFetchRequest({
+      groupId: GROUP,
+      topics: [offsetFetchRequestTopic({ name: TOPIC, partitionIndexes })],
+      requireStable: life.random.chance(0.2),
+    })
+    const response = await this.#ask(life, id, (node) => node.send(offsetFetchApi, 7, request))
+    if (response?.errorCode !== ErrorCode.NONE) return undefined
+    for (const { committedOffset, errorCode, partitionIndex: partition } of response.topics[0]!
+      .partitions) {
+      if (errorCode !== ErrorCode.NONE) continue
+      life.record({ kind: 'offsetFetched', ...asked, partition, offset: Number(committedOffset) })
+    }
+    this.#world.saw('offsets are fetched from the coordinator')
+    return id
+  }
+
+  async #findCoordinator(life: ClientLife): Promise<number | undefined> {
+    const { nodes } = this.#world
+    const answers = new Map(nodes.map(({ id }) => [id, this.#ask(life, id, leadershipAt)]))
+    const known = await firstOf([...answers.values()], Math.max(1, nodes.length - 1))
+    const [latest] = known.toSorted((one, other) => other.leaderEpoch - one.leaderEpoch)
+    if (latest === undefined) return undefined
+    // Else it could still serve from an earlier epoch that it led.
+    const own = await answers.get(latest.leaderId)
+    return own?.leaderEpoch === latest.leaderEpoch ? latest.leaderId : undefined
+  }
+
+  /** Undefined where the node does not answer. */
+  async #ask<Answer>(
+    { name: clientId, options: { clock, net } }: ClientLife,
+    id: number,
+    send: (connection: ClientConnection) => Promise<Answer>,
+  ): Promise<Answer | undefined> {
+    if (this.#busy.has(id)) return undefined
+    this.#busy.add(id)
+    try {
+      const address = { host: nameOf(id), port: CLIENT_PORT }
+      const options = { net, clock, clientId, requestMsMax: 1000, responseBytesMax: 65_536 }
+      const connection =
+        this.#connections.get(id) ?? (await ClientConnection.open(address, options))
+      this.#connections.set(id, connection)
+      return await send(connection)
+    } catch (error) {
+      if (!(error instanceof ClientError)) this.#world.fail(error as Error)
+      this.#connections.get(id)?.close()
+      this.#connections.delete(id)
+      return undefined
+    } finally {
+      this.#busy.delete(id)
+    }
+  }
+}
+
+async function leadershipAt(node: ClientConnection): Promise<Leadership | undefined> {
+  const topics = [metadataRequestTopic({ name: '__consumer_offsets' })]
+  const request = metadataRequest({ topics, allowAutoTopicCreation: false })
+  const { partitions } = (await node.send(metadataApi, 12, request)).topics[0]!
+  const index = Math.abs(javaHash(GROUP)) % partitions.length
+  return partitions.find(({ partitionIndex }) => partitionIndex === index)
+}
+
+/** The first `count` answers; none where fewer come. */
+function firstOf<Answer>(
+  answers: readonly Promise<Answer | undefined>[],
+  count: number,
+): Promise<readonly Answer[]> {
+  return new Promise((resolve) => {
+    const found: Answer[] = []
+    const taken = answers.map(async (coming) => {
+      const answer = await coming
+      if (answer !== undefined && found.push(answer) === count) resolve(found)
+    })
+    void Promise.all(taken).then(() => resolve([]))
+  })
+}
