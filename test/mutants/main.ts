@@ -1,6 +1,7 @@
 /**
  * `pnpm mutants [NAME…]`: plants one bug after the other and runs the general suites on it, until one of
- * them fails. Prints a row a mutant; exits 1 when one lives.
+ * them fails. Prints a row a mutant; exits 1 when one lives. The names `controller` and `replication`
+ * stand for all bugs of that part.
  */
 import { spawnSync } from 'node:child_process'
 import process from 'node:process'
@@ -86,11 +87,15 @@ const models: readonly (readonly [folder: RegExp, name: string, file: string])[]
     'packages/metadata/test/controller/transcripts.test.ts',
   ],
   [
-    /role|in-sync/,
+    /role|in-sync|partition-replicas/,
     'model of a leader',
     'packages/replica/test/partition/committed.property.test.ts',
   ],
-  [/follower/, 'histories of followers', 'packages/replica/test/follower/histories.test.ts'],
+  [
+    /follower|stamp-batches/,
+    'histories of followers',
+    'packages/replica/test/follower/histories.test.ts',
+  ],
   [/fetch/, 'model of fetches', 'packages/broker/test/replica/fetch-model.test.ts'],
   [/coordinator/, 'histories of offsets', 'packages/coordinator/test/offset-history.test.ts'],
 ]
@@ -131,9 +136,16 @@ function say(line: string): void {
   process.stdout.write(`${line}\n`)
 }
 
-const wanted = process.argv.slice(2).filter((word) => word !== '--')
+const parts = new Map([
+  ['controller', controllerMutants],
+  ['replication', replicationMutants],
+])
+const wanted = process.argv
+  .slice(2)
+  .filter((word) => word !== '--')
+  .flatMap((word) => parts.get(word)?.map(({ name }) => name) ?? [word])
 const chosen = mutants.filter(({ name }) => wanted.length === 0 || wanted.includes(name))
-if (chosen.length === 0) {
+if (chosen.length < new Set(wanted).size) {
   process.stderr.write(`Mutants are ${mutants.map(({ name }) => name).join(', ')}.\n`)
   process.exit(2)
 }

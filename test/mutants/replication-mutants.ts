@@ -13,6 +13,12 @@ export const replicationMutants: readonly Mutant[] = [
     replace: 'void isAwaited',
   },
   {
+    name: 'high-watermark-moves-under-min-isr',
+    file: `${replica}/partition/partition-replicas.ts`,
+    find: 'if (role.inSync.length < minInSyncOf(role, minInSync)) return NO_OFFSET',
+    replace: '',
+  },
+  {
     name: 'proposed-shrink-counts-at-once',
     file: `${role}/role.ts`,
     find: 'return inSync.includes(id) || proposal?.inSync.includes(id) === true',

@@ -3,7 +3,7 @@ import type { PartitionImage } from '@samsa/metadata'
 import { ErrorCode } from '@samsa/protocol'
 import type { ProposalAnswer } from '../src/in-sync/proposals.ts'
 import { PartitionReplicas } from '../src/partition/partition-replicas.ts'
-import { type InSyncProposal, type Leading, minInSyncOf } from '../src/partition/role/role.ts'
+import type { InSyncProposal, Leading } from '../src/partition/role/role.ts'
 import { brokersOf, imageOf, SELF, UNKNOWN_TOPIC } from './support.ts'
 
 export const REPLICAS: readonly number[] = [1, 2, 3]
@@ -176,8 +176,7 @@ export class LeaderModel {
 
   #advance(): void {
     const { role } = this
-    if (role.inSync.length < minInSyncOf(role, this.#minInSync)) return
-    const end = this.#replicas.committedEnd(role, offset(this.endOf(1)))
+    const end = this.#replicas.committedEnd(role, offset(this.endOf(1)), this.#minInSync)
     this.highWatermark = Math.max(this.highWatermark, end)
   }
 }

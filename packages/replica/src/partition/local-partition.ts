@@ -479,11 +479,13 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   /** Whether it has moved; those who waited for it are told. */
   #advanceHighWatermark(): boolean {
     const { role } = this.#replicas
-    if (this.refusal !== ErrorCode.NONE || role.name !== 'leading' || this.isUnderMinInSync) {
-      return false
-    }
+    if (this.refusal !== ErrorCode.NONE || role.name !== 'leading') return false
     const { log } = this
-    const end = this.#replicas.committedEnd(role, log.logEndOffset)
+    const end = this.#replicas.committedEnd(
+      role,
+      log.logEndOffset,
+      this.hosted.config.minInsyncReplicas,
+    )
     if (end <= this.highWatermark) return false
     this.#moveHighWatermark(log, end)
     this.#commits.advance(end)

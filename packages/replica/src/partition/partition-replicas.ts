@@ -1,4 +1,4 @@
-import type { NodeId, Offset, Uuid } from '@samsa/base'
+import { NO_OFFSET, type NodeId, type Offset, type Uuid } from '@samsa/base'
 import type { PartitionImage } from '@samsa/metadata'
 import type { ProposingPartition } from '../in-sync/in-sync-changes.ts'
 import {
@@ -23,6 +23,7 @@ import {
   followerIn,
   type InSyncProposal,
   type Leading,
+  minInSyncOf,
   type Role,
   roleOf,
   unassigned,
@@ -84,7 +85,9 @@ export class PartitionReplicas implements ProposingPartition {
     this.#role = begun(role, logEndOffset, this.#environment.clock.monotonicMs())
   }
 
-  committedEnd(role: Leading, logEndOffset: Offset): Offset {
+  /** How far the high watermark may rise; −1 under min ISR, so that eligible leader replicas lack nothing (KIP-966). */
+  committedEnd(role: Leading, logEndOffset: Offset, minInSync: number): Offset {
+    if (role.inSync.length < minInSyncOf(role, minInSync)) return NO_OFFSET
     if (role.followers.length === 0) return logEndOffset
     const { brokers, clock, replicaLagMsMax } = this.#environment
     const caughtUpSinceMs = clock.monotonicMs() - replicaLagMsMax
