@@ -18,18 +18,21 @@ export const controllerMutants: readonly Mutant[] = [
   },
   {
     name: 'unclean-election-is-always-allowed',
+    likeliestSuite: 'transcripts of the controller',
     file: `${controller}/partition-election.ts`,
     find: 'if (!context.allowsUncleanElection) return undefined',
     replace: '',
   },
   {
     name: 'unclean-leader-is-outside-the-isr',
+    likeliestSuite: 'transcripts of the controller',
     file: `${controller}/partition-change.ts`,
     find: 'record.isr = [leader]',
     replace: '',
   },
   {
     name: 'eligible-after-an-unclean-stop',
+    likeliestSuite: 'transcripts of the controller',
     file: `${controller}/partition-change.ts`,
     find: ' && id !== uncleanReplica',
     replace: '',

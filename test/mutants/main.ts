@@ -103,9 +103,11 @@ const modelSuites = models.map(([folder, name, file]) => ({ folder, name, words:
 
 /** Those that are general about what the bug is in. */
 function suitesFor(mutant: Mutant): readonly Suite[] {
-  const { file } = mutant
+  const { file, likeliestSuite } = mutant
   if (controllerMutants.includes(mutant) || replicationMutants.includes(mutant)) {
-    return [...modelSuites.filter(({ folder }) => folder.test(file)), simulatedCluster]
+    const suites = [...modelSuites.filter(({ folder }) => folder.test(file)), simulatedCluster]
+    const rank = ({ name }: Suite): number => (name === likeliestSuite ? 0 : 1)
+    return suites.sort((one, other) => rank(one) - rank(other))
   }
   if (file.startsWith('packages/raft/src/core/')) return [...quorumSuites, simulatedQuorum]
   return file.startsWith('packages/raft/')
@@ -121,6 +123,8 @@ function complaintOf({ words }: Suite, mutant: string): string | undefined {
     encoding: 'utf8',
     timeout: SUITE_MS_MAX,
     env: {
+      // Each run loads the same hundreds of files; the cache goes by their text, so it sees the planted one.
+      NODE_COMPILE_CACHE: `${root}node_modules/.cache/mutants`,
       ...process.env,
       NODE_OPTIONS: `${options} --import ${hook}`.trim(),
       SAMSA_MUTANT: mutant,
@@ -129,7 +133,9 @@ function complaintOf({ words }: Suite, mutant: string): string | undefined {
   if (status === 0) return undefined
   if (/SyntaxError|ReferenceError/.test(stderr))
     throw new Error(`${mutant} does not run: ${stderr}`)
-  return COMPLAINT.exec(stdout)?.[1] ?? (status === null ? 'it does not end' : `exit ${status}`)
+  return (
+    COMPLAINT.exec(stdout + stderr)?.[1] ?? (status === null ? 'it does not end' : `exit ${status}`)
+  )
 }
 
 function say(line: string): void {

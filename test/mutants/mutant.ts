@@ -9,6 +9,8 @@ export interface Mutant {
   /** Occurs exactly once. */
   readonly find: string
   readonly replace: string
+  /** The name of the suite to run first, where the usual first one does not catch it. */
+  readonly likeliestSuite?: string
 }
 
 const root = new URL('../../', import.meta.url)
