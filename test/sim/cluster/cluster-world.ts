@@ -1,5 +1,5 @@
 import { type LogFields, type Logger, type LogLevel, silentLogger } from '@samsa/base'
-import { Admin } from '@samsa/client'
+import { Admin, ClientError } from '@samsa/client'
 import { type Prng, Simulation, type SimulationSettings } from '@samsa/testkit'
 import type { Operation } from '@samsa/testkit/history'
 import { ClientLife, type ClientPlace, ClusterClient, type Work } from './cluster-client.ts'
@@ -19,6 +19,8 @@ export interface ClusterWorldOptions {
 }
 
 const LOOK_AGAIN_MS = 100
+/** A broker whose connection to the controller has gone silent forwards nothing until that times out. */
+const FORWARDED_MS_MAX = 90_000
 
 /** Whole nodes on simulated hosts, clients around them, and all that those were told. */
 export class ClusterWorld {
@@ -113,7 +115,17 @@ export class ClusterWorld {
 
   /** The node that leads the metadata quorum; undefined where nobody says so. */
   async activeController(): Promise<ClusterNode | undefined> {
-    const { leaderId } = await this.admin.describeQuorum()
+    let leaderId = -1
+    await this.eventually('the quorum is described', FORWARDED_MS_MAX, async () => {
+      try {
+        ;({ leaderId } = await this.admin.describeQuorum())
+        return undefined
+      } catch (error) {
+        if (!(error instanceof ClientError) || error.code !== 'CLIENT_TIMED_OUT') throw error
+        this.saw('DescribeQuorum times out in a whole cluster')
+        return error.message
+      }
+    })
     return this.nodes.find(({ id }) => id === leaderId)
   }
 
