@@ -49,6 +49,7 @@ export class ClientConnection {
   readonly #options: ClientConnectionOptions
   readonly #socket: Socket
   readonly #writer: Writer
+  readonly #frames: ResponseFrames
   readonly #inFlight: InFlight[]
   readonly #ranges: Map<number, readonly [min: number, max: number]>
   #lastCorrelationId: number
@@ -62,6 +63,7 @@ export class ClientConnection {
     this.#options = options
     this.#socket = socket
     this.#writer = new Writer()
+    this.#frames = new ResponseFrames(options.responseBytesMax, (frame) => this.#onFrame(frame))
     this.#inFlight = []
     this.#ranges = new Map()
     this.#lastCorrelationId = 0
@@ -94,6 +96,15 @@ export class ClientConnection {
   /** Called once when the connection ends, for whatever reason. */
   set onClosed(callback: () => void) {
     this.#onClosed = callback
+  }
+
+  /**
+   * Gives back the memory of the answer that `records` came in, which the next answer overwrites: all records
+   * of that answer must be done with. New memory for each has the garbage collector mark the whole heap
+   * several times a second.
+   */
+  recycle(records: Uint8Array): void {
+    this.#frames.recycle(records)
   }
 
   serves({ key }: Pick<Api<unknown, unknown>, 'key'>): boolean {
@@ -161,13 +172,11 @@ export class ClientConnection {
   }
 
   async #start(): Promise<void> {
-    const { responseBytesMax } = this.#options
-    const frames = new ResponseFrames(responseBytesMax, (frame) => this.#onFrame(frame))
     await new Promise<void>((resolve, reject) => {
       this.#onUnconnected = reject
       this.#socket.start({
         onConnect: resolve,
-        onData: (bytes) => this.#guarded(() => frames.push(bytes)),
+        onData: (bytes) => this.#guarded(() => this.#frames.push(bytes)),
         onEnd: () => this.#end(this.#lost('the broker closed the connection', null)),
         onClose: (error) => this.#end(this.#lost(reasonOf(error), error)),
       })

@@ -3,10 +3,15 @@ import { ClientError } from '../errors.ts'
 const PREFIX_BYTES = 4
 /** What grows first; a claimed size alone allocates no more. */
 const STEP_BYTES = 1024 * 1024
+/** Recycled memory is given up when so many frames in a row needed less than a quarter of it. */
+const SMALL_FRAMES_MAX = 64
+/** Smaller frames mostly hold no records, so their memory would not come back. */
+const RECYCLED_BYTES_MIN = 4096
 
 /**
  * Cuts what a broker sends into frames. Each frame gets memory of its own, since decoded records are
- * views of it. Throws `ClientError` (CLIENT_BAD_RESPONSE) for a size that cannot be.
+ * views of it, unless an earlier one was recycled. Throws `ClientError` (CLIENT_BAD_RESPONSE) for a
+ * size that cannot be.
  */
 export class ResponseFrames {
   readonly #frameBytesMax: number
@@ -16,6 +21,9 @@ export class ResponseFrames {
   #frame: Buffer | undefined
   #sizeBytes: number
   #filledBytes: number
+  /** Free for the next frame. */
+  #spare: Buffer | undefined
+  #smallFrames: number
 
   constructor(frameBytesMax: number, onFrame: (frame: Buffer) => void) {
     this.#frameBytesMax = frameBytesMax
@@ -25,6 +33,13 @@ export class ResponseFrames {
     this.#frame = undefined
     this.#sizeBytes = 0
     this.#filledBytes = 0
+    this.#spare = undefined
+    this.#smallFrames = 0
+  }
+
+  /** Nothing reads the frame that `view` is a part of any more: its memory takes the next one that fits. */
+  recycle(view: Uint8Array): void {
+    if (view.buffer.byteLength >= RECYCLED_BYTES_MIN) this.#spare = Buffer.from(view.buffer)
   }
 
   /** Copies what it needs: the bytes may be reused after the call. */
@@ -56,7 +71,19 @@ export class ResponseFrames {
     }
     this.#sizeBytes = sizeBytes
     this.#filledBytes = 0
-    this.#frame = Buffer.allocUnsafeSlow(Math.min(sizeBytes, STEP_BYTES))
+    this.#frame =
+      this.#takeSpare(sizeBytes) ?? Buffer.allocUnsafeSlow(Math.min(sizeBytes, STEP_BYTES))
+  }
+
+  /** A small frame leaves it for the large ones around it. */
+  #takeSpare(sizeBytes: number): Buffer | undefined {
+    const spare = this.#spare
+    if (spare === undefined) return undefined
+    this.#smallFrames = sizeBytes * 4 < spare.length ? this.#smallFrames + 1 : 0
+    const isUseless = sizeBytes > spare.length || this.#smallFrames > SMALL_FRAMES_MAX
+    if (!isUseless && sizeBytes < RECYCLED_BYTES_MIN) return undefined
+    this.#spare = undefined
+    return isUseless ? undefined : spare.subarray(0, sizeBytes)
   }
 
   #grown(frame: Buffer): Buffer {

@@ -159,7 +159,7 @@ export class Fetcher implements ReplicationOwner {
     const problem = this.#session.take(response)
     if (problem !== '') return this.#line.noteFailure(problem)
     this.#line.noteAnswer()
-    await this.#take(response)
+    await this.#take(response, connection)
     if (response.throttleTimeMs > 0) await this.#line.pause(response.throttleTimeMs)
   }
 
@@ -215,10 +215,11 @@ export class Fetcher implements ReplicationOwner {
   }
 
   /** Resolves once all that it brought is written. A large answer is gone through in turns with all else. */
-  async #take({ responses }: FetchResponse): Promise<void> {
+  async #take({ responses }: FetchResponse, connection: ClientConnection): Promise<void> {
     const { clock } = this.#options
     const writes: Promise<void>[] = []
     let turnBytes = 0
+    let records: Uint8Array | undefined
     for (const { partitions, topicId } of responses) {
       for (const answer of partitions) {
         turnBytes += PARTITION_COST_BYTES + (answer.records?.sizeBytes ?? 0)
@@ -232,12 +233,14 @@ export class Fetcher implements ReplicationOwner {
         const write = replication.onAnswer(position, answer)
         if (write !== undefined) {
           writes.push(write)
+          records = answer.records?.pieces[0]
           this.#moveToEnd(replication)
         }
         this.onChange(replication)
       }
     }
     if (writes.length > 0) await Promise.all(writes)
+    if (records !== undefined) connection.recycle(records)
   }
 
   #moveToEnd(replication: Replication): void {
