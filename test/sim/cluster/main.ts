@@ -3,7 +3,7 @@
  * through faults in simulation, with clients around them, and holds them to what they told those. 100 seeds
  * from 1 on, or the one that is named, and that one twice, to see that it is the same again. Prints what was
  * broken with the command that does it again, what was met and how often, and `N passed, N failed`; exits 1
- * when anything failed. `--trace` prints what happens, `--bail` ends with the first failure.
+ * unless all passed. `--trace` prints what happens, `--bail` ends with the first failure.
  */
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
@@ -58,7 +58,7 @@ function finish(): never {
   const seconds = (performance.now() - startMs) / 1000
   say(`${(simulatedMs / 1000).toFixed(0)} simulated seconds in ${seconds.toFixed(0)} s`)
   say(`\n${passed} passed, ${failed} failed`)
-  process.exit(failed === 0 ? 0 : 1)
+  process.exit(failed === 0 && passed === seeds ? 0 : 1)
 }
 
 // Whoever has no more time is told how it went so far.
