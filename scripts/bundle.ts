@@ -3,7 +3,7 @@
  * its native extras. Beside it lies a source map, and `NAME.inputs`: the files it was made from, by which the launcher knows that it is
  * stale. Files appear whole, so that two runs at once do no harm.
  */
-import { mkdirSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import { mkdirSync, renameSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build, type OutputFile } from 'esbuild'
@@ -65,7 +65,6 @@ async function bundleOne({ entry, bundle, threads }: Binary): Promise<void> {
     sourcemap: 'linked',
   })
   mkdirSync(dirname(out), { recursive: true })
-  rmSync(out, { force: true })
   put(out.replace(/\.cjs$/, '.inputs'), inputsOf(Object.keys(metafile.inputs)), started)
   // Maps first, the program last: once it is there, so is all that it needs.
   const rank = ({ path }: OutputFile) => (path === out ? 2 : path.endsWith('.map') ? 0 : 1)

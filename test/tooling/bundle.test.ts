@@ -88,6 +88,18 @@ test('a changed source makes the bundle anew, a file that is not in it does not'
   expect(start('dev')).toEqual({ said: ['three', 'dev'], isBundled: true })
 })
 
+test('nodes that start together find a bundle at every moment, while one of them makes it anew', () => {
+  start('dev')
+  const before = bundledMs()
+  const child = spawn('node', [path('scripts/bundle.ts')], { stdio: 'ignore' })
+  const deadlineMs = performance.now() + 120_000
+  let seen = before
+  // Without a pause: a gap would last for less than a millisecond.
+  while (seen === before && performance.now() < deadlineMs) seen = bundledMs()
+  expect(seen).toBeGreaterThan(before!)
+  return once(child, 'close')
+})
+
 test('programs of threads lie beside the bundle, which is made anew when they change', () => {
   start('dev')
   expect(readFileSync(path('packages/cli/dist/compute-worker.cjs'), 'utf8')).toContain('tasks')
