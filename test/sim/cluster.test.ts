@@ -5,6 +5,8 @@ const orders: readonly Order[] = [
   ...[1, 2, 3, 4, 5, 6].map((seed) => ({ nodes: 1, seed })),
   // Restarts in turn; a bad disk; a power cut, and a controller that is stopped while it still starts.
   ...[3, 6, 2013].map((seed) => ({ nodes: 3, seed })),
+  // A member is given a partition while it still believes in a deposed leader, which lacks the committed offset.
+  { nodes: 3, seed: 190 },
 ]
 
 test.for(orders.map((order): [number, number, Order] => [order.nodes, order.seed, order]))(

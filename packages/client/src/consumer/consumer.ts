@@ -212,14 +212,20 @@ export class Consumer {
    */
   async commit(chosen?: readonly OffsetToCommit[]): Promise<void> {
     const { membership, offsets: committed } = this.#groupOrThrow()
-    const offsets = chosen ?? this.#positions()
+    const offsets =
+      chosen?.map((one) => {
+        const state = this.#find(one)
+        return state?.position === one.offset ? { leaderEpoch: state.positionEpoch, ...one } : one
+      }) ?? this.#positions()
     if (offsets.length === 0) return
     await committed.commit(offsets, membership.identity, chosen === undefined)
   }
 
   /** −1 where nothing is committed. */
   committed(partitions: readonly TopicPartition[]): Promise<readonly number[]> {
-    return this.#groupOrThrow().offsets.committed(partitions)
+    return this.#groupOrThrow()
+      .offsets.committed(partitions)
+      .then((positions) => positions.map(({ offset }) => offset))
   }
 
   /** Leaves the group and ends the connections. Commits nothing. */
@@ -325,9 +331,9 @@ export class Consumer {
     await this.#cluster.lookFor(topicsOf(partitions))
     const offsets = (await this.#group?.offsets.committed(partitions)) ?? []
     states.forEach((state, index) => {
-      const offset = offsets[index] ?? -1
+      const { offset = -1, leaderEpoch } = offsets[index] ?? {}
       // Nobody's log is that long: what is committed there is as good as gone.
-      if (offset >= 0 && Number.isSafeInteger(offset)) state.seek(offset)
+      if (offset >= 0 && Number.isSafeInteger(offset)) state.seek(offset, leaderEpoch)
       else this.#beginWithout(state)
     })
     this.#states = states
@@ -405,7 +411,12 @@ export class Consumer {
   #positions(): readonly OffsetToCommit[] {
     return this.#states
       .filter(({ position }) => position >= 0)
-      .map(({ topic, partition, position }) => ({ topic, partition, offset: position }))
+      .map(({ topic, partition, position, positionEpoch }) => ({
+        topic,
+        partition,
+        offset: position,
+        leaderEpoch: positionEpoch,
+      }))
   }
 
   #find({ topic, partition }: TopicPartition): PartitionState | undefined {

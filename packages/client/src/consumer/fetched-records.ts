@@ -97,6 +97,7 @@ export class FetchedRecords {
     const { state } = this
     const cursor = this.#cursor
     const { leaderEpoch } = this.#walker.batch
+    state.positionEpoch = leaderEpoch
     while (records.length < countMax) {
       if (!cursor.next()) {
         this.#isInBatch = false
@@ -133,6 +134,7 @@ export class FetchedRecords {
     const isAborted = this.#aborted.has(batch)
     if (batch.nextOffset <= state.position) return true
     if (batch.isControl || isAborted) {
+      state.positionEpoch = batch.leaderEpoch
       state.position = batch.nextOffset
       return true
     }

@@ -19,6 +19,9 @@ import { EARLIEST, LATEST, offsetFor } from './list-offsets.ts'
 import { type ConsumerSettings, isolationCode } from './options.ts'
 import type { PartitionState } from './partition-state.ts'
 
+/** About a minute. Offsets that were copied from another cluster may name an epoch that never comes. */
+const OLD_LEADER_TRIES_MAX = 60
+
 /** What is fetched from one broker. */
 interface BrokerFetch {
   readonly session: FetchSession
@@ -112,6 +115,10 @@ export class Fetcher {
         continue
       }
       state.leaderEpoch = metadata.leaderEpochOf(state.topic, state.partition)
+      if (state.leaderEpoch < state.leaderEpochMin && state.failures < OLD_LEADER_TRIES_MAX) {
+        this.#backOff(state, refusal(state.name, ErrorCode.FENCED_LEADER_EPOCH))
+        continue
+      }
       const states = byLeader.get(leaderId)
       if (states === undefined) byLeader.set(leaderId, [state])
       else states.push(state)

@@ -8,6 +8,10 @@ export class PartitionState implements TopicPartition {
   readonly partition: number
   /** Offset of the next record for the application; −1 while unknown. */
   position: number
+  /** Leader epoch of the record before `position`; −1 while unknown. */
+  positionEpoch: number
+  /** Until a leader has answered: one of an older epoch is deposed, and may not have the position. */
+  leaderEpochMin: number
   /** Offset of the next record to ask a broker for: ahead of `position` by what is buffered. */
   fetchOffset: number
   /** Of the leader that is asked; −1 while unknown. */
@@ -31,6 +35,8 @@ export class PartitionState implements TopicPartition {
     this.topic = topic
     this.partition = partition
     this.position = -1
+    this.positionEpoch = -1
+    this.leaderEpochMin = -1
     this.fetchOffset = -1
     this.leaderEpoch = -1
     this.seeks = 0
@@ -47,8 +53,10 @@ export class PartitionState implements TopicPartition {
     return partitionName(this.topic, this.partition)
   }
 
-  seek(offset: number): void {
+  seek(offset: number, leaderEpoch: number = -1): void {
     this.#begin(offset, undefined)
+    this.positionEpoch = leaderEpoch
+    this.leaderEpochMin = leaderEpoch
   }
 
   /** The place is asked of the broker before anything is fetched. */
@@ -66,6 +74,7 @@ export class PartitionState implements TopicPartition {
 
   /** The leader answers for it. */
   onAnswered(): void {
+    this.leaderEpochMin = -1
     this.failures = 0
     this.retryAtMs = 0
     this.effort?.end()
@@ -75,6 +84,7 @@ export class PartitionState implements TopicPartition {
   #begin(offset: number, resetTo: OffsetAt | undefined): void {
     this.seeks++
     this.position = offset
+    this.positionEpoch = -1
     this.fetchOffset = offset
     this.resetTo = resetTo
     this.failure = undefined

@@ -21,7 +21,17 @@ const UNKNOWN = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
 export interface OffsetToCommit extends TopicPartition {
   readonly offset: number
   readonly metadata?: string | undefined
+  /** Of the last record that was read, so that the next reader asks no leader of before it (KIP-320). */
+  readonly leaderEpoch?: number | undefined
 }
+
+/** Each −1 where none is committed. */
+export interface CommittedPosition {
+  readonly offset: number
+  readonly leaderEpoch: number
+}
+
+const UNCOMMITTED: CommittedPosition = { offset: -1, leaderEpoch: -1 }
 
 /** As whom offsets are committed; −1 and empty outside of a group with members. */
 export interface CommitIdentity {
@@ -78,7 +88,7 @@ export class GroupOffsets {
    * In the order asked for; −1 where nothing is committed. Waits while a transaction is about to commit
    * newer ones (KIP-447).
    */
-  committed(partitions: readonly TopicPartition[]): Promise<readonly number[]> {
+  committed(partitions: readonly TopicPartition[]): Promise<readonly CommittedPosition[]> {
     const topics = fetchTopicsOf(partitions)
     return this.#tried(`OffsetFetch of ${this.#groupId}`, async (what) => {
       const connection = await this.#link.connection('requests')
@@ -87,14 +97,24 @@ export class GroupOffsets {
       const request = offsetFetchRequest({ groupId: this.#groupId, topics, requireStable })
       const response = await connection.send(offsetFetchApi, version, request)
       ensureAccepted(what, response.errorCode)
-      const offsets = new Map<string, number>()
+      const offsets = new Map<string, CommittedPosition>()
       for (const topic of response.topics) {
-        for (const { partitionIndex, committedOffset, errorCode } of topic.partitions) {
+        for (const {
+          partitionIndex,
+          committedOffset,
+          committedLeaderEpoch,
+          errorCode,
+        } of topic.partitions) {
           ensureAccepted(`${what} for ${topic.name}-${partitionIndex}`, errorCode)
-          offsets.set(`${topic.name} ${partitionIndex}`, Number(committedOffset))
+          offsets.set(`${topic.name} ${partitionIndex}`, {
+            offset: Number(committedOffset),
+            leaderEpoch: committedLeaderEpoch,
+          })
         }
       }
-      return partitions.map(({ topic, partition }) => offsets.get(`${topic} ${partition}`) ?? -1)
+      return partitions.map(
+        ({ topic, partition }) => offsets.get(`${topic} ${partition}`) ?? UNCOMMITTED,
+      )
     })
   }
 
@@ -117,13 +137,14 @@ export class GroupOffsets {
 
 function commitTopicsOf(offsets: readonly OffsetToCommit[]): OffsetCommitRequestTopic[] {
   const topics = new Map<string, OffsetCommitRequestTopic>()
-  for (const { topic, partition, offset, metadata } of offsets) {
+  for (const { topic, partition, offset, metadata, leaderEpoch = -1 } of offsets) {
     let entry = topics.get(topic)
     if (entry === undefined) topics.set(topic, (entry = offsetCommitRequestTopic({ name: topic })))
     entry.partitions.push(
       offsetCommitRequestTopicPartition({
         partitionIndex: partition,
         committedOffset: BigInt(offset),
+        committedLeaderEpoch: leaderEpoch,
         committedMetadata: metadata ?? '',
       }),
     )
