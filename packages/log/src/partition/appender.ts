@@ -265,6 +265,8 @@ export class Appender implements TurnJob {
   /** Answers the entries at the front of the queue, in order. */
   #settle(outcomes: readonly AppendOutcome[]): void {
     this.#plan = undefined
+    // Else a partition that goes quiet would keep the whole frame of its last batch alive.
+    this.#batch.reset(EMPTY, 0)
     for (const outcome of outcomes) {
       const entry = this.#queue.shift()
       this.#queueBytes -= entry.bytes.length
