@@ -36,7 +36,12 @@ export { ConfigError } from './static/config-error.ts'
 export { crossCheck } from './static/cross-checks.ts'
 export type { ConfigSources } from './static/given-values.ts'
 export { loadStaticConfig } from './static/load-static-config.ts'
-export { brokerHost, controllerHost, quorumEndpoints } from './static/quorum-endpoints.ts'
+export {
+  brokerHost,
+  controllerHost,
+  isLoopback,
+  quorumEndpoints,
+} from './static/quorum-endpoints.ts'
 export { valueOrDefault } from './static/read-values.ts'
 export { type ConfigReport, reportConfig, type ReportedValue } from './static/report-config.ts'
 export { securityProtocolCode } from './static/security-protocol.ts'

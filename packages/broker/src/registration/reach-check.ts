@@ -1,4 +1,5 @@
 import { addressText, type Logger } from '@samsa/base'
+import { isLoopback } from '@samsa/config'
 import type { ClusterImage, Dial, EndpointImage } from '@samsa/metadata'
 
 export interface ReachCheck {
@@ -16,11 +17,17 @@ export async function checkReach(check: ReachCheck): Promise<void> {
   // A broker that is alone is dialled by nobody, and may have an address for clients outside only.
   if (cluster.brokers.size < 2) return
   const endpoint = endpoints.find(({ name }) => name === interBrokerListenerName)
-  if (endpoint === undefined || (await dial(endpoint)) === 'reached') return
-  const { name } = endpoint
-  logger.log(
-    'warn',
-    `the other brokers are told to dial ${name}://${addressText(endpoint)}, which cannot be reached from ` +
-      'here: correct advertised.listeners',
-  )
+  if (endpoint === undefined) return
+  const { host, name } = endpoint
+  const warn = (why: string): void =>
+    logger.log(
+      'warn',
+      `the other brokers are told to dial ${name}://${addressText(endpoint)}, ${why}: correct advertised.listeners`,
+    )
+  const elsewhere = [...cluster.brokers.values()]
+    .flatMap((broker) => broker.endpoints)
+    .find((other) => other.name === name && !isLoopback(other.host))
+  if (isLoopback(host) && elsewhere !== undefined) {
+    warn(`which leads here from this machine only, and one of them is at ${elsewhere.host}`)
+  } else if ((await dial(endpoint)) !== 'reached') warn('which cannot be reached from here')
 }

@@ -6,10 +6,21 @@ import { metadataRecord } from '@samsa/raft'
 import { expect, test } from 'vitest'
 import { checkReach } from '../../src/registration/reach-check.ts'
 
-async function toldWith(others: number, answer: DialAnswer): Promise<readonly string[]> {
+async function toldWith(
+  others: number,
+  answer: DialAnswer,
+  [host, otherHost] = ['no-such-host', 'other'],
+): Promise<readonly string[]> {
   const cluster = new Cluster()
   for (let id = 1; id <= others + 1; id++) {
-    const record = registerBrokerRecord({ brokerId: nodeId(id) })
+    const endpoint = {
+      name: 'INSIDE',
+      host: id === 1 ? host : otherHost,
+      port: 9092,
+      securityProtocol: 0,
+      unknownTaggedFields: null,
+    }
+    const record = registerBrokerRecord({ brokerId: nodeId(id), endPoints: [endpoint] })
     cluster.commit([metadataRecord(registerBrokerRecordSchema, record)])
   }
   const told: string[] = []
@@ -18,7 +29,7 @@ async function toldWith(others: number, answer: DialAnswer): Promise<readonly st
     dial: () => Promise.resolve(answer),
     logger,
     cluster: cluster.image.cluster,
-    endpoints: [{ name: 'INSIDE', host: 'no-such-host', port: 9092, securityProtocol: 0 }],
+    endpoints: [{ name: 'INSIDE', host, port: 9092, securityProtocol: 0 }],
     interBrokerListenerName: 'INSIDE',
   })
   return told
@@ -30,4 +41,10 @@ test('a broker whose own address leads nowhere says so where others depend on it
   expect(told).toContain('correct advertised.listeners')
   expect(await toldWith(1, 'reached')).toEqual([])
   expect(await toldWith(0, 'refused')).toEqual([])
+})
+
+test('a broker that names localhost to brokers on other machines says so', async () => {
+  const [told] = await toldWith(1, 'reached', ['localhost', 'kafka-2'])
+  expect(told).toMatch(/INSIDE:\/\/localhost:9092.* is at kafka-2/)
+  expect(await toldWith(1, 'reached', ['localhost', '127.0.0.1'])).toEqual([])
 })

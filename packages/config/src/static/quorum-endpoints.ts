@@ -41,7 +41,8 @@ export function brokerHost(config: StaticConfig, hostName: string | undefined): 
 }
 
 /** To dial a wildcard address is to dial loopback. */
-const isLoopback = (host: string): boolean => /^(localhost|127\.[\d.]+|0\.0\.0\.0|::1?)$/.test(host)
+export const isLoopback = (host: string): boolean =>
+  /^(localhost|127\.[\d.]+|0\.0\.0\.0|::1?)$/.test(host)
 
 /** Where `controller.quorum.voters` says that this node is; undefined where it does not name it. */
 function ownVoterHost({
