@@ -62,7 +62,7 @@ export class ClusterProcesses {
       folder,
       program: 'bundle',
       properties: [clusterNodeProperties(node, this.#nodes), ...this.#extra],
-      words: ['--format', '--cluster-id', this.#clusterId],
+      words: ['--format', `--cluster-id=${this.#clusterId}`],
     })
     this.#running.set(id, server)
   }
