@@ -26,7 +26,7 @@ function optionsFor(bootstrap: string): ClusterOptions {
   }
 }
 
-/** With the defaults of Java's: acks=all, idempotent, batches of 16 KiB that linger for 5 ms. */
+/** Samsa's own, set as Java's is by default: acks=all, idempotent, batches of 16 KiB that linger for 5 ms. */
 export function newProducer(bootstrap: string, own: Partial<ProducerOptions> = {}): Producer {
   return new Producer({
     ...optionsFor(bootstrap),

@@ -7,6 +7,13 @@ import { DELETE_AT_ONCE, peersKit } from '../compare/sides.ts'
 
 export const NODE_IDS: readonly number[] = [1, 2, 3]
 
+/** Samsa always leaves receive buffers to the system; Apache Kafka's defaults would fix them at a small size. */
+const SETTINGS = [
+  DELETE_AT_ONCE,
+  'socket.receive.buffer.bytes=-1',
+  'replica.socket.receive.buffer.bytes=-1',
+]
+
 /** Three nodes under measurement, each broker and controller in a process of its own. */
 export interface Cluster {
   readonly name: string
@@ -21,7 +28,7 @@ export interface Cluster {
 }
 
 export async function startSamsaCluster(): Promise<Cluster> {
-  const cluster = await ClusterProcesses.start([DELETE_AT_ONCE])
+  const cluster = await ClusterProcesses.start(SETTINGS)
   const kill = async (): Promise<void> =>
     void (await Promise.all(NODE_IDS.map((id) => cluster.kill(id))))
   return {
@@ -45,7 +52,7 @@ export async function startApacheCluster(): Promise<Cluster> {
       pids: number[]
       version: string
     }
-  let started = await start('--nodes', '3', '--config', DELETE_AT_ONCE)
+  let started = await start('--nodes', '3', ...SETTINGS.flatMap((one) => ['--config', one]))
   return {
     name: `Apache Kafka ${started.version}`,
     bootstrap: started.bootstrap,

@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util'
 import { machineText, writeSection } from '../compare/markdown.ts'
+import { runTool } from '../compare/run-tool.ts'
 import { progress } from '../progress.ts'
 import { residentMegabytesOf } from '../saturate/process-stats.ts'
 import { spreadOver, withTopic } from './clients.ts'
@@ -165,6 +166,7 @@ async function compareTopics({ rounds, starts }: Plan, figures: Figures): Promis
       figures.add(cluster.name, 'all leaders serve, s', ledMs / 1000)
       figures.add(cluster.name, 'a record committed in each partition, s', writtenMs / 1000)
       await cluster.kill()
+      await runTool('sync', [])
     }
   })
 }
