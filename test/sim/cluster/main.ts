@@ -10,6 +10,7 @@ import { parseArgs } from 'node:util'
 import { campaign, carryOut, type Order, type Outcome, replayOf } from './campaign.ts'
 
 const SEEDS = 100
+const PROGRESS_SEEDS = 25
 
 const { values } = parseArgs({
   args: process.argv.slice(2).filter((word) => word !== '--'),
@@ -48,6 +49,7 @@ function take(outcome: Outcome): void {
     const seconds = (outcome.simulatedMs / 1000).toFixed(3)
     say(`FAIL seed ${seed}, after ${seconds} s: ${failure}\n     ${replayOf({ seed, nodes })}`)
   }
+  if ((passed + failed) % PROGRESS_SEEDS === 0) say(`${passed + failed} of ${seeds} seeds`)
   if (values.bail && failed > 0) finish()
 }
 
