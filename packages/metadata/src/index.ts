@@ -138,6 +138,7 @@ export {
   partitionsByDirectory,
   PlacedPartitions,
 } from './image/placed-partitions.ts'
+export { scramKey } from './image/record-keys.ts'
 export { MetadataReplay } from './image/replay.ts'
 export { sameImage } from './image/same.ts'
 export { inspectStorage, lookAtDirectory } from './image/storage-info.ts'

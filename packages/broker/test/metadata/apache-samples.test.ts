@@ -71,8 +71,14 @@ function topicsOf({ configs, topics }: MetadataImage): Expected['topics'] {
   return told
 }
 
-function keptCounts({ kept }: MetadataImage): Record<string, number> {
-  return Object.fromEntries([...kept.records].map(([name, records]) => [name, records.size]))
+function keptCounts(image: MetadataImage): Record<string, number> {
+  const counts = {
+    AccessControlEntryRecord: image.acls.size,
+    ClientQuotaRecord: image.clientQuotas.size,
+    UserScramCredentialRecord: image.scramCredentials.size,
+    DelegationTokenRecord: image.delegationTokens.size,
+  }
+  return Object.fromEntries(Object.entries(counts).filter(([, count]) => count > 0))
 }
 
 function expectedCounts({ acls, quotas, scram }: Expected): Record<string, number> {

@@ -9,7 +9,7 @@ import type { ListInterner } from '../image/interner.ts'
 import { SortedTopicsImage } from '../image/topics-image.ts'
 import { ClusterDeltaBuilder } from './cluster-delta-builder.ts'
 import { ConfigsDeltaBuilder } from './configs-delta-builder.ts'
-import { KeptDeltaBuilder } from './kept-delta-builder.ts'
+import { MapDeltaBuilder } from './map-delta-builder.ts'
 import { type DeltaBuilder, recordReplays } from './record-replays.ts'
 import { TopicsDeltaBuilder } from './topics-delta-builder.ts'
 
@@ -24,7 +24,11 @@ export class MetadataDeltaBuilder implements DeltaBuilder {
   readonly topics: TopicsDeltaBuilder
   readonly cluster: ClusterDeltaBuilder
   readonly configs: ConfigsDeltaBuilder
-  readonly kept: KeptDeltaBuilder
+  readonly acls: DeltaBuilder['acls']
+  readonly clientQuotas: DeltaBuilder['clientQuotas']
+  readonly scramCredentials: DeltaBuilder['scramCredentials']
+  readonly delegationTokens: DeltaBuilder['delegationTokens']
+  zkMigration: DeltaBuilder['zkMigration']
   nextProducerId: number
   #levels: Map<string, number> | undefined
   #recordCount: number
@@ -37,7 +41,11 @@ export class MetadataDeltaBuilder implements DeltaBuilder {
     this.topics = new TopicsDeltaBuilder(topics, interner)
     this.cluster = new ClusterDeltaBuilder(before.cluster)
     this.configs = new ConfigsDeltaBuilder(configs)
-    this.kept = new KeptDeltaBuilder(before.kept)
+    this.acls = new MapDeltaBuilder(before.acls)
+    this.clientQuotas = new MapDeltaBuilder(before.clientQuotas)
+    this.scramCredentials = new MapDeltaBuilder(before.scramCredentials)
+    this.delegationTokens = new MapDeltaBuilder(before.delegationTokens)
+    this.zkMigration = before.zkMigration
     this.nextProducerId = before.nextProducerId
     this.#levels = undefined
     this.#recordCount = 0
@@ -81,7 +89,11 @@ export class MetadataDeltaBuilder implements DeltaBuilder {
       topics: topics?.topics ?? before.topics,
       configs: configs?.configs ?? before.configs,
       nextProducerId: this.nextProducerId,
-      kept: this.kept.isEmpty ? before.kept : this.kept.build(),
+      acls: this.acls.build(),
+      clientQuotas: this.clientQuotas.build(),
+      scramCredentials: this.scramCredentials.build(),
+      delegationTokens: this.delegationTokens.build(),
+      zkMigration: this.zkMigration,
     }
     const delta: MetadataDelta = {
       before,

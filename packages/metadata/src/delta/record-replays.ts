@@ -1,5 +1,7 @@
+import type { Uuid } from '@samsa/base'
 import {
   abortTransactionRecordSchema,
+  type AccessControlEntryRecord,
   accessControlEntryRecordSchema,
   beginTransactionRecordSchema,
   brokerRegistrationChangeRecordSchema,
@@ -7,6 +9,7 @@ import {
   type ClientQuotaRecord,
   clientQuotaRecordSchema,
   configRecordSchema,
+  type DelegationTokenRecord,
   delegationTokenRecordSchema,
   endTransactionRecordSchema,
   featureLevelRecordSchema,
@@ -25,14 +28,17 @@ import {
   topicRecordSchema,
   unfenceBrokerRecordSchema,
   unregisterBrokerRecordSchema,
+  type UserScramCredentialRecord,
   userScramCredentialRecordSchema,
+  type ZkMigrationStateRecord,
   zkMigrationStateRecordSchema,
 } from '@samsa/protocol'
 import { TOPIC_RESOURCE } from '../image/configs-image.ts'
 import { MetadataReplayError } from '../image/errors.ts'
+import { quotaKey, scramKey } from '../image/record-keys.ts'
 import type { ClusterDeltaBuilder } from './cluster-delta-builder.ts'
 import type { ConfigsDeltaBuilder } from './configs-delta-builder.ts'
-import type { KeptDeltaBuilder } from './kept-delta-builder.ts'
+import type { MapDeltaBuilder } from './map-delta-builder.ts'
 import type { TopicsDeltaBuilder } from './topics-delta-builder.ts'
 
 /** The next image in the making, as far as records change it. */
@@ -40,7 +46,11 @@ export interface DeltaBuilder {
   readonly topics: TopicsDeltaBuilder
   readonly cluster: ClusterDeltaBuilder
   readonly configs: ConfigsDeltaBuilder
-  readonly kept: KeptDeltaBuilder
+  readonly acls: MapDeltaBuilder<Uuid, AccessControlEntryRecord>
+  readonly clientQuotas: MapDeltaBuilder<string, ClientQuotaRecord>
+  readonly scramCredentials: MapDeltaBuilder<string, UserScramCredentialRecord>
+  readonly delegationTokens: MapDeltaBuilder<string, DelegationTokenRecord>
+  zkMigration: ZkMigrationStateRecord | undefined
   nextProducerId: number
   setFeatureLevel(name: string, level: number): void
 }
@@ -57,21 +67,6 @@ function on<Message>(
 /** What transactions enclose is the caller's business: their records never come here. */
 function outsideOfBuilder(_builder: DeltaBuilder, _message: unknown, offset: number): never {
   throw new MetadataReplayError(offset, 'a transaction record came where none is expected')
-}
-
-const ACLS: string = accessControlEntryRecordSchema.name
-const SCRAM_CREDENTIALS: string = userScramCredentialRecordSchema.name
-const TOKENS: string = delegationTokenRecordSchema.name
-const QUOTAS: string = clientQuotaRecordSchema.name
-const ZK_MIGRATION: string = zkMigrationStateRecordSchema.name
-
-const scramKey = (mechanism: number, user: string): string => `${mechanism}:${user}`
-
-/** Type and name of each entity in order of type, then the quota's own key. */
-function quotaKey({ entity, key }: ClientQuotaRecord): string {
-  const parts = entity.map(({ entityType, entityName }) => [entityType, entityName])
-  parts.sort(([a], [b]) => (a! < b! ? -1 : 1))
-  return JSON.stringify([...parts, key])
 }
 
 /** What each type of metadata record does, all 26 of them. */
@@ -118,28 +113,26 @@ export const recordReplays: ReadonlyMap<number, Replay<unknown>> = new Map([
   on(endTransactionRecordSchema, outsideOfBuilder),
   on(abortTransactionRecordSchema, outsideOfBuilder),
 
-  on(accessControlEntryRecordSchema, (builder, message) =>
-    builder.kept.put(ACLS, message.id, message),
-  ),
-  on(removeAccessControlEntryRecordSchema, (builder, { id }) => builder.kept.remove(ACLS, id)),
+  on(accessControlEntryRecordSchema, (builder, message) => builder.acls.put(message.id, message)),
+  on(removeAccessControlEntryRecordSchema, (builder, { id }) => builder.acls.remove(id)),
   on(userScramCredentialRecordSchema, (builder, message) =>
-    builder.kept.put(SCRAM_CREDENTIALS, scramKey(message.mechanism, message.name), message),
+    builder.scramCredentials.put(scramKey(message.mechanism, message.name), message),
   ),
   on(removeUserScramCredentialRecordSchema, (builder, { mechanism, name }) =>
-    builder.kept.remove(SCRAM_CREDENTIALS, scramKey(mechanism, name)),
+    builder.scramCredentials.remove(scramKey(mechanism, name)),
   ),
   on(delegationTokenRecordSchema, (builder, message) =>
-    builder.kept.put(TOKENS, message.tokenId, message),
+    builder.delegationTokens.put(message.tokenId, message),
   ),
   on(removeDelegationTokenRecordSchema, (builder, { tokenId }) =>
-    builder.kept.remove(TOKENS, tokenId),
+    builder.delegationTokens.remove(tokenId),
   ),
   on(clientQuotaRecordSchema, (builder, message) => {
     const key = quotaKey(message)
-    if (message.remove) builder.kept.remove(QUOTAS, key)
-    else builder.kept.put(QUOTAS, key, message)
+    if (message.remove) builder.clientQuotas.remove(key)
+    else builder.clientQuotas.put(key, message)
   }),
-  on(zkMigrationStateRecordSchema, (builder, message) =>
-    builder.kept.put(ZK_MIGRATION, '', message),
-  ),
+  on(zkMigrationStateRecordSchema, (builder, message) => {
+    builder.zkMigration = message
+  }),
 ])

@@ -12,5 +12,9 @@ export const emptyImage: MetadataImage = {
   topics: SortedTopicsImage.empty(),
   configs: SortedConfigsImage.empty(),
   nextProducerId: 0,
-  kept: { records: new Map() },
+  acls: new Map(),
+  clientQuotas: new Map(),
+  scramCredentials: new Map(),
+  delegationTokens: new Map(),
+  zkMigration: undefined,
 }

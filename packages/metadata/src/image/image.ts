@@ -1,5 +1,12 @@
 import type { LeaderEpoch, NodeId, Offset, Uuid } from '@samsa/base'
 import type { StoredConfigs } from '@samsa/config'
+import type {
+  AccessControlEntryRecord,
+  ClientQuotaRecord,
+  DelegationTokenRecord,
+  UserScramCredentialRecord,
+  ZkMigrationStateRecord,
+} from '@samsa/protocol'
 
 /**
  * The cluster as records say it is: immutable, shared by all readers, swapped whole. One field per
@@ -15,8 +22,16 @@ export interface MetadataImage {
   readonly configs: ConfigsImage
   /** First producer id that was not handed out in a block. */
   readonly nextProducerId: number
-  /** Records whose APIs come later (ACLs, quotas, SCRAM, tokens, …), kept as they were replayed. */
-  readonly kept: KeptImage
+  /** By id. */
+  readonly acls: ReadonlyMap<Uuid, AccessControlEntryRecord>
+  /** By `quotaKey`. */
+  readonly clientQuotas: ReadonlyMap<string, ClientQuotaRecord>
+  /** By `scramKey`. */
+  readonly scramCredentials: ReadonlyMap<string, UserScramCredentialRecord>
+  /** By token id. */
+  readonly delegationTokens: ReadonlyMap<string, DelegationTokenRecord>
+  /** Of a cluster that once had ZooKeeper: kept for Apache Kafka. */
+  readonly zkMigration: ZkMigrationStateRecord | undefined
 }
 
 export interface FeaturesImage {
@@ -103,9 +118,4 @@ export interface TopicsImage {
 export interface ConfigsImage extends StoredConfigs {
   /** Every resource with at least one key. */
   resources(): Iterable<{ type: number; name: string; entries: ReadonlyMap<string, string> }>
-}
-
-export interface KeptImage {
-  /** By record name and then by a key that identifies what the record describes. */
-  readonly records: ReadonlyMap<string, ReadonlyMap<string, unknown>>
 }

@@ -4,7 +4,6 @@ import type {
   ConfigsImage,
   ControllerRegistrationImage,
   EndpointImage,
-  KeptImage,
   MetadataImage,
   PartitionImage,
   TopicImage,
@@ -128,7 +127,7 @@ function sameResources(a: ConfigsImage, b: ConfigsImage): boolean {
   )
 }
 
-/** Kept messages are plain data: numbers, strings, bytes, lists and objects of these. */
+/** Messages are plain data: numbers, strings, bytes, lists and objects of these. */
 function sameMessage(a: unknown, b: unknown): boolean {
   if (a === b) return true
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false
@@ -149,10 +148,6 @@ function sameMessage(a: unknown, b: unknown): boolean {
   )
 }
 
-function sameKept(a: KeptImage, b: KeptImage): boolean {
-  return sameMap(a.records, b.records, (x, y) => sameMap(x, y, sameMessage))
-}
-
 /**
  * Whether two images say the same in every field, whatever way they were made: what every admin test
  * asks of the live image and of a replay of the log.
@@ -167,6 +162,10 @@ export function sameImage(a: MetadataImage, b: MetadataImage): boolean {
     sameCluster(a.cluster, b.cluster) &&
     sameTopics(a.topics, b.topics) &&
     sameResources(a.configs, b.configs) &&
-    sameKept(a.kept, b.kept)
+    sameMap(a.acls, b.acls, sameMessage) &&
+    sameMap(a.clientQuotas, b.clientQuotas, sameMessage) &&
+    sameMap(a.scramCredentials, b.scramCredentials, sameMessage) &&
+    sameMap(a.delegationTokens, b.delegationTokens, sameMessage) &&
+    sameMessage(a.zkMigration, b.zkMigration)
   )
 }

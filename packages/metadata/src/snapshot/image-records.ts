@@ -27,7 +27,6 @@ import type {
   ConfigsImage,
   ControllerRegistrationImage,
   FeaturesImage,
-  KeptImage,
   MetadataImage,
   PartitionImage,
   TopicImage,
@@ -47,7 +46,7 @@ import {
  * `metadata.version` has no fields for is not in them.
  */
 export function* imageRecords(image: MetadataImage): Generator<MetadataRecord> {
-  const { cluster, features, kept, nextProducerId } = image
+  const { cluster, features, nextProducerId, zkMigration } = image
   const level = features.metadataVersion
   yield* featureRecordsOf(features)
   for (const broker of cluster.brokers.values()) yield brokerRecord(broker, level)
@@ -56,14 +55,14 @@ export function* imageRecords(image: MetadataImage): Generator<MetadataRecord> {
   }
   for (const topic of image.topics.values()) yield* topicRecords(topic, level)
   yield* configRecordsOf(image.configs)
-  yield* keptRecords(kept, clientQuotaRecordSchema)
+  yield* recordsOf(image.clientQuotas, clientQuotaRecordSchema)
   if (nextProducerId > 0) {
     yield metadataRecord(producerIdsRecordSchema, producerIdsOf(nextProducerId))
   }
-  yield* keptRecords(kept, accessControlEntryRecordSchema)
-  yield* keptRecords(kept, userScramCredentialRecordSchema)
-  yield* keptRecords(kept, delegationTokenRecordSchema)
-  yield* keptRecords(kept, zkMigrationStateRecordSchema)
+  yield* recordsOf(image.acls, accessControlEntryRecordSchema)
+  yield* recordsOf(image.scramCredentials, userScramCredentialRecordSchema)
+  yield* recordsOf(image.delegationTokens, delegationTokenRecordSchema)
+  if (zkMigration !== undefined) yield metadataRecord(zkMigrationStateRecordSchema, zkMigration)
 }
 
 function* featureRecordsOf({ levels }: FeaturesImage): Generator<MetadataRecord> {
@@ -164,11 +163,9 @@ function producerIdsOf(nextProducerId: number) {
   return producerIdsRecord({ brokerId: -1, brokerEpoch: -1, nextProducerId })
 }
 
-function* keptRecords<Message>(
-  { records }: KeptImage,
+function* recordsOf<Message>(
+  messages: ReadonlyMap<unknown, Message>,
   schema: RecordSchema<Message>,
 ): Generator<MetadataRecord> {
-  for (const message of records.get(schema.name)?.values() ?? []) {
-    yield metadataRecord(schema, message as Message)
-  }
+  for (const message of messages.values()) yield metadataRecord(schema, message)
 }

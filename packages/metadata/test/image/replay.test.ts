@@ -215,7 +215,7 @@ test('records of old releases still mean what they meant', () => {
   )
   it.take(unfence, zk)
   expect([...it.replay.image.cluster.brokers.values()][0]!.isFenced).toBe(false)
-  expect(it.replay.image.kept.records.get('ZkMigrationStateRecord')?.size).toBe(1)
+  expect(it.replay.image.zkMigration?.zkMigrationState).toBe(3)
 })
 
 test('a snapshot replaces everything, and its delta tells what is gone', () => {

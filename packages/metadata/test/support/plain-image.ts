@@ -7,7 +7,7 @@ export type PlainImage = Readonly<Record<string, unknown>>
 
 /** An image as plain data in one order, to compare it or to see that it does not change. */
 export function plainImage(image: MetadataImage): PlainImage {
-  const { cluster, configs, features, kept, topics } = image
+  const { cluster, configs, features, topics } = image
   return {
     offset: image.offset as number,
     leaderEpoch: image.leaderEpoch as number,
@@ -26,6 +26,10 @@ export function plainImage(image: MetadataImage): PlainImage {
       ),
     ),
     nextProducerId: image.nextProducerId,
-    kept: byKey([...kept.records].map(([name, records]) => [name, byKey(records)] as const)),
+    acls: byKey(image.acls),
+    clientQuotas: byKey(image.clientQuotas),
+    scramCredentials: byKey(image.scramCredentials),
+    delegationTokens: byKey(image.delegationTokens),
+    zkMigration: image.zkMigration,
   }
 }

@@ -1,0 +1,26 @@
+/** The next state of one of the image's maps; the same map as before where no record touches it. */
+export class MapDeltaBuilder<Key, Value> {
+  readonly #before: ReadonlyMap<Key, Value>
+  #changed: Map<Key, Value> | undefined
+
+  constructor(before: ReadonlyMap<Key, Value>) {
+    this.#before = before
+    this.#changed = undefined
+  }
+
+  put(key: Key, value: Value): void {
+    this.#own().set(key, value)
+  }
+
+  remove(key: Key): void {
+    this.#own().delete(key)
+  }
+
+  build(): ReadonlyMap<Key, Value> {
+    return this.#changed ?? this.#before
+  }
+
+  #own(): Map<Key, Value> {
+    return (this.#changed ??= new Map(this.#before))
+  }
+}
