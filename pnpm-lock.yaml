@@ -48,6 +48,9 @@ importers:
       '@samsa/raft':
         specifier: workspace:*
         version: link:../packages/raft
+      '@samsa/security':
+        specifier: workspace:*
+        version: link:../packages/security
       '@samsa/test':
         specifier: workspace:*
         version: link:../test
@@ -93,6 +96,9 @@ importers:
       '@samsa/replica':
         specifier: workspace:*
         version: link:../replica
+      '@samsa/security':
+        specifier: workspace:*
+        version: link:../security
       lz4-wasm:
         specifier: ^0.9.2
         version: 0.9.2
@@ -122,6 +128,9 @@ importers:
       '@samsa/log':
         specifier: workspace:*
         version: link:../log
+      '@samsa/security':
+        specifier: workspace:*
+        version: link:../security
       lz4-wasm:
         specifier: ^0.9.2
         version: 0.9.2
@@ -145,6 +154,9 @@ importers:
       '@samsa/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@samsa/security':
+        specifier: workspace:*
+        version: link:../security
 
   packages/config:
     dependencies:
@@ -157,6 +169,9 @@ importers:
       '@samsa/raft':
         specifier: workspace:*
         version: link:../raft
+      '@samsa/security':
+        specifier: workspace:*
+        version: link:../security
 
   packages/coordinator:
     dependencies:
@@ -210,6 +225,9 @@ importers:
       '@samsa/raft':
         specifier: workspace:*
         version: link:../raft
+      '@samsa/security':
+        specifier: workspace:*
+        version: link:../security
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*
@@ -223,6 +241,9 @@ importers:
       '@samsa/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@samsa/security':
+        specifier: workspace:*
+        version: link:../security
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*
@@ -280,6 +301,9 @@ importers:
       '@samsa/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@samsa/security':
+        specifier: workspace:*
+        version: link:../security
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*
@@ -309,6 +333,19 @@ importers:
       '@samsa/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@samsa/security':
+        specifier: workspace:*
+        version: link:../security
+      '@samsa/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
+  packages/security:
+    dependencies:
+      '@samsa/base':
+        specifier: workspace:*
+        version: link:../base
+    devDependencies:
       '@samsa/testkit':
         specifier: workspace:*
         version: link:../testkit
@@ -394,6 +431,9 @@ importers:
       '@samsa/raft':
         specifier: workspace:*
         version: link:../packages/raft
+      '@samsa/security':
+        specifier: workspace:*
+        version: link:../packages/security
       '@samsa/testkit':
         specifier: workspace:*
         version: link:../packages/testkit

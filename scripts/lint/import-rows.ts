@@ -37,7 +37,7 @@ function only(packages: string, modules: string = ''): RegExp {
 
 const connection = '@samsa/client/connection'
 /** All that a broker is made of. */
-const layers = 'base protocol log raft config network metadata replica coordinator'
+const layers = 'base protocol security log raft config network metadata replica coordinator'
 
 export const importRows: readonly ImportRow[] = [
   // Whatever is below a `test` folder, in a package, in bench or at the root.
@@ -74,19 +74,18 @@ export const importRows: readonly ImportRow[] = [
   },
   { files: /^packages\/raft\/src\//, may: only('base protocol log') },
 
-  { files: /^packages\/client\/src\//, may: only('base protocol') },
+  { files: /^packages\/security\/src\//, may: only('base', 'node:crypto jose(/.+)?') },
+
+  { files: /^packages\/client\/src\//, may: only('base protocol security') },
 
   // The node, from the bottom up; `replica` and `coordinator` know nothing of each other.
-  { files: /^packages\/config\/src\//, may: only('base'), mayTypes: only('log raft') },
-  {
-    files: /^packages\/network\/src\/(.+\/)?tls(\/|\.ts$|-)/,
-    may: only('base protocol', 'node:tls'),
-  },
-  { files: /^packages\/network\/src\//, may: only('base protocol') },
-  { files: /^packages\/metadata\/src\//, may: only('base protocol log raft config') },
+  { files: /^packages\/config\/src\//, may: only('base security'), mayTypes: only('log raft') },
+  { files: /^packages\/network\/src\//, may: only('base protocol'), mayTypes: only('security') },
+  { files: /^packages\/metadata\/src\//, may: only('base protocol security log raft config') },
   {
     files: /^packages\/replica\/src\//,
     may: only('base protocol log config metadata', connection),
+    mayTypes: only('security'),
   },
   {
     files: /^packages\/coordinator\/src\//,
@@ -128,7 +127,7 @@ export const importRows: readonly ImportRow[] = [
   {
     files: /^packages\/cli\/src\//,
     may: only(
-      'base client',
+      'base security client',
       `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators))?`,
     ),
   },
@@ -141,6 +140,6 @@ export const importRows: readonly ImportRow[] = [
   { files: /^packages\/samsa\/types\//, may: nothing },
   {
     files: /^packages\/samsa\/src\//,
-    may: only('base protocol log raft client broker testkit cli', `node:.+ ${realDoors}`),
+    may: only('base protocol security log raft client broker testkit cli', `node:.+ ${realDoors}`),
   },
 ]

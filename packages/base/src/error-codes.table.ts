@@ -102,6 +102,10 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     meaning: 'Kafka knows the setting or the value, this release does not do it.',
     remedy: 'Remove it, or choose a value that the message lists.',
   },
+  SECURITY_CONFIG_INVALID: {
+    meaning: 'A property of TLS or SASL, or a file that it names, cannot be used.',
+    remedy: 'Mend the key that the message names; docs/security.md has working examples.',
+  },
 
   DISK_EXISTS: {
     meaning: 'A file or directory was to be made and is there already.',

@@ -358,7 +358,7 @@ export const allowed: Files = {
     "import { assert } from '@samsa/base'\nimport type { VoteRequest } from '@samsa/protocol'\nexport const step = (request: VoteRequest): void => assert(request, 'there')\n",
   'packages/broker/src/security/hash.ts':
     "import { createHash } from 'node:crypto'\nexport const hash = createHash\n",
-  'packages/network/src/connection/tls/layer.ts':
+  'packages/base/src/doors/node-planted-tls.ts':
     "import { connect } from 'node:tls'\nexport const open = connect\n",
   'packages/replica/src/follower/fetcher.ts':
     "import { connect } from '@samsa/client/connection'\nexport const open = connect\n",

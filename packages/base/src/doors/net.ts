@@ -1,5 +1,6 @@
 import { BrokerError } from '../errors.ts'
 import type { FileDescriptor } from './disk.ts'
+import type { TlsSettings } from './tls.ts'
 
 export interface Address {
   readonly host: string
@@ -74,8 +75,8 @@ export interface Listener {
 export interface Net {
   /** Rejects with `NetError` (`NET_ADDRESS_IN_USE`, …). */
   listen(options: ListenOptions, onConnection: (socket: Socket) => void): Promise<Listener>
-  /** Returns at once; `onConnect` or `onClose` tells how it went. */
-  connect(to: Address): Socket
+  /** Returns at once; `onConnect` or `onClose` tells how it went, with `tls` after the handshake. */
+  connect(to: Address, tls?: TlsSettings): Socket
   /** The name of this machine; absent where the door has none. */
   hostName?(): string
 }

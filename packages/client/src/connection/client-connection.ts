@@ -9,6 +9,7 @@ import {
   Reader,
   Writer,
 } from '@samsa/protocol'
+import type { ClientSecurity } from '@samsa/security'
 import { ClientError } from '../errors.ts'
 import { ResponseFrames } from './response-frames.ts'
 
@@ -16,6 +17,8 @@ export interface ClientConnectionOptions {
   readonly net: Net
   readonly clock: Clock
   readonly clientId: string
+  /** Absent for PLAINTEXT. */
+  readonly security?: ClientSecurity | undefined
   /**
    * An answer that takes longer fails its request, and the connection with it. Infinite where whoever
    * asks sees to that.
@@ -75,7 +78,11 @@ export class ClientConnection {
 
   /** Begins to connect; it can be closed at any time. */
   static dial(address: Address, options: ClientConnectionOptions): ClientConnection {
-    return new ClientConnection(address, options.net.connect(address), options)
+    return new ClientConnection(
+      address,
+      options.net.connect(address, options.security?.tls?.()),
+      options,
+    )
   }
 
   /** Connects and asks for the versions that the broker serves. Rejects with `ClientError`. */

@@ -2,6 +2,8 @@
 export interface Principal {
   readonly type: string
   readonly name: string
+  /** It has logged in with a delegation token of this principal, and so may not ask for tokens. */
+  readonly isTokenAuthenticated?: boolean
 }
 
 export const ANONYMOUS: Principal = { type: 'User', name: 'ANONYMOUS' }

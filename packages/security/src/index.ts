@@ -1,0 +1,13 @@
+export type { ClientSecurity, SaslClient, SaslLogin } from './client-security.ts'
+export {
+  saltPassword,
+  SCRAM_ITERATIONS_MAX,
+  SCRAM_ITERATIONS_MIN,
+  type ScramCredential,
+  scramCredential,
+  type ScramMechanism,
+  scramMechanisms,
+} from './sasl/scram/scram-credential.ts'
+export { tokenHmac } from './sasl/scram/token-hmac.ts'
+export { SecurityConfigError } from './security-config-error.ts'
+export { clientProperties, type SecurityProperties } from './security-properties.ts'
