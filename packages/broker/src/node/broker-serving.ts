@@ -130,6 +130,7 @@ export class BrokerServing {
       ...doors,
       wheel,
       logger: loggers.get('kafka.server'),
+      security: this.#parts.security.toListener(interBrokerListenerName),
       checksum: tools.checksum,
       config: nodeConfig,
       nodeId,

@@ -32,6 +32,7 @@ import { BrokerPart } from './broker-part.ts'
 import { ControllerServing } from './controller-serving.ts'
 import { NodeHttp } from './node-http.ts'
 import type { NodeParts } from './node-parts.ts'
+import { NodeSecurity } from './node-security.ts'
 import { patiently } from './patience.ts'
 import { quorumObstacle, QuorumReport } from './quorum-report.ts'
 import { registeredEndpoints } from './registered-endpoints.ts'
@@ -68,6 +69,7 @@ export class NodeAssembly implements RunningNode {
   readonly #options: NodeAssemblyOptions
   readonly #config: LayeredNodeConfig
   readonly #loggers: NamedLoggers
+  readonly #security: NodeSecurity
   readonly #fail: (error: Error) => void
   readonly #watched: WatchedNode
   readonly #http: NodeHttp | undefined
@@ -90,6 +92,11 @@ export class NodeAssembly implements RunningNode {
     this.#options = options
     this.#loggers = new NamedLoggers(options.logger, loggerNames)
     this.#config = new LayeredNodeConfig(options.config, this.#loggers.get('kafka.server'))
+    this.#security = new NodeSecurity({
+      config: this.#config,
+      doors: options.doors,
+      loggers: this.#loggers,
+    })
     this.#watched = new WatchedNode(options.config, options.metrics)
     this.#fail = (error) => {
       this.#watched.failure ??= error
@@ -141,6 +148,7 @@ export class NodeAssembly implements RunningNode {
 
   async #start(ensureWanted: () => void): Promise<void> {
     const { config, doors } = this.#options
+    await this.#security.open()
     const logs = await this.#openWatched()
     ensureWanted()
     this.#watched.stage = 'reading metadata'
@@ -204,6 +212,7 @@ export class NodeAssembly implements RunningNode {
     await this.#controller?.listeners.close()
     this.#metadata?.abandon()
     await this.#logs?.abandon()
+    this.#security.close()
     this.#options.wheel.close()
     await this.#http?.close()
     await this.#options.closeDoors()
@@ -216,6 +225,7 @@ export class NodeAssembly implements RunningNode {
     await this.#metadata?.close()
     await this.#controller?.listeners.close()
     await this.#logs?.close()
+    this.#security.close()
     this.#options.wheel.close()
     await this.#http?.close()
     await this.#options.closeDoors()
@@ -236,6 +246,7 @@ export class NodeAssembly implements RunningNode {
       nodeId: this.nodeId,
       clusterId: this.#clusterId,
       metadata,
+      security: this.#security,
       requests,
       intercept,
     }
@@ -277,14 +288,15 @@ export class NodeAssembly implements RunningNode {
   }
 
   #openChannel(
-    { doors, metadata }: NodeParts,
+    { config, doors, metadata, nodeId }: NodeParts,
     local: ControllerServing,
     answerMsMax: number,
     attemptMsMax?: number,
   ): LeaderChannel {
     const { leaders, raft: quorum } = metadata
     const limits = { answerMsMax, attemptMsMax }
-    return new LeaderChannel({ ...doors, nodeId: this.nodeId, quorum, leaders, local, ...limits })
+    const security = this.#security.toListener(config.controllerListenerNames[0] ?? '')
+    return new LeaderChannel({ ...doors, security, nodeId, quorum, leaders, local, ...limits })
   }
 
   #createHttp(): NodeHttp | undefined {
@@ -374,6 +386,7 @@ export class NodeAssembly implements RunningNode {
         wheel,
         logger,
         nodeId: this.nodeId,
+        security: this.#security.toListener(listenerName),
         terms: { clusterId: this.#clusterId, listenerName },
         requestTimeoutMs: timeouts.requestTimeoutMs,
       }),

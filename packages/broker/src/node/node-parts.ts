@@ -3,6 +3,7 @@ import type { NodeConfig, StaticConfig } from '@samsa/config'
 import type { Interceptor, RequestMetrics } from '@samsa/network'
 import type { BatchTools } from '@samsa/protocol'
 import type { NodeMetadata } from './node-metadata.ts'
+import type { NodeSecurity } from './node-security.ts'
 
 /** What the parts of a node have in common. */
 export interface NodeParts {
@@ -16,6 +17,7 @@ export interface NodeParts {
   readonly nodeId: NodeId
   readonly clusterId: string
   readonly metadata: NodeMetadata
+  readonly security: NodeSecurity
   /** Undefined where nobody can ask for them. */
   readonly requests: RequestMetrics | undefined
   readonly intercept: Interceptor | undefined

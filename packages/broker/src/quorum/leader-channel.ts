@@ -3,6 +3,7 @@ import { ClientConnection, ClientError } from '@samsa/client/connection'
 import type { ControllerChannel } from '@samsa/metadata'
 import { type Api, ErrorCode } from '@samsa/protocol'
 import type { RaftClient } from '@samsa/raft'
+import type { ClientSecurity } from '@samsa/security'
 import type { LeaderWatch } from './leader-watch.ts'
 
 /** Answers for this node while it is the active controller. */
@@ -15,6 +16,7 @@ export interface LocalController {
 
 export interface LeaderChannelOptions {
   readonly net: Net
+  readonly security?: ClientSecurity | undefined
   readonly clock: Clock
   readonly nodeId: NodeId
   readonly quorum: Pick<RaftClient, 'leaderAddress' | 'leaderAndEpoch'>
@@ -135,6 +137,7 @@ export class LeaderChannel implements ControllerChannel {
     const { answerMsMax, attemptMsMax = answerMsMax, clock, net, nodeId } = this.#options
     const connection = ClientConnection.dial(address, {
       net,
+      security: this.#options.security,
       clock,
       clientId: `broker-${nodeId}-to-controller`,
       requestMsMax: attemptMsMax,

@@ -8,9 +8,11 @@ import { ErrorCode, errorName } from '@samsa/protocol'
 import type { Peer, RaftOutcome, RaftTransport } from '@samsa/raft'
 import type { RaftRequest, SendFailure } from '@samsa/raft/core'
 import { askedApis, type WireTerms } from '@samsa/raft/wire'
+import type { ClientSecurity } from '@samsa/security'
 
 export interface NetRaftTransportOptions {
   readonly net: Net
+  readonly security?: ClientSecurity | undefined
   readonly clock: Clock
   readonly wheel: Wheel
   readonly logger: Logger
@@ -53,6 +55,7 @@ export class NetRaftTransport implements RaftTransport {
     this.#options = options
     this.#connecting = {
       net,
+      security: options.security,
       clock,
       clientId: `raft-client-${nodeId}`,
       requestMsMax: Infinity,

@@ -11,7 +11,11 @@ type Parsed = ReadonlyMap<string, ConfigValue>
 /** The part of a node's configuration that says where it is reached, and under which names. */
 export type Listening = Pick<
   StaticConfig,
-  'listeners' | 'advertisedListeners' | 'interBrokerListenerName' | 'controllerListenerNames'
+  | 'listeners'
+  | 'advertisedListeners'
+  | 'interBrokerListenerName'
+  | 'controllerListenerNames'
+  | 'securityProtocols'
 >
 
 const MAP = 'listener.security.protocol.map'
@@ -77,6 +81,7 @@ export function readListening(
       advertisedListeners: advertised.value,
       interBrokerListenerName: interBroker.value,
       controllerListenerNames,
+      securityProtocols: map.value,
     })
   }
   return failure([

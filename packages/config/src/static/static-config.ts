@@ -35,6 +35,8 @@ export interface StaticConfig {
   readonly advertisedListeners: readonly Endpoint[] | null
   readonly interBrokerListenerName: string
   readonly controllerListenerNames: readonly string[]
+  /** By listener name, also of listeners that this node only dials. */
+  readonly securityProtocols: ReadonlyMap<string, SecurityProtocol>
   readonly quorumVoters: readonly QuorumVoter[]
   readonly bootstrapServers: readonly Address[]
   readonly logDirs: readonly string[]

@@ -8,6 +8,7 @@ import {
 } from '@samsa/base'
 import type { NodeConfig } from '@samsa/config'
 import { type Checksum, javaHash } from '@samsa/protocol'
+import type { ClientSecurity } from '@samsa/security'
 import { Fetcher, type FetcherOptions } from './fetcher.ts'
 import type { FollowedPartition, Followers } from './followers.ts'
 import { LogUse } from './log-use.ts'
@@ -17,6 +18,7 @@ import { fetchSettingsOf } from './settings.ts'
 export interface FollowersOptions {
   readonly clock: Clock
   readonly net: Net
+  readonly security?: ClientSecurity | undefined
   readonly wheel: Wheel
   readonly logger: Logger
   readonly checksum: Checksum
@@ -73,6 +75,7 @@ class NodeFollowers implements RunningFollowers {
     this.#fetching = {
       clock,
       net,
+      security: options.security,
       wheel,
       logger,
       nodeId,

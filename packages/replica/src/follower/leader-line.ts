@@ -12,11 +12,13 @@ import {
   type ClientConnectionOptions,
   ClientError,
 } from '@samsa/client/connection'
+import type { ClientSecurity } from '@samsa/security'
 import { ATTEMPT_MS_MIN, dialTerms } from './core/back-off.ts'
 import type { FetchSettings } from './settings.ts'
 
 export interface LeaderLineOptions {
   readonly net: Net
+  readonly security?: ClientSecurity | undefined
   readonly clock: Clock
   readonly wheel: Wheel
   readonly logger: Logger
@@ -55,6 +57,7 @@ export class LeaderLine {
     this.#options = options
     this.#connecting = {
       net,
+      security: options.security,
       clock,
       clientId: `broker-${nodeId}-fetcher`,
       requestMsMax: settings.answerMsMax,
