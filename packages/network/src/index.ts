@@ -19,7 +19,15 @@ export { RequestTurns } from './connection/request-turns.ts'
 export { type ConnectionTally, type ServedListener, Server } from './connection/server.ts'
 export type { ApiVersionsSource } from './dispatch/api-versions-source.ts'
 export { TableApiVersions } from './dispatch/api-versions.ts'
-export { RequestContext } from './dispatch/context.ts'
+export type {
+  AclOperation,
+  Audited,
+  AuthorizedRequest,
+  Authorizer,
+  Resource,
+  ResourceType,
+} from './dispatch/authorizer.ts'
+export { type AuthorizingContext, RequestContext } from './dispatch/context.ts'
 export { Dispatcher, type DispatcherOptions } from './dispatch/dispatcher.ts'
 export type { Forwarder } from './dispatch/forwarder.ts'
 export { HandlerTable } from './dispatch/handler-table.ts'

@@ -1,8 +1,9 @@
 import { ErrorCode } from '@samsa/protocol'
 import type { SharedContext } from '../handlers/services.ts'
-import { CLUSTER, type AclOperation, type Resource } from '../security/authorizer.ts'
+import { CLUSTER } from '../security/authorizer.ts'
 import type { Refusal } from '@samsa/metadata'
 import { resourceType } from '@samsa/config'
+import type { AclOperation, Resource } from '@samsa/network'
 
 interface Guard {
   readonly resource: Resource
@@ -46,7 +47,5 @@ export function accessRefusal(
   { resourceType: type, resourceName }: { resourceType: number; resourceName: string },
 ): Refusal | null {
   const { resource, refusal } = guardOf(type, resourceName)
-  const { authorizer } = context.services
-  const { host } = context.connection.remote
-  return authorizer.allows(context.principal, host, operation, resource) ? null : refusal
+  return context.may(operation, resource) ? null : refusal
 }

@@ -1,8 +1,8 @@
 import { ErrorCode } from '@samsa/protocol'
 import type { Refusal } from '@samsa/metadata'
-import type { RequestContext } from '@samsa/network'
+import type { AclOperation, RequestContext, Resource } from '@samsa/network'
 import type { NodeServices } from '../handlers/services.ts'
-import { type AclOperation, CLUSTER, type Resource } from '../security/authorizer.ts'
+import { CLUSTER } from '../security/authorizer.ts'
 
 /** What a principal may do, one bit per code of Kafka's AclOperation (KIP-430); not asked for. */
 export const NO_AUTHORIZED_OPERATIONS = -2_147_483_648
@@ -36,25 +36,16 @@ const clusterOperations: readonly Bit[] = [
 function bitsOf(context: Asked, operations: readonly Bit[], resource: Resource): number {
   let bits = 0
   for (const [operation, code] of operations) {
-    if (isAllowed(context, operation, resource)) bits |= 1 << code
+    if (context.may(operation, resource)) bits |= 1 << code
   }
   return bits
 }
 
-export function isAllowed(context: Asked, operation: AclOperation, resource: Resource): boolean {
-  const { authorizer } = context.services
-  return authorizer.allows(context.principal, context.connection.remote.host, operation, resource)
-}
-
 /** Null where the client may do `operation` to the cluster. */
 export function clusterRefusal(context: Asked, operation: AclOperation): Refusal | null {
-  if (isAllowed(context, operation, CLUSTER)) return null
+  if (context.may(operation, CLUSTER)) return null
   const message = 'Cluster authorization failed.'
   return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message }
-}
-
-export function isAllowedOnTopic(context: Asked, operation: AclOperation, name: string): boolean {
-  return isAllowed(context, operation, { type: 'topic', name })
 }
 
 export function topicAuthorizedOperations(context: Asked, name: string): number {
@@ -63,5 +54,5 @@ export function topicAuthorizedOperations(context: Asked, name: string): number 
 
 /** 0 for whoever may not even describe the cluster. */
 export function clusterAuthorizedOperations(context: Asked): number {
-  return isAllowed(context, 'describe', CLUSTER) ? bitsOf(context, clusterOperations, CLUSTER) : 0
+  return context.may('describe', CLUSTER) ? bitsOf(context, clusterOperations, CLUSTER) : 0
 }

@@ -1,7 +1,7 @@
 import type { NodeContext } from '../handlers/services.ts'
-import { isAllowed } from './authorized-operations.ts'
-import type { AclOperation } from '../security/authorizer.ts'
 import type { GroupClient } from '@samsa/coordinator'
+import type { AclOperation } from '@samsa/network'
+import { groupResource } from '../security/authorizer.ts'
 
 /** KIP-430: codes of the operations that groups know, one bit each. */
 const groupOperations: readonly (readonly [operation: AclOperation, code: number])[] = [
@@ -12,18 +12,10 @@ const groupOperations: readonly (readonly [operation: AclOperation, code: number
   ['alterConfigs', 11],
 ]
 
-export function isAllowedOnGroup(
-  context: NodeContext,
-  operation: AclOperation,
-  groupId: string,
-): boolean {
-  return isAllowed(context, operation, { type: 'group', name: groupId })
-}
-
 export function groupAuthorizedOperations(context: NodeContext, groupId: string): number {
   let bits = 0
   for (const [operation, code] of groupOperations) {
-    if (isAllowedOnGroup(context, operation, groupId)) bits |= 1 << code
+    if (context.may(operation, groupResource(groupId))) bits |= 1 << code
   }
   return bits
 }

@@ -1,6 +1,5 @@
 import { NO_LEADER_EPOCH, NO_NODE_ID, ZERO_UUID } from '@samsa/base'
 import type { NodeId, Uuid } from '@samsa/base'
-import { isAllowed } from './authorized-operations.ts'
 import type { ConnectionInfo } from '@samsa/network'
 import type { CurrentLeader, NodeEndpoints, Requester, TopicResource } from '@samsa/replica'
 import { CLUSTER } from '../security/authorizer.ts'
@@ -25,11 +24,11 @@ export class NodeRequester implements Requester {
   }
 
   mayRead(topic: TopicResource): boolean {
-    return isAllowed(this.#context, 'read', topic)
+    return this.#context.may('read', topic)
   }
 
   mayReplicate(): boolean {
-    return isAllowed(this.#context, 'clusterAction', CLUSTER)
+    return this.#context.may('clusterAction', CLUSTER)
   }
 
   onSent(release: () => void): void {

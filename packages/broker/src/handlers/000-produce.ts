@@ -135,20 +135,14 @@ function refusalOfAbsent(
   const known = usesIds ? replicas.topicName(topicId) : name
   if (known === undefined) return ErrorCode.UNKNOWN_TOPIC_ID
   const resource = { type: 'topic', name: known } as const
-  return isAllowed(context, resource) ? ErrorCode.NONE : ErrorCode.TOPIC_AUTHORIZATION_FAILED
+  return context.may('write', resource) ? ErrorCode.NONE : ErrorCode.TOPIC_AUTHORIZATION_FAILED
 }
 
 function refusalOfTopic(context: NodeContext, hosted: HostedTopic, hasKnownAcks: boolean): number {
-  if (!isAllowed(context, hosted.resource)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED
+  if (!context.may('write', hosted.resource)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED
   if (!hasKnownAcks) return ErrorCode.INVALID_REQUIRED_ACKS
   const isForbidden = hosted.isInternal && context.clientId !== ADMIN_CLIENT_ID
   return isForbidden ? ErrorCode.INVALID_TOPIC_EXCEPTION : ErrorCode.NONE
-}
-
-function isAllowed(context: NodeContext, resource: HostedTopic['resource']): boolean {
-  const { authorizer } = context.services
-  const { host } = context.connection.remote
-  return authorizer.allows(context.principal, host, 'write', resource)
 }
 
 const isKnownAcks = (acks: number): boolean =>

@@ -22,7 +22,7 @@ import {
   READ_UNCOMMITTED,
   replicaOf,
 } from '@samsa/replica'
-import { isAllowedOnTopic } from '../answers/authorized-operations.ts'
+import { topicResource } from '../security/authorizer.ts'
 
 const CONSUMER = -1
 /** Somebody who wants to know what a replica has, whoever leads. */
@@ -78,7 +78,7 @@ export const listOffsetsHandler: NodeHandler<ListOffsetsRequest, ListOffsetsResp
 }
 
 function refusalOfTopic(context: NodeContext, name: string, isKnownIsolation: boolean): number {
-  if (!isAllowedOnTopic(context, 'describe', name)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED
+  if (!context.may('describe', topicResource(name))) return ErrorCode.TOPIC_AUTHORIZATION_FAILED
   return isKnownIsolation ? ErrorCode.NONE : ErrorCode.UNKNOWN_SERVER_ERROR
 }
 

@@ -14,15 +14,13 @@ import { autoCreateTopics } from '../answers/auto-create-topics.ts'
 import type { NodeContext, NodeHandler } from './services.ts'
 import {
   clusterAuthorizedOperations,
-  isAllowed,
-  isAllowedOnTopic,
   NO_AUTHORIZED_OPERATIONS,
   topicAuthorizedOperations,
 } from '../answers/authorized-operations.ts'
 import { ListenerView } from '../answers/listener-view.ts'
 import { topicMetadata } from '../answers/topic-metadata.ts'
 import type { TopicImage } from '@samsa/metadata'
-import { CLUSTER } from '../security/authorizer.ts'
+import { CLUSTER, topicResource } from '../security/authorizer.ts'
 
 /** First version whose requests may name topics by id. */
 const IDS_SINCE = 12
@@ -106,7 +104,7 @@ function topicsOf(
   const answers: MetadataResponseTopic[] = []
   if (wanted.kind === 'all') {
     for (const topic of image.ascending('')) {
-      if (!isAllowedOnTopic(context, 'describe', topic.name)) continue
+      if (!context.may('describe', topicResource(topic.name))) continue
       answers.push(told(topic))
     }
     return answers
@@ -116,7 +114,7 @@ function topicsOf(
       const topic = image.byId(topicId)
       if (topic === undefined) {
         answers.push(failed(null, ErrorCode.UNKNOWN_TOPIC_ID, topicId))
-      } else if (!isAllowedOnTopic(context, 'describe', topic.name)) {
+      } else if (!context.may('describe', topicResource(topic.name))) {
         answers.push(failed(null, ErrorCode.TOPIC_AUTHORIZATION_FAILED, topicId))
       } else answers.push(told(topic))
     }
@@ -125,7 +123,7 @@ function topicsOf(
   const missing: string[] = []
   for (const name of wanted.names) {
     const topic = image.byName(name)
-    if (!isAllowedOnTopic(context, 'describe', name)) {
+    if (!context.may('describe', topicResource(name))) {
       answers.push(failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED))
     } else if (topic === undefined) missing.push(name)
     else answers.push(told(topic))
@@ -142,10 +140,10 @@ function missingTopics(
   const { config } = context.services
   const isMaking =
     names.length > 0 && request.allowAutoTopicCreation && config.flag('auto.create.topics.enable')
-  const mayMakeAll = isMaking && isAllowed(context, 'create', CLUSTER)
+  const mayMakeAll = isMaking && context.may('create', CLUSTER)
   const toMake: string[] = []
   const answers = names.map((name) => {
-    if (isMaking && !mayMakeAll && !isAllowedOnTopic(context, 'create', name)) {
+    if (isMaking && !mayMakeAll && !context.may('create', topicResource(name))) {
       return failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED)
     }
     if (topicNameProblem(name) !== null) return failed(name, ErrorCode.INVALID_TOPIC_EXCEPTION)

@@ -8,10 +8,10 @@ import {
   type OffsetCommitResponse,
   type OffsetCommitResponseTopic,
 } from '@samsa/protocol'
-import { groupClientOf, isAllowedOnGroup } from '../answers/group-access.ts'
+import { groupClientOf } from '../answers/group-access.ts'
 import { mapAdmission, refuseCommit } from '@samsa/coordinator'
 import type { NodeContext, NodeHandler } from './services.ts'
-import { isAllowedOnTopic } from '../answers/authorized-operations.ts'
+import { groupResource, topicResource } from '../security/authorizer.ts'
 
 /** Topics are named by id from here on (KIP-516). */
 const TOPIC_ID_VERSION = 10
@@ -27,7 +27,7 @@ export const offsetCommitHandler: NodeHandler<OffsetCommitRequest, OffsetCommitR
   versions: [2, 10],
 
   admit(request, context) {
-    if (!isAllowedOnGroup(context, 'read', request.groupId)) {
+    if (!context.may('read', groupResource(request.groupId))) {
       return answer(refuseCommit(request, ErrorCode.GROUP_AUTHORIZATION_FAILED))
     }
     const { topics, refused } = sortedOut(request.topics, context)
@@ -72,7 +72,7 @@ function sortedOut(requested: readonly OffsetCommitRequestTopic[], context: Node
   return { topics, refused }
 
   function refusalOf(name: string): number {
-    return isAllowedOnTopic(context, 'read', name)
+    return context.may('read', topicResource(name))
       ? ErrorCode.NONE
       : ErrorCode.TOPIC_AUTHORIZATION_FAILED
   }

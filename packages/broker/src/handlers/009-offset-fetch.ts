@@ -13,10 +13,9 @@ import {
   type OffsetFetchResponseGroup,
   type OffsetFetchResponseGroupTopic,
 } from '@samsa/protocol'
-import { isAllowedOnGroup } from '../answers/group-access.ts'
 import { allLater, type Later, mapLater, nothingOf } from '@samsa/coordinator'
 import type { NodeContext, NodeHandler } from './services.ts'
-import { isAllowedOnTopic } from '../answers/authorized-operations.ts'
+import { groupResource, topicResource } from '../security/authorizer.ts'
 
 /** An error of the whole group has a place of its own from here on. */
 const GROUP_ERROR_VERSION = 2
@@ -87,7 +86,7 @@ function fetchGroup(
   context: NodeContext,
 ): Later<OffsetFetchResponseGroup> {
   const { groupId } = group
-  if (!isAllowedOnGroup(context, 'describe', groupId)) {
+  if (!context.may('describe', groupResource(groupId))) {
     const errorCode = ErrorCode.GROUP_AUTHORIZATION_FAILED
     return offsetFetchResponseGroup({ groupId, errorCode })
   }
@@ -112,7 +111,7 @@ function visible(
   topic: OffsetFetchResponseGroupTopic,
   context: NodeContext,
 ): OffsetFetchResponseGroupTopic[] {
-  if (!isAllowedOnTopic(context, 'describe', topic.name)) return []
+  if (!context.may('describe', topicResource(topic.name))) return []
   if (context.version < TOPIC_ID_VERSION) return [topic]
   const known = context.services.metadata.image().topics.byName(topic.name)
   return known === undefined ? [] : [{ ...topic, topicId: known.id }]
@@ -139,7 +138,7 @@ function sortedOut(
     const topicId = known?.id ?? (usesIds ? topic.topicId : ZERO_UUID)
     if (usesIds && known === undefined) {
       refused.push(nothingOf(name, topicId, partitionIndexes, ErrorCode.UNKNOWN_TOPIC_ID))
-    } else if (!isAllowedOnTopic(context, 'describe', name)) {
+    } else if (!context.may('describe', topicResource(name))) {
       const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED
       refused.push(nothingOf(name, topicId, partitionIndexes, errorCode))
     } else topics.push({ ...topic, name, topicId })

@@ -9,11 +9,11 @@ import {
   findCoordinatorResponseCoordinator,
 } from '@samsa/protocol'
 import { autoCreateTopics } from '../answers/auto-create-topics.ts'
-import { isAllowedOnGroup } from '../answers/group-access.ts'
 import { TRANSACTIONS_UNSERVED } from '@samsa/replica'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { INVALID_REQUEST_MESSAGE } from '@samsa/metadata'
 import { ListenerView } from '../answers/listener-view.ts'
+import { groupResource } from '../security/authorizer.ts'
 
 /** Several keys in one request (KIP-699). */
 const KEYS_VERSION = 4
@@ -62,7 +62,7 @@ const nobody = (errorCode: number): Found => ({ errorCode, nodeId: -1, host: '',
 function find(key: string, keyType: number, context: NodeContext): Found {
   if (keyType === TRANSACTION) return nobody(TRANSACTIONS_UNSERVED)
   if (keyType !== GROUP) return nobody(ErrorCode.INVALID_REQUEST)
-  if (!isAllowedOnGroup(context, 'describe', key)) {
+  if (!context.may('describe', groupResource(key))) {
     return nobody(ErrorCode.GROUP_AUTHORIZATION_FAILED)
   }
   const { services } = context

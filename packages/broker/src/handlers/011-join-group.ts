@@ -6,8 +6,9 @@ import {
   type JoinGroupResponse,
 } from '@samsa/protocol'
 import { joinRefusal, mapAdmission } from '@samsa/coordinator'
-import { groupClientOf, isAllowedOnGroup } from '../answers/group-access.ts'
+import { groupClientOf } from '../answers/group-access.ts'
 import type { NodeHandler } from './services.ts'
+import { groupResource } from '../security/authorizer.ts'
 
 /** "No protocol" is null from here on, and the empty text before. */
 const NULL_PROTOCOL_VERSION = 7
@@ -23,7 +24,7 @@ export const joinGroupHandler: NodeHandler<JoinGroupRequest, JoinGroupResponse> 
 
   admit(request, context) {
     const { version, services } = context
-    if (!isAllowedOnGroup(context, 'read', request.groupId)) {
+    if (!context.may('read', groupResource(request.groupId))) {
       return answer(fitting(joinRefusal(ErrorCode.GROUP_AUTHORIZATION_FAILED, ''), version))
     }
     const joined = services.groups.joinGroup(request, groupClientOf(context))

@@ -6,8 +6,8 @@ import {
   type HeartbeatRequest,
   type HeartbeatResponse,
 } from '@samsa/protocol'
-import { isAllowedOnGroup } from '../answers/group-access.ts'
 import type { NodeHandler } from './services.ts'
+import { groupResource } from '../security/authorizer.ts'
 
 /** Heartbeat, v0-4. Answered from the group's members as they are now; it never waits for the log. */
 export const heartbeatHandler: NodeHandler<HeartbeatRequest, HeartbeatResponse> = {
@@ -15,7 +15,7 @@ export const heartbeatHandler: NodeHandler<HeartbeatRequest, HeartbeatResponse> 
   versions: [0, 4],
 
   admit(request, context) {
-    const errorCode = isAllowedOnGroup(context, 'read', request.groupId)
+    const errorCode = context.may('read', groupResource(request.groupId))
       ? context.services.groups.heartbeat(request)
       : ErrorCode.GROUP_AUTHORIZATION_FAILED
     return answer(heartbeatResponse({ errorCode }))

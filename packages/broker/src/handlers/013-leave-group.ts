@@ -7,9 +7,9 @@ import {
   type LeaveGroupRequest,
   type LeaveGroupResponse,
 } from '@samsa/protocol'
-import { isAllowedOnGroup } from '../answers/group-access.ts'
 import { mapAdmission } from '@samsa/coordinator'
 import type { NodeHandler } from './services.ts'
+import { groupResource } from '../security/authorizer.ts'
 
 /** Several members in one request (KIP-345). */
 const MEMBERS_VERSION = 3
@@ -24,7 +24,7 @@ export const leaveGroupHandler: NodeHandler<LeaveGroupRequest, LeaveGroupRespons
 
   admit(request, context) {
     const { version, services } = context
-    if (!isAllowedOnGroup(context, 'read', request.groupId)) {
+    if (!context.may('read', groupResource(request.groupId))) {
       return answer(leaveGroupResponse({ errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED }))
     }
     if (version >= MEMBERS_VERSION) return services.groups.leaveGroup(request)

@@ -6,8 +6,8 @@ import {
   type SyncGroupResponse,
 } from '@samsa/protocol'
 import { syncRefusal } from '@samsa/coordinator'
-import { isAllowedOnGroup } from '../answers/group-access.ts'
 import type { NodeHandler } from './services.ts'
+import { groupResource } from '../security/authorizer.ts'
 
 /** From here on members say which protocol they mean (KIP-559). */
 const PROTOCOL_VERSION = 5
@@ -25,7 +25,7 @@ export const syncGroupHandler: NodeHandler<SyncGroupRequest, SyncGroupResponse> 
     if (context.version >= PROTOCOL_VERSION && (protocolType === null || protocolName === null)) {
       return answer(syncRefusal(ErrorCode.INCONSISTENT_GROUP_PROTOCOL))
     }
-    if (!isAllowedOnGroup(context, 'read', request.groupId)) {
+    if (!context.may('read', groupResource(request.groupId))) {
       return answer(syncRefusal(ErrorCode.GROUP_AUTHORIZATION_FAILED))
     }
     return context.services.groups.syncGroup(request)

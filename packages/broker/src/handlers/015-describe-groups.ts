@@ -8,8 +8,9 @@ import {
   type DescribeGroupsResponseGroup,
 } from '@samsa/protocol'
 import { describeRefusal } from '@samsa/coordinator'
-import { groupAuthorizedOperations, isAllowedOnGroup } from '../answers/group-access.ts'
+import { groupAuthorizedOperations } from '../answers/group-access.ts'
 import type { NodeContext, NodeHandler } from './services.ts'
+import { groupResource } from '../security/authorizer.ts'
 
 /**
  * DescribeGroups, v0-6: groups that are committed, with their members as they are now. One that does
@@ -37,7 +38,7 @@ export const describeGroupsHandler: NodeHandler<DescribeGroupsRequest, DescribeG
 }
 
 function describe(groupId: string, context: NodeContext): DescribeGroupsResponseGroup {
-  return isAllowedOnGroup(context, 'describe', groupId)
+  return context.may('describe', groupResource(groupId))
     ? context.services.groups.describeGroup(groupId, context.version)
     : describeRefusal(groupId, ErrorCode.GROUP_AUTHORIZATION_FAILED)
 }

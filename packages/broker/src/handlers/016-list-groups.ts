@@ -1,9 +1,7 @@
 import { answer } from '@samsa/base'
 import { listGroupsApi, type ListGroupsRequest, type ListGroupsResponse } from '@samsa/protocol'
-import { isAllowedOnGroup } from '../answers/group-access.ts'
 import type { NodeHandler } from './services.ts'
-import { isAllowed } from '../answers/authorized-operations.ts'
-import { CLUSTER } from '../security/authorizer.ts'
+import { CLUSTER, groupResource } from '../security/authorizer.ts'
 
 /**
  * ListGroups, v0-5: the groups that this node coordinates; by state from v4 on (KIP-518), by type from
@@ -15,9 +13,9 @@ export const listGroupsHandler: NodeHandler<ListGroupsRequest, ListGroupsRespons
 
   admit(request, context) {
     const response = context.services.groups.listGroups(request)
-    if (isAllowed(context, 'describe', CLUSTER)) return answer(response)
+    if (context.may('describe', CLUSTER)) return answer(response)
     const groups = response.groups.filter(({ groupId }) =>
-      isAllowedOnGroup(context, 'describe', groupId),
+      context.may('describe', groupResource(groupId)),
     )
     return answer({ ...response, groups })
   },

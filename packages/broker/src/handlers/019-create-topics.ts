@@ -11,9 +11,8 @@ import {
 } from '@samsa/protocol'
 import { createTopics, createTopicsRefusal, newTopicRules } from '@samsa/metadata'
 import type { SharedContext, SharedHandler } from './services.ts'
-import { isAllowed, isAllowedOnTopic } from '../answers/authorized-operations.ts'
 import { answerOnceOpen } from '../answers/answer-once-open.ts'
-import { CLUSTER } from '../security/authorizer.ts'
+import { CLUSTER, topicResource } from '../security/authorizer.ts'
 
 /**
  * CreateTopics, v2-7. Decided by the controller, each topic for itself; answered when all that was
@@ -39,7 +38,7 @@ export const createTopicsHandler: SharedHandler<CreateTopicsRequest, CreateTopic
       refused: sorted.refused,
       validateOnly,
       rules: newTopicRules(config),
-      mayDescribe: (name) => isAllowedOnTopic(context, 'describeConfigs', name),
+      mayDescribe: (name) => context.may('describeConfigs', topicResource(name)),
     })
     const decided = controller.submit(operation, (errorCode) =>
       createTopicsRefusal(topics, { errorCode, message: null }),
@@ -64,7 +63,7 @@ interface Sorted {
 function sortedOut(topics: readonly CreateTopicsRequestTopic[], context: SharedContext): Sorted {
   const counts = new Map<string, number>()
   for (const { name } of topics) counts.set(name, (counts.get(name) ?? 0) + 1)
-  const mayMakeAll = isAllowed(context, 'create', CLUSTER)
+  const mayMakeAll = context.may('create', CLUSTER)
   const refusals = new Map<string, CreateTopicsResponseTopic>()
   for (const [name, count] of counts) {
     if (count > 1) {
@@ -72,7 +71,7 @@ function sortedOut(topics: readonly CreateTopicsRequestTopic[], context: SharedC
     } else if (name === CLUSTER_METADATA) {
       const message = `Creation of internal topic ${name} is prohibited.`
       refusals.set(name, refused(name, ErrorCode.INVALID_REQUEST, message))
-    } else if (!mayMakeAll && !isAllowedOnTopic(context, 'create', name)) {
+    } else if (!mayMakeAll && !context.may('create', topicResource(name))) {
       const code = ErrorCode.TOPIC_AUTHORIZATION_FAILED
       refusals.set(name, refused(name, code, 'Authorization failed.'))
     }

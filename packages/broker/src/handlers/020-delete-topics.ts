@@ -10,8 +10,7 @@ import {
 } from '@samsa/protocol'
 import { type AccessRefusal, deleteTopics, type TopicReference } from '@samsa/metadata'
 import type { SharedContext, SharedHandler } from './services.ts'
-import { isAllowed, isAllowedOnTopic } from '../answers/authorized-operations.ts'
-import { CLUSTER } from '../security/authorizer.ts'
+import { CLUSTER, topicResource } from '../security/authorizer.ts'
 
 /** First version that names topics in `topics`, by name or by id (KIP-516). */
 const REFERENCES_SINCE = 6
@@ -54,9 +53,9 @@ function references(request: DeleteTopicsRequest, { version }: SharedContext): T
 }
 
 function accessRefusal(context: SharedContext, topic: string): AccessRefusal | undefined {
-  if (isAllowed(context, 'delete', CLUSTER)) return undefined
-  const hidesName = !isAllowedOnTopic(context, 'describe', topic)
-  if (!hidesName && isAllowedOnTopic(context, 'delete', topic)) return undefined
+  if (context.may('delete', CLUSTER)) return undefined
+  const hidesName = !context.may('describe', topicResource(topic))
+  if (!hidesName && context.may('delete', topicResource(topic))) return undefined
   return {
     errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
     message: 'Topic authorization failed.',

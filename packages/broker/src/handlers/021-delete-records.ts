@@ -17,7 +17,7 @@ import {
   type LocalPartition,
   PartitionsInRequest,
 } from '@samsa/replica'
-import { isAllowedOnTopic } from '../answers/authorized-operations.ts'
+import { topicResource } from '../security/authorizer.ts'
 
 /** "Up to what is committed." */
 const HIGH_WATERMARK = -1
@@ -44,7 +44,7 @@ export const deleteRecordsHandler: NodeHandler<DeleteRecordsRequest, DeleteRecor
       for (const { partitionIndex, offset } of partitions) asked.add(name, partitionIndex, offset)
     }
     for (const [name, byIndex] of asked.topics) {
-      const refusal = isAllowedOnTopic(context, 'delete', name)
+      const refusal = context.may('delete', topicResource(name))
         ? ErrorCode.NONE
         : ErrorCode.TOPIC_AUTHORIZATION_FAILED
       const partitions: DeleteRecordsResponseTopicPartition[] = []

@@ -53,9 +53,8 @@ function refusalOf(request: InitProducerIdRequest, context: NodeContext): number
   return transactionalId === '' ? ErrorCode.INVALID_REQUEST : TRANSACTIONS_UNSERVED
 }
 
-function mayProduce({ services, principal, connection }: NodeContext): boolean {
-  const { host } = connection.remote
-  return services.authorizer.allows(principal, host, 'idempotentWrite', CLUSTER)
+function mayProduce(context: NodeContext): boolean {
+  return context.may('idempotentWrite', CLUSTER, 'ifAllowed') || context.mayAny('write', 'topic')
 }
 
 function responseOf({ errorCode, producerId }: NextProducerId): InitProducerIdResponse {

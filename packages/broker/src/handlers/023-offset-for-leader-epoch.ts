@@ -10,8 +10,7 @@ import {
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { leaderOf } from '@samsa/replica'
-import { CLUSTER } from '../security/authorizer.ts'
-import { isAllowedOnTopic } from '../answers/authorized-operations.ts'
+import { CLUSTER, topicResource } from '../security/authorizer.ts'
 
 /**
  * OffsetForLeaderEpoch, v2-4 (KIP-101, KIP-320): where the largest epoch ends that is not larger than
@@ -25,9 +24,9 @@ export const offsetForLeaderEpochHandler: NodeHandler<
   versions: [2, 4],
 
   admit(request, context) {
-    const isBroker = mayActForCluster(context)
+    const isBroker = context.may('clusterAction', CLUSTER, 'ifAllowed')
     const topics = request.topics.map(({ topic, partitions }) => {
-      const mayLook = isBroker || isAllowedOnTopic(context, 'describe', topic)
+      const mayLook = isBroker || context.may('describe', topicResource(topic))
       return {
         topic,
         partitions: partitions.map((asked) =>
@@ -40,11 +39,6 @@ export const offsetForLeaderEpochHandler: NodeHandler<
     })
     return answer(offsetForLeaderEpochResponse({ topics }))
   },
-}
-
-function mayActForCluster({ services, principal, connection }: NodeContext): boolean {
-  const { host } = connection.remote
-  return services.authorizer.allows(principal, host, 'clusterAction', CLUSTER)
 }
 
 function endOf(

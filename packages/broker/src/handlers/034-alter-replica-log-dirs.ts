@@ -8,7 +8,6 @@ import {
   ErrorCode,
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
-import { isAllowed } from '../answers/authorized-operations.ts'
 import { isCordoned } from '@samsa/metadata'
 import { Gathering, PartitionsInRequest } from '@samsa/replica'
 import { CLUSTER } from '../security/authorizer.ts'
@@ -31,7 +30,7 @@ export const alterReplicaLogDirsHandler: NodeHandler<
   versions: [1, 2],
 
   admit(request, context) {
-    const isRefused = !isAllowed(context, 'alter', CLUSTER)
+    const isRefused = !context.may('alter', CLUSTER)
     const asked = new PartitionsInRequest<string>()
     for (const { path, topics } of request.dirs) {
       for (const { name, partitions } of topics) {

@@ -11,7 +11,6 @@ import {
   ErrorCode,
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
-import { isAllowed } from '../answers/authorized-operations.ts'
 import { isCordoned } from '@samsa/metadata'
 import { Gathering } from '@samsa/replica'
 import { CLUSTER } from '../security/authorizer.ts'
@@ -33,7 +32,7 @@ export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, Describ
     versions: [1, 5],
 
     admit(request, context) {
-      if (!isAllowed(context, 'describe', CLUSTER)) {
+      if (!context.may('describe', CLUSTER)) {
         const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
         return answer(describeLogDirsResponse({ errorCode }))
       }

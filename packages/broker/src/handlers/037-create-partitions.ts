@@ -10,8 +10,8 @@ import {
 } from '@samsa/protocol'
 import { createPartitions } from '@samsa/metadata'
 import type { SharedContext, SharedHandler } from './services.ts'
-import { isAllowedOnTopic } from '../answers/authorized-operations.ts'
 import { answerOnceOpen } from '../answers/answer-once-open.ts'
+import { topicResource } from '../security/authorizer.ts'
 
 /**
  * CreatePartitions, v0-3. Decided by the controller, each topic for itself; answered when the new
@@ -62,7 +62,7 @@ function refusedTopics(
       const errorMessage = 'Duplicate topic name.'
       const errorCode = ErrorCode.INVALID_REQUEST
       refused.push(createPartitionsResponseResult({ name, errorCode, errorMessage }))
-    } else if (!isAllowedOnTopic(context, 'alter', name)) {
+    } else if (!context.may('alter', topicResource(name))) {
       const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED
       refused.push(createPartitionsResponseResult({ name, errorCode }))
     }

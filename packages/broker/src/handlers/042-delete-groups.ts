@@ -6,9 +6,9 @@ import {
   type DeleteGroupsRequest,
   type DeleteGroupsResponse,
 } from '@samsa/protocol'
-import { isAllowedOnGroup } from '../answers/group-access.ts'
 import { mapAdmission } from '@samsa/coordinator'
 import type { NodeHandler } from './services.ts'
+import { groupResource } from '../security/authorizer.ts'
 
 /**
  * DeleteGroups, v0-2: each group for itself, with all of its offsets; NON_EMPTY_GROUP while it has
@@ -22,7 +22,7 @@ export const deleteGroupsHandler: NodeHandler<DeleteGroupsRequest, DeleteGroupsR
     const allowed: string[] = []
     const refused: string[] = []
     for (const groupId of new Set(request.groupsNames)) {
-      if (isAllowedOnGroup(context, 'delete', groupId)) allowed.push(groupId)
+      if (context.may('delete', groupResource(groupId))) allowed.push(groupId)
       else refused.push(groupId)
     }
     const refusals = refused.map((groupId) =>

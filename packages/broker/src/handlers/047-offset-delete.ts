@@ -8,10 +8,9 @@ import {
   type OffsetDeleteResponse,
   type OffsetDeleteResponseTopic,
 } from '@samsa/protocol'
-import { isAllowedOnGroup } from '../answers/group-access.ts'
 import { mapAdmission } from '@samsa/coordinator'
 import type { NodeContext, NodeHandler } from './services.ts'
-import { isAllowedOnTopic } from '../answers/authorized-operations.ts'
+import { groupResource, topicResource } from '../security/authorizer.ts'
 
 /**
  * OffsetDelete, v0 (KIP-496): forgets a group's offsets of topics that none of its members reads, GROUP_SUBSCRIBED_TO_TOPIC
@@ -23,7 +22,7 @@ export const offsetDeleteHandler: NodeHandler<OffsetDeleteRequest, OffsetDeleteR
 
   admit(request, context) {
     const { groupId } = request
-    if (!isAllowedOnGroup(context, 'delete', groupId)) {
+    if (!context.may('delete', groupResource(groupId))) {
       return answer(offsetDeleteResponse({ errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED }))
     }
     const results = new Results()
@@ -73,7 +72,7 @@ function existing(
   results: Results,
 ): OffsetDeleteRequestTopic {
   const { name } = topic
-  const mayRead = isAllowedOnTopic(context, 'read', name)
+  const mayRead = context.may('read', topicResource(name))
   const refusal = mayRead
     ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     : ErrorCode.TOPIC_AUTHORIZATION_FAILED

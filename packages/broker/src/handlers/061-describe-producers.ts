@@ -12,7 +12,7 @@ import {
 } from '@samsa/protocol'
 import type { Refusal } from '@samsa/metadata'
 import type { NodeContext, NodeHandler } from './services.ts'
-import { isAllowedOnTopic } from '../answers/authorized-operations.ts'
+import { topicResource } from '../security/authorizer.ts'
 
 /** In one answer: a request may name a partition a million times. */
 const PRODUCERS_MAX = 1_000_000
@@ -60,7 +60,7 @@ function refusalOf(name: string, context: NodeContext): Refusal | null {
   if (problem !== null) {
     return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, message: problem }
   }
-  if (!isAllowedOnTopic(context, 'read', name)) {
+  if (!context.may('read', topicResource(name))) {
     const message = 'Topic authorization failed.'
     return { errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, message }
   }

@@ -43,9 +43,8 @@ export const listConfigResourcesHandler: NodeHandler<
   versions: [0, 1],
 
   admit({ resourceTypes }, context) {
-    const { authorizer, metadata } = context.services
-    const { host } = context.connection.remote
-    if (!authorizer.allows(context.principal, host, 'describeConfigs', CLUSTER)) {
+    const { metadata } = context.services
+    if (!context.may('describeConfigs', CLUSTER)) {
       const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
       return answer(listConfigResourcesResponse({ errorCode }))
     }

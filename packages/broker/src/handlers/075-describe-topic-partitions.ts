@@ -13,10 +13,11 @@ import {
   topicNameProblem,
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
-import { isAllowedOnTopic, topicAuthorizedOperations } from '../answers/authorized-operations.ts'
+import { topicAuthorizedOperations } from '../answers/authorized-operations.ts'
 import { ListenerView } from '../answers/listener-view.ts'
 import { leaderTold } from '../answers/topic-metadata.ts'
 import type { PartitionImage, TopicImage } from '@samsa/metadata'
+import { topicResource } from '../security/authorizer.ts'
 
 /**
  * DescribeTopicPartitions, v0 (KIP-966): topics in order of name, a page of partitions at a time. A
@@ -80,7 +81,7 @@ class Page {
 
   /** False when the page is full. Of all topics only those that are there and allowed are told. */
   add(name: string, start: number, isAll: boolean): boolean {
-    if (!isAllowedOnTopic(this.#context, 'describe', name)) {
+    if (!this.#context.may('describe', topicResource(name))) {
       if (!isAll) this.#unauthorized.push(failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED))
       return true
     }

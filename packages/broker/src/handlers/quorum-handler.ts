@@ -2,9 +2,8 @@ import { answer, type Answer, Completion } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import type { RaftRequest, RaftResponse } from '@samsa/raft/core'
 import type { Received, WireApi } from '@samsa/raft/wire'
-import type { Handler } from '@samsa/network'
-import { isAllowed } from '../answers/authorized-operations.ts'
-import { type AclOperation, CLUSTER } from '../security/authorizer.ts'
+import type { AclOperation, Handler } from '@samsa/network'
+import { CLUSTER } from '../security/authorizer.ts'
 import type { ControllerServices } from './services.ts'
 
 /** What the quorum's handlers reach: a replica of the metadata log can serve without a whole node. */
@@ -43,7 +42,7 @@ export function quorumHandler<Request extends RaftRequest, Response extends Raft
 
     admit(message, context) {
       const { connection, services, version } = context
-      if (!isAllowed(context, operation, CLUSTER)) {
+      if (!context.may(operation, CLUSTER)) {
         return answer(api.refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, version))
       }
       const { listenerName, local } = connection

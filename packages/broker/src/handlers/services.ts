@@ -1,13 +1,18 @@
 import type { Address, Clock, Logger, NamedLoggers, NodeId, Random } from '@samsa/base'
 import type { LogManager } from '@samsa/log'
 import type { RaftClient, RaftService } from '@samsa/raft'
-import type { ApiVersionsSource, Handler, InnerRequests, RequestContext } from '@samsa/network'
+import type {
+  ApiVersionsSource,
+  Authorizer,
+  Handler,
+  InnerRequests,
+  RequestContext,
+} from '@samsa/network'
 import type { NodeConfig } from '@samsa/config'
 import type { Controller, ControllerChannel, MetadataReader, MissingBrokers } from '@samsa/metadata'
 import type { GroupCoordinator, ProducerIds } from '@samsa/coordinator'
 import type { FetchSessions, ReplicaManager } from '@samsa/replica'
 import type { RefusedTopics } from '../answers/refused-topics.ts'
-import type { Authorizer } from '../security/authorizer.ts'
 
 /** What handlers reach on the listeners of controllers, whether or not the node is a broker, too. */
 export interface ControllerServices {

@@ -96,7 +96,7 @@ test('levels of loggers change at once, those below follow, and no record is wri
 })
 
 test('whoever may not describe the cluster is told of no resource', () => {
-  const authorizer = { isEnabled: true, allows: () => false }
+  const authorizer = { isEnabled: true, allows: () => false, allowsAny: () => false }
   const client = new ConfigClient({ authorizer })
   client.cluster.createTopic('t')
   const answer = client.ask(listConfigResourcesHandler, listConfigResourcesRequest(), 1)

@@ -181,7 +181,8 @@ test('without the right to delete the answer is error 29', async () => {
   await using node = await TestNode.start({
     authorizer: {
       isEnabled: true,
-      allows: (_principal, _host, operation) => operation !== 'delete',
+      allowsAny: () => false,
+      allows: (_request, operation) => operation !== 'delete',
     },
   })
   await node.createTopic('t')

@@ -94,7 +94,16 @@ test('whoever may not describe a resource is told so, and of nothing else', () =
   const client = new ConfigClient({
     authorizer: {
       isEnabled: true,
-      allows: (_principal, host, operation, { type, name }) =>
+      allowsAny: () => false,
+      allows: (
+        {
+          connection: {
+            remote: { host },
+          },
+        },
+        operation,
+        { type, name },
+      ) =>
         host === '10.0.0.9' &&
         operation === 'describeConfigs' &&
         type === 'topic' &&

@@ -3,7 +3,6 @@ import type { DescribeProducersResponse } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import type { NodeContext } from '../../src/handlers/services.ts'
 import { describeProducersHandler } from '../../src/handlers/061-describe-producers.ts'
-import { allowEverything } from '../../src/security/authorizer.ts'
 
 const producer = {
   producerId: 1,
@@ -22,12 +21,10 @@ function contextOf(count: number, asked: () => void): NodeContext {
   }
   const partition = { isOpen: true, log: { isOffline: false, activeProducers } }
   const services = {
-    authorizer: allowEverything,
     metadata: { image: () => ({ topics: { byName: () => ({}) } }) },
     replicas: { topic: () => ({ partitions: [partition] }) },
   }
-  const connection = { remote: { host: '127.0.0.1', port: 1 } }
-  return { services, connection } as unknown as NodeContext
+  return { services, may: () => true } as unknown as NodeContext
 }
 
 test('naming a partition again and again does not make the answer endless', () => {

@@ -521,7 +521,8 @@ test('without the right to act for the cluster a replica is error 29, without th
   await using node = await TestNode.start({
     authorizer: {
       isEnabled: true,
-      allows: (_principal, _host, operation, { name }) => operation === 'read' && name === 't',
+      allowsAny: () => false,
+      allows: (_request, operation, { name }) => operation === 'read' && name === 't',
     },
   })
   await node.createTopics({ t: {}, secret: {} })

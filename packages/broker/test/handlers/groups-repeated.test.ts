@@ -14,21 +14,19 @@ import { expect, test } from 'vitest'
 import type { NodeContext } from '../../src/handlers/services.ts'
 import { offsetFetchHandler } from '../../src/handlers/009-offset-fetch.ts'
 import { describeGroupsHandler } from '../../src/handlers/015-describe-groups.ts'
-import { allowEverything } from '../../src/security/authorizer.ts'
 
 const { NONE, INVALID_REQUEST } = ErrorCode
 
 /** Of a node that has every group there is. */
 const context = {
   services: {
-    authorizer: allowEverything,
     metadata: { image: () => ({ topics: { byName: () => undefined } }) },
     groups: {
       fetchOffsets: ({ groupId }: { groupId: string }) => offsetFetchResponseGroup({ groupId }),
       describeGroup: (groupId: string) => describeGroupsResponseGroup({ groupId }),
     },
   },
-  connection: { remote: { host: '127.0.0.1', port: 1 } },
+  may: () => true,
   version: 9,
 } as unknown as NodeContext
 

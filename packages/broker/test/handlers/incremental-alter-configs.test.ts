@@ -120,7 +120,8 @@ test('whoever may not alter a resource is told so, and it stays as it is', () =>
   const client = new ConfigClient({
     authorizer: {
       isEnabled: true,
-      allows: (_principal, _host, operation, { type, name }) =>
+      allowsAny: () => false,
+      allows: (_request, operation, { type, name }) =>
         operation === 'alterConfigs' && type === 'topic' && name === 'mine',
     },
   })

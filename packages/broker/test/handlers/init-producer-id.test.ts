@@ -59,7 +59,7 @@ test('a transactional id gets at once an error that no client takes for a passin
 
 test('without the right to write idempotently the answer is error 31', async () => {
   await using node = await TestNode.start({
-    authorizer: { isEnabled: true, allows: () => false },
+    authorizer: { isEnabled: true, allows: () => false, allowsAny: () => false },
   })
   using client = node.client()
   expect(await init(client, 5)).toEqual([31, -1, -1])

@@ -81,7 +81,8 @@ test('a topic may be described, or the client acts for the cluster; else it is e
   await using node = await TestNode.start({
     authorizer: {
       isEnabled: true,
-      allows: (_principal, _host, operation) => allowed.has(operation),
+      allowsAny: () => false,
+      allows: (_request, operation) => allowed.has(operation),
     },
   })
   await node.createTopic('t')

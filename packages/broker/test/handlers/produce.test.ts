@@ -203,7 +203,8 @@ test('a topic that may not be written is error 29, whatever is wrong besides', a
   await using node = await TestNode.start({
     authorizer: {
       isEnabled: true,
-      allows: (_principal, _host, operation, { name }) => operation !== 'write' || name === 't',
+      allowsAny: () => false,
+      allows: (_request, operation, { name }) => operation !== 'write' || name === 't',
     },
   })
   await node.createTopics({ t: {}, secret: {} })

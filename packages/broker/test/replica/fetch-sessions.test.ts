@@ -445,7 +445,8 @@ test('rights that are taken away end what a session gives, from the next poll on
   await using node = await TestNode.start({
     authorizer: {
       isEnabled: true,
-      allows: (_principal, _host, operation) => operation !== 'read' || isAllowed,
+      allowsAny: () => false,
+      allows: (_request, operation) => operation !== 'read' || isAllowed,
     },
   })
   await node.createTopic('t')

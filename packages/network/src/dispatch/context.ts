@@ -1,6 +1,10 @@
 import type { RequestHeader } from '@samsa/protocol'
 import type { Principal } from '../connection/principal.ts'
 import type { ConnectionInfo } from '../connection/connection-info.ts'
+import type { AclOperation, Audited, Authorizer, Resource, ResourceType } from './authorizer.ts'
+
+/** A request to a handler that checks rights. */
+export type AuthorizingContext = RequestContext<{ readonly authorizer: Authorizer }>
 
 /**
  * One request on its way: where it came from, and the services of the node that serves it, or those of
@@ -36,6 +40,21 @@ export class RequestContext<out Services> {
 
   get principal(): Principal {
     return this.connection.principal
+  }
+
+  /** Whether the client may do `operation` to `resource`. */
+  may(
+    this: AuthorizingContext,
+    operation: AclOperation,
+    resource: Resource,
+    audited: Audited = 'always',
+  ): boolean {
+    return this.services.authorizer.allows(this, operation, resource, audited)
+  }
+
+  /** Whether the client may do `operation` to at least one resource of a type. */
+  mayAny(this: AuthorizingContext, operation: AclOperation, type: ResourceType): boolean {
+    return this.services.authorizer.allowsAny(this, operation, type)
   }
 
   /**

@@ -1,11 +1,11 @@
 import { type NodeId, nodeId, silentLogger } from '@samsa/base'
 import type { Api } from '@samsa/protocol'
-import { type AnyHandler, HandlerTable, InnerRequests } from '@samsa/network'
+import { type AnyHandler, type Authorizer, HandlerTable, InnerRequests } from '@samsa/network'
 import { LayeredNodeConfig } from '../../../src/node/layered-node-config.ts'
 import { RefusedTopics } from '../../../src/answers/refused-topics.ts'
 import { brokerHandlers, controllerHandlers } from '../../../src/handlers/table.ts'
 import { InnerConnection } from '../../../src/quorum/inner-connection.ts'
-import { type Authorizer, allowEverything } from '../../../src/security/authorizer.ts'
+import { allowEverything } from '../../../src/security/authorizer.ts'
 import type { ReplicaManager } from '@samsa/replica'
 import type { NodeServices } from '../../../src/handlers/services.ts'
 import { startupWith } from '@samsa/config/test-support'
@@ -97,7 +97,8 @@ export class AdminNode implements Disposable {
 export function allowing(...rights: readonly string[]): Authorizer {
   return {
     isEnabled: true,
-    allows: (_principal, _host, operation, { type, name }) =>
+    allowsAny: () => false,
+    allows: (_request, operation, { type, name }) =>
       rights.includes(`${operation} ${type} ${name}`),
   }
 }

@@ -11,8 +11,8 @@ import { createGroupCoordinator, type RunningGroupCoordinator } from '@samsa/coo
 import { brokerHandlers } from '../../../src/handlers/table.ts'
 import { MemoryPartition } from '@samsa/coordinator/test-support'
 import { ManualClock, turn, until } from '@samsa/testkit/by-hand'
+import type { Authorizer } from '@samsa/network'
 import { TestClient } from '../../replica/support/test-client.ts'
-import type { Authorizer } from '../../../src/security/authorizer.ts'
 import { AdminNode } from './admin-node.ts'
 import type { SessionClient, SessionWorld } from './groups-session.ts'
 

@@ -25,7 +25,7 @@ import {
   type PartitionPlaces,
 } from '@samsa/log'
 import { LayeredTopicConfigs } from '@samsa/config'
-import type { AnyHandler } from '@samsa/network'
+import type { AnyHandler, Authorizer } from '@samsa/network'
 import { produceHandler } from '../../../src/handlers/000-produce.ts'
 import { fetchHandler } from '../../../src/handlers/001-fetch.ts'
 import { listOffsetsHandler } from '../../../src/handlers/002-list-offsets.ts'
@@ -52,7 +52,7 @@ import {
   type LocalReplicaManager,
 } from '@samsa/replica'
 import { ProducerIdAllocator } from '@samsa/coordinator'
-import { allowEverything, type Authorizer } from '../../../src/security/authorizer.ts'
+import { allowEverything } from '../../../src/security/authorizer.ts'
 import type { NodeServices } from '../../../src/handlers/services.ts'
 import { tools } from './batches.ts'
 import { ManualClock } from '@samsa/testkit/by-hand'
