@@ -39,7 +39,8 @@ export const dumpCommand: Command = command({
   snapshot     the producers of a partition
   checkpoint   the small text files: offset checkpoints, leader-epoch-checkpoint, partition.metadata,
                meta.properties, quorum-state, .kafka_cleanshutdown
-  metadata     a segment of __cluster_metadata-0, or a .checkpoint of it: its records
+  metadata     a segment of __cluster_metadata-0, or a .checkpoint of it: its records, with passwords,
+               keys and SCRAM credentials hidden
 
 Names are those of kafka-dump-log. Files are read only, also those of a node that runs: the last batch of
 a segment may then be half written. Exit code 1 when a file is damaged; what can be read is printed.`,

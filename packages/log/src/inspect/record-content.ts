@@ -32,6 +32,7 @@ import type { Json, JsonObject } from '@samsa/protocol/schema'
 import type { Fact } from './fact.ts'
 import { withMembersRead } from './group-members.ts'
 import { messageJson } from './message-json.ts'
+import { withoutSecrets } from './secrets.ts'
 
 /** Whose records a log has, which says how their keys and values are read. */
 export type LogContent = 'data' | 'metadata' | 'groups' | 'transactions' | 'shares'
@@ -73,7 +74,8 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 function metadataContent(value: Uint8Array): Json {
   const { type, version, message } = decodeMetadataRecord(value)
   const { name } = metadataRecordSchemas[type]!
-  return { type: upperSnake(name), version, data: messageJson(name, message, version) }
+  const data = withoutSecrets(name, messageJson(name, message, version) as JsonObject)
+  return { type: upperSnake(name), version, data }
 }
 
 /** `TopicRecord` is `TOPIC_RECORD`. */
