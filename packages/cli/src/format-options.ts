@@ -1,5 +1,6 @@
 import { parseInitialControllers, type StaticConfig } from '@samsa/broker'
 import { type FormatStorageOptions, needsClusterId, releaseLevel } from '@samsa/broker/server'
+import { scramUserOf } from './add-scram.ts'
 import { CommandError } from './command-error.ts'
 import { flag, type Option, text, texts, type ValuesOf } from './frame/option.ts'
 import { UsageError } from './frame/usage-error.ts'
@@ -12,6 +13,7 @@ export type FormatOptions = {
   readonly 'no-initial-controllers': Option<boolean>
   readonly 'release-version': Option<string | undefined>
   readonly feature: Option<readonly string[]>
+  readonly 'add-scram': Option<readonly string[]>
 }
 
 export const formatOptions: FormatOptions = {
@@ -36,9 +38,17 @@ export const formatOptions: FormatOptions = {
     value: 'NAME=LEVEL',
     about: 'level of another feature in a new cluster',
   }),
+  'add-scram': texts({
+    short: 'S',
+    value: 'USER',
+    about: "a user of a new cluster: 'SCRAM-SHA-512=[name=alice,password=secret]'",
+  }),
 }
 
-type Formatting = Pick<FormatStorageOptions, 'features' | 'initialQuorum' | 'metadataVersion'>
+type Formatting = Pick<
+  FormatStorageOptions,
+  'features' | 'initialQuorum' | 'metadataVersion' | 'scramUsers'
+>
 
 /** Throws `UsageError`. */
 export function formattingOf(given: ValuesOf<FormatOptions>): Formatting {
@@ -57,6 +67,7 @@ export function formattingOf(given: ValuesOf<FormatOptions>): Formatting {
     features,
     initialQuorum: quorumOf(given),
     metadataVersion: level?.value ?? named,
+    scramUsers: given['add-scram'].map(scramUserOf),
   }
 }
 

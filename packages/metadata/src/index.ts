@@ -45,6 +45,10 @@ export {
   reassignmentsRefusal,
 } from './controller/operations/alter-partition-reassignments.ts'
 export {
+  alterScramCredentials,
+  scramAlterationRefusal,
+} from './controller/operations/alter-scram-credentials.ts'
+export {
   assignDirectories,
   assignReplicasToDirs,
   type DirectoryAssignment,
@@ -65,6 +69,12 @@ export { cordonDirectories } from './controller/operations/cordon-directories.ts
 export { createPartitions } from './controller/operations/create-partitions.ts'
 export { createTopics, createTopicsRefusal } from './controller/operations/create-topics.ts'
 export {
+  createToken,
+  expireToken,
+  renewToken,
+  type TokenResult,
+} from './controller/operations/delegation-tokens.ts'
+export {
   type AccessRefusal,
   deleteTopics,
   type TopicReference,
@@ -80,6 +90,7 @@ export { unregisterBroker } from './controller/operations/unregister-broker.ts'
 export { updateFeatures } from './controller/operations/update-features.ts'
 export { isReassigning } from './controller/reassignment.ts'
 export type { Refusal } from './controller/refusal.ts'
+export { TokenIssuer } from './controller/token-issuer.ts'
 export { MetadataDeltaBuilder } from './delta/delta-builder.ts'
 export { featureRecords, readBootstrap, writeBootstrap } from './image/bootstrap.ts'
 export type { MetadataDelta } from './image/delta.ts'

@@ -8,6 +8,7 @@ export {
   type ScramMechanism,
   scramMechanisms,
 } from './sasl/scram/scram-credential.ts'
+export { type NewScramUser, type ScramUser, scramUser } from './sasl/scram/scram-user.ts'
 export { tokenHmac } from './sasl/scram/token-hmac.ts'
 export { SecurityConfigError } from './security-config-error.ts'
 export { clientProperties, type SecurityProperties } from './security-properties.ts'

@@ -9,7 +9,13 @@ import type {
   RequestContext,
 } from '@samsa/network'
 import type { NodeConfig } from '@samsa/config'
-import type { Controller, ControllerChannel, MetadataReader, MissingBrokers } from '@samsa/metadata'
+import type {
+  Controller,
+  ControllerChannel,
+  MetadataReader,
+  MissingBrokers,
+  TokenIssuer,
+} from '@samsa/metadata'
 import type { GroupCoordinator, ProducerIds } from '@samsa/coordinator'
 import type { FetchSessions, ReplicaManager } from '@samsa/replica'
 import type { RefusedTopics } from '../answers/refused-topics.ts'
@@ -29,6 +35,8 @@ export interface ControllerServices {
   /** What clients on a listener are told to dial; without configuration, what they dialled (`local`). */
   advertised(listenerName: string, local: Address): Address
   readonly metadata: MetadataReader
+  /** Undefined where delegation tokens are not enabled. */
+  readonly tokens: TokenIssuer | undefined
   readonly controller: Controller
   readonly quorum: Pick<
     RaftClient,

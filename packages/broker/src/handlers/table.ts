@@ -26,12 +26,18 @@ import { alterConfigsHandler } from './033-alter-configs.ts'
 import { alterReplicaLogDirsHandler } from './034-alter-replica-log-dirs.ts'
 import { describeLogDirsHandler } from './035-describe-log-dirs.ts'
 import { createPartitionsHandler } from './037-create-partitions.ts'
+import { createDelegationTokenHandler } from './038-create-delegation-token.ts'
+import { renewDelegationTokenHandler } from './039-renew-delegation-token.ts'
+import { expireDelegationTokenHandler } from './040-expire-delegation-token.ts'
+import { describeDelegationTokenHandler } from './041-describe-delegation-token.ts'
 import { deleteGroupsHandler } from './042-delete-groups.ts'
 import { electLeadersHandler } from './043-elect-leaders.ts'
 import { incrementalAlterConfigsHandler } from './044-incremental-alter-configs.ts'
 import { alterPartitionReassignmentsHandler } from './045-alter-partition-reassignments.ts'
 import { listPartitionReassignmentsHandler } from './046-list-partition-reassignments.ts'
 import { offsetDeleteHandler } from './047-offset-delete.ts'
+import { describeUserScramCredentialsHandler } from './050-describe-user-scram-credentials.ts'
+import { alterUserScramCredentialsHandler } from './051-alter-user-scram-credentials.ts'
 import { voteHandler } from './052-vote.ts'
 import { beginQuorumEpochHandler } from './053-begin-quorum-epoch.ts'
 import { endQuorumEpochHandler } from './054-end-quorum-epoch.ts'
@@ -86,12 +92,18 @@ export const brokerHandlers: readonly AnyHandler<NodeServices>[] = [
   alterReplicaLogDirsHandler,
   describeLogDirsHandler,
   createPartitionsHandler,
+  createDelegationTokenHandler,
+  renewDelegationTokenHandler,
+  expireDelegationTokenHandler,
+  describeDelegationTokenHandler,
   deleteGroupsHandler,
   electLeadersHandler,
   incrementalAlterConfigsHandler,
   alterPartitionReassignmentsHandler,
   listPartitionReassignmentsHandler,
   offsetDeleteHandler,
+  describeUserScramCredentialsHandler,
+  alterUserScramCredentialsHandler,
   describeQuorumHandler,
   updateFeaturesHandler,
   describeClusterHandler,
@@ -115,10 +127,16 @@ export const controllerHandlers: readonly AnyHandler<ControllerServices>[] = [
   describeConfigsHandler,
   alterConfigsHandler,
   createPartitionsHandler,
+  createDelegationTokenHandler,
+  renewDelegationTokenHandler,
+  expireDelegationTokenHandler,
+  describeDelegationTokenHandler,
   electLeadersHandler,
   incrementalAlterConfigsHandler,
   alterPartitionReassignmentsHandler,
   listPartitionReassignmentsHandler,
+  describeUserScramCredentialsHandler,
+  alterUserScramCredentialsHandler,
   voteHandler,
   beginQuorumEpochHandler,
   endQuorumEpochHandler,

@@ -3,6 +3,7 @@ import type { BatchTools } from '@samsa/protocol'
 import type { StaticConfig } from '@samsa/config'
 import {
   formatDirectories,
+  type FormatOptions,
   type FormatResult,
   lookAtDirectory,
   METADATA_VERSION_MAX,
@@ -12,7 +13,7 @@ import { initialLevels } from './initial-levels.ts'
 import { type InitialQuorum, initialVotersOf } from './initial-quorum.ts'
 import { locateDirectories } from './locate-directories.ts'
 
-export interface FormatNodeOptions {
+export interface FormatNodeOptions extends Pick<FormatOptions, 'scramUsers'> {
   readonly config: StaticConfig
   readonly doors: Pick<Doors, 'disk' | 'clock' | 'random'>
   readonly tools: BatchTools
@@ -48,6 +49,7 @@ export async function formatNode(options: FormatNodeOptions): Promise<FormatResu
     nodeId: config.nodeId,
     metadataVersion,
     features: initialLevels(config, metadataVersion, options.features ?? new Map()),
+    scramUsers: options.scramUsers,
     initialVoters: initialVotersOf(
       config,
       options.initialQuorum ?? (isFormatted ? 'found' : undefined),

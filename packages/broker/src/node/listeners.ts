@@ -1,5 +1,5 @@
 import type { Address } from '@samsa/base'
-import { finalizedFeaturesOf, supportedFeatures } from '@samsa/metadata'
+import { finalizedFeaturesOf, supportedFeatures, TokenIssuer } from '@samsa/metadata'
 import {
   type AnyHandler,
   type ApiVersionsSource,
@@ -50,6 +50,7 @@ export function sharedServicesOf(
     advertised: (listenerName, local) =>
       addressAmongBrokers(parts, listenerName) ?? advertisedAddress(config, listenerName, local),
     metadata: metadata.reader,
+    tokens: TokenIssuer.of(nodeConfig),
     controller: metadata.controller,
     quorum: metadata.raft,
   }

@@ -16,7 +16,7 @@ import { locateDirectories } from './locate-directories.ts'
 
 export interface FormatStorageOptions extends Pick<
   FormatNodeOptions,
-  'features' | 'initialQuorum' | 'metadataVersion'
+  'features' | 'initialQuorum' | 'metadataVersion' | 'scramUsers'
 > {
   readonly config: StaticConfig
   /** That of the directories that are formatted already by default, or a fresh one. */

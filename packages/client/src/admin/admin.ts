@@ -36,6 +36,12 @@ import { type FoundOffset, listOffsets, type OffsetQuery } from './offsets.ts'
 import { type Outcome, type Outcomes, valueOf } from './outcome.ts'
 import { type MovedOffset, type OffsetMove, resetGroupOffsets } from './reset-offsets.ts'
 import {
+  alterScramCredentials,
+  describeScramCredentials,
+  type ScramChange,
+  type ScramCredentialInfo,
+} from './scram-users.ts'
+import {
   type ChangeOptions,
   type CreatedTopic,
   createPartitions,
@@ -191,6 +197,16 @@ export class Admin {
     partitions: readonly TopicPartition[],
   ): Promise<readonly Outcome<void>[]> {
     return deleteGroupOffsets(this.#cluster, groupId, partitions)
+  }
+
+  /** Of all users. */
+  describeScramCredentials(): Promise<readonly ScramCredentialInfo[]> {
+    return describeScramCredentials(this.#cluster)
+  }
+
+  /** By user; Kafka takes one change for each. */
+  alterScramCredentials(changes: readonly ScramChange[]): Promise<Outcomes<void>> {
+    return alterScramCredentials(this.#cluster, changes)
   }
 
   describeCluster(): Promise<ClusterDescription> {

@@ -22,6 +22,7 @@ export type { FoundOffset, OffsetAt, OffsetQuery } from './offsets.ts'
 export { allOf, type Outcome, type Outcomes, valueOf } from './outcome.ts'
 export { RefusedError } from './refused-error.ts'
 export type { MovedOffset, OffsetMove, ResetTarget } from './reset-offsets.ts'
+export type { ScramChange, ScramCredentialInfo } from './scram-users.ts'
 export type {
   ChangeOptions,
   CreatedTopic,

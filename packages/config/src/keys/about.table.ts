@@ -112,6 +112,13 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'cordoned.log.dirs':
     'Log directories that get no new partitions, by commas, or * for all: then the node gets none.',
   'default.replication.factor': 'Replicas of a topic that is made without saying how many.',
+  'delegation.token.expiry.check.interval.ms':
+    'How often expired delegation tokens are looked for.',
+  'delegation.token.expiry.time.ms':
+    'How long a delegation token is good for unless it is renewed.',
+  'delegation.token.max.lifetime.ms': 'Age beyond which a delegation token cannot be renewed.',
+  'delegation.token.secret.key':
+    'Key that delegation tokens are signed with, the same on all brokers and controllers; without it there are no tokens.',
   'delete.topic.enable': 'Whether topics may be deleted.',
   'fetch.max.bytes':
     'Most bytes of records that one fetch response carries, however much is asked for.',

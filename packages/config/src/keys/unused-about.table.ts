@@ -26,10 +26,6 @@ controller.quota.window.num | Samples that the rate of changes to topics is meas
 controller.quota.window.size.seconds | Length of one of these samples.
 controller.socket.timeout.ms | How long a request to the controller may take.
 create.topic.policy.class.name | Class that may refuse new topics.
-delegation.token.expiry.check.interval.ms | How often expired delegation tokens are looked for.
-delegation.token.expiry.time.ms | How long a delegation token is good for unless it is renewed.
-delegation.token.max.lifetime.ms | Age beyond which a delegation token cannot be renewed.
-delegation.token.secret.key | Key that delegation tokens are signed with, the same on all brokers.
 delete.records.purgatory.purge.interval.requests | Finished DeleteRecords requests after which the list of waiting ones is tidied.
 early.start.listeners | Listeners that accept connections before the authorizer is ready.
 fetch.purgatory.purge.interval.requests | Finished fetches after which the list of waiting ones is tidied.

@@ -18,11 +18,14 @@ import {
 } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
 import { firstVoters, writeSnapshot } from '@samsa/raft'
+import type { ScramUser } from '@samsa/security'
 import { featureRecords, writeBootstrap } from './bootstrap.ts'
 import { checkFeatures, dependencyComplaint, METADATA_VERSION } from './features.ts'
 import type { InitialVoter } from './initial-voters.ts'
+import { hasScram } from './metadata-version.ts'
 import { holdsMovedMetadata, refuseOwnerlessData } from './ownerless-data.ts'
 import { partitionsWithData } from './partitions-with-data.ts'
+import { scramRecord } from './scram-record.ts'
 import { METADATA_LOG_DIRECTORY } from './storage-info.ts'
 import { type StorageSurvey, surveyStorage } from './storage-survey.ts'
 
@@ -63,6 +66,8 @@ export interface FormatOptions {
   readonly metadataVersion: number
   /** Levels of other features; those left out are at 0. */
   readonly features: ReadonlyMap<string, number>
+  /** Who can log in from the cluster's first moment: its own nodes, as a rule. */
+  readonly scramUsers?: readonly ScramUser[] | undefined
   /**
    * Voters of a quorum whose log says who votes (KIP-853, `kraft.version` 1); null where the configuration
    * names them (`kraft.version` 0), and for a node that finds the quorum by itself.
@@ -138,7 +143,13 @@ async function isAway(
   return folder === undefined || folder.device === parent?.device
 }
 
-function checkOptions({ clusterId, directories, metadataVersion, features }: FormatOptions): void {
+function checkOptions(options: FormatOptions): void {
+  const { clusterId, directories, metadataVersion, features, scramUsers = [] } = options
+  if (scramUsers.length > 0 && !hasScram(metadataVersion)) {
+    throw new FormatOptionError(
+      'SCRAM users need metadata.version 3.5-IV2: choose a later --release-version.',
+    )
+  }
   if (!/^[\w.-]+$/.test(clusterId)) {
     throw new FormatOptionError(
       `The cluster id ${JSON.stringify(clusterId)} is not one: use letters, digits, "_", "." and ` +
@@ -191,7 +202,8 @@ async function formatDirectory(path: string, options: FormatOptions): Promise<vo
     path === metadataDirectory ? initialVoters?.find(({ id }) => id === nodeId) : undefined
   const directoryId = own?.directoryId ?? newDirectoryId(random)
   const records = featureRecords(options.metadataVersion, options.features)
-  await writeBootstrap(disk, path, records, tools, clock.wallMs())
+  const users = (options.scramUsers ?? []).map(scramRecord)
+  await writeBootstrap(disk, path, [...records, ...users], tools, clock.wallMs())
   const isMoved = (await partitionsWithData(disk, path)).includes(METADATA_LOG_DIRECTORY)
   if (path === metadataDirectory && initialVoters !== null && !isMoved) {
     await writeFirstSnapshot(path, directoryId, initialVoters, options)

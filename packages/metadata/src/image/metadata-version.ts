@@ -7,8 +7,10 @@ export const METADATA_VERSION_MAX = 30
 
 /** First levels with something new; those between them changed requests only. */
 const INTER_BROKER_MIGRATION = 8
+const SCRAM = 11
 const NO_EPOCH_BUMP_ON_ISR_SHRINK = 12
 const METADATA_TRANSACTIONS = 13
+const DELEGATION_TOKENS = 14
 const CONTROLLER_REGISTRATION = 15
 const DIRECTORY_ASSIGNMENT = 17
 export const ELIGIBLE_LEADER_REPLICAS = 23
@@ -21,6 +23,8 @@ const NEW_METADATA: readonly number[] = [8, 11, 13, 14, 15, 17, 23, 30]
 export const losesMetadata = (from: number, to: number): boolean =>
   NEW_METADATA.some((level) => level <= from && level > to)
 
+export const hasScram = (level: number): boolean => level >= SCRAM
+export const hasDelegationTokens = (level: number): boolean => level >= DELEGATION_TOKENS
 export const hasMetadataTransactions = (level: number): boolean => level >= METADATA_TRANSACTIONS
 export const hasControllerRegistration = (level: number): boolean =>
   level >= CONTROLLER_REGISTRATION

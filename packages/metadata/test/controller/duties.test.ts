@@ -10,7 +10,12 @@ import { change, config, partition, topic } from '../support/records.ts'
 import { SESSION_MS, TimedController } from '../support/timed-controller.ts'
 
 const TOPIC = testUuid(1)
-const rules: DutyRules = { preferLeadersEveryMs: 60_000, electEveryMs: 100_000, idleMsMax: 0 }
+const rules: DutyRules = {
+  preferLeadersEveryMs: 60_000,
+  electEveryMs: 100_000,
+  idleMsMax: 0,
+  removeTokensEveryMs: 1000,
+}
 
 /** Partitions of one topic on the first brokers, led as `fields` say. */
 function withPartitions(
@@ -112,7 +117,12 @@ test('how often is read from the configuration of the node, and preferring can b
     return new BrokerValues({ ...layers, given: new Map(Object.entries(given)) })
   }
   const rulesOf = (given: Readonly<Record<string, string>>) => dutyRules(configOf(given))
-  const defaults = { preferLeadersEveryMs: 300_000, electEveryMs: 300_000, idleMsMax: 500 }
+  const defaults = {
+    preferLeadersEveryMs: 300_000,
+    electEveryMs: 300_000,
+    idleMsMax: 500,
+    removeTokensEveryMs: 3_600_000,
+  }
   expect(rulesOf({})).toEqual(defaults)
   const given = { 'auto.leader.rebalance.enable': 'false', 'metadata.max.idle.interval.ms': '0' }
   expect(rulesOf(given)).toEqual({

@@ -1,6 +1,7 @@
 import type { Clock, Timer } from '@samsa/base'
 import type { MetadataImage } from '../../image/image.ts'
 import type { ControllerOperation } from '../controller.ts'
+import { removeExpiredTokens } from '../operations/delegation-tokens.ts'
 import { writeNoOp } from '../operations/no-op.ts'
 import { electWhereNobodyLeads, preferLeaders } from '../operations/tend-leaders.ts'
 
@@ -15,6 +16,8 @@ export interface DutyRules {
   readonly electEveryMs: number
   /** `metadata.max.idle.interval.ms`; 0 lets the log rest for ever. */
   readonly idleMsMax: number
+  /** `delegation.token.expiry.check.interval.ms` */
+  readonly removeTokensEveryMs: number
 }
 
 export interface DutiesOptions {
@@ -46,24 +49,32 @@ interface Duty {
  * | `electWhereNobodyLeads` | at once, since the controller before may have ended amid elections; then every `unclean.leader.election.interval.ms` |
  * | `preferLeaders` | every `leader.imbalance.check.interval.seconds` |
  * | `writeNoOp` | when nothing was written for `metadata.max.idle.interval.ms`: followers tell by it how far behind they are |
+ * | `removeExpiredTokens` | every `delegation.token.expiry.check.interval.ms`, once there is a token; also on a node alone |
  *
- * A node alone has no other leaders to choose from and nobody who follows it, so it has no timers.
+ * A node alone has no other leaders to choose from and nobody who follows it, so it has no other timers.
  */
 export class Duties {
   readonly #options: DutiesOptions
   readonly #timers: Map<Duty, Timer>
   #hasBegun: boolean
+  #hasSeenTokens: boolean
   #isOver: boolean
 
   constructor(options: DutiesOptions) {
     this.#options = options
     this.#timers = new Map()
     this.#hasBegun = false
+    this.#hasSeenTokens = false
     this.#isOver = false
   }
 
-  /** Begins once there is more than one node. */
-  follow({ cluster }: MetadataImage): void {
+  /** Begins each duty once it has something to look after. */
+  follow({ cluster, delegationTokens }: MetadataImage): void {
+    if (!this.#hasSeenTokens && delegationTokens.size > 0) {
+      this.#hasSeenTokens = true
+      const duty = periodic(removeExpiredTokens, this.#options.rules.removeTokensEveryMs)
+      this.#wait(duty, duty.firstMs)
+    }
     if (this.#hasBegun) return
     const nodes = new Set([...cluster.brokers.keys(), ...cluster.controllers.keys()])
     if (nodes.size < 2 && !this.#options.hasFollowers()) return

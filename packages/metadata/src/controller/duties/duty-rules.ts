@@ -16,12 +16,14 @@ const EVERY_MS_MAX = 2 ** 31 - 1
 export function dutyRules(config: Pick<NodeConfig, 'flag' | 'number'>): DutyRules {
   const balanceMs = config.number('leader.imbalance.check.interval.seconds') * 1000
   const electMs = config.number('unclean.leader.election.interval.ms')
+  const tokensMs = config.number('delegation.token.expiry.check.interval.ms')
   return {
     preferLeadersEveryMs: config.flag('auto.leader.rebalance.enable')
       ? Math.min(balanceMs, EVERY_MS_MAX)
       : undefined,
     electEveryMs: Math.min(electMs, EVERY_MS_MAX),
     idleMsMax: config.number('metadata.max.idle.interval.ms'),
+    removeTokensEveryMs: Math.min(tokensMs, EVERY_MS_MAX),
   }
 }
 

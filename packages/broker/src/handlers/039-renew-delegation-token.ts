@@ -1,0 +1,39 @@
+import { answer } from '@samsa/base'
+import { renewToken } from '@samsa/metadata'
+import {
+  ErrorCode,
+  renewDelegationTokenApi,
+  type RenewDelegationTokenRequest as Request,
+  type RenewDelegationTokenResponse as Response,
+  renewDelegationTokenResponse as response,
+} from '@samsa/protocol'
+import {
+  mayAskForTokens,
+  NO_TIMESTAMP,
+  principalText,
+  submitToken,
+} from '../answers/token-requests.ts'
+import type { SharedHandler } from './services.ts'
+
+/** RenewDelegationToken, v1–2 (KIP-48): for the token's owner and renewers. Decided by the controller. */
+export const renewDelegationTokenHandler: SharedHandler<Request, Response> = {
+  api: renewDelegationTokenApi,
+  versions: [1, 2],
+  isForController: (_request, context) => mayAskForTokens(context),
+
+  admit({ hmac, renewPeriodMs: periodMs }, context) {
+    if (!mayAskForTokens(context)) {
+      const errorCode = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
+      return answer(response({ errorCode, expiryTimestampMs: NO_TIMESTAMP }))
+    }
+    const change = { hmac, periodMs, requester: principalText(context.principal) }
+    return submitToken(
+      context,
+      (issuer) => renewToken(issuer, change),
+      (result) =>
+        result.ok
+          ? response({ expiryTimestampMs: result.value.expirationTimestamp })
+          : response({ errorCode: result.failure }),
+    )
+  },
+}

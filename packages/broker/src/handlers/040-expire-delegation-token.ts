@@ -1,0 +1,39 @@
+import { answer } from '@samsa/base'
+import { expireToken } from '@samsa/metadata'
+import {
+  ErrorCode,
+  expireDelegationTokenApi,
+  type ExpireDelegationTokenRequest as Request,
+  type ExpireDelegationTokenResponse as Response,
+  expireDelegationTokenResponse as response,
+} from '@samsa/protocol'
+import {
+  mayAskForTokens,
+  NO_TIMESTAMP,
+  principalText,
+  submitToken,
+} from '../answers/token-requests.ts'
+import type { SharedHandler } from './services.ts'
+
+/** ExpireDelegationToken, v1–2 (KIP-48): for the token's owner and renewers. Decided by the controller. */
+export const expireDelegationTokenHandler: SharedHandler<Request, Response> = {
+  api: expireDelegationTokenApi,
+  versions: [1, 2],
+  isForController: (_request, context) => mayAskForTokens(context),
+
+  admit({ hmac, expiryTimePeriodMs: periodMs }, context) {
+    if (!mayAskForTokens(context)) {
+      const errorCode = ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
+      return answer(response({ errorCode, expiryTimestampMs: NO_TIMESTAMP }))
+    }
+    const change = { hmac, periodMs, requester: principalText(context.principal) }
+    return submitToken(
+      context,
+      (issuer) => expireToken(issuer, change),
+      (result) =>
+        result.ok
+          ? response({ expiryTimestampMs: result.value.expirationTimestamp })
+          : response({ errorCode: result.failure }),
+    )
+  },
+}

@@ -1,0 +1,77 @@
+import { answer } from '@samsa/base'
+import {
+  type DelegationTokenRecord,
+  describeDelegationTokenApi,
+  type DescribeDelegationTokenRequest as Request,
+  type DescribeDelegationTokenResponse as Response,
+  describeDelegationTokenResponse as response,
+  type DescribeDelegationTokenResponseToken,
+  describeDelegationTokenResponseToken,
+  describeDelegationTokenResponseTokenRenewer,
+  ErrorCode,
+} from '@samsa/protocol'
+import { mayAskForTokens, principalOfText, principalText } from '../answers/token-requests.ts'
+import type { SharedContext, SharedHandler } from './services.ts'
+
+/**
+ * DescribeDelegationToken, v1–3 (KIP-48, KIP-373). The protocol has a token's secret in the answer, so a client
+ * sees only the tokens that it owns, requested or may renew, and those that an ACL shows it.
+ */
+export const describeDelegationTokenHandler: SharedHandler<Request, Response> = {
+  api: describeDelegationTokenApi,
+  versions: [1, 3],
+
+  admit({ owners }, context) {
+    const { metadata, tokens: issuer } = context.services
+    if (!mayAskForTokens(context)) {
+      return answer(response({ errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED }))
+    }
+    if (issuer === undefined) {
+      return answer(response({ errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED }))
+    }
+    const wanted = new Set(
+      owners?.map(({ principalType: type, principalName: name }) => principalText({ type, name })),
+    )
+    const tokens = [...metadata.image().delegationTokens.values()]
+      .filter((token) => owners === null || holdersOf(token).some((holder) => wanted.has(holder)))
+      .filter((token) => maySee(token, context))
+      .map((token) => described(token, issuer.hmacOf(token.tokenId), context.version))
+    return answer(response({ tokens }))
+  },
+}
+
+function holdersOf({ owner, renewers, requester }: DelegationTokenRecord): readonly string[] {
+  return [owner, requester, ...renewers]
+}
+
+function maySee(token: DelegationTokenRecord, context: SharedContext): boolean {
+  return (
+    holdersOf(token).includes(principalText(context.principal)) ||
+    context.may('describe', { type: 'delegationToken', name: token.tokenId }) ||
+    context.may('describeTokens', { type: 'user', name: token.owner })
+  )
+}
+
+function described(
+  token: DelegationTokenRecord,
+  hmac: Uint8Array,
+  version: number,
+): DescribeDelegationTokenResponseToken {
+  const [owner, requester] = [principalOfText(token.owner), principalOfText(token.requester)]
+  return describeDelegationTokenResponseToken({
+    principalType: owner.type,
+    principalName: owner.name,
+    tokenRequesterPrincipalType: version >= 3 ? requester.type : '',
+    tokenRequesterPrincipalName: version >= 3 ? requester.name : '',
+    issueTimestamp: token.issueTimestamp,
+    expiryTimestamp: token.expirationTimestamp,
+    maxTimestamp: token.maxTimestamp,
+    tokenId: token.tokenId,
+    hmac,
+    renewers: token.renewers
+      .map(principalOfText)
+      .map(({ type, name }) =>
+        describeDelegationTokenResponseTokenRenewer({ principalType: type, principalName: name }),
+      ),
+  })
+}

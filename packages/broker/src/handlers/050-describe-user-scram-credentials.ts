@@ -1,0 +1,58 @@
+import { answer } from '@samsa/base'
+import { type MetadataImage, scramKey } from '@samsa/metadata'
+import {
+  describeUserScramCredentialsApi,
+  type DescribeUserScramCredentialsRequest as Request,
+  type DescribeUserScramCredentialsResponse as Response,
+  describeUserScramCredentialsResponse as response,
+  type DescribeUserScramCredentialsResponseResult as Result,
+  describeUserScramCredentialsResponseResult as result,
+  describeUserScramCredentialsResponseResultCredentialInfo as credentialInfo,
+  ErrorCode,
+} from '@samsa/protocol'
+import { scramMechanisms } from '@samsa/security'
+import { clusterRefusal } from '../answers/authorized-operations.ts'
+import type { SharedHandler } from './services.ts'
+
+/** DescribeUserScramCredentials, v0 (KIP-554): mechanisms and iterations, of all users where none is named. */
+export const describeUserScramCredentialsHandler: SharedHandler<Request, Response> = {
+  api: describeUserScramCredentialsApi,
+  versions: [0, 0],
+
+  admit({ users }, context) {
+    const named = users ?? []
+    const refusal = clusterRefusal(context, 'describe')
+    if (refusal !== null) {
+      const error = { errorCode: refusal.errorCode, errorMessage: null }
+      return answer(response({ ...error, results: named.map(() => result(error)) }))
+    }
+    const image = context.services.metadata.image()
+    if (named.length === 0) {
+      const all = new Set(image.scramCredentials.values().map(({ name }) => name))
+      return answer(response({ results: [...all].map((user) => described(user, image)) }))
+    }
+    const results = [...Map.groupBy(named, ({ name }) => name)].map(([user, { length }]) =>
+      length === 1
+        ? described(user, image)
+        : refused(user, ErrorCode.DUPLICATE_RESOURCE, NAMED_TWICE),
+    )
+    return answer(response({ results }))
+  },
+}
+
+const NAMED_TWICE = 'Cannot describe SCRAM credentials for the same user twice in a single request'
+const UNKNOWN = 'Attempt to describe a user credential that does not exist'
+/** A message with all of a longer name might not fit a string of the protocol. */
+const QUOTED_LENGTH_MAX = 1000
+
+function described(user: string, { scramCredentials }: MetadataImage): Result {
+  const credentialInfos = scramMechanisms
+    .flatMap(({ code }) => scramCredentials.get(scramKey(code, user)) ?? [])
+    .map(({ iterations, mechanism }) => credentialInfo({ mechanism, iterations }))
+  if (credentialInfos.length === 0) return refused(user, ErrorCode.RESOURCE_NOT_FOUND, UNKNOWN)
+  return result({ user, credentialInfos })
+}
+
+function refused(user: string, errorCode: number, why: string): Result {
+  return result({ user, errorCode, errorMessage: `${why}: ${user.slice(0, QUOTED_LENGTH_MAX)}` })
+}

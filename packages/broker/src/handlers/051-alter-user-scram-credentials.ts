@@ -1,0 +1,24 @@
+import { answer } from '@samsa/base'
+import { alterScramCredentials, scramAlterationRefusal } from '@samsa/metadata'
+import {
+  alterUserScramCredentialsApi,
+  type AlterUserScramCredentialsRequest as Request,
+  type AlterUserScramCredentialsResponse as Response,
+} from '@samsa/protocol'
+import { clusterRefusal } from '../answers/authorized-operations.ts'
+import type { SharedHandler } from './services.ts'
+
+/** AlterUserScramCredentials, v0 (KIP-554). Decided by the controller. */
+export const alterUserScramCredentialsHandler: SharedHandler<Request, Response> = {
+  api: alterUserScramCredentialsApi,
+  versions: [0, 0],
+  isForController: () => true,
+
+  admit(request, context) {
+    const refusal = clusterRefusal(context, 'alter')
+    if (refusal !== null) return answer(scramAlterationRefusal(request, refusal))
+    return context.services.controller.submit(alterScramCredentials(request), (errorCode) =>
+      scramAlterationRefusal(request, { errorCode, message: null }),
+    )
+  },
+}

@@ -1,0 +1,64 @@
+import { randomBytes } from 'node:crypto'
+import {
+  SCRAM_ITERATIONS_MAX,
+  SCRAM_ITERATIONS_MIN,
+  scramMechanisms,
+  type ScramUser,
+  scramUser,
+} from '@samsa/security'
+import { UsageError } from './frame/usage-error.ts'
+
+const FIELDS: readonly string[] = ['name', 'password', 'iterations', 'salt', 'saltedpassword']
+
+/** A value of `--add-scram`. Throws `UsageError`, which repeats none of it: any part may be the password. */
+export function scramUserOf(text: string): ScramUser {
+  const [, mechanismName, list] = /^([^=]*)=\[(.*)\]$/s.exec(text.trim()) ?? []
+  if (list === undefined) refuse("expected 'SCRAM-SHA-512=[name=NAME,password=PASSWORD]'")
+  const mechanism = scramMechanisms.find(({ name }) => name === mechanismName)
+  if (mechanism === undefined) refuse('the mechanism is SCRAM-SHA-256 or SCRAM-SHA-512')
+  const fields = fieldsOf(list)
+  const name = fields.get('name') ?? ''
+  if (name === '') refuse('name is missing')
+  const iterations = iterationsOf(fields.get('iterations'))
+  const salt = bytesOf(fields, 'salt')
+  const password = fields.get('password') ?? ''
+  if (password !== '') {
+    return scramUser({ name, mechanism, password, iterations, salt }, { bytes: randomBytes })
+  }
+  const saltedPassword = bytesOf(fields, 'saltedpassword')
+  if (salt === undefined || saltedPassword === undefined) {
+    refuse('give a password, or a saltedpassword with its salt')
+  }
+  return { name, mechanism, salt, iterations, saltedPassword }
+}
+
+function fieldsOf(list: string): ReadonlyMap<string, string> {
+  const field = /\s*(\w+)=(?:"(.*?)"|([^,]*))(?:,|$)/sy
+  const fields = new Map<string, string>()
+  while (field.lastIndex < list.length) {
+    const [, key = '', quoted, bare = ''] = field.exec(list) ?? []
+    if (!FIELDS.includes(key)) {
+      refuse(`the fields are ${FIELDS.join(', ')}; put a value with a comma into double quotes`)
+    }
+    fields.set(key, quoted ?? bare)
+  }
+  return fields
+}
+
+function iterationsOf(text: string | undefined): number {
+  const count = Number(text ?? SCRAM_ITERATIONS_MIN)
+  const isAllowed = count >= SCRAM_ITERATIONS_MIN && count <= SCRAM_ITERATIONS_MAX
+  if (Number.isInteger(count) && isAllowed) return count
+  return refuse(`iterations is a number from ${SCRAM_ITERATIONS_MIN} to ${SCRAM_ITERATIONS_MAX}`)
+}
+
+function bytesOf(fields: ReadonlyMap<string, string>, key: string): Uint8Array | undefined {
+  const text = fields.get(key)
+  if (text === undefined) return undefined
+  if (!/^[A-Za-z\d+/]{2,}={0,2}$/.test(text)) refuse(`${key} is not base64`)
+  return Buffer.from(text, 'base64')
+}
+
+function refuse(complaint: string): never {
+  throw new UsageError(`--add-scram: ${complaint}.`)
+}

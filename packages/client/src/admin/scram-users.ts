@@ -1,0 +1,83 @@
+import {
+  alterUserScramCredentialsApi,
+  alterUserScramCredentialsRequest,
+  alterUserScramCredentialsRequestDeletion,
+  alterUserScramCredentialsRequestUpsertion,
+  describeUserScramCredentialsApi,
+  describeUserScramCredentialsRequest,
+} from '@samsa/protocol'
+import { type ScramMechanism, scramMechanisms, scramUser } from '@samsa/security'
+import type { Cluster } from '../cluster/cluster.ts'
+import { withRetries } from '../cluster/retry.ts'
+import { answered, answersByName, outcomesByName } from './answers.ts'
+import { askEach } from './ask-each.ts'
+import { type Outcomes, valueOf } from './outcome.ts'
+import { atController } from './places.ts'
+
+export interface ScramCredentialInfo {
+  readonly user: string
+  readonly mechanism: ScramMechanism['name']
+  readonly iterations: number
+}
+
+export interface ScramChange {
+  readonly user: string
+  readonly mechanism: ScramMechanism['name']
+  /** Null removes the credential. It is salted here, and does not travel. */
+  readonly password: string | null
+  readonly iterations?: number
+}
+
+export function describeScramCredentials(
+  cluster: Cluster,
+): Promise<readonly ScramCredentialInfo[]> {
+  const api = describeUserScramCredentialsApi
+  return withRetries(api.name, cluster.settings, async () => {
+    const connection = await cluster.anyBroker()
+    const request = describeUserScramCredentialsRequest({ users: [] })
+    const response = await connection.send(api, connection.versionOf(api), request)
+    const results = valueOf(answered(api.name, response, () => response.results))
+    return results.flatMap(({ user, credentialInfos }) =>
+      credentialInfos.flatMap(({ iterations, mechanism }) => {
+        const known = scramMechanisms.find(({ code }) => code === mechanism)
+        return known === undefined ? [] : [{ user, mechanism: known.name, iterations }]
+      }),
+    )
+  })
+}
+
+export async function alterScramCredentials(
+  cluster: Cluster,
+  changes: readonly ScramChange[],
+): Promise<Outcomes<void>> {
+  const api = alterUserScramCredentialsApi
+  const outcomes = await askEach<ScramChange, void>(
+    cluster,
+    {
+      what: api.name,
+      locate: atController(cluster),
+      ask: async (connection, asked) => {
+        const request = alterUserScramCredentialsRequest()
+        for (const { iterations, mechanism: mechanismName, password, user: name } of asked) {
+          const mechanism = scramMechanisms.find((it) => it.name === mechanismName)!
+          const key = { name, mechanism: mechanism.code }
+          if (password === null)
+            request.deletions.push(alterUserScramCredentialsRequestDeletion(key))
+          else {
+            const user = scramUser(
+              { name, mechanism, password, iterations },
+              cluster.settings.random,
+            )
+            request.upsertions.push(alterUserScramCredentialsRequestUpsertion({ ...user, ...key }))
+          }
+        }
+        const { results } = await connection.send(api, connection.versionOf(api), request)
+        return answersByName(api.name, asked.map(userOf), results, userOf, () => undefined)
+      },
+    },
+    changes,
+  )
+  return outcomesByName(changes.map(userOf), outcomes)
+}
+
+const userOf = ({ user }: { readonly user: string }): string => user

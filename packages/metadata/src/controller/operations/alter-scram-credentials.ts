@@ -1,0 +1,118 @@
+import {
+  type AlterUserScramCredentialsRequest,
+  type AlterUserScramCredentialsRequestDeletion as Deletion,
+  type AlterUserScramCredentialsRequestUpsertion as Upsertion,
+  type AlterUserScramCredentialsResponse,
+  alterUserScramCredentialsResponse,
+  alterUserScramCredentialsResponseResult,
+  ErrorCode,
+  removeUserScramCredentialRecord,
+  removeUserScramCredentialRecordSchema,
+} from '@samsa/protocol'
+import { type MetadataRecord, metadataRecord } from '@samsa/raft'
+import {
+  SCRAM_ITERATIONS_MAX,
+  SCRAM_ITERATIONS_MIN,
+  type ScramMechanism,
+  scramMechanisms,
+} from '@samsa/security'
+import type { MetadataImage } from '../../image/image.ts'
+import { hasScram } from '../../image/metadata-version.ts'
+import { scramKey } from '../../image/record-keys.ts'
+import { scramRecord } from '../../image/scram-record.ts'
+import type { ControllerOperation } from '../controller.ts'
+import { excessiveRecords, type Refusal, REQUEST_RECORDS_MAX } from '../refusal.ts'
+
+type Change = Deletion | Upsertion
+
+const alteredTwice: Refusal = {
+  errorCode: ErrorCode.DUPLICATE_RESOURCE,
+  message: 'A user credential cannot be altered twice in the same request',
+}
+
+/** KIP-554. As in Apache Kafka a request changes one credential of a user, not one of each mechanism. */
+export function alterScramCredentials(
+  request: AlterUserScramCredentialsRequest,
+): ControllerOperation<AlterUserScramCredentialsResponse> {
+  return {
+    name: 'alterUserScramCredentials',
+    decide(image) {
+      const changes = changesByUser(request)
+      if (changes.size > REQUEST_RECORDS_MAX) {
+        return { records: [], response: scramAlterationRefusal(request, excessiveRecords) }
+      }
+      const records: MetadataRecord[] = []
+      const outcomes = new Map<string, Refusal | null>()
+      for (const [user, [first, second]] of changes) {
+        const refusal = validate(first!, image) ?? (second === undefined ? null : alteredTwice)
+        if (refusal === null) records.push(recordOf(first!))
+        outcomes.set(user, refusal)
+      }
+      return { records, response: responseOf([...outcomes]) }
+    },
+  }
+}
+
+/** The same error for every user of the request. */
+export function scramAlterationRefusal(
+  request: AlterUserScramCredentialsRequest,
+  refusal: Refusal,
+): AlterUserScramCredentialsResponse {
+  return responseOf([...changesByUser(request).keys()].sort().map((user) => [user, refusal]))
+}
+
+function changesByUser(request: AlterUserScramCredentialsRequest): Map<string, Change[]> {
+  return Map.groupBy([...request.deletions, ...request.upsertions], ({ name }) => name)
+}
+
+function responseOf(
+  outcomes: readonly (readonly [user: string, Refusal | null])[],
+): AlterUserScramCredentialsResponse {
+  const results = outcomes.map(([user, refusal]) =>
+    alterUserScramCredentialsResponseResult({
+      user,
+      errorCode: refusal?.errorCode ?? ErrorCode.NONE,
+      errorMessage: refusal?.message ?? null,
+    }),
+  )
+  return alterUserScramCredentialsResponse({ results })
+}
+
+function validate(change: Change, { features, scramCredentials }: MetadataImage): Refusal | null {
+  if (!hasScram(features.metadataVersion)) {
+    const message = 'The current metadata.version does not support SCRAM'
+    return { errorCode: ErrorCode.UNSUPPORTED_VERSION, message }
+  }
+  if (change.name === '') return unacceptable('Username must not be empty')
+  if (mechanismOf(change) === undefined) {
+    return { errorCode: ErrorCode.UNSUPPORTED_SASL_MECHANISM, message: 'Unknown SCRAM mechanism' }
+  }
+  if (!isUpsertion(change)) {
+    if (scramCredentials.has(scramKey(change.mechanism, change.name))) return null
+    const message = 'Attempt to delete a user credential that does not exist'
+    return { errorCode: ErrorCode.RESOURCE_NOT_FOUND, message }
+  }
+  if (change.iterations < SCRAM_ITERATIONS_MIN) return unacceptable('Too few iterations')
+  if (change.iterations > SCRAM_ITERATIONS_MAX) return unacceptable('Too many iterations')
+  // Keys made of nothing are known to everybody.
+  return change.saltedPassword.length === 0
+    ? unacceptable('Salted password must not be empty')
+    : null
+}
+
+function recordOf(change: Change): MetadataRecord {
+  if (isUpsertion(change)) return scramRecord({ ...change, mechanism: mechanismOf(change)! })
+  const { mechanism, name } = change
+  const record = removeUserScramCredentialRecord({ name, mechanism })
+  return metadataRecord(removeUserScramCredentialRecordSchema, record)
+}
+
+const isUpsertion = (change: Change): change is Upsertion => 'salt' in change
+
+const mechanismOf = ({ mechanism }: Change): ScramMechanism | undefined =>
+  scramMechanisms.find(({ code }) => code === mechanism)
+
+const unacceptable = (message: string): Refusal => ({
+  errorCode: ErrorCode.UNACCEPTABLE_CREDENTIAL,
+  message,
+})

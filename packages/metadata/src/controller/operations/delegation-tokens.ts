@@ -1,0 +1,150 @@
+/** The life of a delegation token (KIP-48, KIP-373). Principals are written `User:alice`, as in its record. */
+import { failure, type Result, success } from '@samsa/base'
+import {
+  type DelegationTokenRecord,
+  delegationTokenRecord,
+  delegationTokenRecordSchema,
+  ErrorCode,
+  removeDelegationTokenRecord,
+  removeDelegationTokenRecordSchema,
+} from '@samsa/protocol'
+import { type MetadataRecord, metadataRecord } from '@samsa/raft'
+import { hasDelegationTokens } from '../../image/metadata-version.ts'
+import type { ControllerOperation, Decision } from '../controller.ts'
+import type { TokenIssuer } from '../token-issuer.ts'
+
+/** The token as it is afterwards, or an error code. */
+export type TokenResult = Result<DelegationTokenRecord, number>
+
+export interface NewToken extends Pick<DelegationTokenRecord, 'owner' | 'renewers' | 'requester'> {
+  /** The longest that is allowed unless positive. */
+  readonly lifetimeMs: bigint
+}
+
+export interface TokenChange {
+  readonly hmac: Uint8Array
+  readonly requester: string
+  /** From now on. */
+  readonly periodMs: bigint
+}
+
+/** Of a string in a record. */
+const PRINCIPAL_BYTES_MAX = 32_767
+const TURN_REMOVALS_MAX = 1000
+
+export function createToken(
+  issuer: TokenIssuer,
+  { lifetimeMs, owner, renewers, requester }: NewToken,
+): ControllerOperation<TokenResult> {
+  return {
+    name: 'createDelegationToken',
+    decide({ features }, context) {
+      if (!hasDelegationTokens(features.metadataVersion))
+        return refused(ErrorCode.UNSUPPORTED_VERSION)
+      const principals = [owner, requester, ...renewers]
+      if (principals.some((text) => Buffer.byteLength(text) > PRINCIPAL_BYTES_MAX)) {
+        return refused(ErrorCode.INVALID_REQUEST)
+      }
+      const now = timestampOf(context.nowMs)
+      const token = delegationTokenRecord({
+        tokenId: context.randomUuid(),
+        owner,
+        requester,
+        renewers,
+        issueTimestamp: now,
+        maxTimestamp: now + bounded(lifetimeMs, issuer.lifetimeMsMax),
+      })
+      return expiringAt(token, now + issuer.renewalMsMax)
+    },
+  }
+}
+
+/** A period that is not positive is the longest that is allowed. */
+export function renewToken(
+  issuer: TokenIssuer,
+  change: TokenChange,
+): ControllerOperation<TokenResult> {
+  return onToken('renewDelegationToken', issuer, change, (token, now) => {
+    if (hasExpired(token, now)) return refused(ErrorCode.DELEGATION_TOKEN_EXPIRED)
+    if (!mayChange(token, change)) return refused(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH)
+    return expiringAt(token, now + bounded(change.periodMs, issuer.renewalMsMax))
+  })
+}
+
+/** A negative period removes the token at once. */
+export function expireToken(
+  issuer: TokenIssuer,
+  change: TokenChange,
+): ControllerOperation<TokenResult> {
+  return onToken('expireDelegationToken', issuer, change, (token, now) => {
+    if (!mayChange(token, change)) return refused(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH)
+    if (change.periodMs < 0n) {
+      return {
+        records: [removal(token)],
+        response: success({ ...token, expirationTimestamp: now }),
+      }
+    }
+    if (hasExpired(token, now)) return refused(ErrorCode.DELEGATION_TOKEN_EXPIRED)
+    return expiringAt(token, now + change.periodMs)
+  })
+}
+
+export const removeExpiredTokens: ControllerOperation<void> = {
+  name: 'removeExpiredTokens',
+  decide({ delegationTokens }, { nowMs }) {
+    const now = timestampOf(nowMs)
+    const expired = delegationTokens.values().filter((token) => hasExpired(token, now))
+    const records = expired.take(TURN_REMOVALS_MAX).map(removal).toArray()
+    return records.length < TURN_REMOVALS_MAX
+      ? { records, response: undefined }
+      : { records, rest: removeExpiredTokens }
+  },
+}
+
+function onToken(
+  name: string,
+  issuer: TokenIssuer,
+  { hmac }: TokenChange,
+  decide: (token: DelegationTokenRecord, now: bigint) => Decision<TokenResult>,
+): ControllerOperation<TokenResult> {
+  return {
+    name,
+    decide(image, { nowMs }) {
+      if (!hasDelegationTokens(image.features.metadataVersion))
+        return refused(ErrorCode.UNSUPPORTED_VERSION)
+      const token = issuer.find(image, hmac)
+      if (token === undefined) return refused(ErrorCode.DELEGATION_TOKEN_NOT_FOUND)
+      return decide(token, timestampOf(nowMs))
+    },
+  }
+}
+
+function expiringAt(token: DelegationTokenRecord, wanted: bigint): Decision<TokenResult> {
+  const expirationTimestamp = wanted < token.maxTimestamp ? wanted : token.maxTimestamp
+  const changed = { ...token, expirationTimestamp }
+  return {
+    records: [metadataRecord(delegationTokenRecordSchema, changed)],
+    response: success(changed),
+  }
+}
+
+const refused = (errorCode: number): Decision<TokenResult> => ({
+  records: [],
+  response: failure(errorCode),
+})
+
+const removal = ({ tokenId }: DelegationTokenRecord): MetadataRecord =>
+  metadataRecord(removeDelegationTokenRecordSchema, removeDelegationTokenRecord({ tokenId }))
+
+const hasExpired = (token: DelegationTokenRecord, now: bigint): boolean =>
+  token.expirationTimestamp < now || token.maxTimestamp < now
+
+const mayChange = (
+  { owner, renewers }: DelegationTokenRecord,
+  { requester }: TokenChange,
+): boolean => owner === requester || renewers.includes(requester)
+
+const bounded = (askedMs: bigint, msMax: bigint): bigint =>
+  askedMs > 0n && askedMs < msMax ? askedMs : msMax
+
+const timestampOf = (nowMs: number): bigint => BigInt(Math.floor(nowMs))

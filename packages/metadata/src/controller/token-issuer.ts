@@ -1,0 +1,52 @@
+import type { NodeConfig } from '@samsa/config'
+import type { DelegationTokenRecord } from '@samsa/protocol'
+import { tokenHmac } from '@samsa/security'
+import type { MetadataImage } from '../image/image.ts'
+
+/** The secrets and lifetimes of delegation tokens, as a node is configured. */
+export class TokenIssuer {
+  /** `delegation.token.max.lifetime.ms` */
+  readonly lifetimeMsMax: bigint
+  /** `delegation.token.expiry.time.ms` */
+  readonly renewalMsMax: bigint
+  readonly #secretKey: string
+  /** Saves two HMACs for each token at each search. */
+  readonly #fingerprints: WeakMap<DelegationTokenRecord, string>
+
+  private constructor(secretKey: string, config: Pick<NodeConfig, 'number'>) {
+    this.lifetimeMsMax = BigInt(config.number('delegation.token.max.lifetime.ms'))
+    this.renewalMsMax = BigInt(config.number('delegation.token.expiry.time.ms'))
+    this.#secretKey = secretKey
+    this.#fingerprints = new WeakMap()
+  }
+
+  /** Undefined without `delegation.token.secret.key`. */
+  static of(config: Pick<NodeConfig, 'number' | 'text'>): TokenIssuer | undefined {
+    const secretKey = config.text('delegation.token.secret.key')
+    return secretKey === '' ? undefined : new TokenIssuer(secretKey, config)
+  }
+
+  hmacOf(tokenId: string): Uint8Array {
+    return tokenHmac(this.#secretKey, tokenId)
+  }
+
+  find({ delegationTokens }: MetadataImage, hmac: Uint8Array): DelegationTokenRecord | undefined {
+    if (hmac.length !== HMAC_BYTES) return undefined
+    const wanted = this.#fingerprint(hmac)
+    return delegationTokens.values().find((token) => {
+      if (!this.#fingerprints.has(token)) {
+        this.#fingerprints.set(token, this.#fingerprint(this.hmacOf(token.tokenId)))
+      }
+      return this.#fingerprints.get(token) === wanted
+    })
+  }
+
+  /** Secrets are compared by a keyed hash, so the time that this takes says nothing about them. */
+  #fingerprint(hmac: Uint8Array): string {
+    return base64(tokenHmac(this.#secretKey, base64(hmac)))
+  }
+}
+
+const HMAC_BYTES = 64
+
+const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64')
