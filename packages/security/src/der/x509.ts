@@ -1,0 +1,37 @@
+/** What RFC 5280 says of certificates and `X509Certificate` does not show. */
+import { Der } from './read.ts'
+import { tags } from './tags.ts'
+
+/** The attributes that RFC 2253 has keywords for. */
+export const attributeOids = {
+  DC: '0.9.2342.19200300.100.1.25',
+  C: '2.5.4.6',
+  ST: '2.5.4.8',
+  L: '2.5.4.7',
+  STREET: '2.5.4.9',
+  O: '2.5.4.10',
+  OU: '2.5.4.11',
+  UID: '0.9.2342.19200300.100.1.1',
+  CN: '2.5.4.3',
+} as const
+
+/** Extended key usages. */
+export const usageOids = { server: '1.3.6.1.5.5.7.3.1', client: '1.3.6.1.5.5.7.3.2' } as const
+
+export type TlsRole = 'server' | 'client'
+
+export function subjectOf(certificate: Uint8Array): Der {
+  const signed = new Der(Buffer.from(certificate)).child(0)
+  // Version 1 leaves its number out.
+  return signed.child(signed.child(0).tag === tags.explicit ? 5 : 4)
+}
+
+export function extensionsOf(certificate: Buffer): Der[] {
+  const fields = new Der(certificate).child(0).children()
+  return (
+    fields
+      .find(({ tag }) => tag === tags.explicit + 3)
+      ?.child(0)
+      .children() ?? []
+  )
+}

@@ -1,0 +1,196 @@
+/**
+ * Issues X.509 certificates (RFC 5280). Authorities and what they issue are `TlsIdentity`s, plain PEM: they can be
+ * stored anywhere, and an authority that another tool made serves too. Bad options throw RangeError.
+ */
+import {
+  createHash,
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  type KeyObject,
+  randomBytes,
+  sign,
+  X509Certificate,
+} from 'node:crypto'
+import type { TlsIdentity } from '@samsa/base'
+import { Der } from '../der/read.ts'
+import { tags } from '../der/tags.ts'
+import { der, oid, sequence, time } from '../der/write.ts'
+import { extensionsOf, subjectOf, type TlsRole, usageOids } from '../der/x509.ts'
+import { encodeHost, encodeSubject, type Subject } from './names.ts'
+
+export interface Validity {
+  /** It is valid from an hour before this, since clocks differ. */
+  readonly nowMs: number
+  /** From `nowMs`; 365 by default. */
+  readonly days?: number | undefined
+}
+
+export interface IssuingOptions extends Validity {
+  readonly subject: Subject
+  /** P-256 by default. RSA has 2048 bits, and holds the thread for a tenth of a second or more. */
+  readonly keyType?: 'ec' | 'rsa' | undefined
+}
+
+export interface CertificateOptions extends IssuingOptions {
+  /** DNS names and IP addresses. */
+  readonly hosts?: readonly string[] | undefined
+  /** Both by default, as a broker needs. */
+  readonly usages?: readonly TlsRole[] | undefined
+}
+
+interface Party {
+  readonly name: Buffer
+  readonly key: KeyObject
+  readonly keyId: Buffer | undefined
+  readonly chain: readonly string[]
+}
+
+const HOUR_MS = 3_600_000
+const YEAR_10000_MS = 253_402_300_800_000
+const ids = {
+  subjectKeyId: '2.5.29.14',
+  keyUsage: '2.5.29.15',
+  alternativeNames: '2.5.29.17',
+  basicConstraints: '2.5.29.19',
+  authorityKeyId: '2.5.29.35',
+  extendedKeyUsage: '2.5.29.37',
+  ecdsaWithSha256: '1.2.840.10045.4.3.2',
+  rsaWithSha256: '1.2.840.113549.1.1.11',
+} as const
+
+/** A root. Its `chain` is its one certificate, which is what peers trust. */
+export function createAuthority(options: IssuingOptions): TlsIdentity {
+  const root = newParty(options)
+  return certify(root, root, options, authorityExtensions())
+}
+
+/** An intermediate authority. */
+export function issueAuthority(issuer: TlsIdentity, options: IssuingOptions): TlsIdentity {
+  return certify(newParty(options), readAuthority(issuer), options, authorityExtensions())
+}
+
+/** A server's or client's certificate with a new key. The chain ends with the issuer's whole chain. */
+export function issueCertificate(issuer: TlsIdentity, options: CertificateOptions): TlsIdentity {
+  const { hosts = [], usages = ['server', 'client'], keyType } = options
+  if (usages.length === 0) throw new RangeError('a certificate needs at least one usage')
+  // digitalSignature, and for RSA keyEncipherment; the first byte counts the unused bits.
+  const keyUsage = keyType === 'rsa' ? Buffer.of(5, 0xa0) : Buffer.of(7, 0x80)
+  return certify(newParty(options), readAuthority(issuer), options, [
+    critical(ids.basicConstraints, sequence()),
+    critical(ids.keyUsage, der(tags.bitString, keyUsage)),
+    extension(ids.extendedKeyUsage, sequence(...usages.map((usage) => oid(usageOids[usage])))),
+    ...(hosts.length === 0
+      ? []
+      : [extension(ids.alternativeNames, sequence(...hosts.map(encodeHost)))]),
+  ])
+}
+
+/**
+ * The same name, key and constraints for a new time: the old and the new certificate each vouch for all that
+ * either issued. An intermediate needs its `issuer`.
+ */
+export function renewAuthority(
+  authority: TlsIdentity,
+  validity: Validity,
+  issuer?: TlsIdentity,
+): TlsIdentity {
+  const party = readAuthority(authority)
+  const old = new X509Certificate(authority.chain[0] ?? '')
+  if (issuer === undefined && !old.verify(old.publicKey)) {
+    throw new RangeError('an intermediate authority is renewed by its issuer')
+  }
+  const rewritten: readonly string[] = [ids.subjectKeyId, ids.authorityKeyId]
+  const kept = extensionsOf(old.raw).filter((each) => !rewritten.includes(each.child(0).oid()))
+  const signer = issuer === undefined ? { ...party, chain: [] } : readAuthority(issuer)
+  return certify(
+    party,
+    signer,
+    validity,
+    kept.map(({ encoded }) => encoded),
+  )
+}
+
+function newParty({ subject, keyType }: IssuingOptions): Party {
+  const publicKeyEncoding = { type: 'spki', format: 'der' } as const
+  const privateKeyEncoding = { type: 'pkcs8', format: 'pem' } as const
+  const { privateKey, publicKey } =
+    keyType === 'rsa'
+      ? generateKeyPairSync('rsa', { modulusLength: 2048, publicKeyEncoding, privateKeyEncoding })
+      : generateKeyPairSync('ec', { namedCurve: 'P-256', publicKeyEncoding, privateKeyEncoding })
+  const keyId = createHash('sha256').update(publicKey).digest().subarray(0, 20)
+  return { name: encodeSubject(subject), key: createPrivateKey(privateKey), keyId, chain: [] }
+}
+
+function readAuthority({ key: pem, chain }: TlsIdentity): Party {
+  const key = createPrivateKey(pem)
+  const certificate = new X509Certificate(chain[0] ?? '')
+  if (!certificate.ca) throw new RangeError('the issuer is no certificate authority')
+  if (!certificate.checkPrivateKey(key))
+    throw new RangeError("the issuer's key does not fit its certificate")
+  const found = extensionsOf(certificate.raw).find(
+    (each) => each.child(0).oid() === ids.subjectKeyId,
+  )
+  const value = found?.children().at(-1)
+  const keyId = value === undefined ? undefined : new Der(value.content).content
+  return { name: subjectOf(certificate.raw).encoded, key, keyId, chain }
+}
+
+function certify(
+  holder: Party,
+  issuer: Party,
+  { nowMs, days = 365 }: Validity,
+  extensions: readonly Buffer[],
+): TlsIdentity {
+  const endMs = nowMs + days * 24 * HOUR_MS
+  if (!(nowMs >= 0 && days > 0 && endMs < YEAR_10000_MS)) {
+    throw new RangeError(`a certificate cannot be valid for ${days} days from ${nowMs} ms`)
+  }
+  const all = [...extensions]
+  if (holder.keyId !== undefined)
+    all.push(extension(ids.subjectKeyId, der(tags.octetString, holder.keyId)))
+  if (issuer.keyId !== undefined)
+    all.push(extension(ids.authorityKeyId, sequence(der(tags.implicit, issuer.keyId))))
+  const algorithm = signatureAlgorithm(issuer.key)
+  const signed = sequence(
+    der(tags.explicit, der(tags.integer, Buffer.of(2))),
+    // The first byte keeps the serial number positive and its encoding minimal.
+    der(tags.integer, Buffer.of(1), randomBytes(16)),
+    algorithm,
+    issuer.name,
+    sequence(time(nowMs - HOUR_MS), time(endMs)),
+    holder.name,
+    createPublicKey(holder.key).export({ type: 'spki', format: 'der' }),
+    der(tags.explicit + 3, sequence(...all)),
+  )
+  const signature = der(tags.bitString, Buffer.of(0), sign('sha256', signed, issuer.key))
+  return {
+    key: holder.key.export({ type: 'pkcs8', format: 'pem' }).toString(),
+    chain: [
+      new X509Certificate(sequence(signed, algorithm, signature)).toString(),
+      ...issuer.chain,
+    ],
+  }
+}
+
+function signatureAlgorithm({ asymmetricKeyType: type }: KeyObject): Buffer {
+  if (type === 'ec') return sequence(oid(ids.ecdsaWithSha256))
+  if (type === 'rsa') return sequence(oid(ids.rsaWithSha256), der(tags.null))
+  throw new RangeError(`an authority signs with an EC or RSA key, not with ${type}`)
+}
+
+function authorityExtensions(): Buffer[] {
+  return [
+    critical(ids.basicConstraints, sequence(der(tags.boolean, Buffer.of(0xff)))),
+    // keyCertSign and cRLSign.
+    critical(ids.keyUsage, der(tags.bitString, Buffer.of(1, 0x06))),
+  ]
+}
+
+function extension(id: string, value: Buffer): Buffer {
+  return sequence(oid(id), der(tags.octetString, value))
+}
+
+function critical(id: string, value: Buffer): Buffer {
+  return sequence(oid(id), der(tags.boolean, Buffer.of(0xff)), der(tags.octetString, value))
+}

@@ -1,0 +1,29 @@
+import type { X509Certificate } from 'node:crypto'
+import { isoTime } from '@samsa/base'
+import { type TlsRole, usageOids } from '../der/x509.ts'
+import { subjectName } from './principal/subject-name.ts'
+
+/** For messages. */
+export function quotedName(certificate: X509Certificate): string {
+  return `"${subjectName(certificate.raw) ?? certificate.serialNumber}"`
+}
+
+export function isSignedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
+  return (
+    (certificate.issuer === issuer.subject || certificate.checkIssued(issuer)) &&
+    certificate.verify(issuer.publicKey)
+  )
+}
+
+/** "expired at …"; undefined while it is valid. */
+export function whyOutOfDate(certificate: X509Certificate, nowMs: number): string | undefined {
+  const fromMs = certificate.validFromDate.getTime()
+  const toMs = certificate.validToDate.getTime()
+  if (nowMs < fromMs) return `is not valid before ${isoTime(fromMs)}`
+  return nowMs > toMs ? `expired at ${isoTime(toMs)}` : undefined
+}
+
+/** A certificate without extended key usages serves all. */
+export function servesAs(certificate: X509Certificate, role: TlsRole): boolean {
+  return (certificate.keyUsage as readonly string[] | undefined)?.includes(usageOids[role]) ?? true
+}

@@ -1,0 +1,101 @@
+import type { KeyObject, X509Certificate } from 'node:crypto'
+import type { TlsIdentity } from '@samsa/base'
+import type { TlsRole } from '../der/x509.ts'
+import { isSignedBy, quotedName, servesAs, whyOutOfDate } from './certificate.ts'
+import { type KeyEntry, type Store, StoreError } from './stores/store.ts'
+
+const CHAIN_LENGTH_MAX = 16
+const KEYS_MAX = 64
+const RSA_BITS_MIN = 2048
+
+/** Of several keys, the first usable one that is meant for the role, else the first usable one. */
+export function chooseIdentity(
+  { keys }: Store,
+  password: string | undefined,
+  role: TlsRole,
+  nowMs: number,
+): TlsIdentity {
+  if (keys.length > KEYS_MAX)
+    throw new StoreError('store', `holds more than ${KEYS_MAX} private keys`)
+  let fallback: TlsIdentity | undefined
+  let firstError: unknown
+  for (const entry of keys) {
+    try {
+      const key = unlock(entry, password)
+      const chain = chainOf(key, entry, nowMs)
+      const identity = {
+        key: key.export({ type: 'pkcs8', format: 'pem' }).toString(),
+        chain: chain.map(String),
+      }
+      if (chain.every((certificate) => servesAs(certificate, role))) return identity
+      fallback ??= identity
+    } catch (error) {
+      firstError ??= error
+    }
+  }
+  // A key for the other role does not make up for one that has expired.
+  if (fallback !== undefined && firstError === undefined) return fallback
+  throw (
+    firstError ??
+    new StoreError('store', 'holds no private key: a keystore needs a key and its certificate')
+  )
+}
+
+function unlock(entry: KeyEntry, password: string | undefined): KeyObject {
+  const key = entry.unlock(password ?? '')
+  if (key === undefined)
+    throw new StoreError(
+      'keyPassword',
+      'holds an encrypted key, whose password is wrong or missing',
+    )
+  if (
+    key.asymmetricKeyType === 'dsa' ||
+    (key.asymmetricKeyDetails?.modulusLength ?? RSA_BITS_MIN) < RSA_BITS_MIN
+  ) {
+    throw new StoreError(
+      'store',
+      `holds a key that is too weak: take EC, or RSA with at least ${RSA_BITS_MIN} bits`,
+    )
+  }
+  return key
+}
+
+function chainOf(
+  key: KeyObject,
+  { certificates, sharesCertificates }: KeyEntry,
+  nowMs: number,
+): X509Certificate[] {
+  const refusal = (message: string): StoreError => new StoreError('certificates', message)
+  // A renewed certificate may lie beside the old one.
+  const best = (fits: (certificate: X509Certificate) => boolean): X509Certificate | undefined => {
+    const found = certificates.filter(fits)
+    return found.find((each) => whyOutOfDate(each, nowMs) === undefined) ?? found[0]
+  }
+  const chain: X509Certificate[] = []
+  let next = best((each) => each.checkPrivateKey(key))
+  if (next === undefined) throw refusal('holds no certificate that fits the private key')
+  while (next !== undefined) {
+    const last: X509Certificate = next
+    if (chain.push(last) > CHAIN_LENGTH_MAX)
+      throw refusal(`holds a chain of more than ${CHAIN_LENGTH_MAX} certificates`)
+    const isRoot = isSignedBy(last, last)
+    // Peers go by their own copy of a root, which may have been renewed.
+    const outOfDate = isRoot && chain.length > 1 ? undefined : whyOutOfDate(last, nowMs)
+    if (outOfDate !== undefined)
+      throw refusal(
+        `holds the certificate ${quotedName(last)}, which ${outOfDate}: replace it, or check the clock`,
+      )
+    if (isRoot) break
+    next = best((each) => !chain.includes(each) && isSignedBy(last, each))
+    if (next !== undefined || sharesCertificates) continue
+    const stray = certificates.find(
+      (each) => !chain.some((link) => link.publicKey.equals(each.publicKey)),
+    )
+    if (stray !== undefined) {
+      throw refusal(
+        `holds a broken chain: ${quotedName(stray)} did not sign ${quotedName(last)}, so add the certificate that did`,
+      )
+    }
+  }
+  return chain
+}

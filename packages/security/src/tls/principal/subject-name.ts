@@ -1,0 +1,54 @@
+import type { Der } from '../../der/read.ts'
+import { tags } from '../../der/tags.ts'
+import { attributeOids, subjectOf } from '../../der/x509.ts'
+
+/** Mapping rules are regular expressions that backtrack, so what they run on is bounded. */
+const SUBJECT_BYTES_MAX = 2048
+
+const oneByteStrings: readonly number[] = [
+  tags.printableString,
+  tags.teletexString,
+  tags.ia5String,
+  tags.generalString,
+]
+
+/**
+ * A certificate's subject as Java's `X500Principal.getName()` writes it (RFC 2253), which is how ACLs name it.
+ * Undefined where it is too long, or any part of it cannot be read.
+ */
+export function subjectName(certificate: Uint8Array): string | undefined {
+  try {
+    const subject = subjectOf(certificate)
+    if (subject.content.length > SUBJECT_BYTES_MAX) return undefined
+    return subject
+      .children()
+      .map((part) => part.children().map(attributeText).join('+'))
+      .reverse()
+      .join(',')
+  } catch {
+    return undefined
+  }
+}
+
+function attributeText(attribute: Der): string {
+  const id = attribute.child(0).oid()
+  const value = attribute.child(1)
+  const keyword = Object.entries(attributeOids).find(([, each]) => each === id)?.[0]
+  const text = keyword === undefined ? undefined : decode(value)
+  return `${keyword ?? id}=${text === undefined ? `#${value.encoded.toString('hex')}` : escape(text)}`
+}
+
+/** Throws on broken text: replacement characters would give two subjects one name. */
+function decode({ tag, content }: Der): string | undefined {
+  if (oneByteStrings.includes(tag)) return content.toString('latin1')
+  if (tag !== tags.utf8String && tag !== tags.bmpString) return undefined
+  const encoding = tag === tags.utf8String ? 'utf-8' : 'utf-16be'
+  return new TextDecoder(encoding, { fatal: true, ignoreBOM: true }).decode(content)
+}
+
+function escape(text: string): string {
+  return text
+    .replace(/[,=+<>#;"\\]/g, '\\$&')
+    .replaceAll('\0', '\\00')
+    .replace(/^[ \r]+|[ \r]+$/g, (edge) => edge.replace(/[ \r]/g, '\\$&'))
+}

@@ -1,0 +1,89 @@
+import type { TlsSettings } from '@samsa/base'
+import type { TlsRole } from '../der/x509.ts'
+import type { SecurityProperties } from '../security-properties.ts'
+import { quotedName, whyOutOfDate } from './certificate.ts'
+import { chooseIdentity } from './identity.ts'
+import { readProtocols } from './protocols.ts'
+import { type TlsSources, withStore } from './stores/open-store.ts'
+import { type Store, StoreError } from './stores/store.ts'
+import { choiceOf, invalid, textOf } from './values.ts'
+
+/** Keys that choose Java code, with the values that mean its standard behaviour. */
+const javaChoices: Readonly<Record<string, readonly string[]>> = {
+  'ssl.engine.factory.class': ['org.apache.kafka.common.security.ssl.DefaultSslEngineFactory'],
+  'ssl.provider': ['SunJSSE'],
+  'ssl.keymanager.algorithm': ['SunX509', 'NewSunX509', 'PKIX'],
+  'ssl.trustmanager.algorithm': ['PKIX', 'SunPKIX', 'SunX509', 'X509', 'X.509'],
+  'ssl.secure.random.implementation': [
+    'NativePRNG',
+    'NativePRNGBlocking',
+    'NativePRNGNonBlocking',
+    'DRBG',
+    'SHA1PRNG',
+  ],
+}
+
+/** One end of TLS from Kafka's `ssl.*` properties. Rejects with `SecurityConfigError`. */
+export async function readTlsSettings(
+  properties: SecurityProperties,
+  role: TlsRole,
+  sources: TlsSources,
+): Promise<TlsSettings> {
+  for (const [key, choices] of Object.entries(javaChoices)) choiceOf(properties, key, choices)
+  const protocols = readProtocols(properties, role)
+  const clientAuth =
+    role === 'server'
+      ? choiceOf(properties, 'ssl.client.auth', ['required', 'requested', 'none'])
+      : undefined
+  const checksHostName = role === 'client' && readHostNameCheck(properties)
+  const storePassword = properties.get('ssl.keystore.password')?.trim()
+  const identity = await withStore(properties, 'keystore', sources, (store) => {
+    if (
+      storePassword === undefined &&
+      textOf(properties, 'ssl.keystore.type')?.toUpperCase() !== 'PEM'
+    ) {
+      throw new StoreError('password', 'is encrypted: give its password')
+    }
+    return chooseIdentity(
+      store,
+      textOf(properties, 'ssl.key.password') ?? storePassword,
+      role,
+      sources.nowMs,
+    )
+  })
+  if (role === 'server' && identity === undefined) {
+    throw invalid(
+      properties,
+      'ssl.keystore.location',
+      'a TLS listener needs a key and a certificate: set this, or ssl.keystore.key and ssl.keystore.certificate.chain',
+    )
+  }
+  const checksPeers = role === 'client' || (clientAuth ?? 'none') !== 'none'
+  const trusted = await withStore(properties, 'truststore', sources, (store) => {
+    if (checksPeers) checkUsable(store, sources.nowMs)
+    return [...new Set(store.trusted.map(String))]
+  })
+  return { identity, trusted, ...protocols, clientAuth: clientAuth ?? 'none', checksHostName }
+}
+
+function readHostNameCheck(properties: SecurityProperties): boolean {
+  const key = 'ssl.endpoint.identification.algorithm'
+  const text = properties.get(key)?.trim() ?? 'https'
+  if (/^(https|ldaps?|)$/i.test(text)) return text !== ''
+  throw invalid(
+    properties,
+    key,
+    `${JSON.stringify(text)} is unknown: take https, or leave the value empty to skip the check of host names`,
+  )
+}
+
+/** Bundles of authorities often hold some that have expired: one valid certificate is enough. */
+function checkUsable({ trusted }: Store, nowMs: number): void {
+  const [first] = trusted
+  if (first === undefined) throw new StoreError('certificates', 'holds no trusted certificate')
+  if (trusted.some((certificate) => whyOutOfDate(certificate, nowMs) === undefined)) return
+  throw new StoreError(
+    'certificates',
+    `holds no valid certificate: ${quotedName(first)} ${whyOutOfDate(first, nowMs)}`,
+  )
+}

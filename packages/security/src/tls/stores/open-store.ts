@@ -1,0 +1,131 @@
+/** Finds the store that properties name, by Kafka's rules for which of them go together. */
+import { escapeUnprintable, propertiesTextOf } from '@samsa/base'
+import { tags } from '../../der/tags.ts'
+import { SecurityConfigError } from '../../security-config-error.ts'
+import type { SecurityProperties } from '../../security-properties.ts'
+import { choiceOf, invalid, textOf } from '../values.ts'
+import { readJks } from './jks.ts'
+import { readPem } from './pem.ts'
+import { readPkcs12 } from './pkcs12.ts'
+import { type Store, StoreError } from './store.ts'
+
+/** Twenty times all public authorities together. `readFile` should stop here too. */
+export const STORE_BYTES_MAX: number = 4 * 1024 * 1024
+
+export interface TlsSources {
+  /** The message of what it throws is shown. */
+  readFile(path: string): Promise<Uint8Array>
+  /** Wall time, at which certificates have to be valid. */
+  readonly nowMs: number
+}
+
+type StoreKind = 'keystore' | 'truststore'
+
+/** Certificates, then key. */
+const inlineKeys = {
+  keystore: ['ssl.keystore.certificate.chain', 'ssl.keystore.key'],
+  truststore: ['ssl.truststore.certificates'],
+} as const
+
+/** What `use` makes of the store; undefined where none is set. All failures become `SecurityConfigError`s. */
+export async function withStore<Value>(
+  properties: SecurityProperties,
+  kind: StoreKind,
+  sources: TlsSources,
+  use: (store: Store) => Value,
+): Promise<Value | undefined> {
+  const location = `ssl.${kind}.location`
+  const path = textOf(properties, location)
+  const [certificates, key = ''] = inlineKeys[kind].map((each) => textOf(properties, each))
+  const isPem = checkCombination(properties, kind)
+  try {
+    if (path === undefined)
+      return certificates === undefined ? undefined : use(readPem(certificates, key))
+    const bytes = await sources.readFile(path).catch((error: unknown) => {
+      throw new StoreError('store', whyUnreadable(error))
+    })
+    return use(readStoreFile(bytes, isPem, properties.get(`ssl.${kind}.password`)?.trim()))
+  } catch (error) {
+    // No cause is kept: a parser's own message could quote a key.
+    const { part, message } =
+      error instanceof StoreError ? error : new StoreError('store', 'is damaged or cut short')
+    const blamed = {
+      store: path === undefined ? (inlineKeys[kind].at(-1) ?? location) : location,
+      certificates: path === undefined ? inlineKeys[kind][0] : location,
+      password: `ssl.${kind}.password`,
+      keyPassword: 'ssl.key.password',
+      type: `ssl.${kind}.type`,
+    }[part]
+    const store =
+      path ?? (part === 'keyPassword' ? properties.nameOf('ssl.keystore.key') : 'the value')
+    throw new SecurityConfigError(
+      properties.nameOf(blamed),
+      escapeUnprintable(`${store} ${message}`),
+    )
+  }
+}
+
+/** Returns whether the type is PEM. */
+function checkCombination(properties: SecurityProperties, kind: StoreKind): boolean {
+  const [type, location, password] = [
+    `ssl.${kind}.type`,
+    `ssl.${kind}.location`,
+    `ssl.${kind}.password`,
+  ]
+  const has = (key: string): boolean => textOf(properties, key) !== undefined
+  const refuse = (key: string, complaint: string): never => {
+    throw invalid(properties, key, complaint)
+  }
+  const isPem = choiceOf(properties, type, ['JKS', 'PKCS12', 'PEM']) === 'PEM'
+  const inline = inlineKeys[kind].find(has)
+  if (inline !== undefined) {
+    const given = properties.nameOf(inline)
+    const missing = inlineKeys[kind].find((key) => !has(key))
+    if (missing !== undefined) refuse(missing, `it is needed with ${given}`)
+    if (!isPem) refuse(type, `set it to PEM, since ${given} is given`)
+    if (has(location)) refuse(location, `give either this or ${given}, not both`)
+    const cut = inlineKeys[kind].find((key) => !textOf(properties, key)?.includes('--END'))
+    if (cut !== undefined) {
+      refuse(
+        cut,
+        'the value is no whole PEM text from -----BEGIN to -----END (in a properties file, end each of its lines but the last with a backslash)',
+      )
+    }
+  } else if (has(password) && !has(location))
+    refuse(location, `it is needed with ${properties.nameOf(password)}`)
+  if (/--BEGIN|[\w+/]{256}/.test(textOf(properties, location) ?? '')) {
+    refuse(location, `it takes a path; PEM text goes into ${inlineKeys[kind].join(' and ')}`)
+  }
+  if (isPem && has(password)) {
+    refuse(
+      password,
+      `remove it, since a PEM ${kind} has none${kind === 'keystore' ? ' (an encrypted key takes ssl.key.password)' : ''}`,
+    )
+  }
+  return isPem
+}
+
+/** JKS and PKCS12 go by the content, as in Java, whose keytool writes PKCS12 into files called .jks. */
+function readStoreFile(content: Uint8Array, isPem: boolean, password: string | undefined): Store {
+  if (content.length === 0) throw new StoreError('store', 'is empty')
+  if (content.length > STORE_BYTES_MAX)
+    throw new StoreError('store', `is larger than ${STORE_BYTES_MAX} bytes`)
+  const bytes = Buffer.from(content)
+  const isJks = bytes.toString('hex', 0, 4) === 'feedfeed'
+  if (isJks || (bytes[0] === tags.sequence && bytes.subarray(2, 9).includes('020103', 0, 'hex'))) {
+    if (isPem)
+      throw new StoreError('type', `is no PEM file: set the type to ${isJks ? 'JKS' : 'PKCS12'}`)
+    return isJks ? readJks(bytes, password) : readPkcs12(bytes, password)
+  }
+  const text = propertiesTextOf(bytes)
+  if (!text.includes('--BEGIN')) throw new StoreError('store', 'is no JKS, PKCS12 or PEM file')
+  if (!isPem) throw new StoreError('type', 'is a PEM file: set the type to PEM')
+  return readPem(text, text)
+}
+
+function whyUnreadable(error: unknown): string {
+  const { code, message } = error as { readonly code?: string; readonly message?: string }
+  if (code === 'ENOENT' || code === 'DISK_NOT_FOUND') return 'does not exist'
+  if (code === 'EISDIR') return 'is a directory, not a file'
+  return `cannot be read (${message})`
+}

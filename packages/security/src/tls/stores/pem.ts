@@ -1,0 +1,72 @@
+/** Reads PEM (RFC 7468) with any white space or none: a value in a properties file loses its line breaks. */
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
+import { Der } from '../../der/read.ts'
+import { PasswordCrypto } from './password-crypto.ts'
+import { type Store, StoreError } from './store.ts'
+
+interface Block {
+  readonly label: string
+  /** Without white space. */
+  readonly body: string
+}
+
+/** A file has both in one text. */
+export function readPem(certificateText: string, keyText: string): Store {
+  const certificates = certificatesOf(certificateText)
+  const keys = blocksOf(keyText, 'PRIVATE KEY')
+  if (keys.length > 1) throw new StoreError('store', `holds ${keys.length} private keys: keep one`)
+  return {
+    keys: keys.map((block) => ({
+      unlock: (password) => unlock(block, password),
+      certificates,
+      sharesCertificates: false,
+    })),
+    trusted: certificates,
+  }
+}
+
+function certificatesOf(text: string): X509Certificate[] {
+  try {
+    return blocksOf(text, 'CERTIFICATE').map(
+      ({ body }) => new X509Certificate(Buffer.from(body, 'base64')),
+    )
+  } catch {
+    throw new StoreError('certificates', 'holds a certificate that is damaged or cut short')
+  }
+}
+
+function blocksOf(text: string, kind: string): Block[] {
+  // From an environment variable, line breaks may arrive as `\n`.
+  const spaced = text.replace(/\\[rn]?/g, ' ').replace(/\s+/g, ' ')
+  return spaced
+    .split('--BEGIN ')
+    .slice(1)
+    .flatMap((part) => {
+      const label = part.slice(0, part.indexOf('-')).trim()
+      const end = part.indexOf('-----END ')
+      if (end < 0) throw new RangeError('a PEM block has no end')
+      if (!label.endsWith(kind)) return []
+      return [{ label, body: part.slice(label.length, end).replace(/^[ -]+| /g, '') }]
+    })
+}
+
+function unlock({ label, body }: Block, password: string): KeyObject | undefined {
+  if (label === 'ENCRYPTED PRIVATE KEY') {
+    return new PasswordCrypto().decryptKey(new Der(Buffer.from(body, 'base64')), password)
+  }
+  // OpenSSL's traditional encryption names its cipher and IV in headers.
+  const [headers = '', cipher] =
+    /^Proc-Type:4,ENCRYPTEDDEK-Info:(DES[\w-]+,\w{16}|[\w-]+,\w{32})/.exec(body) ?? []
+  const key = [
+    `-----BEGIN ${label}-----`,
+    ...(cipher === undefined ? [] : ['Proc-Type: 4,ENCRYPTED', `DEK-Info: ${cipher}`, '']),
+    ...(body.slice(headers.length).match(/.{1,64}/g) ?? []),
+    `-----END ${label}-----`,
+  ].join('\n')
+  try {
+    return createPrivateKey({ key, passphrase: password })
+  } catch (error) {
+    if (cipher === undefined) throw error
+    return undefined
+  }
+}

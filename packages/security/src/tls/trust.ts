@@ -1,0 +1,37 @@
+import { X509Certificate } from 'node:crypto'
+import { escapeUnprintable, type TlsIdentity } from '@samsa/base'
+import type { TlsRole } from '../der/x509.ts'
+import { isSignedBy, quotedName, servesAs, whyOutOfDate } from './certificate.ts'
+
+/**
+ * Why a peer with this truststore would refuse the identity in that role, as a clause; undefined where no reason
+ * shows. It finds mistakes in a configuration early. It admits no peer: OpenSSL does, in the handshake.
+ */
+export function whyUntrusted(
+  identity: TlsIdentity,
+  trusted: readonly string[],
+  role: TlsRole,
+  nowMs: number,
+): string | undefined {
+  const anchors = trusted.map((pem) => new X509Certificate(pem))
+  const chain = identity.chain.map((pem) => new X509Certificate(pem))
+  const about = (certificate: X509Certificate, text: string): string =>
+    escapeUnprintable(`the certificate ${quotedName(certificate)} ${text}`)
+  const [own] = chain
+  if (own === undefined) return 'there is no certificate'
+  for (const [index, link] of chain.entries()) {
+    const outOfDate = whyOutOfDate(link, nowMs)
+    if (outOfDate !== undefined) return about(link, outOfDate)
+    if (!servesAs(link, role)) return about(link, `lacks the extended key usage ${role}Auth`)
+    if (index > 0 && !link.ca) return about(link, 'signs others but is no authority')
+    const found = anchors.filter(
+      (anchor) => anchor.raw.equals(link.raw) || isSignedBy(link, anchor),
+    )
+    if (found.some((anchor) => whyOutOfDate(anchor, nowMs) === undefined)) return undefined
+    if (found[0] !== undefined)
+      return about(found[0], `in the truststore ${whyOutOfDate(found[0], nowMs)}`)
+    const issuer = chain[index + 1]
+    if (issuer === undefined || !isSignedBy(link, issuer)) break
+  }
+  return about(own, 'is signed by no authority in the truststore')
+}

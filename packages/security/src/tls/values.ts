@@ -1,0 +1,39 @@
+import { escapeUnprintable } from '@samsa/base'
+import { SecurityConfigError } from '../security-config-error.ts'
+import type { SecurityProperties } from '../security-properties.ts'
+
+export function invalid(
+  properties: SecurityProperties,
+  key: string,
+  complaint: string,
+): SecurityConfigError {
+  return new SecurityConfigError(properties.nameOf(key), escapeUnprintable(complaint))
+}
+
+/** Trimmed, as Kafka trims every value; undefined where it is empty. */
+export function textOf(properties: SecurityProperties, key: string): string | undefined {
+  return properties.get(key)?.trim() || undefined
+}
+
+export function listOf(properties: SecurityProperties, key: string): string[] {
+  return (properties.get(key) ?? '')
+    .split(',')
+    .map((item) => item.trim())
+    .filter((item) => item !== '')
+}
+
+/** One of `choices`, written in any case. */
+export function choiceOf<Choice extends string>(
+  properties: SecurityProperties,
+  key: string,
+  choices: readonly Choice[],
+): Choice | undefined {
+  const text = textOf(properties, key)
+  const choice = choices.find((each) => each.toLowerCase() === text?.toLowerCase())
+  if (text === undefined || choice !== undefined) return choice
+  throw invalid(
+    properties,
+    key,
+    `"${text}" is not supported: take ${choices.join(', ').replace(/, (?!.*, )/, ' or ')}`,
+  )
+}
