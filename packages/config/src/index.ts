@@ -8,6 +8,7 @@ export {
   groupKeys,
   staticKeys,
   topicKeys,
+  quotaKeys,
 } from './keys/key-tables.ts'
 export { meaningOf } from './keys/meaning.ts'
 export { changedKeys } from './layers/changed-keys.ts'

@@ -34,6 +34,10 @@ export {
   type ProducerIdsBlock,
 } from './controller/operations/allocate-producer-ids.ts'
 export {
+  alterClientQuotas,
+  alterClientQuotasRefusal,
+} from './controller/operations/alter-client-quotas.ts'
+export {
   alterConfigs,
   type AlterConfigsInput,
   type AlterOutcome,
@@ -157,3 +161,6 @@ export { surveyStorage } from './image/storage-survey.ts'
 export { SortedTopicsImage } from './image/topics-image.ts'
 export { imageRecords } from './snapshot/image-records.ts'
 export { SnapshotGenerator, type SnapshotLimits } from './snapshot/snapshot-generator.ts'
+export { canonicalIp } from './quotas/canonical-ip.ts'
+export { describeClientQuotas } from './quotas/describe-quotas.ts'
+export { entityNameOf } from './quotas/quota-entity.ts'

@@ -36,6 +36,8 @@ import { incrementalAlterConfigsHandler } from './044-incremental-alter-configs.
 import { alterPartitionReassignmentsHandler } from './045-alter-partition-reassignments.ts'
 import { listPartitionReassignmentsHandler } from './046-list-partition-reassignments.ts'
 import { offsetDeleteHandler } from './047-offset-delete.ts'
+import { describeClientQuotasHandler } from './048-describe-client-quotas.ts'
+import { alterClientQuotasHandler } from './049-alter-client-quotas.ts'
 import { describeUserScramCredentialsHandler } from './050-describe-user-scram-credentials.ts'
 import { alterUserScramCredentialsHandler } from './051-alter-user-scram-credentials.ts'
 import { voteHandler } from './052-vote.ts'
@@ -102,6 +104,8 @@ export const brokerHandlers: readonly AnyHandler<NodeServices>[] = [
   alterPartitionReassignmentsHandler,
   listPartitionReassignmentsHandler,
   offsetDeleteHandler,
+  describeClientQuotasHandler,
+  alterClientQuotasHandler,
   describeUserScramCredentialsHandler,
   alterUserScramCredentialsHandler,
   describeQuorumHandler,
@@ -135,6 +139,7 @@ export const controllerHandlers: readonly AnyHandler<ControllerServices>[] = [
   incrementalAlterConfigsHandler,
   alterPartitionReassignmentsHandler,
   listPartitionReassignmentsHandler,
+  alterClientQuotasHandler,
   describeUserScramCredentialsHandler,
   alterUserScramCredentialsHandler,
   voteHandler,

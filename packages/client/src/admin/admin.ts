@@ -34,6 +34,13 @@ import { groupLag, type PartitionLag } from './lag.ts'
 import { describeLogDirs, type LogDirectory, type LogDirsQuery } from './log-dirs.ts'
 import { type FoundOffset, listOffsets, type OffsetQuery } from './offsets.ts'
 import { type Outcome, type Outcomes, valueOf } from './outcome.ts'
+import {
+  alterClientQuotas,
+  describeClientQuotas,
+  type EntityQuotas,
+  type QuotaChange,
+  type QuotaFilter,
+} from './quotas.ts'
 import { type MovedOffset, type OffsetMove, resetGroupOffsets } from './reset-offsets.ts'
 import {
   alterScramCredentials,
@@ -151,6 +158,18 @@ export class Admin {
     options?: ChangeOptions,
   ): Promise<readonly Outcome<void>[]> {
     return alterConfigs(this.#cluster, changes, options)
+  }
+
+  describeClientQuotas(filter?: QuotaFilter): Promise<readonly EntityQuotas[]> {
+    return describeClientQuotas(this.#cluster, filter)
+  }
+
+  /** In the order given. Quotas that are not named stay as they are. */
+  alterClientQuotas(
+    changes: readonly QuotaChange[],
+    options?: ChangeOptions,
+  ): Promise<readonly Outcome<void>[]> {
+    return alterClientQuotas(this.#cluster, changes, options)
   }
 
   listGroups(filter?: GroupFilter): Promise<readonly GroupListing[]> {

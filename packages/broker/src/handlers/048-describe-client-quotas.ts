@@ -1,0 +1,28 @@
+import { answer } from '@samsa/base'
+import { describeClientQuotas } from '@samsa/metadata'
+import {
+  describeClientQuotasApi,
+  type DescribeClientQuotasRequest,
+  describeClientQuotasResponse,
+  type DescribeClientQuotasResponse,
+  ErrorCode,
+} from '@samsa/protocol'
+import { CLUSTER } from '../security/authorizer.ts'
+import type { SharedHandler } from './services.ts'
+
+/** DescribeClientQuotas, v0-1 (KIP-546). A broker answers from its own image. */
+export const describeClientQuotasHandler: SharedHandler<
+  DescribeClientQuotasRequest,
+  DescribeClientQuotasResponse
+> = {
+  api: describeClientQuotasApi,
+  versions: [0, 1],
+
+  admit(request, context) {
+    if (!context.may('describeConfigs', CLUSTER)) {
+      const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+      return answer(describeClientQuotasResponse({ errorCode, errorMessage: null, entries: null }))
+    }
+    return answer(describeClientQuotas(context.services.metadata.image(), request))
+  },
+}

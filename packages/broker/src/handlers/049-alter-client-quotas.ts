@@ -1,0 +1,29 @@
+import { answer } from '@samsa/base'
+import { alterClientQuotas, alterClientQuotasRefusal } from '@samsa/metadata'
+import {
+  alterClientQuotasApi,
+  type AlterClientQuotasRequest,
+  type AlterClientQuotasResponse,
+  ErrorCode,
+} from '@samsa/protocol'
+import { CLUSTER } from '../security/authorizer.ts'
+import type { SharedHandler } from './services.ts'
+
+/** AlterClientQuotas, v0-1 (KIP-546). Decided by the controller, each entity for itself. */
+export const alterClientQuotasHandler: SharedHandler<
+  AlterClientQuotasRequest,
+  AlterClientQuotasResponse
+> = {
+  api: alterClientQuotasApi,
+  versions: [0, 1],
+  isForController: () => true,
+
+  admit(request, context) {
+    if (!context.may('alterConfigs', CLUSTER)) {
+      return answer(alterClientQuotasRefusal(request, ErrorCode.CLUSTER_AUTHORIZATION_FAILED))
+    }
+    return context.services.controller.submit(alterClientQuotas(request), (errorCode) =>
+      alterClientQuotasRefusal(request, errorCode),
+    )
+  },
+}

@@ -1,0 +1,135 @@
+import {
+  alterClientQuotasApi,
+  alterClientQuotasRequest,
+  type AlterClientQuotasRequest,
+  describeClientQuotasApi,
+  describeClientQuotasRequest,
+} from '@samsa/protocol'
+import type { Cluster } from '../cluster/cluster.ts'
+import { withRetries } from '../cluster/retry.ts'
+import { answered, answersByName } from './answers.ts'
+import { askEach } from './ask-each.ts'
+import { type Outcome, valueOf } from './outcome.ts'
+import { atController } from './places.ts'
+import type { ChangeOptions } from './topic-changes.ts'
+
+type EntityType = 'user' | 'client-id' | 'ip'
+type Entry = AlterClientQuotasRequest['entries'][number]
+
+/** A user, a client id, both, or an address. Null stands for the default. */
+export type QuotaEntity = Readonly<Partial<Record<EntityType, string | null>>>
+
+export interface EntityQuotas {
+  readonly entity: QuotaEntity
+  /** By key: `producer_byte_rate`. */
+  readonly quotas: Readonly<Record<string, number>>
+}
+
+/** An empty filter finds every entity. */
+export interface QuotaFilter {
+  /** Parts that an entity must have, with these names. */
+  readonly entity?: QuotaEntity
+  /** Parts that it must have, with any name. */
+  readonly types?: readonly EntityType[]
+  /** Leaves out entities with further parts. */
+  readonly isStrict?: boolean
+}
+
+/** What is to change of one entity; its other quotas stay. */
+export interface QuotaChange {
+  readonly entity: QuotaEntity
+  readonly set?: Readonly<Record<string, number>>
+  readonly remove?: readonly string[]
+}
+
+const EXACT = 0
+const DEFAULT = 1
+const SPECIFIED = 2
+
+/** Rejects with `ClientError`. */
+export function describeClientQuotas(
+  cluster: Cluster,
+  filter: QuotaFilter = {},
+): Promise<readonly EntityQuotas[]> {
+  const { entity = {}, types = [], isStrict = false } = filter
+  const component = (entityType: string, matchType: number, match: string | null) => ({
+    entityType,
+    matchType,
+    match,
+    unknownTaggedFields: null,
+  })
+  const components = [
+    ...Object.entries(entity).map(([type, name]) =>
+      component(type, name === null ? DEFAULT : EXACT, name),
+    ),
+    ...types.map((type) => component(type, SPECIFIED, null)),
+  ]
+  const request = describeClientQuotasRequest({ components, strict: isStrict })
+  const api = describeClientQuotasApi
+  return withRetries(api.name, cluster.settings, async () => {
+    const connection = await cluster.anyBroker()
+    const response = await connection.send(api, connection.versionOf(api), request)
+    return valueOf(answered(api.name, response, () => response.entries ?? [])).map((entry) => ({
+      entity: Object.fromEntries(entry.entity.map((part) => [part.entityType, part.entityName])),
+      quotas: Object.fromEntries(entry.values.map(({ key, value }) => [key, value])),
+    }))
+  })
+}
+
+/** In the order given. An entity's changes are made together or not at all. */
+export function alterClientQuotas(
+  cluster: Cluster,
+  changes: readonly QuotaChange[],
+  { validateOnly = false }: ChangeOptions = {},
+): Promise<readonly Outcome<void>[]> {
+  const api = alterClientQuotasApi
+  return askEach<QuotaChange, void>(
+    cluster,
+    {
+      what: api.name,
+      locate: atController(cluster),
+      ask: async (connection, asked) => {
+        const request = alterClientQuotasRequest({ entries: asked.map(entryOf), validateOnly })
+        const { entries } = await connection.send(api, connection.versionOf(api), request)
+        return answersByName(
+          api.name,
+          request.entries.map(labelOf),
+          entries,
+          labelOf,
+          () => undefined,
+        )
+      },
+    },
+    changes,
+  )
+}
+
+function entryOf({ entity, set = {}, remove = [] }: QuotaChange): Entry {
+  const unknownTaggedFields = null
+  return {
+    entity: Object.entries(entity).map(([entityType, entityName]) => ({
+      entityType,
+      entityName,
+      unknownTaggedFields,
+    })),
+    ops: [
+      ...Object.entries(set).map(([key, value]) => ({
+        key,
+        value,
+        remove: false,
+        unknownTaggedFields,
+      })),
+      ...remove.map((key) => ({ key, value: 0, remove: true, unknownTaggedFields })),
+    ],
+    unknownTaggedFields,
+  }
+}
+
+function labelOf({ entity }: Pick<Entry, 'entity'>): string {
+  const parts = entity.map(({ entityType, entityName }) =>
+    entityName === null
+      ? `the default ${entityType}`
+      : `${entityType} ${JSON.stringify(entityName)}`,
+  )
+  return parts.sort().join(' and ')
+}

@@ -1,0 +1,87 @@
+import {
+  type DescribeClientQuotasRequest,
+  describeClientQuotasResponse,
+  type DescribeClientQuotasResponse,
+  ErrorCode,
+} from '@samsa/protocol'
+import { invalidRequest } from '../configs/alter/refusal.ts'
+import type { Refusal } from '../controller/refusal.ts'
+import type { MetadataImage } from '../image/image.ts'
+import {
+  entityKey,
+  entityNameOf,
+  type QuotaEntity,
+  quotaEntityTypes,
+  quoted,
+} from './quota-entity.ts'
+
+type Component = DescribeClientQuotasRequest['components'][number]
+
+/** By code. */
+const matchTypes: readonly string[] = ['EXACT', 'DEFAULT', 'SPECIFIED']
+const EXACT = 0
+const SPECIFIED = 2
+
+/** The entities that match a filter, each with all of its quotas. */
+export function describeClientQuotas(
+  { clientQuotas }: Pick<MetadataImage, 'clientQuotas'>,
+  filter: DescribeClientQuotasRequest,
+): DescribeClientQuotasResponse {
+  const refusal = filterRefusal(filter.components)
+  if (refusal !== null) {
+    const { errorCode, message } = refusal
+    return describeClientQuotasResponse({ errorCode, errorMessage: message, entries: null })
+  }
+  const found = clientQuotas.values().filter(({ entity }) => matches(entity, filter))
+  const entries = [...Map.groupBy(found, ({ entity }) => entityKey(entity)).values()].map(
+    (records) => ({
+      entity: records[0]!.entity,
+      values: records.map(({ key, value }) => ({ key, value, unknownTaggedFields: null })),
+      unknownTaggedFields: null,
+    }),
+  )
+  return describeClientQuotasResponse({ errorMessage: '', entries })
+}
+
+/** As in Apache Kafka, a filter for any name finds the default too. */
+function matches(
+  entity: QuotaEntity,
+  { components, strict }: DescribeClientQuotasRequest,
+): boolean {
+  if (strict && entity.length !== components.length) return false
+  return components.every(({ entityType, match, matchType }) => {
+    const name = entityNameOf(entity, entityType)
+    return matchType === SPECIFIED ? name !== undefined : name === match
+  })
+}
+
+function filterRefusal(components: readonly Component[]): Refusal | null {
+  const types = new Set<string>()
+  for (const component of components) {
+    const { entityType } = component
+    if (types.has(entityType)) {
+      return invalidRequest(`Entity type ${entityType} cannot appear more than once in the filter.`)
+    }
+    types.add(entityType)
+    const refusal = componentRefusal(component)
+    if (refusal !== null) return refusal
+  }
+  if (!types.has('ip') || types.size === 1) return null
+  return invalidRequest(
+    'Invalid entity filter component combination. IP filter component should not be used with ' +
+      'user or clientId filter component.',
+  )
+}
+
+function componentRefusal({ entityType, match, matchType }: Component): Refusal | null {
+  if (entityType === '') return invalidRequest('Invalid empty entity type.')
+  if (!quotaEntityTypes.includes(entityType)) {
+    const message = `Unsupported entity type ${quoted(entityType)}`
+    return { errorCode: ErrorCode.UNSUPPORTED_VERSION, message }
+  }
+  const name = matchTypes[matchType]
+  if (name === undefined) return invalidRequest(`Unknown match type ${matchType}`)
+  if ((matchType === EXACT) === (match !== null)) return null
+  const mistake = match === null ? 'set match string to null' : 'also specified a match string'
+  return invalidRequest(`Request specified MATCH_TYPE_${name}, but ${mistake}.`)
+}
