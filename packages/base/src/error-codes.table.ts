@@ -14,6 +14,11 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     remedy: 'Report it with the log. The partition or node it happened in has stopped; restart it.',
   },
 
+  CLIENT_AUTHENTICATION_FAILED: {
+    meaning: 'The SASL login or the TLS handshake with a broker failed.',
+    remedy:
+      "Check security.protocol, the credentials and the truststore; the broker's log says more.",
+  },
   CLIENT_BAD_RESPONSE: {
     meaning: 'What a broker sent is not an answer to what was asked.',
     remedy:
@@ -101,6 +106,11 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   CONFIG_UNSUPPORTED: {
     meaning: 'Kafka knows the setting or the value, this release does not do it.',
     remedy: 'Remove it, or choose a value that the message lists.',
+  },
+  SASL_LOGIN_FAILED: {
+    meaning:
+      'A client gave up its login: it got no OAuth token, or the broker did not prove itself.',
+    remedy: 'Check the address of the broker, or the OAuth provider that the message names.',
   },
   SECURITY_CONFIG_INVALID: {
     meaning: 'A property of TLS or SASL, or a file that it names, cannot be used.',

@@ -3,6 +3,7 @@ import { BrokerError } from '@samsa/base'
 /**
  * | code | meaning |
  * | --- | --- |
+ * | `CLIENT_AUTHENTICATION_FAILED` | the SASL login or the TLS handshake failed; it is not tried again |
  * | `CLIENT_DISCONNECTED` | the connection ended before the answer came; whether the request was carried out is not known |
  * | `CLIENT_TIMED_OUT` | no answer within the time allowed; likewise not known |
  * | `CLIENT_UNSUPPORTED` | broker and client have no version of the API in common |
@@ -12,6 +13,7 @@ import { BrokerError } from '@samsa/base'
  * | `CLIENT_REFUSED` | the broker answered with an error that will not go away by asking again |
  */
 export type ClientFailure =
+  | 'CLIENT_AUTHENTICATION_FAILED'
   | 'CLIENT_DISCONNECTED'
   | 'CLIENT_TIMED_OUT'
   | 'CLIENT_UNSUPPORTED'

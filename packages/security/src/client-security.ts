@@ -21,4 +21,6 @@ export interface ClientSecurity {
   /** Called for each connection: certificates are renewed. */
   readonly tls?: (() => TlsSettings) | undefined
   readonly login?: SaslLogin | undefined
+  /** A login or a TLS handshake has failed; the message says where and why. */
+  readonly onFailure?: ((message: string) => void) | undefined
 }

@@ -18,3 +18,25 @@ export { subjectName } from './tls/principal/subject-name.ts'
 export { readTlsSettings } from './tls/read-tls-settings.ts'
 export { STORE_BYTES_MAX, type TlsSources } from './tls/stores/open-store.ts'
 export { whyUntrusted } from './tls/trust.ts'
+export { type JaasFile, parseJaasFile, parseJaasValue } from './sasl/jaas/parse-jaas.ts'
+export {
+  checkLoginModule,
+  loginModules,
+  type MechanismName,
+  mechanismNamed,
+} from './sasl/kafka-classes.ts'
+export { SaslLoginError } from './sasl/login-error.ts'
+export {
+  type MechanismConfig,
+  mechanismProperties,
+  readMechanismConfig,
+} from './sasl/mechanism-config.ts'
+export {
+  type EnabledMechanism,
+  readEnabledMechanisms,
+  type SaslServerEnvironment,
+} from './sasl/read-listener.ts'
+export { readSaslLogin, saslLoginOf } from './sasl/read-login.ts'
+export type { SaslEnvironment } from './sasl/sasl-environment.ts'
+export type { SaslIdentity, SaslServer, SaslStep } from './sasl/sasl-server.ts'
+export type { ScramAccount, ScramAccounts } from './sasl/scram/scram-server.ts'

@@ -25,6 +25,7 @@ import { describeConfigsHandler } from './032-describe-configs.ts'
 import { alterConfigsHandler } from './033-alter-configs.ts'
 import { alterReplicaLogDirsHandler } from './034-alter-replica-log-dirs.ts'
 import { describeLogDirsHandler } from './035-describe-log-dirs.ts'
+import { saslAuthenticateHandler } from './036-sasl-authenticate.ts'
 import { createPartitionsHandler } from './037-create-partitions.ts'
 import { createDelegationTokenHandler } from './038-create-delegation-token.ts'
 import { renewDelegationTokenHandler } from './039-renew-delegation-token.ts'
@@ -93,6 +94,7 @@ export const brokerHandlers: readonly AnyHandler<NodeServices>[] = [
   alterConfigsHandler,
   alterReplicaLogDirsHandler,
   describeLogDirsHandler,
+  saslAuthenticateHandler,
   createPartitionsHandler,
   createDelegationTokenHandler,
   renewDelegationTokenHandler,
@@ -130,6 +132,7 @@ export const controllerHandlers: readonly AnyHandler<ControllerServices>[] = [
   deleteTopicsHandler,
   describeConfigsHandler,
   alterConfigsHandler,
+  saslAuthenticateHandler,
   createPartitionsHandler,
   createDelegationTokenHandler,
   renewDelegationTokenHandler,

@@ -100,6 +100,7 @@ export class Listeners {
         dispatcher,
         quotas,
         memory: quotas.isProtected(name) ? brokerMemory : clientMemory,
+        sasl: parts.security.sasl?.ofListener(name),
       })),
     })
     this.#stopFollowing = nodeConfig.onChange(connectionKeysOf(listenerNames), () =>

@@ -96,6 +96,7 @@ export class NodeAssembly implements RunningNode {
       config: this.#config,
       doors: options.doors,
       loggers: this.#loggers,
+      credentials: () => this.#metadata!.reader.image(),
     })
     this.#watched = new WatchedNode(options.config, options.metrics)
     this.#fail = (error) => {

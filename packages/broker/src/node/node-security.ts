@@ -1,29 +1,65 @@
-import type { Doors, NamedLoggers } from '@samsa/base'
+import { type Doors, LogThrottle, type NamedLoggers } from '@samsa/base'
+import { usesSasl } from '@samsa/config'
 import type { ClientSecurity } from '@samsa/security'
+import { readJaasFile } from '../security/sasl/jaas-file.ts'
+import { NodeSasl } from '../security/sasl/node-sasl.ts'
+import type { StoredCredentials } from '../security/sasl/stored-accounts.ts'
 import type { LayeredNodeConfig } from './layered-node-config.ts'
 
 export interface NodeSecurityOptions {
   readonly config: LayeredNodeConfig
   readonly doors: Doors
   readonly loggers: NamedLoggers
+  /** Asked once the node listens. */
+  readonly credentials: () => StoredCredentials
 }
+
+const LOG_INTERVAL_MS = 60_000
 
 /** TLS and SASL of a node: of its listeners, and of the connections that it opens to other nodes. */
 export class NodeSecurity {
   readonly #options: NodeSecurityOptions
+  readonly #failures: LogThrottle
+  #sasl: NodeSasl | undefined
 
   constructor(options: NodeSecurityOptions) {
     this.#options = options
+    this.#failures = new LogThrottle(options.doors.clock, LOG_INTERVAL_MS)
+    this.#sasl = undefined
+  }
+
+  /** Undefined where the node neither has nor dials a listener with SASL. */
+  get sasl(): NodeSasl | undefined {
+    return this.#sasl
   }
 
   /** Before the node listens or dials. Rejects with `SecurityConfigError`. */
-  async open(): Promise<void> {}
+  async open(): Promise<void> {
+    if (usesSasl(this.#options.config.startup)) await this.#openSasl()
+  }
 
   /** For connections to the listener of that name on other nodes. */
   toListener(name: string): ClientSecurity | undefined {
     const protocol = this.#options.config.startup.securityProtocols.get(name)
-    return protocol === 'PLAINTEXT' ? undefined : {}
+    if (protocol === 'PLAINTEXT') return undefined
+    return {
+      login: this.#sasl?.loginAt(name),
+      onFailure: (reason) => this.#logFailure(name, reason),
+    }
   }
 
   close(): void {}
+
+  async #openSasl(): Promise<void> {
+    const { config, credentials: stored, doors, loggers } = this.#options
+    const jaasFile = await readJaasFile(config.startup, doors.disk)
+    const logger = loggers.get('kafka.network')
+    this.#sasl = new NodeSasl({ ...doors, config, logger, jaasFile, stored })
+  }
+
+  #logFailure(listener: string, reason: string): void {
+    if (!this.#failures.take(reason)) return
+    const logger = this.#options.loggers.get('kafka.network')
+    logger.log('error', 'authentication with another node failed', { listener, reason })
+  }
 }

@@ -85,6 +85,7 @@ export class BrokerConnections {
       net,
       clock,
       clientId,
+      security: this.#settings.security,
       requestMsMax: purpose === 'group' ? groupRequestMsMax : requestMsMax,
       responseBytesMax,
     })

@@ -149,8 +149,10 @@ export class Cluster {
   }
 }
 
-/** One error for all brokers; it may be tried again where one of them may. */
+/** One error for all brokers; it may be tried again where one of them may, unless one refuses the credentials. */
 function unreached(errors: readonly ClientError[]): ClientError {
+  const refused = errors.find(({ code }) => code === 'CLIENT_AUTHENTICATION_FAILED')
+  if (refused !== undefined) return refused
   const first = errors.find(isRetriable) ?? errors[0]!
   if (errors.length === 1) return first
   const reasons = errors.map(({ message }) => message).join(' ')

@@ -1,4 +1,5 @@
 import type { Address, Clock, Net, Random } from '@samsa/base'
+import type { ClientSecurity } from '@samsa/security'
 import { ClientError } from '../errors.ts'
 import { ClientTimers } from './client-timers.ts'
 import { type Trouble, Watch } from './watch.ts'
@@ -11,6 +12,8 @@ export interface ClusterOptions {
   /** Brokers to ask first: the next one is tried, too, when one fails or is slow to answer. */
   readonly bootstrap: readonly Address[]
   readonly clientId: string
+  /** TLS and SASL; absent for PLAINTEXT. */
+  readonly security?: ClientSecurity | undefined
   /** A connection that does not stand by then is given up. */
   readonly connectMsMax?: number
   /** An answer that takes longer ends its connection. */
@@ -53,6 +56,7 @@ export function clusterSettings(options: ClusterOptions): ClusterSettings {
     random: options.random,
     bootstrap: options.bootstrap,
     clientId: options.clientId,
+    security: options.security,
     connectMsMax: options.connectMsMax ?? 10_000,
     requestMsMax: options.requestMsMax ?? 30_000,
     groupRequestMsMax: options.groupRequestMsMax ?? 305_000,

@@ -25,6 +25,7 @@ export function isRetriable(error: unknown): error is ClientError {
       return true
     case 'CLIENT_REFUSED':
       return errorMeaning(error.errorCode).isRetriable
+    case 'CLIENT_AUTHENTICATION_FAILED':
     case 'CLIENT_BAD_RESPONSE':
     case 'CLIENT_CLOSED':
     case 'CLIENT_NO_OFFSET':

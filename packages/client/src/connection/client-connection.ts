@@ -7,10 +7,13 @@ import {
   DecodeError,
   ErrorCode,
   Reader,
+  saslAuthenticateApi,
+  saslHandshakeApi,
   Writer,
 } from '@samsa/protocol'
-import type { ClientSecurity } from '@samsa/security'
+import type { ClientSecurity, SaslLogin } from '@samsa/security'
 import { ClientError } from '../errors.ts'
+import { logIn } from './log-in.ts'
 import { ResponseFrames } from './response-frames.ts'
 
 export interface ClientConnectionOptions {
@@ -34,6 +37,14 @@ interface InFlight {
   fail(error: ClientError): void
 }
 
+/** A request that waits for a login to end. */
+interface Held {
+  readonly frame: readonly Uint8Array[]
+  readonly request: InFlight | undefined
+}
+
+/** Share of a session's lifetime after which the next request renews it (KIP-368). */
+const SESSION_SHARE = 0.85
 const SOFTWARE_NAME = 'samsa-client'
 const SOFTWARE_VERSION = '0.1.0'
 
@@ -44,7 +55,7 @@ const SOFTWARE_VERSION = '0.1.0'
 export class ClientConnection {
   readonly address: Address
   /**
-   * Resolves once it stands and the versions that the broker serves are known: only then may be sent.
+   * Resolves once it stands, knows the broker's versions and has logged in: only then may be sent.
    * Rejects with `ClientError`, whose cause is the door's `NetError` where there was one; the connection
    * has ended then.
    */
@@ -55,6 +66,10 @@ export class ClientConnection {
   readonly #frames: ResponseFrames
   readonly #inFlight: InFlight[]
   readonly #ranges: Map<number, readonly [min: number, max: number]>
+  /** Undefined unless a login is under way. */
+  #held: Held[] | undefined
+  /** Monotonic; infinite where the session does not end. */
+  #renewAtMs: number
   #lastCorrelationId: number
   #closed: ClientError | undefined
   #onClosed: (() => void) | undefined
@@ -69,6 +84,8 @@ export class ClientConnection {
     this.#frames = new ResponseFrames(options.responseBytesMax, (frame) => this.#onFrame(frame))
     this.#inFlight = []
     this.#ranges = new Map()
+    this.#held = undefined
+    this.#renewAtMs = Infinity
     this.#lastCorrelationId = 0
     this.#closed = undefined
     this.#onClosed = undefined
@@ -97,7 +114,7 @@ export class ClientConnection {
   }
 
   get inFlight(): number {
-    return this.#inFlight.length
+    return this.#inFlight.length + (this.#held?.length ?? 0)
   }
 
   /** Called once when the connection ends, for whatever reason. */
@@ -144,7 +161,7 @@ export class ClientConnection {
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
       if (this.#closed !== undefined) return reject(this.#closed)
-      const correlationId = this.#write(api, version, request)
+      const frame = this.#encode(api, version, request)
       const { clock, requestMsMax } = this.#options
       const limitMs = Math.min(answerMsMax, requestMsMax)
       const onTimeOut = (): void => {
@@ -152,8 +169,8 @@ export class ClientConnection {
         this.#end(new ClientError('CLIENT_TIMED_OUT', what))
       }
       const timer = limitMs === Infinity ? undefined : clock.setTimer(limitMs, onTimeOut)
-      this.#inFlight.push({
-        correlationId,
+      this.#submit(api.key, frame, {
+        correlationId: this.#lastCorrelationId,
         timer,
         answer: (reader) => {
           if (api.responseHeaderVersion(version) === 1) reader.unknownTags()
@@ -167,7 +184,7 @@ export class ClientConnection {
   /** Sends a request that has no answer: Produce with acks=0. */
   sendOnly<Request>(api: Api<Request, unknown>, version: number, request: Request): void {
     if (this.#closed !== undefined) throw this.#closed
-    this.#write(api, version, request)
+    this.#submit(api.key, this.#encode(api, version, request), undefined)
   }
 
   close(): void {
@@ -189,6 +206,31 @@ export class ClientConnection {
       })
     })
     await this.#negotiate()
+    const login = this.#options.security?.login
+    if (login !== undefined) await this.#logIn(login)
+  }
+
+  /** Other requests wait meanwhile. Where it rejects, the connection has ended. */
+  async #logIn(login: SaslLogin): Promise<void> {
+    const { clock } = this.#options
+    const isReauthentication = this.#renewAtMs !== Infinity
+    const held: Held[] = []
+    this.#held = held
+    this.#renewAtMs = Infinity
+    try {
+      const lifetimeMs = await logIn(login, {
+        name: this.#name,
+        isReauthentication,
+        ask: (api, request) => this.send(api, this.versionOf(api), request),
+      })
+      if (this.#closed !== undefined) throw this.#closed
+      if (lifetimeMs > 0) this.#renewAtMs = clock.monotonicMs() + lifetimeMs * SESSION_SHARE
+    } catch (error) {
+      this.#end(error as ClientError)
+      throw error
+    }
+    this.#held = undefined
+    for (const { frame, request } of held) this.#write(frame, request)
   }
 
   async #negotiate(): Promise<void> {
@@ -211,7 +253,31 @@ export class ClientConnection {
     }
   }
 
-  #write<Request>(api: Api<Request, unknown>, version: number, request: Request): number {
+  #submit(apiKey: number, frame: readonly Uint8Array[], request: InFlight | undefined): void {
+    const login = this.#options.security?.login
+    if (
+      login === undefined ||
+      apiKey === saslHandshakeApi.key ||
+      apiKey === saslAuthenticateApi.key
+    ) {
+      return this.#write(frame, request)
+    }
+    if (this.#options.clock.monotonicMs() >= this.#renewAtMs) this.#logIn(login).catch(ignore)
+    if (this.#held === undefined) this.#write(frame, request)
+    else this.#held.push({ frame, request })
+  }
+
+  #write(frame: readonly Uint8Array[], request: InFlight | undefined): void {
+    if (request !== undefined) this.#inFlight.push(request)
+    this.#socket.write(frame, ignore)
+  }
+
+  /** Under the next correlation id. */
+  #encode<Request>(
+    api: Api<Request, unknown>,
+    version: number,
+    request: Request,
+  ): readonly Uint8Array[] {
     const writer = this.#writer
     const correlationId = (this.#lastCorrelationId + 1) & 0x7fffffff
     this.#lastCorrelationId = correlationId
@@ -227,8 +293,7 @@ export class ClientConnection {
       writer.reset()
       throw error
     }
-    this.#socket.write(writer.finish(), ignore)
-    return correlationId
+    return writer.finish()
   }
 
   #onFrame(frame: Buffer): void {
@@ -262,7 +327,9 @@ export class ClientConnection {
 
   #lost(reason: string, cause: NetError | null): ClientError {
     const options = cause === null ? {} : { cause }
-    return new ClientError('CLIENT_DISCONNECTED', `${this.#name}: ${reason}.`, 0, options)
+    const isRefused = cause?.code.startsWith('NET_TLS') === true
+    const code = isRefused ? 'CLIENT_AUTHENTICATION_FAILED' : 'CLIENT_DISCONNECTED'
+    return new ClientError(code, `${this.#name}: ${reason}.`, 0, options)
   }
 
   #end(error: ClientError): void {
@@ -270,7 +337,10 @@ export class ClientConnection {
     this.#closed = error
     this.#socket.destroy()
     this.#onUnconnected(error)
-    for (const request of this.#inFlight.splice(0)) {
+    if (error.code === 'CLIENT_AUTHENTICATION_FAILED')
+      this.#options.security?.onFailure?.(error.message)
+    const held = this.#held?.splice(0).flatMap(({ request }) => request ?? []) ?? []
+    for (const request of [...this.#inFlight.splice(0), ...held]) {
       request.timer?.cancel()
       request.fail(error)
     }

@@ -245,12 +245,16 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'samsa.http.address':
     'Where monitors reach the node over HTTP: /metrics for Prometheus, /livez and /readyz. HOST:PORT, or a port alone for all addresses; port 0 is any free one, and nothing listens where it is empty.',
   'samsa.index.cache.bytes.max': 'Memory for pages of index files.',
+  'samsa.jaas.file':
+    'JAAS file whose KafkaServer sections count where a listener has no sasl.jaas.config. -Djava.security.auth.login.config in KAFKA_OPTS sets it too.',
   'samsa.log.check.bytes.per.second.max':
     'Bytes a second that the checks of old segments read, for the whole node.',
   'samsa.log.check.interval.ms':
     'Time after which a closed segment is read again to see whether its disk has kept it; -1 for never.',
   'samsa.log.check.on.read':
     'Whether the CRCs of records that an earlier run of the node wrote are checked before they are first sent.',
+  'samsa.login.deadline.ms':
+    'A connection to a listener with SASL is closed when it has not logged in within this time.',
   'samsa.lost.log.dirs':
     'The directory.id of log directories that are lost for good: partitions that had all they had there begin anew, empty, in others.',
   'samsa.open.files.max': 'Segment and index files that are open at a time.',

@@ -13,9 +13,11 @@ samsa.fetch.response.bytes.max | int | 8388608 | [65536,...,1073741824] | medium
 samsa.frame.deadline.ms | int | 30000 | [100,...] | medium | read-only
 samsa.http.address | string | '' | http address | medium | read-only
 samsa.index.cache.bytes.max | int | 16777216 | [1048576,...] | low | read-only
+samsa.jaas.file | string | '' | any | medium | read-only
 samsa.log.check.bytes.per.second.max | long | 10485760 | [65536,...] | medium | cluster-wide
 samsa.log.check.interval.ms | long | 604800000 | [-1,...] | medium | cluster-wide
 samsa.log.check.on.read | boolean | true | any | medium | cluster-wide
+samsa.login.deadline.ms | int | 30000 | [100,...] | low | read-only
 samsa.lost.log.dirs | list | '' | any | medium | read-only
 samsa.open.files.max | int | 8192 | [16,...] | low | read-only
 samsa.partition.append.queue.bytes.max | int | 4194304 | [65536,...] | low | read-only

@@ -6,6 +6,7 @@ import { crossCheck } from './cross-checks.ts'
 import { gatherValues, type ConfigSources, type GivenValue } from './given-values.ts'
 import { checkIds, checkNode } from './node-checks.ts'
 import { readListening, type Listening } from './read-listening.ts'
+import { checkSasl } from './read-sasl.ts'
 import { logDirectories, readValues, valueOrDefault, type ReadValues } from './read-values.ts'
 import type { StaticConfig } from './static-config.ts'
 import { unsupportedAuthorizer, unsupportedClasses, unsupportedTiering } from './unsupported.ts'
@@ -74,6 +75,6 @@ export function loadStaticConfig(
   if (!listening.ok) return failure([...listening.failure, ...crossed])
 
   const config = build(gathered.values, read, listening.value)
-  const errors = [...crossed, ...checkNode(config)]
+  const errors = [...crossed, ...checkNode(config), ...checkSasl(config)]
   return errors.length > 0 ? failure(errors) : success(config)
 }

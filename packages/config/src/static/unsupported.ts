@@ -8,7 +8,7 @@ export function unsupportedListeners(entries: readonly string[], map: ProtocolMa
   return entries.flatMap((entry) => {
     const name = listenerNameOf(entry)
     const protocol = map.get(name)
-    if (protocol === undefined || protocol === 'PLAINTEXT') return []
+    if (protocol === undefined || protocol.endsWith('PLAINTEXT')) return []
     const message =
       `Listener ${name} of listeners uses ${protocol}, and only PLAINTEXT is built so far: ` +
       `map it to PLAINTEXT in listener.security.protocol.map, or remove it.`

@@ -1,5 +1,6 @@
 import { queueMicrotask } from '@samsa/base'
 import type { Address, Clock, Lease, Logger, NetError, Piece, Socket, TurnJob } from '@samsa/base'
+import { type Authenticator, LOGIN_ORDER } from './authenticator.ts'
 import { ANONYMOUS, type Principal } from './principal.ts'
 import type { ConnectionInfo } from './connection-info.ts'
 import { EffectGate, type OrderRule } from './effect-gate.ts'
@@ -24,6 +25,10 @@ export interface ConnectionHost {
   readonly chunks: ChunkBuffers
   readonly turns: RequestTurns
   readonly foreignProtocols: ForeignProtocolLog
+  /** Absent on a listener without SASL. */
+  readonly authenticatorOf?:
+    | ((connection: Connection, host: ConnectionHost) => Authenticator)
+    | undefined
   /** How requests of this API follow one another; undefined: the API is not served here. */
   orderRule(apiKey: number): OrderRule | undefined
   /** Decodes and admits one frame; the slot is the place of its response. Owns the frame from here. */
@@ -65,6 +70,7 @@ export class Connection implements ConnectionInfo, TurnJob {
   readonly #reader: FrameReader
   readonly #order: ResponseOrder
   readonly #gate: EffectGate
+  #authenticator: Authenticator | undefined
   #state: 'open' | 'closing' | 'ending' | 'gone'
   /** A whole frame that may not start yet. */
   #heldFrame: Lease | undefined
@@ -106,6 +112,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#reader = new FrameReader(host.memory, host.limits.frameBytesMax)
     this.#order = new ResponseOrder()
     this.#gate = new EffectGate()
+    this.#authenticator = undefined
     this.#state = 'open'
     this.#heldFrame = undefined
     this.#heldSinceMs = -1
@@ -171,7 +178,13 @@ export class Connection implements ConnectionInfo, TurnJob {
     return () => this.#closeCallbacks.delete(callback)
   }
 
+  /** For the frames to come; `socket.request.max.bytes` holds in any case. */
+  limitFrames(frameBytesMax: number): void {
+    this.#reader.frameBytesMax = Math.min(frameBytesMax, this.#host.limits.frameBytesMax)
+  }
+
   start(): void {
+    this.#authenticator = this.#host.authenticatorOf?.(this, this.#host)
     this.#socket.start({
       onData: (bytes) => this.#onData(bytes),
       onEnd: () => this.#onEnd(),
@@ -361,7 +374,9 @@ export class Connection implements ConnectionInfo, TurnJob {
     const bytes = frame.bytes
     const apiKey =
       bytes.length < 2 ? -1 : (((bytes[0] as number) << 24) >> 16) | (bytes[1] as number)
-    const rule = this.#host.orderRule(apiKey)
+    const authenticator = this.#authenticator
+    const isLogin = authenticator !== undefined && authenticator.claims(apiKey)
+    const rule = isLogin ? LOGIN_ORDER : this.#host.orderRule(apiKey)
     if (rule === undefined) {
       frame.release()
       this.closeInOrder(`API ${apiKey} is not served on listener ${this.listenerName}`, undefined)
@@ -378,12 +393,13 @@ export class Connection implements ConnectionInfo, TurnJob {
       return
     }
     this.#hasAsked = true
-    if (apiKey === SASL_HANDSHAKE_KEY) this.#tellForeign('SASL')
+    if (apiKey === SASL_HANDSHAKE_KEY && authenticator === undefined) this.#tellForeign('SASL')
     this.#gate.asked(apiKey, rule)
     this.#wasHeld = this.#isBehind || this.#heldSinceMs >= 0
     this.#arrivedMs = this.#heldSinceMs < 0 ? this.#lastActiveMs : this.#heldSinceMs
     this.#heldSinceMs = -1
-    this.#host.admit(this, frame, this.#order.push())
+    if (isLogin) authenticator.take(frame, this.#order.push())
+    else this.#host.admit(this, frame, this.#order.push())
   }
 
   #hold(frame: Lease): void {
@@ -496,6 +512,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#state = 'gone'
     this.#stopReading()
     this.#order.discard()
+    this.#authenticator?.close()
     this.#runCloseCallbacks()
     this.#host.closed(this)
   }

@@ -18,8 +18,9 @@ const PREFIX_BYTES = 4
  * ran out: come back with the rest once there is some.
  */
 export class FrameReader {
+  /** Of the frames whose size is still to come. */
+  frameBytesMax: number
   readonly #memory: FrameMemory
-  readonly #frameBytesMax: number
   readonly #prefix: Uint8Array
   #prefixBytes: number
   #sizeBytes: number
@@ -29,7 +30,7 @@ export class FrameReader {
 
   constructor(memory: FrameMemory, frameBytesMax: number) {
     this.#memory = memory
-    this.#frameBytesMax = frameBytesMax
+    this.frameBytesMax = frameBytesMax
     this.#prefix = new Uint8Array(PREFIX_BYTES)
     this.#prefixBytes = 0
     this.#sizeBytes = 0
@@ -108,8 +109,8 @@ export class FrameReader {
     const [a, b, c, d] = this.#prefix as unknown as [number, number, number, number]
     const sizeBytes = (a << 24) | (b << 16) | (c << 8) | d
     if (sizeBytes <= 0) this.#fault = { kind: 'size', sizeBytes }
-    else if (sizeBytes > this.#frameBytesMax) {
-      this.#fault = { kind: 'tooLarge', sizeBytes, sizeBytesMax: this.#frameBytesMax }
+    else if (sizeBytes > this.frameBytesMax) {
+      this.#fault = { kind: 'tooLarge', sizeBytes, sizeBytesMax: this.frameBytesMax }
     } else this.#sizeBytes = sizeBytes
   }
 

@@ -1,4 +1,6 @@
 import type { Address, Clock, Listener, Logger, Net } from '@samsa/base'
+import { saslAuthenticators } from '../sasl/sasl-authenticator.ts'
+import type { SaslListener } from '../sasl/sasl-listener.ts'
 import { Acceptor } from './acceptor.ts'
 import type { ConnectionLimits } from './connection-limits.ts'
 import type { ConnectionQuotas } from './connection-quotas.ts'
@@ -28,6 +30,8 @@ export interface ServedListener {
   readonly quotas: ConnectionQuotas
   /** For its requests; shared by the listeners that may take it from each other. */
   readonly memory: FrameMemory
+  /** Absent where clients do not log in. */
+  readonly sasl?: SaslListener | undefined
 }
 
 /** Connections of one listener since the node began. */
@@ -161,7 +165,7 @@ export class Server {
 
   /** One for all connections of a listener: there may be ten thousand. */
   #hostOf(
-    { definition, dispatcher, quotas, memory }: ServedListener,
+    { definition, dispatcher, quotas, memory, sasl }: ServedListener,
     tally: ConnectionTally,
   ): ConnectionHost {
     const { clock, logger, limits } = this.#options
@@ -173,6 +177,7 @@ export class Server {
       chunks: this.#chunks,
       turns: this.#turns,
       foreignProtocols: this.#foreignProtocols,
+      authenticatorOf: sasl && saslAuthenticators(sasl),
       orderRule: (apiKey) => dispatcher.orderRule(apiKey),
       admit: (connection, frame, slot) => dispatcher.admit(connection, frame, slot),
       closed: (connection) => {

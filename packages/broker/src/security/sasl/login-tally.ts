@@ -1,0 +1,51 @@
+import { type Clock, type Logger, LogThrottle } from '@samsa/base'
+import type { LoginObserver } from '@samsa/network'
+
+const LOG_INTERVAL_MS = 60_000
+
+/** Counts the logins of one listener, and logs each reason for a failure once a minute for a host. */
+export class LoginTally implements LoginObserver {
+  readonly listenerName: string
+  successCount = 0
+  withoutLifetimeCount = 0
+  failureCount = 0
+  renewalCount = 0
+  renewalFailureCount = 0
+  renewalMsTotal = 0
+  renewalMsMax = 0
+  expiredCount = 0
+  readonly #logger: Logger
+  readonly #throttle: LogThrottle
+
+  constructor(listenerName: string, clock: Clock, logger: Logger) {
+    this.listenerName = listenerName
+    this.#logger = logger
+    this.#throttle = new LogThrottle(clock, LOG_INTERVAL_MS)
+  }
+
+  authenticated(knowsLifetime: boolean): void {
+    this.successCount++
+    if (!knowsLifetime) this.withoutLifetimeCount++
+  }
+
+  reauthenticated(latencyMs: number): void {
+    this.renewalCount++
+    this.renewalMsTotal += latencyMs
+    this.renewalMsMax = Math.max(this.renewalMsMax, latencyMs)
+  }
+
+  failed(client: string, reason: string, isReauthentication: boolean): void {
+    if (isReauthentication) this.renewalFailureCount++
+    else this.failureCount++
+    if (!this.#throttle.take(`${client} ${reason}`)) return
+    this.#logger.log('info', 'a client failed to log in', {
+      listener: this.listenerName,
+      client,
+      reason,
+    })
+  }
+
+  expired(): void {
+    this.expiredCount++
+  }
+}

@@ -1,0 +1,136 @@
+import type { Logger } from '@samsa/base'
+import {
+  type ConfigLayers,
+  listenerProperties,
+  type NodeConfig,
+  readSaslConfig,
+  type StaticConfig,
+} from '@samsa/config'
+import type { SaslListener, SaslOffer } from '@samsa/network'
+import {
+  type JaasFile,
+  type MechanismConfig,
+  type SaslEnvironment,
+  type SaslLogin,
+  saslLoginOf,
+  type SaslServerEnvironment,
+  SecurityConfigError,
+} from '@samsa/security'
+import { LoginTally } from './login-tally.ts'
+import { StoredAccounts, type StoredCredentials } from './stored-accounts.ts'
+
+export interface NodeSaslOptions extends SaslEnvironment {
+  readonly config: NodeConfig & { readonly startup: StaticConfig; readonly layers: ConfigLayers }
+  readonly logger: Logger
+  readonly jaasFile: JaasFile
+  readonly stored: () => StoredCredentials
+}
+
+/** By the names of listeners. */
+interface Mechanisms {
+  readonly offers: ReadonlyMap<string, ReadonlyMap<string, SaslOffer>>
+  readonly logins: ReadonlyMap<string, SaslLogin>
+}
+
+/** SASL of a node: what its listeners offer, and how it logs in at others. Each login goes by the latest configs. */
+export class NodeSasl {
+  /** By the names of the listeners with SASL. */
+  readonly tallies: ReadonlyMap<string, LoginTally>
+  readonly #options: NodeSaslOptions
+  readonly #environment: SaslServerEnvironment
+  readonly #dynamicValues: () => string
+  #builtFrom: string
+  #built: Mechanisms
+
+  /** Throws `SecurityConfigError`. */
+  constructor(options: NodeSaslOptions) {
+    const { clock, config, logger, random, stored } = options
+    const tokenSecret = config.optionalText('delegation.token.secret.key')
+    this.#options = options
+    this.#environment = { ...options, accounts: new StoredAccounts(stored, tokenSecret, random) }
+    this.#dynamicValues = config.live(() =>
+      JSON.stringify([...config.layers.perBroker].filter(([key]) => /sasl\.|\.reauth\./.test(key))),
+    )
+    this.#builtFrom = this.#dynamicValues()
+    this.#built = this.#build()
+    this.tallies = new Map(
+      this.#built.offers.keys().map((name) => [name, new LoginTally(name, clock, logger)]),
+    )
+  }
+
+  /** Undefined for a listener without SASL. */
+  ofListener(name: string): SaslListener | undefined {
+    const observer = this.tallies.get(name)
+    if (observer === undefined) return undefined
+    const { config } = this.#options
+    const properties = listenerProperties(config.layers, name)
+    const number = (key: string): number => Number(properties.get(key) ?? config.number(key))
+    return {
+      offers: () => this.#current().offers.get(name)!,
+      frameBytesMax: number('sasl.server.max.receive.size'),
+      failureDelayMs: config.number('connection.failed.authentication.delay.ms'),
+      loginMsMax: config.number('samsa.login.deadline.ms'),
+      observer,
+    }
+  }
+
+  /** For the listener of that name on other nodes; undefined where it has no SASL. */
+  loginAt(name: string): SaslLogin | undefined {
+    if (!this.#built.logins.has(name)) return undefined
+    const current = (): SaslLogin => this.#current().logins.get(name)!
+    return {
+      get mechanism() {
+        return current().mechanism
+      },
+      begin: () => current().begin(),
+    }
+  }
+
+  #current(): Mechanisms {
+    if (this.#builtFrom === this.#dynamicValues()) return this.#built
+    this.#builtFrom = this.#dynamicValues()
+    try {
+      this.#built = this.#build()
+    } catch (error) {
+      if (!(error instanceof SecurityConfigError)) throw error
+      this.#options.logger.log('error', `SASL keeps its former settings: ${error.message}`)
+    }
+    return this.#built
+  }
+
+  #build(): Mechanisms {
+    const { config, jaasFile } = this.#options
+    const { listeners, logins } = readSaslConfig(config.startup, config.layers, jaasFile)
+    const offers = new Map<string, Map<string, SaslOffer>>()
+    for (const [listenerName, enabled] of listeners) {
+      const offered = enabled.map(
+        ({ name, serve, sessionMsMax }) =>
+          [name, { sessionMsMax, begin: serve(this.#environment) }] as const,
+      )
+      offers.set(listenerName, new Map(offered))
+    }
+    return {
+      offers,
+      logins: new Map([...logins].map(([name, login]) => [name, this.#loginOf(login)])),
+    }
+  }
+
+  /** A node that stays alone never dials, and Apache Kafka too starts it without credentials of its own. */
+  #loginOf(config: MechanismConfig): SaslLogin {
+    try {
+      return saslLoginOf(config, this.#environment)
+    } catch (error) {
+      const {
+        config: { startup },
+        logger,
+      } = this.#options
+      const mayStayAlone = startup.isController && startup.quorumVoters.length <= 1
+      if (!(error instanceof SecurityConfigError) || !mayStayAlone) throw error
+      logger.log('warn', `this node cannot log in at other nodes: ${error.message}`)
+      return {
+        mechanism: config.mechanism,
+        begin: () => ({ respond: () => Promise.reject(error) }),
+      }
+    }
+  }
+}

@@ -1,0 +1,98 @@
+import { createHash } from 'node:crypto'
+import type { Random } from '@samsa/base'
+import { type MetadataImage, scramKey } from '@samsa/metadata'
+import type { DelegationTokenRecord } from '@samsa/protocol'
+import {
+  saltPassword,
+  SCRAM_ITERATIONS_MIN,
+  type ScramAccount,
+  type ScramAccounts,
+  type ScramCredential,
+  scramCredential,
+  type ScramMechanism,
+  tokenHmac,
+} from '@samsa/security'
+
+export type StoredCredentials = Pick<MetadataImage, 'scramCredentials' | 'delegationTokens'> & {
+  /** Wall time at which logins with them end, where they may be out of date. */
+  readonly trustedUntilMs?: number
+}
+
+const SECRET_BYTES = 32
+const SALT_BYTES = 24
+/** Kafka's tools write a random number in base 36 as the salt. */
+const BASE_36 = /^[0-9a-z]+$/
+
+/** SCRAM users and delegation tokens as the cluster's metadata has them. */
+export class StoredAccounts implements ScramAccounts {
+  readonly #stored: () => StoredCredentials
+  readonly #tokenSecret: string | null
+  /** Keeps the salts of decoys from being computed outside. */
+  readonly #secret: Uint8Array
+  /** A token's password is salted at its first login, and forgotten with its record. */
+  readonly #tokenKeys: WeakMap<DelegationTokenRecord, Partial<Record<string, ScramCredential>>>
+
+  /** `tokenSecret`: `delegation.token.secret.key`. */
+  constructor(stored: () => StoredCredentials, tokenSecret: string | null, random: Random) {
+    this.#stored = stored
+    this.#tokenSecret = tokenSecret
+    this.#secret = random.bytes(SECRET_BYTES)
+    this.#tokenKeys = new WeakMap()
+  }
+
+  user(mechanism: ScramMechanism, name: string): ScramAccount {
+    const { scramCredentials, trustedUntilMs: expiresAtMs } = this.#stored()
+    const model = scramCredentials.values().find((other) => other.mechanism === mechanism.code)
+    // Made for known users too, so that both take the same time.
+    const decoy = this.#decoy(mechanism, `user ${name}`, model)
+    const credential = scramCredentials.get(scramKey(mechanism.code, name))
+    if (credential === undefined) return decoy
+    const { iterations, salt } = credential
+    return { salt, iterations, identity: { name, expiresAtMs }, keys: () => credential }
+  }
+
+  token(mechanism: ScramMechanism, tokenId: string): ScramAccount {
+    const decoy = this.#decoy(mechanism, `token ${tokenId}`, undefined)
+    const token = this.#stored().delegationTokens.get(tokenId)
+    const secret = this.#tokenSecret
+    if (token === undefined || !secret) return decoy
+    const { iterations, salt } = decoy
+    const derive = (): ScramCredential => {
+      const password = Buffer.from(tokenHmac(secret, tokenId)).toString('base64')
+      return scramCredential(
+        mechanism,
+        saltPassword(mechanism, password, salt, iterations),
+        salt,
+        iterations,
+      )
+    }
+    const derived = this.#tokenKeys.get(token) ?? {}
+    this.#tokenKeys.set(token, derived)
+    const identity = {
+      name: token.owner.slice(token.owner.indexOf(':') + 1),
+      isTokenAuthenticated: true,
+      expiresAtMs: Number(token.expirationTimestamp),
+    }
+    return { salt, iterations, identity, keys: () => (derived[mechanism.name] ??= derive()) }
+  }
+
+  /** The same for a name each time, with the iterations and the kind of salt that `model` has. */
+  #decoy(
+    mechanism: ScramMechanism,
+    name: string,
+    model: ScramCredential | undefined,
+  ): ScramAccount {
+    const bytes = createHash('shake256', { outputLength: model?.salt.length ?? SALT_BYTES })
+      .update(this.#secret)
+      .update(`${mechanism.name} ${name}`)
+      .digest()
+    const isText = model !== undefined && BASE_36.test(Buffer.from(model.salt).toString('latin1'))
+    const key = new Uint8Array(mechanism.hashBytes)
+    return {
+      salt: isText ? bytes.map((byte) => (byte % 36).toString(36).charCodeAt(0)) : bytes,
+      iterations: model?.iterations ?? SCRAM_ITERATIONS_MIN,
+      identity: undefined,
+      keys: () => ({ storedKey: key, serverKey: key }),
+    }
+  }
+}

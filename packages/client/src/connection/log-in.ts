@@ -1,0 +1,60 @@
+import { escapeUnprintable } from '@samsa/base'
+import {
+  type Api,
+  ErrorCode,
+  errorName,
+  saslAuthenticateApi,
+  saslAuthenticateRequest,
+  saslHandshakeApi,
+  saslHandshakeRequest,
+} from '@samsa/protocol'
+import type { SaslLogin, SaslLoginError } from '@samsa/security'
+import { ClientError } from '../errors.ts'
+
+/** What a login needs of its connection. */
+export interface LoginChannel {
+  /** `host:port`. */
+  readonly name: string
+  readonly isReauthentication: boolean
+  ask<Request, Response>(api: Api<Request, Response>, request: Request): Promise<Response>
+}
+
+/** One SASL exchange. Resolves with the session's lifetime in ms, 0 for no end; rejects with `ClientError`. */
+export async function logIn(login: SaslLogin, channel: LoginChannel): Promise<number> {
+  const { mechanism } = login
+  const client = login.begin()
+  const failure = (reason: string, errorCode: number, isRetriable = false): ClientError =>
+    new ClientError(
+      isRetriable ? 'CLIENT_DISCONNECTED' : 'CLIENT_AUTHENTICATION_FAILED',
+      `${channel.name}: cannot log in with ${mechanism}: ${escapeUnprintable(reason).replace(/\.$/, '')}.`,
+      errorCode,
+    )
+  const respond = (challenge: Uint8Array): Promise<Uint8Array | undefined> =>
+    client.respond(challenge).catch(({ isRetriable, message }: SaslLoginError) => {
+      throw failure(message, ErrorCode.NONE, isRetriable)
+    })
+
+  const { errorCode, mechanisms } = await channel.ask(
+    saslHandshakeApi,
+    saslHandshakeRequest({ mechanism }),
+  )
+  if (errorCode === ErrorCode.ILLEGAL_SASL_STATE) {
+    throw channel.isReauthentication
+      ? failure('the broker does not renew the session', errorCode, true)
+      : failure('the listener has no SASL; check security.protocol', errorCode)
+  }
+  if (errorCode !== ErrorCode.NONE) {
+    throw failure(`the listener offers ${mechanisms.join(', ')}`, errorCode)
+  }
+  let lifetimeMs = 0
+  let authBytes = await respond(new Uint8Array())
+  while (authBytes !== undefined) {
+    const response = await channel.ask(saslAuthenticateApi, saslAuthenticateRequest({ authBytes }))
+    if (response.errorCode !== ErrorCode.NONE) {
+      throw failure(response.errorMessage || errorName(response.errorCode), response.errorCode)
+    }
+    lifetimeMs = response.sessionLifetimeMs
+    authBytes = await respond(response.authBytes)
+  }
+  return lifetimeMs
+}

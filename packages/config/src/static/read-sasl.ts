@@ -1,0 +1,87 @@
+import {
+  type EnabledMechanism,
+  type JaasFile,
+  type MechanismConfig,
+  mechanismNamed,
+  mechanismProperties,
+  readEnabledMechanisms,
+  readMechanismConfig,
+  SecurityConfigError,
+} from '@samsa/security'
+import type { ConfigLayers } from '../layers/config-layers.ts'
+import { listenerProperties } from '../layers/listener-properties.ts'
+import { ConfigError } from './config-error.ts'
+import type { StaticConfig } from './static-config.ts'
+
+export const JAAS_FILE_KEY = 'samsa.jaas.file'
+
+/** SASL of a node, by the names of listeners. */
+export interface SaslConfig {
+  readonly listeners: ReadonlyMap<string, readonly EnabledMechanism[]>
+  /** How it logs in at other nodes. */
+  readonly logins: ReadonlyMap<string, MechanismConfig>
+}
+
+function hasSasl({ securityProtocols }: StaticConfig, listenerName: string): boolean {
+  return securityProtocols.get(listenerName)?.startsWith('SASL_') === true
+}
+
+/** The listeners with SASL that the node dials, each with the key that names its mechanism. */
+function dialled(config: StaticConfig): [listenerName: string, key: string][] {
+  const all: [string, string][] = [
+    [config.controllerListenerNames[0] ?? '', 'sasl.mechanism.controller.protocol'],
+  ]
+  if (config.isBroker)
+    all.push([config.interBrokerListenerName, 'sasl.mechanism.inter.broker.protocol'])
+  return all.filter(([name]) => hasSasl(config, name))
+}
+
+/** Whether the node has a listener with SASL, or dials one. */
+export function usesSasl(config: StaticConfig): boolean {
+  return config.listeners.some(({ name }) => hasSasl(config, name)) || dialled(config).length > 0
+}
+
+/** Pure. Throws `SecurityConfigError`. */
+export function readSaslConfig(
+  config: StaticConfig,
+  layers: ConfigLayers,
+  file: JaasFile,
+): SaslConfig {
+  const sectionOf = (name: string): ReturnType<JaasFile['get']> =>
+    file.get(`${name.toLowerCase()}.KafkaServer`) ?? file.get('KafkaServer')
+  const listeners = new Map<string, readonly EnabledMechanism[]>()
+  for (const { name } of config.listeners) {
+    if (!hasSasl(config, name)) continue
+    listeners.set(name, readEnabledMechanisms(listenerProperties(layers, name), sectionOf(name)))
+  }
+  const logins = new Map<string, MechanismConfig>()
+  for (const [name, key] of dialled(config)) {
+    const properties = listenerProperties(layers, name)
+    const mechanism = mechanismNamed(properties.get(key), key)
+    if (listeners.get(name)?.some((enabled) => enabled.name === mechanism) === false) {
+      const enabledKey = properties.nameOf('sasl.enabled.mechanisms')
+      throw new SecurityConfigError(
+        key,
+        `${mechanism} is not enabled on listener ${name}; add it to ${enabledKey}.`,
+      )
+    }
+    logins.set(
+      name,
+      readMechanismConfig(mechanism, mechanismProperties(properties, mechanism), sectionOf(name)),
+    )
+  }
+  return { listeners, logins }
+}
+
+/** Where a JAAS file is named, the check waits until that has been read. */
+export function checkSasl(config: StaticConfig): ConfigError[] {
+  const { given } = config
+  if (given.get(JAAS_FILE_KEY)) return []
+  try {
+    readSaslConfig(config, { given, perBroker: new Map(), clusterDefault: new Map() }, new Map())
+    return []
+  } catch (error) {
+    if (!(error instanceof SecurityConfigError)) throw error
+    return [new ConfigError('CONFIG_INVALID', error.key, error.message)]
+  }
+}

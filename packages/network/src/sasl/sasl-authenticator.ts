@@ -1,0 +1,311 @@
+import type { Lease, Timer } from '@samsa/base'
+import {
+  ErrorCode,
+  saslAuthenticateResponse,
+  saslHandshakeApi,
+  saslHandshakeResponse,
+  Writer,
+} from '@samsa/protocol'
+import type { SaslIdentity, SaslServer, SaslStep } from '@samsa/security'
+import { type Authenticator, LOGIN_ORDER } from '../connection/authenticator.ts'
+import type { Connection, ConnectionHost } from '../connection/connection.ts'
+import type { ResponseSlot } from '../connection/response-order.ts'
+import {
+  type Asked,
+  type LoginRequest,
+  readLoginRequest,
+  type Reply,
+  responseTo,
+} from './login-frames.ts'
+import type { SaslListener } from './sasl-listener.ts'
+
+interface Exchange {
+  readonly mechanism: string
+  readonly server: SaslServer
+  readonly sessionMsMax: number
+  /** After SaslHandshake v0 the frames are tokens, without headers. */
+  readonly isBare: boolean
+}
+
+interface Session {
+  readonly mechanism: string
+  /** Monotonic; infinite where it never ends. */
+  readonly endsAtMs: number
+}
+
+/** One token of the client, on its way to an answer. */
+interface Round {
+  readonly exchange: Exchange
+  readonly slot: ResponseSlot
+  /** Undefined for a bare token. */
+  readonly asked: Asked | undefined
+}
+
+/** Kafka's: a handshake that follows sooner is answered with ILLEGAL_SASL_STATE. */
+const REAUTHENTICATION_INTERVAL_MS_MIN = 1000
+
+/** What makes the authenticators of one listener. */
+export function saslAuthenticators(
+  listener: SaslListener,
+): NonNullable<ConnectionHost['authenticatorOf']> {
+  const writer = new Writer()
+  return (connection, host) => new SaslAuthenticator(listener, connection, host, writer)
+}
+
+/**
+ * The logins of one connection (KIP-43, KIP-152, KIP-368). Their answers take their places in the order of
+ * responses, so requests may be in flight before a login and pipelined behind it.
+ *
+ * | session | exchange | takes                           | anything else                      |
+ * | ------- | -------- | ------------------------------- | ---------------------------------- |
+ * | none    | none     | ApiVersions once, SaslHandshake | closes                             |
+ * | any     | running  | SaslAuthenticate, or its tokens | ILLEGAL_SASL_STATE, closes         |
+ * | endless | none     | –                               | goes to the dispatcher             |
+ * | ends    | none     | SaslHandshake                   | the same; closes once it has ended |
+ */
+class SaslAuthenticator implements Authenticator {
+  readonly #listener: SaslListener
+  readonly #connection: Connection
+  readonly #host: ConnectionHost
+  readonly #writer: Writer
+  #session: Session | undefined
+  #exchange: Exchange | undefined
+  #knowsVersions: boolean
+  #hasFailed: boolean
+  /** When the last re-authentication began, and when the last frame was taken; monotonic. */
+  #renewedMs: number
+  #takenMs: number
+  /** The deadline of a login, or the delay of its failure. */
+  #timer: Timer | undefined
+
+  constructor(
+    listener: SaslListener,
+    connection: Connection,
+    host: ConnectionHost,
+    writer: Writer,
+  ) {
+    this.#listener = listener
+    this.#connection = connection
+    this.#host = host
+    this.#writer = writer
+    this.#session = undefined
+    this.#exchange = undefined
+    this.#knowsVersions = false
+    this.#hasFailed = false
+    this.#renewedMs = -Infinity
+    this.#takenMs = 0
+    this.#timer = undefined
+    connection.limitFrames(listener.frameBytesMax)
+    this.#setDeadline()
+  }
+
+  claims(apiKey: number): boolean {
+    const session = this.#session
+    if (session === undefined || this.#exchange !== undefined) return true
+    if (session.endsAtMs === Infinity) return false
+    const nowMs = this.#host.clock.monotonicMs()
+    return nowMs > session.endsAtMs || (apiKey === saslHandshakeApi.key && this.#mayRenew(nowMs))
+  }
+
+  take(frame: Lease, slot: ResponseSlot): void {
+    this.#takenMs = this.#host.clock.monotonicMs()
+    const exchange = this.#exchange
+    const request = exchange?.isBare === true ? undefined : readLoginRequest(frame.bytes)
+    if (request?.kind === 'versions' && !this.#knowsVersions) {
+      this.#knowsVersions = !request.isRefused
+      return this.#host.admit(this.#connection, frame, slot)
+    }
+    try {
+      if (exchange === undefined) this.#expectHandshake(request, slot)
+      else if (exchange.isBare) this.#evaluate({ exchange, slot, asked: undefined }, frame.bytes)
+      else this.#expectToken(exchange, request, slot)
+    } catch (error) {
+      this.#crashed(error as Error)
+    } finally {
+      frame.release()
+    }
+  }
+
+  close(): void {
+    this.#timer?.cancel()
+  }
+
+  #mayRenew(nowMs: number): boolean {
+    return nowMs - this.#renewedMs >= REAUTHENTICATION_INTERVAL_MS_MIN
+  }
+
+  #expectHandshake(request: LoginRequest | undefined, slot: ResponseSlot): void {
+    if (request?.kind === 'handshake' && this.#mayRenew(this.#takenMs)) {
+      return this.#handshake(request.mechanism, request.asked, slot)
+    }
+    if (this.#session === undefined) {
+      const what = request?.asked.api.name ?? 'a malformed request'
+      this.#report(`${what} came before a login: check the client's security.protocol`)
+    } else this.#listener.observer.expired()
+    this.#connection.closeInOrder('a request outside a SASL session', slot)
+  }
+
+  #handshake(mechanism: string, asked: Asked, slot: ResponseSlot): void {
+    const offers = this.#listener.offers()
+    const reply = (errorCode: number): Reply =>
+      responseTo(asked, saslHandshakeResponse({ errorCode, mechanisms: [...offers.keys()] }))
+    const offer = offers.get(mechanism)
+    if (offer === undefined) {
+      return this.#fail(
+        "the client's mechanism is not enabled",
+        slot,
+        reply(ErrorCode.UNSUPPORTED_SASL_MECHANISM),
+      )
+    }
+    const { begin, sessionMsMax } = offer
+    const exchange = { mechanism, server: begin(), sessionMsMax, isBare: asked.version === 0 }
+    this.#exchange = exchange
+    this.#knowsVersions = true
+    if (this.#session === undefined) return this.#send(slot, reply(ErrorCode.NONE))
+    this.#renewedMs = this.#takenMs
+    this.#connection.limitFrames(this.#listener.frameBytesMax)
+    // This answer may wait minutes behind that of a JoinGroup: the client's time runs once it has left.
+    this.#send(slot, reply(ErrorCode.NONE), () => {
+      if (this.#exchange === exchange && !this.#hasFailed) this.#setDeadline()
+    })
+  }
+
+  #expectToken(exchange: Exchange, request: LoginRequest | undefined, slot: ResponseSlot): void {
+    if (request === undefined) return this.#fail('a malformed request', slot, undefined)
+    const { asked } = request
+    if (request.kind === 'authenticate')
+      return this.#evaluate({ exchange, slot, asked }, request.token)
+    const refusal = asked.api.refusal(ErrorCode.ILLEGAL_SASL_STATE, asked.version)
+    this.#fail(`${asked.api.name} came during a login`, slot, responseTo(asked, refusal))
+  }
+
+  #evaluate(round: Round, token: Uint8Array): void {
+    const { mechanism, server } = round.exchange
+    if (this.#session !== undefined && this.#session.mechanism !== mechanism) {
+      return this.#refuse(round, `the session began with ${this.#session.mechanism}`)
+    }
+    const step = server.evaluate(token)
+    if (!(step instanceof Promise)) return this.#proceed(round, step)
+    const connection = this.#connection
+    connection.holdReading()
+    step
+      .then((known) => {
+        if (connection.isOpen) this.#proceed(round, known)
+        connection.releaseReading()
+      })
+      .catch((error: Error) => this.#crashed(error))
+  }
+
+  #proceed(round: Round, step: SaslStep): void {
+    if (step.kind === 'failed') this.#refuse(round, step.reason)
+    else if (step.kind === 'challenge') this.#sendToken(round, step.message, 0)
+    else this.#complete(round, step.identity, step.message)
+  }
+
+  #complete(round: Round, identity: SaslIdentity, message: Uint8Array): void {
+    const { expiresAtMs = Infinity, isTokenAuthenticated = false, name } = identity
+    const { mechanism, sessionMsMax } = round.exchange
+    const { clock } = this.#host
+    const connection = this.#connection
+    const lifetimeMs = Math.min(
+      Math.floor(expiresAtMs - clock.wallMs()),
+      sessionMsMax > 0 ? sessionMsMax : Infinity,
+    )
+    if (lifetimeMs <= 0) return this.#refuse(round, `the credential of ${name} has expired`)
+    if (this.#session !== undefined && name !== connection.principal.name) {
+      return this.#refuse(
+        round,
+        `${name} cannot take over a session of ${connection.principal.name}`,
+      )
+    }
+    const { observer } = this.#listener
+    const nowMs = clock.monotonicMs()
+    if (this.#session === undefined) observer.authenticated((round.asked?.version ?? 0) > 0)
+    else observer.reauthenticated(nowMs - this.#renewedMs)
+    this.#timer?.cancel()
+    this.#exchange = undefined
+    this.#session = { mechanism, endsAtMs: nowMs + lifetimeMs }
+    connection.principal = { type: 'User', name, isTokenAuthenticated }
+    connection.limitFrames(Infinity)
+    this.#sendToken(round, message, Number.isSafeInteger(lifetimeMs) ? lifetimeMs : 0)
+  }
+
+  #sendToken({ asked, slot }: Round, authBytes: Uint8Array, sessionLifetimeMs: number): void {
+    if (asked === undefined) return this.#send(slot, (writer) => writer.encoded(authBytes))
+    this.#send(slot, responseTo(asked, saslAuthenticateResponse({ authBytes, sessionLifetimeMs })))
+  }
+
+  /** The client reads the same words whatever the reason. */
+  #refuse({ asked, exchange: { mechanism, server }, slot }: Round, reason: string): void {
+    const during = this.#session === undefined ? 'authentication' : 're-authentication'
+    const response = saslAuthenticateResponse({
+      errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED,
+      errorMessage:
+        server.failureText ??
+        `Authentication failed during ${during} due to invalid credentials with SASL mechanism ${mechanism}`,
+    })
+    this.#fail(`${mechanism}: ${reason}`, slot, asked && responseTo(asked, response))
+  }
+
+  /** The delay counts from when the frame was taken, so it hides how long the checks took. */
+  #fail(reason: string, slot: ResponseSlot, reply: Reply | undefined): void {
+    this.#report(reason)
+    this.#connection.holdReading()
+    const leftMs = this.#takenMs + this.#listener.failureDelayMs - this.#host.clock.monotonicMs()
+    this.#setTimer(Math.max(0, Math.ceil(leftMs)), () => {
+      if (reply !== undefined) this.#send(slot, reply)
+      this.#connection.closeInOrder('a failed login', reply === undefined ? slot : undefined)
+    })
+  }
+
+  #report(reason: string): void {
+    this.#hasFailed = true
+    this.#listener.observer.failed(
+      this.#connection.remote.host,
+      reason,
+      this.#session !== undefined,
+    )
+  }
+
+  #setDeadline(): void {
+    const { loginMsMax } = this.#listener
+    this.#setTimer(loginMsMax, () => {
+      const reason = `no login within ${loginMsMax} ms`
+      this.#report(reason)
+      this.#connection.close(reason)
+    })
+  }
+
+  #setTimer(delayMs: number, callback: () => void): void {
+    this.#timer?.cancel()
+    if (this.#connection.isOpen) this.#timer = this.#host.clock.setTimer(delayMs, callback)
+  }
+
+  #send(slot: ResponseSlot, reply: Reply, onSent: () => void = () => {}): void {
+    const writer = this.#writer
+    try {
+      writer.beginFrame()
+      reply(writer)
+    } catch (error) {
+      writer.reset()
+      return this.#crashed(error as Error)
+    }
+    const { sizeBytes } = writer
+    this.#connection.respond(
+      slot,
+      saslHandshakeApi.key,
+      LOGIN_ORDER,
+      writer.finishPieces(),
+      sizeBytes,
+      onSent,
+    )
+  }
+
+  /** A bug of ours ends the connection, not the node. */
+  #crashed({ message, stack }: Error): void {
+    this.#host.logger.log('error', 'SASL failed, its connection is closed', {
+      error: stack ?? message,
+    })
+    this.#connection.close('an internal error')
+  }
+}

@@ -1,0 +1,84 @@
+import { SecurityConfigError } from '../../security-config-error.ts'
+
+const controls: Readonly<Record<string, string>> = {
+  a: '\u0007',
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
+}
+
+/** As Java's StreamTokenizer does: C's escapes and octal ones; any other character stands for itself. */
+function unescaped(quoted: string): string {
+  return quoted.replaceAll(
+    /\\(?:([0-3][0-7]{2}|[0-7]{1,2})|(.))/gs,
+    (_, octal: string | undefined, character: string) =>
+      octal === undefined
+        ? (controls[character] ?? character)
+        : String.fromCharCode(Number.parseInt(octal, 8)),
+  )
+}
+
+/** Reads JAAS text. Its errors say where and never what: any word may be a part of a password. */
+export class JaasTokens {
+  readonly #text: string
+  readonly #key: string
+  #at: number
+
+  /** `key`: the property that errors name. */
+  constructor(text: string, key: string) {
+    this.#text = text
+    this.#key = key
+    this.#at = 0
+    this.#skipBlanks()
+  }
+
+  get isAtEnd(): boolean {
+    return this.#at === this.#text.length
+  }
+
+  /** Takes the sign where it comes next. */
+  takes(sign: string): boolean {
+    if (this.#text[this.#at] !== sign) return false
+    this.#at++
+    this.#skipBlanks()
+    return true
+  }
+
+  expect(sign: string): void {
+    if (!this.takes(sign)) throw this.#lacks(`'${sign}'`)
+  }
+
+  /** A word, or text in quotes. */
+  word(what: string, form: RegExp = /[^\s"'=;{}/]+/y): string {
+    const quoted = this.#match(/"(?:[^"\\\r\n]|\\.)*"|'(?:[^'\\\r\n]|\\.)*'/sy)
+    const word = quoted === undefined ? this.#match(form) : unescaped(quoted.slice(1, -1))
+    if (word === undefined) throw this.#lacks(what)
+    this.#skipBlanks()
+    return word
+  }
+
+  #lacks(what: string): SecurityConfigError {
+    const lines = this.#text.slice(0, this.#at).split('\n')
+    const place = this.isAtEnd
+      ? 'its end'
+      : `line ${lines.length}, column ${lines.at(-1)!.length + 1}`
+    return new SecurityConfigError(
+      this.#key,
+      `the JAAS text lacks ${what} at ${place}; an entry reads: LoginModule required name="value";`,
+    )
+  }
+
+  #skipBlanks(): void {
+    this.#match(/(?:\s+|\/\/[^\r\n]*|\/\*.*?\*\/)*/sy)
+  }
+
+  #match(pattern: RegExp): string | undefined {
+    pattern.lastIndex = this.#at
+    const found = pattern.exec(this.#text)?.[0]
+    this.#at += found?.length ?? 0
+    return found
+  }
+}

@@ -1,0 +1,78 @@
+// Kafka's configuration selects behaviour by the names of Java classes. These are the ones that are built in.
+import { SecurityConfigError } from '../security-config-error.ts'
+import type { SecurityProperties } from '../security-properties.ts'
+import type { JaasEntry } from './jaas/parse-jaas.ts'
+
+export type MechanismName = 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512' | 'OAUTHBEARER'
+
+const PACKAGE = 'org.apache.kafka.common.security.'
+
+export const loginModules: Readonly<Record<MechanismName, string>> = {
+  PLAIN: `${PACKAGE}plain.PlainLoginModule`,
+  'SCRAM-SHA-256': `${PACKAGE}scram.ScramLoginModule`,
+  'SCRAM-SHA-512': `${PACKAGE}scram.ScramLoginModule`,
+  OAUTHBEARER: `${PACKAGE}oauthbearer.OAuthBearerLoginModule`,
+}
+
+/** By key, below `PACKAGE`. */
+const classes: Readonly<Record<string, readonly string[]>> = {
+  'sasl.server.callback.handler.class': [
+    'plain.internals.PlainServerCallbackHandler',
+    'scram.internals.ScramServerCallbackHandler',
+    'oauthbearer.OAuthBearerValidatorCallbackHandler',
+    'oauthbearer.secured.OAuthBearerValidatorCallbackHandler',
+    'oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler',
+  ],
+  'sasl.login.callback.handler.class': [
+    'oauthbearer.OAuthBearerLoginCallbackHandler',
+    'oauthbearer.secured.OAuthBearerLoginCallbackHandler',
+    'oauthbearer.internals.unsecured.OAuthBearerUnsecuredLoginCallbackHandler',
+  ],
+  'sasl.client.callback.handler.class': [
+    'authenticator.SaslClientCallbackHandler',
+    'oauthbearer.internals.OAuthBearerSaslClientCallbackHandler',
+  ],
+  'sasl.login.class': [
+    'authenticator.DefaultLogin',
+    'oauthbearer.internals.OAuthBearerRefreshingLogin',
+  ],
+  'sasl.oauthbearer.jwt.retriever.class': [
+    'oauthbearer.DefaultJwtRetriever',
+    'oauthbearer.ClientCredentialsJwtRetriever',
+    'oauthbearer.FileJwtRetriever',
+  ],
+  'sasl.oauthbearer.jwt.validator.class': [
+    'oauthbearer.DefaultJwtValidator',
+    'oauthbearer.BrokerJwtValidator',
+  ],
+}
+
+const CHOICE = 'use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER'
+
+/** `given` is undefined where the key is not set. Throws `SecurityConfigError`, as the others here do. */
+export function mechanismNamed(given: string | undefined, key: string): MechanismName {
+  const name = given?.trim() ?? 'GSSAPI'
+  if (Object.hasOwn(loginModules, name)) return name as MechanismName
+  if (name !== 'GSSAPI')
+    throw new SecurityConfigError(key, `'${name}' is no SASL mechanism; ${CHOICE}.`)
+  const kerberos = given === undefined ? 'its default, GSSAPI (Kerberos),' : 'GSSAPI (Kerberos)'
+  throw new SecurityConfigError(key, `${kerberos} is not supported; ${CHOICE}.`)
+}
+
+export function checkLoginModule({ key, module }: JaasEntry): void {
+  const known = new Set(Object.values(loginModules))
+  if (known.has(module)) return
+  const complaint = module.endsWith('.Krb5LoginModule')
+    ? `Kerberos is not supported; ${CHOICE}.`
+    : `the login module ${module} is not built in, and no Java classes are loaded; use one of ${[...known].join(', ')}.`
+  throw new SecurityConfigError(key, complaint)
+}
+
+export function checkClasses(properties: SecurityProperties): void {
+  for (const [key, known] of Object.entries(classes)) {
+    const name = properties.get(key)?.trim()
+    if (!name || known.some((own) => PACKAGE + own === name)) continue
+    const complaint = `${name} is not built in, and no Java classes are loaded; remove the key.`
+    throw new SecurityConfigError(properties.nameOf(key), complaint)
+  }
+}

@@ -1,0 +1,61 @@
+import { SecurityConfigError } from '../security-config-error.ts'
+import type { SecurityProperties } from '../security-properties.ts'
+import { type JaasEntry, parseJaasValue } from './jaas/parse-jaas.ts'
+import {
+  checkClasses,
+  checkLoginModule,
+  loginModules,
+  type MechanismName,
+} from './kafka-classes.ts'
+
+export const JAAS_KEY = 'sasl.jaas.config'
+
+/** All that is configured for one mechanism, of a client or of a listener. */
+export interface MechanismConfig {
+  readonly mechanism: MechanismName
+  readonly properties: SecurityProperties
+  /** Its login module; one without options where none is given. */
+  readonly jaas: JaasEntry
+}
+
+/** `section`: of a JAAS file, which counts where `sasl.jaas.config` is not set. Throws `SecurityConfigError`. */
+export function readMechanismConfig(
+  mechanism: MechanismName,
+  properties: SecurityProperties,
+  section: readonly JaasEntry[] = [],
+): MechanismConfig {
+  checkClasses(properties)
+  const [text, key] = [properties.get(JAAS_KEY), properties.nameOf(JAAS_KEY)]
+  const entries = text === undefined ? section : [parseJaasValue(text, key)]
+  for (const entry of entries) checkLoginModule(entry)
+  const module = loginModules[mechanism]
+  const own = entries.filter((entry) => entry.module === module)
+  // Java takes a user name and password from any module, and people rely on that.
+  const [first = entries[0] ?? { module, options: new Map(), key }, ...others] = own
+  const options = new Map([...others.toReversed(), first].flatMap((entry) => [...entry.options]))
+  return { mechanism, properties, jaas: { ...first, options } }
+}
+
+/** On a listener, `MECHANISM.key` wins over `key`; a JAAS value counts with that prefix only. */
+export function mechanismProperties(
+  listener: SecurityProperties,
+  mechanism: MechanismName,
+): SecurityProperties {
+  const keyFor = (key: string): string => {
+    const prefixed = `${mechanism.toLowerCase()}.${key}`
+    return key === JAAS_KEY || listener.get(prefixed) !== undefined ? prefixed : key
+  }
+  return { get: (key) => listener.get(keyFor(key)), nameOf: (key) => listener.nameOf(keyFor(key)) }
+}
+
+export function numberOf(properties: SecurityProperties, key: string, otherwise: number): number {
+  const value = Number(properties.get(key)?.trim() || otherwise)
+  if (Number.isFinite(value)) return value
+  throw new SecurityConfigError(properties.nameOf(key), 'it has to be a number.')
+}
+
+/** The options whose names begin with `prefix`, by the rest of their names. */
+export function optionsBelow({ options }: JaasEntry, prefix: string): Map<string, string> {
+  const below = [...options].filter(([name]) => name.startsWith(prefix))
+  return new Map(below.map(([name, value]) => [name.slice(prefix.length), value]))
+}

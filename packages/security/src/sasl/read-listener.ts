@@ -1,0 +1,70 @@
+import type { Logger } from '@samsa/base'
+import { SecurityConfigError } from '../security-config-error.ts'
+import type { SecurityProperties } from '../security-properties.ts'
+import type { JaasEntry } from './jaas/parse-jaas.ts'
+import { loginModules, mechanismNamed, type MechanismName } from './kafka-classes.ts'
+import {
+  type MechanismConfig,
+  mechanismProperties,
+  numberOf,
+  optionsBelow,
+  readMechanismConfig,
+} from './mechanism-config.ts'
+import { plainServer } from './plain.ts'
+import type { SaslEnvironment } from './sasl-environment.ts'
+import type { SaslServer } from './sasl-server.ts'
+import { scramMechanisms } from './scram/scram-credential.ts'
+import { type ScramAccounts, ScramServer } from './scram/scram-server.ts'
+
+export interface SaslServerEnvironment extends SaslEnvironment {
+  readonly accounts: ScramAccounts
+  readonly logger: Pick<Logger, 'log'>
+}
+
+/** A mechanism of a listener whose configuration was found good. */
+export interface EnabledMechanism {
+  readonly name: MechanismName
+  /** `connections.max.reauth.ms`; 0 or less for no limit. */
+  readonly sessionMsMax: number
+  /** Returns what begins an exchange. */
+  readonly serve: (environment: SaslServerEnvironment) => () => SaslServer
+}
+
+/** Pure. `section`: the listener's in a JAAS file. Throws `SecurityConfigError`. */
+export function readEnabledMechanisms(
+  listener: SecurityProperties,
+  section: readonly JaasEntry[] | undefined,
+): EnabledMechanism[] {
+  const key = 'sasl.enabled.mechanisms'
+  const given = listener.get(key)?.split(',') ?? [undefined]
+  const names = new Set(given.map((name) => mechanismNamed(name, listener.nameOf(key))))
+  return [...names].map((name) => {
+    const properties = mechanismProperties(listener, name)
+    return {
+      name,
+      sessionMsMax: numberOf(properties, 'connections.max.reauth.ms', 0),
+      serve: servingOf(readMechanismConfig(name, properties, section)),
+    }
+  })
+}
+
+function servingOf(config: MechanismConfig): EnabledMechanism['serve'] {
+  const { jaas, mechanism } = config
+  if (mechanism === 'OAUTHBEARER')
+    throw new SecurityConfigError(jaas.key, 'OAUTHBEARER is not built yet.')
+  const scram = scramMechanisms.find(({ name }) => name === mechanism)
+  if (scram !== undefined)
+    return ({ accounts, random }) =>
+      () =>
+        new ScramServer(scram, accounts, random)
+  const passwords = optionsBelow(jaas, 'user_')
+  if (jaas.module !== loginModules.PLAIN || passwords.size === 0) {
+    const example = `${loginModules.PLAIN} required user_NAME="PASSWORD";`
+    throw new SecurityConfigError(
+      jaas.key,
+      `PLAIN is enabled and has no users; list them: ${example}`,
+    )
+  }
+  const server = plainServer(passwords)
+  return () => () => server
+}

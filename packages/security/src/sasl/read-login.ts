@@ -1,0 +1,38 @@
+import type { SaslLogin } from '../client-security.ts'
+import { SecurityConfigError } from '../security-config-error.ts'
+import type { SecurityProperties } from '../security-properties.ts'
+import { loginModules, mechanismNamed } from './kafka-classes.ts'
+import { type MechanismConfig, readMechanismConfig } from './mechanism-config.ts'
+import { plainLogin } from './plain.ts'
+import type { SaslEnvironment } from './sasl-environment.ts'
+import { scramMechanisms } from './scram/scram-credential.ts'
+import { ScramLogin } from './scram/scram-login.ts'
+
+/** A client's login from `sasl.mechanism`, `sasl.jaas.config` and their like. Throws `SecurityConfigError`. */
+export function readSaslLogin(
+  properties: SecurityProperties,
+  environment: SaslEnvironment,
+): SaslLogin {
+  const key = 'sasl.mechanism'
+  const mechanism = mechanismNamed(properties.get(key), properties.nameOf(key))
+  return saslLoginOf(readMechanismConfig(mechanism, properties), environment)
+}
+
+/** Throws `SecurityConfigError`. */
+export function saslLoginOf(config: MechanismConfig, environment: SaslEnvironment): SaslLogin {
+  const { jaas, mechanism } = config
+  if (mechanism === 'OAUTHBEARER')
+    throw new SecurityConfigError(jaas.key, 'OAUTHBEARER is not built yet.')
+  const [username, password] = [jaas.options.get('username'), jaas.options.get('password')]
+  if (!username || !password) {
+    const example = `${loginModules[mechanism]} required username="…" password="…";`
+    throw new SecurityConfigError(
+      jaas.key,
+      `a login with ${mechanism} needs a user name and a password: ${example}`,
+    )
+  }
+  const scram = scramMechanisms.find(({ name }) => name === mechanism)
+  if (scram === undefined) return plainLogin(username, password)
+  const isToken = jaas.options.get('tokenauth')?.toLowerCase() === 'true'
+  return new ScramLogin(scram, { username, password, isToken }, environment.random)
+}

@@ -1,0 +1,95 @@
+import { createHash, timingSafeEqual } from 'node:crypto'
+import type { Random } from '@samsa/base'
+import { failed, type SaslIdentity, type SaslServer, type SaslStep } from '../sasl-server.ts'
+import { textOf } from '../sasl-text.ts'
+import {
+  SCRAM_ITERATIONS_MIN,
+  type ScramCredential,
+  type ScramMechanism,
+} from './scram-credential.ts'
+import {
+  type ClientFirst,
+  hmac,
+  newNonce,
+  parseClientFinal,
+  parseClientFirst,
+  xor,
+} from './scram-messages.ts'
+
+/** What a name stands for. A name that cannot log in gets one too, so that its exchange looks like any other. */
+export interface ScramAccount {
+  readonly salt: Uint8Array
+  readonly iterations: number
+  /** Undefined where the name cannot log in. */
+  readonly identity: SaslIdentity | undefined
+  keys(): Pick<ScramCredential, 'storedKey' | 'serverKey'>
+}
+
+export interface ScramAccounts {
+  user(mechanism: ScramMechanism, name: string): ScramAccount
+  token(mechanism: ScramMechanism, tokenId: string): ScramAccount
+}
+
+interface Challenge {
+  readonly first: ClientFirst
+  readonly account: ScramAccount
+  readonly nonce: string
+  readonly text: string
+}
+
+/** One SCRAM exchange (RFC 5802): a challenge with salt and nonce, then the client's proof. */
+export class ScramServer implements SaslServer {
+  readonly #mechanism: ScramMechanism
+  readonly #accounts: ScramAccounts
+  readonly #random: Random
+  #challenge: Challenge | undefined
+
+  constructor(mechanism: ScramMechanism, accounts: ScramAccounts, random: Random) {
+    this.#mechanism = mechanism
+    this.#accounts = accounts
+    this.#random = random
+    this.#challenge = undefined
+  }
+
+  evaluate(message: Uint8Array): SaslStep {
+    const text = textOf(message)
+    return this.#challenge === undefined ? this.#begin(text) : this.#verify(text, this.#challenge)
+  }
+
+  #begin(message: string): SaslStep {
+    const first = parseClientFirst(message)
+    if (first === undefined) return failed('malformed first message')
+    const account = first.isToken
+      ? this.#accounts.token(this.#mechanism, first.name)
+      : this.#accounts.user(this.#mechanism, first.name)
+    const nonce = first.nonce + newNonce(this.#random)
+    const text = `r=${nonce},s=${textOf(account.salt, 'base64')},i=${account.iterations}`
+    this.#challenge = { first, account, nonce, text }
+    return { kind: 'challenge', message: Buffer.from(text) }
+  }
+
+  #verify(message: string, { account, first, nonce, text }: Challenge): SaslStep {
+    const mechanism = this.#mechanism
+    const final = parseClientFinal(message)
+    if (final?.header !== first.header || final.proof.length !== mechanism.hashBytes) {
+      return failed('malformed final message')
+    }
+    if (final.nonce === first.nonce + nonce) {
+      return failed('the client repeats its nonce, as librdkafka before 2.6.1 does: upgrade it')
+    }
+    if (final.nonce !== nonce) return failed('the nonce is not that of this exchange')
+    const { serverKey, storedKey } = account.keys()
+    const signed = `${first.bare},${text},${final.withoutProof}`
+    const clientKey = xor(final.proof, hmac(mechanism, storedKey, signed))
+    const proved = createHash(mechanism.hash).update(clientKey).digest()
+    const isProved = proved.length === storedKey.length && timingSafeEqual(proved, storedKey)
+    const { identity } = account
+    if (identity === undefined) return failed(first.isToken ? 'unknown token' : 'unknown user')
+    if (!isProved) return failed(`wrong password for ${first.name}`)
+    if (account.iterations < SCRAM_ITERATIONS_MIN) {
+      return failed(`the credential of ${first.name} has too few iterations: set it again`)
+    }
+    const signature = textOf(hmac(mechanism, serverKey, signed), 'base64')
+    return { kind: 'complete', message: Buffer.from(`v=${signature}`), identity }
+  }
+}
