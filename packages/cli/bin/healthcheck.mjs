@@ -17,9 +17,14 @@ function end(exitCode, what) {
 /** The node writes its addresses there once it serves; undefined before. */
 function addressIn(readyFile) {
   try {
-    const [first] = Object.values(JSON.parse(readFileSync(readyFile, 'utf8')).listeners)
+    const { listeners, tlsListeners = [] } = JSON.parse(readFileSync(readyFile, 'utf8'))
+    const [[name, first]] = Object.entries(listeners)
     const [, host, port] = /^\[?(.*?)\]?:(\d+)$/.exec(first)
-    return { host: ['::', '0.0.0.0'].includes(host) ? 'localhost' : host, port: Number(port) }
+    return {
+      host: ['::', '0.0.0.0'].includes(host) ? 'localhost' : host,
+      port: Number(port),
+      hasTls: tlsListeners.includes(name),
+    }
   } catch {
     return undefined
   }
@@ -55,6 +60,16 @@ function ask(address) {
   socket.setTimeout(answerMsMax, () => end(1, `${where} did not answer in ${answerMsMax} ms`))
 }
 
+/** A handshake may need a certificate. So it hangs up at once: a node that is at work then hangs up too. */
+function knock(address) {
+  const where = `${address.host}:${address.port}`
+  const socket = connect(address, () => socket.end().resume())
+  socket.on('error', ({ message }) => end(1, message))
+  socket.on('end', () => end(0, `${where} answers`))
+  socket.setTimeout(answerMsMax, () => end(1, `${where} did not answer in ${answerMsMax} ms`))
+}
+
 const address = addressIn(process.argv[2])
 if (address === undefined) askWhy()
+else if (address.hasTls) knock(address)
 else ask(address)

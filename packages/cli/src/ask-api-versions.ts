@@ -1,15 +1,18 @@
-import type { Address } from '@samsa/base'
 import { NodeClock, NodeNet } from '@samsa/base/node'
+import type { RunningNode, StaticConfig } from '@samsa/broker'
 import { ClientConnection } from '@samsa/client/connection'
+import { dialAddress } from './client-listener.ts'
 
 const ANSWER_MS_MAX = 10_000
 const ANSWER_BYTES_MAX = 1024 * 1024
 
 /**
  * Asks a node for its ApiVersions as any client would: it is ready when it answers. Rejects with
- * `ClientError`.
+ * `ClientError`. A TLS listener is not asked: it may want a certificate that only its clients have.
  */
-export async function askApiVersions(address: Address): Promise<void> {
+export async function askApiVersions(node: RunningNode, config: StaticConfig): Promise<void> {
+  const address = dialAddress(node, config)
+  if (address === undefined) return
   const connection = await ClientConnection.open(address, {
     net: new NodeNet(),
     clock: new NodeClock(),

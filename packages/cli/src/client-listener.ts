@@ -8,12 +8,19 @@ function clientEndpoint(config: StaticConfig): StaticConfig['listeners'][number]
   return config.listeners.find(({ isController }) => !isController)
 }
 
-/** Where this process reaches the node; wildcards are reached over loopback. */
-export function dialAddress(node: RunningNode, config: StaticConfig): Address {
-  const endpoint = clientEndpoint(config)
-  const [first] = node.addresses.values()
-  const address = (endpoint && node.addresses.get(endpoint.name)) ?? first
+/** Names of the listeners that answer nothing before a TLS handshake. */
+export function tlsListeners({ listeners }: StaticConfig): string[] {
+  return listeners
+    .filter(({ securityProtocol }) => securityProtocol.endsWith('SSL'))
+    .map(({ name }) => name)
+}
+
+/** Where this process reaches the node; wildcards are reached over loopback. Undefined where that takes TLS. */
+export function dialAddress(node: RunningNode, config: StaticConfig): Address | undefined {
+  const name = (clientEndpoint(config) ?? config.listeners[0])?.name ?? ''
+  const address = node.addresses.get(name)
   if (address === undefined) throw new Error('the node has no listener')
+  if (tlsListeners(config).includes(name)) return undefined
   return wildcards.includes(address.host) ? { host: '127.0.0.1', port: address.port } : address
 }
 

@@ -14,7 +14,6 @@ import {
   startNodeThread,
   votersKnownIn,
 } from '@samsa/broker/server'
-import { dialAddress } from './client-listener.ts'
 import { askApiVersions } from './ask-api-versions.ts'
 import { CommandError } from './command-error.ts'
 import { checkedConfig, configOf } from './config-of.ts'
@@ -86,7 +85,7 @@ export class DevCluster implements Running {
       await new DevCluster(nodes, configs).stop()
       throw givingUp.signal.reason
     }
-    await Promise.all(nodes.map((node, at) => askApiVersions(dialAddress(node, configs[at]!))))
+    await Promise.all(nodes.map((node, at) => askApiVersions(node, configs[at]!)))
     return new DevCluster(nodes, configs)
   }
 

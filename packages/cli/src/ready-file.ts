@@ -1,7 +1,8 @@
 import { access, constants, rename, stat, unlink, writeFile } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { addressText } from '@samsa/base'
-import type { RunningNode } from '@samsa/broker'
+import type { RunningNode, StaticConfig } from '@samsa/broker'
+import { tlsListeners } from './client-listener.ts'
 import { isNotFound, systemError } from './system-error.ts'
 
 interface ReadyCluster {
@@ -36,12 +37,19 @@ export class ReadyFile {
 
   /**
    * pid, nodeId, clusterId, listeners by name, http where that is on, dataDirs and startupMs (since the
-   * process began); of a cluster also bootstrap and nodes.
+   * process began); tlsListeners where there are any; of a cluster also bootstrap and nodes.
    * Written beside and renamed, so that whoever sees the file sees all of it.
    */
-  async write(node: RunningNode, startupMs: number, cluster?: ReadyCluster): Promise<void> {
+  async write(
+    node: RunningNode,
+    config: StaticConfig,
+    startupMs: number,
+    cluster?: ReadyCluster,
+  ): Promise<void> {
     const all = cluster && { bootstrap: cluster.bootstrap, nodes: cluster.nodes.map(described) }
-    const content = { pid: process.pid, ...described(node), startupMs, ...all }
+    const secured = tlsListeners(config)
+    const tls = secured.length > 0 && { tlsListeners: secured }
+    const content = { pid: process.pid, ...described(node), ...tls, startupMs, ...all }
     const draft = `${this.#path}.${process.pid}.tmp`
     await this.#attempt(async () => {
       await writeFile(draft, `${JSON.stringify(content)}\n`)

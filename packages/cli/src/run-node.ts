@@ -2,7 +2,6 @@ import type { Logger } from '@samsa/base'
 import type { RunningNode, StaticConfig } from '@samsa/broker'
 import { startRealNode } from '@samsa/broker/server'
 import { askApiVersions } from './ask-api-versions.ts'
-import { dialAddress } from './client-listener.ts'
 import type { ReadyFile } from './ready-file.ts'
 import { runUntilStopped } from './run-until-stopped.ts'
 import { startFailure } from './start-failure.ts'
@@ -35,9 +34,9 @@ export function runNode(options: RunNodeOptions): Promise<number> {
       }
     },
     async onReady(node) {
-      await askApiVersions(dialAddress(node, config))
+      await askApiVersions(node, config)
       const startupMs = Math.round(performance.now())
-      await readyFile?.write(node, startupMs)
+      await readyFile?.write(node, config, startupMs)
       options.onReady(node, startupMs)
     },
     async onEnded() {

@@ -108,7 +108,7 @@ async function runCluster(options: ClusterOptions): Promise<number> {
     start: (signal) => DevCluster.start({ ...options, overrides }, signal),
     async onReady(cluster) {
       const startupMs = Math.round(performance.now())
-      await readyFile?.write(cluster.nodes[0]!, startupMs, cluster)
+      await readyFile?.write(cluster.nodes[0]!, cluster.configs[0]!, startupMs, cluster)
       process.stdout.write(clusterGreeting(cluster, folder, startupMs))
     },
     async onEnded() {
