@@ -70,7 +70,6 @@ const absent = `
 | \`kafka_server_raftmetrics_election_latency_avg\` | not measured yet |
 | \`kafka_server_raftchannelmetrics_…\`, \`kafka_server_raftmetrics_fetch_records_rate\` with several voters | not counted yet |
 | \`kafka_coordinator_transaction_…\` | transactions |
-| \`kafka_network_requestmetrics_throttletimems\` | quotas |
 | \`…_count_total\` | the JMX exporter from 1.0 on, for what earlier ones call \`…_count\`, as Samsa does |
 `
 

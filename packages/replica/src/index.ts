@@ -7,7 +7,12 @@ export {
 } from './fetch/fetch-limits.ts'
 export { createFetchSessions, FetchSessionCache } from './fetch/fetch-session-cache.ts'
 export type { FetchSessions } from './fetch/fetch-sessions.ts'
-export { READ_COMMITTED, READ_UNCOMMITTED, TOPIC_ID_VERSION } from './fetch/fetch-terms.ts'
+export {
+  READ_COMMITTED,
+  READ_UNCOMMITTED,
+  replicaIdOf,
+  TOPIC_ID_VERSION,
+} from './fetch/fetch-terms.ts'
 export {
   createFollowers,
   type FollowersOptions,

@@ -16,11 +16,21 @@ export interface Peer {
   onClose(callback: () => void): () => void
 }
 
+/** The client's `consumer_byte_rate`. */
+interface FetchQuota {
+  /** Bytes of records that a fetch should read at most. */
+  fetchBytesMax(): number
+  /** Charges the records of an answer; false where they must be withheld. */
+  takeFetched(sizeBytes: number): boolean
+}
+
 /** Who has sent a Produce or Fetch request, as far as replicas have to know. */
 export interface Requester {
   /** Of the request. */
   readonly version: number
   readonly peer: Peer
+  /** Undefined where no quota applies. */
+  readonly quota: FetchQuota | undefined
   /** Whether rights are checked at all, so that they may change between two polls of a session. */
   readonly hasLimitedRights: boolean
   mayRead(topic: TopicResource): boolean

@@ -23,6 +23,10 @@ export class NodeRequester implements Requester {
     return this.#context.services.authorizer.isEnabled
   }
 
+  get quota(): Requester['quota'] {
+    return this.#context.charge
+  }
+
   mayRead(topic: TopicResource): boolean {
     return this.#context.may('read', topic)
   }

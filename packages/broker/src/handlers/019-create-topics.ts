@@ -34,6 +34,7 @@ export const createTopicsHandler: SharedHandler<CreateTopicsRequest, CreateTopic
     }
     const sorted = sortedOut(topics, context)
     const operation = createTopics({
+      quota: context.charge,
       topics: sorted.topics,
       refused: sorted.refused,
       validateOnly,

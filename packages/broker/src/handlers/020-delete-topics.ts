@@ -35,6 +35,7 @@ export const deleteTopicsHandler: SharedHandler<DeleteTopicsRequest, DeleteTopic
     if (request.timeoutMs <= 0) return answer(refusal(asked, ErrorCode.REQUEST_TIMED_OUT))
     const sorted = sortedOut(asked)
     const operation = deleteTopics({
+      quota: context.charge,
       ...sorted,
       accessRefusal: (topic) => accessRefusal(context, topic),
     })

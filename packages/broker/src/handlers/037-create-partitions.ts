@@ -32,6 +32,7 @@ export const createPartitionsHandler: SharedHandler<
     const refused = refusedTopics(request, context)
     const names = new Set(refused.map(({ name }) => name))
     const operation = createPartitions({
+      quota: context.charge,
       topics: request.topics.filter(({ name }) => !names.has(name)),
       validateOnly,
       refused,

@@ -5,6 +5,7 @@ import type { RunningGroupCoordinator } from '@samsa/coordinator'
 import type { NodeMetadata } from '../node/node-metadata.ts'
 import type { RequestMetrics, Server } from '@samsa/network'
 import type { FetchSessionCache, LocalReplicaManager, RunningFollowers } from '@samsa/replica'
+import type { NodeQuotas } from '../quotas/node-quotas.ts'
 import { ControllerTotals } from './controller-totals.ts'
 
 /** Where a node is between its start and its end, in this order. */
@@ -37,6 +38,7 @@ export class WatchedNode {
   metadata: NodeMetadata | undefined
   metadataLog: PartitionLog | undefined
   readonly totals: ControllerTotals
+  quotas: NodeQuotas | undefined
   serving: ServedParts | undefined
   /** Of brokers and controllers, each with its listeners. */
   readonly servers: Server[]
@@ -52,6 +54,7 @@ export class WatchedNode {
     this.metadata = undefined
     this.metadataLog = undefined
     this.totals = new ControllerTotals()
+    this.quotas = undefined
     this.serving = undefined
     this.servers = []
     this.requests = undefined

@@ -145,11 +145,16 @@ export class BrokerServing {
 
   #createListeners(): Listeners {
     const parts = this.#parts
-    const { config, intercept, metadata, nodeId, requests } = parts
+    const { config, intercept, metadata, nodeId, quotas, requests } = parts
     const { apiVersions, table } = servedBy(brokerHandlers, parts)
     const services = { ...this.#services(), apiVersions }
     const forwarder = new EnvelopeForwarder(nodeId, metadata.raft, this.#options.toController)
-    const dispatcher = new Dispatcher(table, services, { metrics: requests, intercept, forwarder })
+    const dispatcher = new Dispatcher(table, services, {
+      metrics: requests,
+      intercept,
+      forwarder,
+      quotas,
+    })
     const endpoints = config.listeners.filter(({ isController }) => !isController)
     return new Listeners(parts, endpoints, dispatcher)
   }

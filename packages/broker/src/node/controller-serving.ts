@@ -20,7 +20,7 @@ export class ControllerServing implements LocalController {
 
   /** `replicas` of this node, once it has any. */
   constructor(parts: NodeParts, replicas: Pick<ReplicaManager, 'whenOpened'>) {
-    const { config, intercept, metadata, requests } = parts
+    const { config, intercept, metadata, quotas, requests } = parts
     const { apiVersions, table } = servedBy(controllerHandlers, parts)
     const services: ControllerServices = {
       ...sharedServicesOf(parts),
@@ -30,10 +30,10 @@ export class ControllerServing implements LocalController {
       replicas,
       innerRequests: () => this.#inner,
     }
-    this.#inner = new InnerRequests(table, services)
+    this.#inner = new InnerRequests(table, services, quotas)
     this.#self = new InnerConnection(config.controllerListenerNames[0] ?? '')
     const endpoints = config.listeners.filter(({ isController }) => isController)
-    const dispatcher = new Dispatcher(table, services, { metrics: requests, intercept })
+    const dispatcher = new Dispatcher(table, services, { metrics: requests, intercept, quotas })
     this.listeners = new Listeners(parts, endpoints, dispatcher)
   }
 

@@ -82,10 +82,12 @@ export class Listeners {
     const { config, doors, loggers, memory, nodeConfig } = parts
     const { interBrokerListenerName } = config
     const listenerNames = endpoints.map(({ name }) => name)
+    const role = endpoints.some(({ isController }) => isController) ? 'controller' : 'broker'
     const quotas = new ConnectionQuotas({
       limits: connectionLimitsOf(nodeConfig, listenerNames),
       listenerNames,
       interBrokerListenerName,
+      admitAddress: (address, nowMs) => parts.quotas.addresses.admit(role, address, nowMs),
     })
     const newMemory = (): FrameMemory => new BudgetedFrameMemory(memory, frameBudgetOf(nodeConfig))
     // Whatever clients send, there is room for what brokers have to tell each other.

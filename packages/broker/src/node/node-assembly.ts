@@ -26,6 +26,7 @@ import type { ProcessStats } from '../metrics/process-facts.ts'
 import { WatchedNode } from '../metrics/watched-node.ts'
 import { LeaderChannel } from '../quorum/leader-channel.ts'
 import { NetRaftTransport } from '../quorum/raft-transport.ts'
+import { NodeQuotas } from '../quotas/node-quotas.ts'
 import { ControllerRegistrar } from '../registration/controller-registrar.ts'
 import { VotersCheck } from '../registration/voters-check.ts'
 import { BrokerPart } from './broker-part.ts'
@@ -169,6 +170,7 @@ export class NodeAssembly implements RunningNode {
     await this.#joinQuorum(metadata)
     ensureWanted()
     metadata.reader.subscribe(this.#config)
+    metadata.reader.subscribe(parts.quotas)
     const incarnationId = doors.random.uuid()
     if (config.isController) this.#registerController(parts, controller, incarnationId)
     if (config.isBroker) {
@@ -236,6 +238,8 @@ export class NodeAssembly implements RunningNode {
     const { config, doors, intercept, memory, tools, wheel } = this.#options
     const requests = config.httpAddress === null ? undefined : new RequestMetrics(doors.clock)
     this.#watched.requests = requests
+    const quotas = new NodeQuotas(this.#config, doors.clock, this.#loggers.get('kafka.server'))
+    this.#watched.quotas = quotas
     return {
       config,
       nodeConfig: this.#config,
@@ -248,6 +252,7 @@ export class NodeAssembly implements RunningNode {
       clusterId: this.#clusterId,
       metadata,
       security: this.#security,
+      quotas,
       requests,
       intercept,
     }

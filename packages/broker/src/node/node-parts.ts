@@ -2,6 +2,7 @@ import type { Doors, MemoryPool, NamedLoggers, NodeId, Wheel } from '@samsa/base
 import type { NodeConfig, StaticConfig } from '@samsa/config'
 import type { Interceptor, RequestMetrics } from '@samsa/network'
 import type { BatchTools } from '@samsa/protocol'
+import type { NodeQuotas } from '../quotas/node-quotas.ts'
 import type { NodeMetadata } from './node-metadata.ts'
 import type { NodeSecurity } from './node-security.ts'
 
@@ -16,6 +17,7 @@ export interface NodeParts {
   readonly wheel: Wheel
   readonly nodeId: NodeId
   readonly clusterId: string
+  readonly quotas: NodeQuotas
   readonly metadata: NodeMetadata
   readonly security: NodeSecurity
   /** Undefined where nobody can ask for them. */

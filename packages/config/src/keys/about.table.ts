@@ -210,6 +210,9 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'How long the state of an idempotent producer is kept after its last batch.',
   'queued.max.request.bytes':
     'Memory for requests that are arriving or being worked on, before connections are not read; -1 leaves it to samsa.request.memory.bytes.max.',
+  'controller.quota.window.num':
+    'Samples whose worth of `controller_mutation_rate` a client may use at once.',
+  'controller.quota.window.size.seconds': 'Length of one of these samples.',
   'quota.window.num': 'Samples that a rate is measured over.',
   'quota.window.size.seconds': 'Length of one of these samples.',
   'replica.alter.log.dirs.io.max.bytes.per.second':

@@ -22,8 +22,6 @@ controller.performance.sample.period.ms | How often the time that controller eve
 controller.quorum.auto.join.enable | Whether a controller joins the voters of a dynamic quorum by itself.
 controller.quorum.fetch.max.bytes | Most bytes of the metadata log in one answer.
 controller.quorum.fetch.snapshot.max.bytes | Most bytes of a metadata snapshot in one answer.
-controller.quota.window.num | Samples that the rate of changes to topics is measured over.
-controller.quota.window.size.seconds | Length of one of these samples.
 controller.socket.timeout.ms | How long a request to the controller may take.
 create.topic.policy.class.name | Class that may refuse new topics.
 delete.records.purgatory.purge.interval.requests | Finished DeleteRecords requests after which the list of waiting ones is tidied.

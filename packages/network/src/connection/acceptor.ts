@@ -1,4 +1,5 @@
 import type { Clock, Logger, Socket, Timer } from '@samsa/base'
+import { RejectedSockets } from '../throttling/rejected-sockets.ts'
 import type { ConnectionQuotas } from './connection-quotas.ts'
 
 export interface AcceptorOptions {
@@ -20,6 +21,7 @@ export interface AcceptorOptions {
 export class Acceptor {
   readonly #options: AcceptorOptions
   readonly #waiting: Socket[]
+  readonly #rejected: RejectedSockets
   /** Until when the first of them waits for the rate's sake; −1: it has not been asked about. */
   #firstUntilMs: number
   #timer: Timer | undefined
@@ -28,6 +30,7 @@ export class Acceptor {
   constructor(options: AcceptorOptions) {
     this.#options = options
     this.#waiting = []
+    this.#rejected = new RejectedSockets(options.clock)
     this.#firstUntilMs = -1
     this.#timer = undefined
     this.#isFull = false
@@ -38,6 +41,10 @@ export class Acceptor {
   }
 
   accept(socket: Socket): void {
+    const { clock, quotas } = this.#options
+    // First, so that an address over its rate takes neither places nor rate from the others.
+    const closeAfterMs = quotas.admitAddress(socket.remote.host, clock.monotonicMs())
+    if (closeAfterMs > 0) return this.#rejected.closeAfter(socket, closeAfterMs)
     if (this.#waiting.length >= this.#options.waitingMax) {
       this.#tellFull()
       socket.destroy()
@@ -59,6 +66,7 @@ export class Acceptor {
   }
 
   close(): void {
+    this.#rejected.closeAll()
     this.#timer?.cancel()
     this.#timer = undefined
     for (const socket of this.#waiting.splice(0)) socket.destroy()

@@ -1,4 +1,4 @@
-import type { RateWindow } from './connection-rate.ts'
+import type { RateWindow } from '../throttling/sampled-rate.ts'
 
 /** Of one listener, or of all listeners of a role together. */
 export interface ConnectionBounds {

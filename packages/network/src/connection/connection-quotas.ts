@@ -1,17 +1,22 @@
 import { assert } from '@samsa/base'
 import type { ConnectionBounds, ConnectionLimits } from './connection-limits.ts'
-import { ConnectionRate } from './connection-rate.ts'
+import { SampledRate } from '../throttling/sampled-rate.ts'
 
 interface ListenerCount {
-  readonly rate: ConnectionRate
+  readonly rate: SampledRate
   count: number
 }
+
+/** Counts a new connection and returns 0, or returns after how many milliseconds it is to be closed. */
+type AdmitAddress = (address: string, nowMs: number) => number
 
 export interface ConnectionQuotasOptions {
   readonly limits: ConnectionLimits
   readonly listenerNames: readonly string[]
   /** `inter.broker.listener.name`; it is protected where there are others. */
   readonly interBrokerListenerName: string
+  /** Absent where addresses have no quotas. */
+  readonly admitAddress?: AdmitAddress
 }
 
 /**
@@ -21,19 +26,22 @@ export interface ConnectionQuotasOptions {
  * beyond `max.connections` is `excessCount`: so many of the others have to go.
  */
 export class ConnectionQuotas {
+  readonly admitAddress: AdmitAddress
   readonly #interBrokerListenerName: string
-  readonly #rate: ConnectionRate
+  readonly #rate: SampledRate
   readonly #listeners: ReadonlyMap<string, ListenerCount>
   readonly #perAddress: Map<string, number>
   #limits: ConnectionLimits
   #count: number
 
-  constructor({ limits, listenerNames, interBrokerListenerName }: ConnectionQuotasOptions) {
+  constructor(options: ConnectionQuotasOptions) {
+    const { limits, listenerNames, interBrokerListenerName } = options
     const { rateWindow } = limits
+    this.admitAddress = options.admitAddress ?? (() => 0)
     this.#interBrokerListenerName = interBrokerListenerName
-    this.#rate = new ConnectionRate(rateWindow)
+    this.#rate = new SampledRate(rateWindow)
     this.#listeners = new Map(
-      listenerNames.map((name) => [name, { rate: new ConnectionRate(rateWindow), count: 0 }]),
+      listenerNames.map((name) => [name, { rate: new SampledRate(rateWindow), count: 0 }]),
     )
     this.#perAddress = new Map()
     this.#limits = limits
@@ -61,11 +69,11 @@ export class ConnectionQuotas {
   /** A connection has come to the door: how long it has to wait there for the rate's sake. */
   delayMs(listenerName: string, nowMs: number): number {
     const { rate } = this.#listener(listenerName)
-    rate.record(nowMs)
-    const ownMs = rate.delayMs(this.#boundsOf(listenerName).newPerSecondMax, nowMs)
+    rate.record(1, nowMs)
+    const ownMs = rate.boundedDelayMs(this.#boundsOf(listenerName).newPerSecondMax, nowMs)
     if (this.isProtected(listenerName)) return ownMs
-    this.#rate.record(nowMs)
-    return Math.max(ownMs, this.#rate.delayMs(this.#limits.newPerSecondMax, nowMs))
+    this.#rate.record(1, nowMs)
+    return Math.max(ownMs, this.#rate.boundedDelayMs(this.#limits.newPerSecondMax, nowMs))
   }
 
   hasPlace(listenerName: string): boolean {

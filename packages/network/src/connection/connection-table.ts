@@ -72,6 +72,7 @@ export class ConnectionTable {
   #reap(): void {
     const nowMs = this.#clock.monotonicMs()
     for (const connection of [...this.#connections]) {
+      if (connection.isThrottled) continue
       const { partialSinceMs } = connection
       if (partialSinceMs >= 0 && nowMs - partialSinceMs >= this.#limits.frameMsMax) {
         connection.close(`a frame was not complete within ${this.#limits.frameMsMax} ms`)

@@ -83,6 +83,7 @@ export class Connection implements ConnectionInfo, TurnJob {
   /** Bytes that arrived after the connection stopped being read. */
   #stash: Uint8Array[]
   #holdsCount: number
+  #isThrottled: boolean
   /** The held frame, or what has not been read, waits for its turn among the connections. */
   #awaitsTurn: boolean
   #isPaused: boolean
@@ -121,6 +122,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#isBehind = false
     this.#stash = []
     this.#holdsCount = 0
+    this.#isThrottled = false
     this.#awaitsTurn = false
     this.#isPaused = false
     this.#hasAsked = false
@@ -244,6 +246,23 @@ export class Connection implements ConnectionInfo, TurnJob {
     if (this.#holdsCount === 0) this.#pump()
   }
 
+  get isThrottled(): boolean {
+    return this.#isThrottled
+  }
+
+  /** No request is taken. The socket is read until bytes come, so that a peer that hangs up is noticed. */
+  beginThrottle(): void {
+    this.#isThrottled = true
+  }
+
+  /** The wait was not the peer's doing: its deadlines begin anew. */
+  endThrottle(): void {
+    this.#isThrottled = false
+    this.#lastActiveMs = this.#host.clock.monotonicMs()
+    this.#partialSinceMs = -1
+    this.#pump()
+  }
+
   /** The answer of a slot is known: `pieces` belong to the socket until `onDone`. */
   respond(
     slot: ResponseSlot,
@@ -356,6 +375,10 @@ export class Connection implements ConnectionInfo, TurnJob {
   }
 
   #mayRead(): boolean {
+    return !this.#isThrottled && this.#hasRoom()
+  }
+
+  #hasRoom(): boolean {
     return (
       this.#state === 'open' &&
       this.#heldFrame === undefined &&
@@ -413,7 +436,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     const isPartial = this.#reader.hasPartialFrame
     if (!isPartial) this.#partialSinceMs = -1
     else if (this.#partialSinceMs < 0) this.#partialSinceMs = this.#lastActiveMs
-    if (this.#stash.length > 0 || !this.#mayRead()) this.#pause()
+    if (this.#stash.length > 0 || !this.#hasRoom()) this.#pause()
   }
 
   #pause(): void {
@@ -431,7 +454,7 @@ export class Connection implements ConnectionInfo, TurnJob {
   #pump(isTurn: boolean = false): void {
     if (this.#state !== 'open' || this.#isReading || this.#awaitsTurn) return
     const held = this.#heldFrame
-    if (held !== undefined) {
+    if (held !== undefined && !this.#isThrottled) {
       this.#heldFrame = undefined
       this.#isReading = true
       this.#offer(held, isTurn)
@@ -449,7 +472,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     }
     this.#isBehind = false
     this.#afterRead()
-    if (this.#isPaused && this.#state === 'open' && this.#stash.length === 0 && this.#mayRead()) {
+    if (this.#isPaused && this.#state === 'open' && this.#stash.length === 0 && this.#hasRoom()) {
       this.#isPaused = false
       this.#socket.resume()
     }

@@ -16,7 +16,7 @@ export class ActiveRequest<Services> {
   readonly context: RequestContext<Services>
   /** Undefined where nobody wants to know. */
   readonly times: RequestTimes | undefined
-  readonly #connection: Connection
+  readonly connection: Connection
   readonly #slot: ResponseSlot
   /** Undefined once it was given back. */
   #frame: Lease | undefined
@@ -42,7 +42,7 @@ export class ActiveRequest<Services> {
         connection.arrivedMs,
         connection.wasHeld,
       )
-    this.#connection = connection
+    this.connection = connection
     this.#slot = slot
     this.#frame = frame
     this.#effectIsPending = false
@@ -65,7 +65,7 @@ export class ActiveRequest<Services> {
 
   effectBegins(): void {
     this.#effectIsPending = true
-    this.#connection.effectBegins(this.context.apiKey, this.served.order)
+    this.connection.effectBegins(this.context.apiKey, this.served.order)
   }
 
   /** Its answer is not known yet, though it may have taken effect. */
@@ -77,12 +77,12 @@ export class ActiveRequest<Services> {
     this.#effectIsPending = false
     if (this.#isAnswered) this.releaseFrame()
     else this.times?.waits()
-    this.#connection.effectSettled()
+    this.connection.effectSettled()
   }
 
   /** The connection is not read before these have settled, however they do. */
   holdReading(readAfter: readonly Completion<void>[]): void {
-    const connection = this.#connection
+    const { connection } = this
     const release = (): void => connection.releaseReading()
     for (const settled of readAfter) {
       connection.holdReading()
@@ -94,14 +94,14 @@ export class ActiveRequest<Services> {
     if (!this.#answered()) return
     const { context } = this
     this.times?.answered()
-    this.#connection.respond(this.#slot, context.apiKey, this.served.order, pieces, sizeBytes, () =>
+    this.connection.respond(this.#slot, context.apiKey, this.served.order, pieces, sizeBytes, () =>
       this.#sent(),
     )
   }
 
   #sent(): void {
     this.context.sent()
-    const connection = this.#connection
+    const { connection } = this
     // Where it has ended first nothing was sent.
     if (connection.isOpen) this.times?.sent(this.#slot.sentFromMs, connection.lastActiveMs)
   }
@@ -110,18 +110,20 @@ export class ActiveRequest<Services> {
     if (!this.#answered()) return
     this.context.sent()
     this.times?.skipped()
-    this.#connection.skip(this.#slot, this.context.apiKey, this.served.order)
+    this.connection.skip(this.#slot, this.context.apiKey, this.served.order)
   }
 
   close(reason: string): void {
     if (this.#answered()) this.context.sent()
-    this.#connection.closeInOrder(reason, this.#slot)
+    this.connection.closeInOrder(reason, this.#slot)
   }
 
   /** False when it was answered before (an effect that failed after the answer). */
   #answered(): boolean {
     if (this.#isAnswered) return false
     this.#isAnswered = true
+    const { charge } = this.context
+    if (charge !== undefined) this.times?.throttled(charge.throttleMs)
     if (!this.#effectIsPending) this.releaseFrame()
     return true
   }

@@ -1,6 +1,7 @@
 import type { RequestHeader } from '@samsa/protocol'
 import type { Principal } from '../connection/principal.ts'
 import type { ConnectionInfo } from '../connection/connection-info.ts'
+import type { Charge } from '../throttling/charge.ts'
 import type { AclOperation, Audited, Authorizer, Resource, ResourceType } from './authorizer.ts'
 
 /** A request to a handler that checks rights. */
@@ -20,6 +21,8 @@ export class RequestContext<out Services> {
   readonly clientId: string | null
   /** Of the whole frame, without its size. */
   readonly requestBytes: number
+  /** Set by the dispatcher where quotas may apply to the request. */
+  charge: Charge | undefined
   #onSent: (() => void)[] | undefined
 
   constructor(
@@ -35,6 +38,7 @@ export class RequestContext<out Services> {
     this.correlationId = header.correlationId
     this.clientId = header.clientId
     this.requestBytes = requestBytes
+    this.charge = undefined
     this.#onSent = undefined
   }
 

@@ -15,9 +15,10 @@ import type { Connection } from '../connection/connection.ts'
 import type { OrderRule } from '../connection/effect-gate.ts'
 import type { ResponseSlot } from '../connection/response-order.ts'
 import type { RequestMetrics } from '../metrics/request-metrics.ts'
+import type { RequestQuotas } from '../throttling/request-quotas.ts'
 import { ActiveRequest } from './active-request.ts'
 import { RequestContext } from './context.ts'
-import { forwardedAdmission } from './forwarded-admission.ts'
+import { forwardedAdmission, readResponse } from './forwarded-admission.ts'
 import type { Forwarder } from './forwarder.ts'
 import type { HandlerTable, ServedApi } from './handler-table.ts'
 import type { Interceptor } from './interceptor.ts'
@@ -29,12 +30,13 @@ interface DispatcherServices {
   readonly loggers: NamedLoggers
 }
 
-export interface DispatcherOptions {
+export interface DispatcherOptions<Services = unknown> {
   /** Without them nobody wants to know what requests cost. */
   readonly metrics?: RequestMetrics | undefined
   readonly intercept?: Interceptor | undefined
   /** Absent where the handlers decide everything themselves. */
   readonly forwarder?: Forwarder | undefined
+  readonly quotas?: RequestQuotas<Services> | undefined
 }
 
 /**
@@ -52,17 +54,19 @@ export class Dispatcher<Services extends DispatcherServices> {
   readonly #versionsOf: (apiKey: number) => ServedVersions | undefined
   readonly #metrics: RequestMetrics | undefined
   readonly #forwarder: Forwarder | undefined
+  readonly #quotas: RequestQuotas<Services> | undefined
 
   constructor(
     table: HandlerTable<Services>,
     services: NoInfer<Services>,
-    options: DispatcherOptions = {},
+    options: DispatcherOptions<NoInfer<Services>> = {},
   ) {
     this.#metrics = options.metrics
     this.#table = table
     this.#services = services
     this.#intercept = options.intercept
     this.#forwarder = options.forwarder
+    this.#quotas = options.quotas
     this.#logger = services.logger
     this.#requestLogger = services.loggers.get('kafka.request.logger')
     this.#writer = new Writer()
@@ -109,6 +113,8 @@ export class Dispatcher<Services extends DispatcherServices> {
   #serve(active: ActiveRequest<Services>, reader: Reader): void {
     const { handler } = active.served
     const { version } = active.context
+    const quotas = this.#quotas?.isActive === true ? this.#quotas : undefined
+    const startedMs = quotas?.nowMs() ?? 0
     let request: unknown
     try {
       request = handler.api.request.decode(reader, version)
@@ -118,6 +124,15 @@ export class Dispatcher<Services extends DispatcherServices> {
       if (!isTooMuch || handler.mayWantNoAnswer === true) return active.close(error.message)
       return this.#answer(active, handler.api.refusal(ErrorCode.INVALID_REQUEST, version))
     }
+    if (quotas === undefined) return this.#route(active, request)
+    const { connection, context } = active
+    context.charge = quotas.charge(context, request, startedMs, connection)
+    this.#route(active, request)
+    context.charge?.admitted()
+  }
+
+  #route(active: ActiveRequest<Services>, request: unknown): void {
+    const { handler } = active.served
     if (handler.isForController?.(request, active.context) === true) {
       // An interceptor is asked before the request leaves this node.
       if (this.#intercept !== undefined) return this.#run(active, request)
@@ -151,12 +166,22 @@ export class Dispatcher<Services extends DispatcherServices> {
   }
 
   #relay(active: ActiveRequest<Services>, answer: Uint8Array): void {
+    if (active.context.charge !== undefined) return this.#relayCharged(active, answer)
     const writer = this.#writer
     writer.beginFrame()
     writer.encoded(answer)
     const { sizeBytes } = writer
     if (this.#requestLogger.isEnabled('debug')) this.#logRequest(active, sizeBytes)
     active.respond(writer.finishPieces(), sizeBytes)
+  }
+
+  /** The controller's throttle time has to be read, and this node's may be longer. */
+  #relayCharged(active: ActiveRequest<Services>, answer: Uint8Array): void {
+    try {
+      this.#answer(active, readResponse(active.served.handler.api, active.context.version, answer))
+    } catch (error) {
+      this.#failed(active, error as Error)
+    }
   }
 
   #run(active: ActiveRequest<Services>, request: unknown): void {
@@ -206,16 +231,17 @@ export class Dispatcher<Services extends DispatcherServices> {
     if (answer === CLOSE_CONNECTION) return active.close('the request cannot be answered')
     const writer = this.#writer
     const { api } = active.served.handler
-    const { version, correlationId } = active.context
+    const { charge, version, correlationId } = active.context
     try {
       writer.beginFrame()
-      writeResponse(writer, api, version, correlationId, answer)
+      writeResponse(writer, api, version, correlationId, charge?.withThrottleTime(answer) ?? answer)
     } catch (error) {
       writer.reset()
       return this.#failed(active, error as Error)
     }
     active.times?.countErrors(answer)
     const { sizeBytes } = writer
+    charge?.encoded(sizeBytes)
     if (this.#requestLogger.isEnabled('debug')) this.#logRequest(active, sizeBytes)
     active.respond(writer.finishPieces(), sizeBytes)
   }

@@ -18,7 +18,10 @@ export function forwardedAdmission(
   }
   answered.whenSettled((answer) => {
     try {
-      const decided = answer === undefined ? decideHere() : read(api, version, answer)
+      const decided =
+        answer === undefined
+          ? decideHere()
+          : { effect: undefined, response: readResponse(api, version, answer) }
       follow(decided.response, response, fail)
       follow(decided.effect, effect, fail)
     } catch (error) {
@@ -28,11 +31,12 @@ export function forwardedAdmission(
   return { effect, response }
 }
 
-function read(api: AnyApi, version: number, answer: Uint8Array): Admission<unknown> {
+/** The body of an answer that begins with its header; throws `DecodeError`. */
+export function readResponse(api: AnyApi, version: number, answer: Uint8Array): unknown {
   const reader = new Reader(Buffer.from(answer))
   reader.int32()
   if (api.responseHeaderVersion(version) === 1) reader.unknownTags()
-  return { effect: undefined, response: api.response.decode(reader, version) }
+  return api.response.decode(reader, version)
 }
 
 function follow<Value>(

@@ -18,6 +18,7 @@ import {
 } from '@samsa/protocol'
 import type { ConnectionInfo } from '../connection/connection-info.ts'
 import { tellsError } from '../metrics/error-counts.ts'
+import type { RequestQuotas } from '../throttling/request-quotas.ts'
 import { RequestContext } from './context.ts'
 import type { HandlerTable } from './handler-table.ts'
 import { writeResponse } from './write-response.ts'
@@ -32,9 +33,11 @@ export type PassedOn = Result<Uint8Array, number>
 export class InnerRequests<Services> {
   readonly #table: HandlerTable<Services>
   readonly #services: Services
+  readonly #quotas: RequestQuotas<Services> | undefined
   readonly #versionsOf: (apiKey: number) => ServedVersions | undefined
 
-  constructor(table: HandlerTable<Services>, services: Services) {
+  constructor(table: HandlerTable<Services>, services: Services, quotas?: RequestQuotas<Services>) {
+    this.#quotas = quotas
     this.#table = table
     this.#services = services
     this.#versionsOf = (apiKey) => table.get(apiKey)?.versions
@@ -83,14 +86,19 @@ export class InnerRequests<Services> {
       throw error
     }
     const context = new RequestContext(this.#services, from, header, frame.length)
+    const quotas = this.#quotas
+    if (quotas?.isActive === true) context.charge = quotas.charge(context, request, quotas.nowMs())
     const { response } = served.handler.admit(request, context)
+    context.charge?.admitted()
     return later(response).map((answer): PassedOn => {
       if (!isAnswer(answer)) return failure(ErrorCode.UNKNOWN_SERVER_ERROR)
       if (tellsError(api.name, answer, version, ErrorCode.NOT_CONTROLLER)) {
         return failure(ErrorCode.NOT_CONTROLLER)
       }
       const writer = new Writer()
-      writeResponse(writer, api, version, correlationId, answer)
+      const { charge } = context
+      writeResponse(writer, api, version, correlationId, charge?.withThrottleTime(answer) ?? answer)
+      charge?.encoded(writer.sizeBytes)
       const bytes = writer.finishBytes()
       context.sent()
       return success(bytes)

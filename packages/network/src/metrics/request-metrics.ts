@@ -4,9 +4,10 @@ import { ErrorCounts } from './error-counts.ts'
 
 /**
  * Where a request may have to wait: until it is its turn, for others (replicas, members, records to come), and
- * until the answers before it have left. Most do not wait at all, which is not recorded.
+ * until the answers before it have left. Its client may have to wait for a quota. Most do
+ * not wait at all, which is not recorded.
  */
-export type RequestWait = 'remote' | 'requestQueue' | 'responseQueue'
+export type RequestWait = 'remote' | 'requestQueue' | 'responseQueue' | 'throttle'
 
 /** What the requests of one API have cost; times in ms, as Apache Kafka divides them. */
 export class ApiMetrics {
@@ -34,6 +35,7 @@ export class ApiMetrics {
       requestQueue: new LogLinearHistogram(),
       remote: new LogLinearHistogram(),
       responseQueue: new LogLinearHistogram(),
+      throttle: new LogLinearHistogram(),
     }
   }
 

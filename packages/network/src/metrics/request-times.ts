@@ -50,6 +50,10 @@ export class RequestTimes {
     this.sent(-1, this.#answeredMs)
   }
 
+  throttled(throttleMs: number): void {
+    if (throttleMs > 0) this.#api.waits.throttle.record(throttleMs)
+  }
+
   countErrors(answer: unknown): void {
     const { errors, key } = this.#api
     if (key === PRODUCE) errors.countProduce(answer as ProduceResponse)

@@ -6,7 +6,7 @@ import {
   unlimitedConnections,
 } from '../../src/connection/connection-limits.ts'
 import { ConnectionQuotas } from '../../src/connection/connection-quotas.ts'
-import { ConnectionRate } from '../../src/connection/connection-rate.ts'
+import { SampledRate } from '../../src/throttling/sampled-rate.ts'
 import { FakeSocket } from '@samsa/testkit/by-hand'
 
 const window = { samplesMax: 11, sampleMs: 1000 }
@@ -24,28 +24,28 @@ function quotasOf(
 
 describe('the rate of new connections', () => {
   test('what ten quiet seconds allow may come at once, and the next one waits', () => {
-    const rate = new ConnectionRate(window)
+    const rate = new SampledRate(window)
     for (let count = 1; count <= 50; count++) {
-      rate.record(1000)
-      expect(rate.delayMs(5, 1000)).toBe(0)
+      rate.record(1, 1000)
+      expect(rate.boundedDelayMs(5, 1000)).toBe(0)
     }
-    rate.record(1000)
+    rate.record(1, 1000)
     // 51 in ten seconds are 5.1 a second: a fiftieth too many.
-    expect(rate.delayMs(5, 1000)).toBe(200)
+    expect(rate.boundedDelayMs(5, 1000)).toBe(200)
   })
 
   test('nobody waits longer than one sample, whatever came before', () => {
-    const rate = new ConnectionRate(window)
-    for (let count = 0; count < 10_000; count++) rate.record(0)
-    expect(rate.delayMs(1, 0)).toBe(1000)
-    expect(rate.delayMs(0, 0)).toBe(1000)
+    const rate = new SampledRate(window)
+    for (let count = 0; count < 10_000; count++) rate.record(1, 0)
+    expect(rate.boundedDelayMs(1, 0)).toBe(1000)
+    expect(rate.boundedDelayMs(0, 0)).toBe(1000)
   })
 
   test('what is older than all samples counts no more', () => {
-    const rate = new ConnectionRate(window)
-    for (let count = 0; count < 100; count++) rate.record(0)
-    rate.record(11_000)
-    expect(rate.delayMs(1, 11_000)).toBe(0)
+    const rate = new SampledRate(window)
+    for (let count = 0; count < 100; count++) rate.record(1, 0)
+    rate.record(1, 11_000)
+    expect(rate.boundedDelayMs(1, 11_000)).toBe(0)
   })
 })
 

@@ -120,6 +120,8 @@ export class FetchOperation implements SessionPoll {
     this.#terms = new RequestTerms(request, requester, this.#environment.replicas)
     this.#partitions = partitions
     this.#bytesMax = Math.min(request.maxBytes, limits.responseBytesMax)
+    const { quota } = requester
+    if (quota !== undefined) this.#bytesMax = Math.min(this.#bytesMax, quota.fetchBytesMax())
     this.#minBytes = Math.min(request.minBytes, this.#bytesMax)
     this.#waitMs = Math.min(request.maxWaitMs, limits.waitMsMax)
     this.#deadlineMs = this.#waitMs > 0 ? waitEndMs(clock.monotonicMs(), this.#waitMs) : 0
@@ -260,6 +262,11 @@ export class FetchOperation implements SessionPoll {
 
   #respond(): void {
     const session = this.#session
+    if (this.#requester!.quota?.takeFetched(readBytesOf(this.#partitions)) === false) {
+      // Nothing counts as sent: a session finds the same news at its next poll, a full fetch gets no session.
+      if (session?.isClosed === true) session.unwatchAll()
+      return this.abandon(ErrorCode.NONE)
+    }
     const answer = new FetchAnswer(this.#requester!, this.#terms!.isReadCommitted)
     const hasErroneous = this.#sweep.erroneousCount > 0
     this.#addTo(answer, false)
@@ -346,6 +353,12 @@ function countFetches(partitions: readonly FetchPartition[]): void {
   for (const { replica } of partitions) {
     if (replica !== undefined) replica.hosted.traffic.fetchRequests++
   }
+}
+
+function readBytesOf(partitions: readonly FetchPartition[]): number {
+  let bytes = 0
+  for (const { read } of partitions) bytes += read?.sizeBytes ?? 0
+  return bytes
 }
 
 /** `sort` is stable. */

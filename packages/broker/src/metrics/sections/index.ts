@@ -21,6 +21,7 @@ import {
   versionSection,
 } from './process.ts'
 import { quorumSection, quorumStateSection } from './quorum.ts'
+import { quotaSections } from './quotas.ts'
 import { replicasSection } from './replicas.ts'
 import {
   requestCountsSection,
@@ -45,6 +46,7 @@ export const metricsSections: Readonly<Record<string, readonly Section[]>> = {
     fetchSessionsSection,
   ],
   Connections: [connectionsSection, softwareSection],
+  Quotas: quotaSections,
   Replicas: [replicasSection, replicationInSection, fetchersSection, partitionsSection],
   Logs: [
     logsSection,

@@ -48,6 +48,7 @@ const times: readonly Time[] = [
   waited('remotetimems', 'Waiting for others (replicas, members) or for records to come', 'remote'),
   waited('responsequeuetimems', 'Until the answers before it had left', 'responseQueue'),
   spent('responsesendtimems', 'Sending the answer', 'send'),
+  waited('throttletimems', 'The pause that a quota asked of its client', 'throttle'),
 ]
 
 interface Quantile extends Api {

@@ -9,6 +9,7 @@ import {
 } from '@samsa/protocol'
 import type { MetadataImage, TopicImage } from '../../image/image.ts'
 import type { ControllerOperation, MetadataRecord } from '../controller.ts'
+import { type MutationQuota, quotaExceeded } from '../mutation-quota.ts'
 import { manualAssignmentRefusal, nobodyActiveRefusal } from '../placement/manual-assignment.ts'
 import { newPartitionRecord } from '../placement/new-partition.ts'
 import { StripedPlacer } from '../placement/striped-placer.ts'
@@ -20,6 +21,7 @@ export interface CreatePartitionsInput {
   readonly topics: readonly CreatePartitionsRequestTopic[]
   /** Decide, but make nothing. */
   readonly validateOnly: boolean
+  readonly quota?: MutationQuota | undefined
   /** Results of topics that were refused before, told before the others. */
   readonly refused: readonly CreatePartitionsResponseResult[]
 }
@@ -38,7 +40,9 @@ export function createPartitions(
       const records: MetadataRecord[] = []
       const results = [...input.refused]
       for (const topic of input.topics) {
-        const added = addedPartitions(topic, image, placer, REQUEST_RECORDS_MAX - records.length)
+        const planned = addedPartitions(topic, image, placer, REQUEST_RECORDS_MAX - records.length)
+        const isOver = planned.ok && input.quota?.takeMutations(planned.value.length) === false
+        const added = isOver ? failure(quotaExceeded) : planned
         if (added.ok) records.push(...added.value)
         results.push(resultOf(topic.name, added))
       }

@@ -16,6 +16,7 @@ import { metadataRecord } from '@samsa/raft'
 import { TOPIC_RESOURCE } from '../../image/configs-image.ts'
 import type { MetadataImage } from '../../image/image.ts'
 import type { ControllerOperation, DecisionContext, MetadataRecord } from '../controller.ts'
+import { type MutationQuota, quotaExceeded } from '../mutation-quota.ts'
 import type { NewTopicRules } from '../new-topic-rules.ts'
 import { newPartitionRecord } from '../placement/new-partition.ts'
 import { StripedPlacer } from '../placement/striped-placer.ts'
@@ -38,6 +39,7 @@ export interface CreateTopicsInput {
   readonly rules: NewTopicRules
   /** Whether the client may see the configs of a topic (KIP-525). */
   mayDescribe(topic: string): boolean
+  readonly quota?: MutationQuota | undefined
   /** Results of topics that were refused before, told after the others. */
   readonly refused: readonly CreateTopicsResponseTopic[]
 }
@@ -109,6 +111,9 @@ function newTopic(
   if (refusal !== null) return refused(name, refusal)
   const replicas = newTopicReplicas(topic, input.rules, image.cluster, placer)
   if (!replicas.ok) return refused(name, replicas.failure)
+  if (input.quota?.takeMutations(replicas.value.length) === false) {
+    return refused(name, quotaExceeded)
+  }
 
   const topicId = context.randomUuid()
   const records: MetadataRecord[] = [

@@ -11,6 +11,7 @@ import {
 import { metadataRecord } from '@samsa/raft'
 import type { TopicImage } from '../../image/image.ts'
 import type { ControllerOperation, MetadataRecord } from '../controller.ts'
+import { type MutationQuota, quotaExceeded } from '../mutation-quota.ts'
 import type { Refusal } from '../refusal.ts'
 
 /** A topic by name or by id; the other one is null. */
@@ -26,6 +27,7 @@ export interface DeleteTopicsInput {
   readonly repeatedIds: ReadonlySet<Uuid>
   /** Why the client may not delete a topic; undefined when it may. */
   accessRefusal(topic: string): AccessRefusal | undefined
+  readonly quota?: MutationQuota | undefined
   /** Results of what was refused before, told before the others. */
   readonly refused: readonly DeleteTopicsResponseTopic[]
 }
@@ -81,7 +83,11 @@ export function deleteTopics(input: DeleteTopicsInput): ControllerOperation<Dele
           results.push(result(namesOf(topic), namedTwice))
         } else deleted.set(topic.id, topic)
       }
-      const topics = [...deleted.values()]
+      const topics: TopicImage[] = []
+      for (const topic of deleted.values()) {
+        if (input.quota?.takeMutations(topic.partitions.length) ?? true) topics.push(topic)
+        else results.push(result(namesOf(topic), quotaExceeded))
+      }
       results.push(...topics.map((topic) => deleteTopicsResponseTopic(namesOf(topic))))
       return {
         records: topics.map(removal),

@@ -1,0 +1,62 @@
+import type { Logger } from '@samsa/base'
+import { canonicalIp, entityNameOf } from '@samsa/metadata'
+import { type RateWindow, SampledRate } from '@samsa/network'
+import type { ClientQuotaRecord } from '@samsa/protocol'
+import { meterIdleMsMax } from './meter.ts'
+import { RecentlyUsed } from './recently-used.ts'
+
+/** `connection_creation_rate`: new connections per second from one address (KIP-612). */
+export class AddressQuota {
+  readonly key: string
+  /** Since the node began. */
+  rejectedCount: number
+  readonly #window: RateWindow
+  readonly #logger: Logger
+  /** By canonical address; null is the default. */
+  readonly #limits: Map<string | null, number>
+  readonly #rates: RecentlyUsed<SampledRate>
+
+  constructor(window: RateWindow, logger: Logger) {
+    this.key = 'connection_creation_rate'
+    this.rejectedCount = 0
+    this.#window = window
+    this.#logger = logger
+    this.#limits = new Map()
+    this.#rates = new RecentlyUsed(meterIdleMsMax(window))
+  }
+
+  /** Replaces all limits. */
+  configure(records: readonly ClientQuotaRecord[]): void {
+    this.#limits.clear()
+    for (const { entity, value } of records) {
+      const name = entityNameOf(entity, 'ip')
+      const ip = typeof name === 'string' ? canonicalIp(name) : name
+      if (ip !== undefined) this.#limits.set(ip, value)
+      else {
+        const message = `${this.key} is not enforced for a host name: set it for the IP address`
+        this.#logger.log('warn', message, { host: name ?? '' })
+      }
+    }
+    if (this.#limits.size === 0) this.#rates.clear()
+  }
+
+  /**
+   * Counts a new connection and returns 0, or returns after how many milliseconds it is to be closed. The
+   * listeners of each role count apart, so that clients cannot lock out the quorum.
+   */
+  admit(role: 'broker' | 'controller', address: string, nowMs: number): number {
+    if (this.#limits.size === 0) return 0
+    const ip = canonicalIp(address) ?? address
+    const limit = this.#limits.get(ip) ?? this.#limits.get(null)
+    if (limit === undefined) return 0
+    const key = `${role} ${ip}`
+    const rate =
+      this.#rates.get(key, nowMs) ?? this.#rates.add(key, new SampledRate(this.#window), nowMs)
+    rate.record(1, nowMs)
+    const delayMs = rate.boundedDelayMs(limit, nowMs)
+    if (delayMs === 0) return 0
+    rate.record(-1, nowMs)
+    this.rejectedCount++
+    return delayMs
+  }
+}

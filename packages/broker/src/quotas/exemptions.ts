@@ -1,0 +1,79 @@
+import type { AuthorizingContext, ConnectionInfo } from '@samsa/network'
+import {
+  allocateProducerIdsApi,
+  alterPartitionApi,
+  apiVersionsApi,
+  assignReplicasToDirsApi,
+  beginQuorumEpochApi,
+  brokerHeartbeatApi,
+  brokerRegistrationApi,
+  controllerRegistrationApi,
+  createTopicsApi,
+  type CreateTopicsRequest,
+  endQuorumEpochApi,
+  envelopeApi,
+  fetchApi,
+  type FetchRequest,
+  fetchSnapshotApi,
+  isInternalTopic,
+  listOffsetsApi,
+  offsetForLeaderEpochApi,
+  saslAuthenticateApi,
+  saslHandshakeApi,
+  updateRaftVoterApi,
+  voteApi,
+} from '@samsa/protocol'
+import { replicaIdOf } from '@samsa/replica'
+import { CLUSTER } from '../security/authorizer.ts'
+
+/** APIs that only nodes use. The request inside an Envelope is charged to its own client. */
+const clusterApiKeys: ReadonlySet<number> = new Set(
+  [
+    allocateProducerIdsApi,
+    alterPartitionApi,
+    assignReplicasToDirsApi,
+    beginQuorumEpochApi,
+    brokerHeartbeatApi,
+    brokerRegistrationApi,
+    controllerRegistrationApi,
+    endQuorumEpochApi,
+    envelopeApi,
+    fetchSnapshotApi,
+    updateRaftVoterApi,
+    voteApi,
+  ].map(({ key }) => key),
+)
+
+/** Requests that no quota applies to: those that open a connection, and those that keep the cluster running. */
+export class Exemptions {
+  readonly #greeted: WeakSet<ConnectionInfo>
+
+  constructor() {
+    this.#greeted = new WeakSet()
+  }
+
+  covers(context: AuthorizingContext, request: unknown): boolean {
+    const { apiKey, connection } = context
+    // Before its login every client is ANONYMOUS, other nodes too: they must not wait for each other.
+    if (apiKey === saslHandshakeApi.key || apiKey === saslAuthenticateApi.key) return true
+    if (apiKey === apiVersionsApi.key && !this.#greeted.has(connection)) {
+      this.#greeted.add(connection)
+      return true
+    }
+    return claimsToBeNode(context, request) && context.may('clusterAction', CLUSTER, 'never')
+  }
+}
+
+function claimsToBeNode({ apiKey, version }: AuthorizingContext, request: unknown): boolean {
+  switch (apiKey) {
+    case fetchApi.key:
+      return replicaIdOf(request as FetchRequest, version) >= 0
+    case listOffsetsApi.key:
+    case offsetForLeaderEpochApi.key:
+      return (request as { readonly replicaId: number }).replicaId >= 0
+    case createTopicsApi.key:
+      return (request as CreateTopicsRequest).topics.every(({ name }) => isInternalTopic(name))
+    default:
+      return clusterApiKeys.has(apiKey)
+  }
+}

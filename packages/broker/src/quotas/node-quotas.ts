@@ -1,0 +1,87 @@
+import type { Clock, Logger } from '@samsa/base'
+import type { NodeConfig } from '@samsa/config'
+import {
+  emptyImage,
+  type MetadataDelta,
+  type MetadataImage,
+  type MetadataPublisher,
+} from '@samsa/metadata'
+import type {
+  AuthorizingContext,
+  Charge,
+  RateWindow,
+  RequestQuotas,
+  ThrottledConnection,
+} from '@samsa/network'
+import { AddressQuota } from './address-quota.ts'
+import { ClientQuota } from './client-quota.ts'
+import { Exemptions } from './exemptions.ts'
+import { type ChargedQuotas, RequestCharge } from './request-charge.ts'
+import { ThrottledConnections } from './throttled-connections.ts'
+
+/**
+ * The quotas of the metadata, enforced on one node. The dispatcher asks for a `RequestCharge` for each
+ * request; that records on the `Meter` which a `ClientQuota` finds for the client, and hands a connection
+ * that is over its quota to `ThrottledConnections`.
+ */
+export class NodeQuotas
+  implements ChargedQuotas, MetadataPublisher, RequestQuotas<AuthorizingContext['services']>
+{
+  readonly name: string
+  readonly produce: ClientQuota
+  readonly fetch: ClientQuota
+  readonly request: ClientQuota
+  readonly mutation: ClientQuota
+  readonly addresses: AddressQuota
+  readonly throttled: ThrottledConnections
+  isActive: boolean
+  readonly #clock: Clock
+  readonly #exemptions: Exemptions
+  #records: MetadataImage['clientQuotas']
+
+  constructor(config: Pick<NodeConfig, 'number'>, clock: Clock, logger: Logger) {
+    const window: RateWindow = {
+      samplesMax: config.number('quota.window.num'),
+      sampleMs: config.number('quota.window.size.seconds') * 1000,
+    }
+    this.name = 'quotas'
+    this.produce = new ClientQuota('producer_byte_rate', window)
+    this.fetch = new ClientQuota('consumer_byte_rate', window)
+    this.request = new ClientQuota('request_percentage', window)
+    this.mutation = new ClientQuota('controller_mutation_rate', {
+      samplesMax: config.number('controller.quota.window.num'),
+      sampleMs: config.number('controller.quota.window.size.seconds') * 1000,
+    })
+    this.addresses = new AddressQuota(window, logger)
+    this.throttled = new ThrottledConnections(clock)
+    this.isActive = false
+    this.#clock = clock
+    this.#exemptions = new Exemptions()
+    this.#records = emptyImage.clientQuotas
+  }
+
+  publish(_delta: MetadataDelta, { clientQuotas }: MetadataImage): void {
+    if (clientQuotas === this.#records) return
+    this.#records = clientQuotas
+    const byKey = Map.groupBy(clientQuotas.values(), ({ key }) => key)
+    const ofClients = [this.produce, this.fetch, this.request, this.mutation]
+    for (const quota of [...ofClients, this.addresses]) quota.configure(byKey.get(quota.key) ?? [])
+    this.isActive = ofClients.some(({ isSet }) => isSet)
+    // Requests must not run before the other publishers have this image too.
+    this.#clock.endOfTurn(() => this.throttled.resumeRelieved())
+  }
+
+  nowMs(): number {
+    return this.#clock.monotonicMs()
+  }
+
+  charge(
+    context: AuthorizingContext,
+    request: unknown,
+    startedMs: number,
+    connection?: ThrottledConnection,
+  ): Charge | undefined {
+    if (this.#exemptions.covers(context, request)) return undefined
+    return new RequestCharge(this, context, request, startedMs, connection)
+  }
+}

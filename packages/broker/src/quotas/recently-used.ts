@@ -1,0 +1,62 @@
+/** Clients choose their ids, so both the number of keys and their length need a limit. */
+const ENTRIES_MAX = 20_000
+const KEY_CHARACTERS_MAX = 4 * 1024 * 1024
+/** An entry moves to the end of the order at most this often. */
+const REORDER_MS = 1000
+
+interface Entry<Value> {
+  readonly value: Value
+  usedMs: number
+}
+
+/** A map that forgets entries when they are idle, and the least recently used ones when it is full. */
+export class RecentlyUsed<Value> {
+  readonly #idleMsMax: number
+  /** In order of use. */
+  readonly #entries: Map<string, Entry<Value>>
+  #keyCharacters: number
+
+  constructor(idleMsMax: number) {
+    this.#idleMsMax = idleMsMax
+    this.#entries = new Map()
+    this.#keyCharacters = 0
+  }
+
+  get(key: string, nowMs: number): Value | undefined {
+    const entry = this.#entries.get(key)
+    if (entry === undefined || nowMs - entry.usedMs < REORDER_MS) return entry?.value
+    entry.usedMs = nowMs
+    this.#entries.delete(key)
+    this.#entries.set(key, entry)
+    this.#trim(nowMs)
+    return entry.value
+  }
+
+  /** For a key that `get` has not found. */
+  add(key: string, value: Value, nowMs: number): Value {
+    this.#entries.set(key, { value, usedMs: nowMs })
+    this.#keyCharacters += key.length
+    this.#trim(nowMs)
+    return value
+  }
+
+  /** The most recently used last. */
+  values(nowMs: number): Value[] {
+    this.#trim(nowMs)
+    return Array.from(this.#entries.values(), ({ value }) => value)
+  }
+
+  clear(): void {
+    this.#entries.clear()
+    this.#keyCharacters = 0
+  }
+
+  #trim(nowMs: number): void {
+    for (const [key, { usedMs }] of this.#entries) {
+      const isFull = this.#entries.size > ENTRIES_MAX || this.#keyCharacters > KEY_CHARACTERS_MAX
+      if (!isFull && nowMs - usedMs < this.#idleMsMax) return
+      this.#entries.delete(key)
+      this.#keyCharacters -= key.length
+    }
+  }
+}

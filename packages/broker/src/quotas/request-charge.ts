@@ -1,0 +1,199 @@
+import type { Charge, RequestContext, ThrottledConnection } from '@samsa/network'
+import {
+  createPartitionsApi,
+  createTopicsApi,
+  deleteTopicsApi,
+  fetchApi,
+  produceApi,
+  type ProduceRequest,
+} from '@samsa/protocol'
+import type { Client, ClientQuota } from './client-quota.ts'
+import type { Meter } from './meter.ts'
+import type { ThrottledConnections } from './throttled-connections.ts'
+
+/** What the requests of a node are charged to. */
+export interface ChargedQuotas {
+  readonly produce: ClientQuota
+  readonly fetch: ClientQuota
+  readonly request: ClientQuota
+  readonly mutation: ClientQuota
+  readonly throttled: ThrottledConnections
+  nowMs(): number
+}
+
+/** The first version of each API whose clients know THROTTLING_QUOTA_EXCEEDED (KIP-599). */
+const strictSince: ReadonlyMap<number, number> = new Map([
+  [createTopicsApi.key, 6],
+  [deleteTopicsApi.key, 5],
+  [createPartitionsApi.key, 3],
+])
+
+/** A millisecond of work in every second is a tenth of a percent. */
+const PERCENT_PER_MS = 0.1
+/** Answers carry it as an int32. */
+const THROTTLE_MS_MAX = 0x7fffffff
+/** A fetch that finds its quota used up reads so many seconds' worth, and is throttled for as long. */
+const FETCH_SECONDS_MIN = 0.1
+
+/**
+ * Charges one request. A connection has several requests under way, so it pauses as soon as a quota is
+ * exceeded, not when the answer leaves; the answer names what is left of the pause.
+ */
+export class RequestCharge implements Charge, Client {
+  readonly user: string
+  readonly clientId: string
+  throttleMs: number
+  readonly #quotas: ChargedQuotas
+  readonly #context: RequestContext<unknown>
+  readonly #connection: ThrottledConnection | undefined
+  /** A producer without acks gets no throttle time: as in Apache Kafka only its bytes count. */
+  readonly #countsTime: boolean
+  /** Since when the event loop works for this request; −1 while it does not. */
+  #workingSinceMs: number
+  #untilMs: number
+  /** Records of a fetch that were charged; −1 when they were withheld. */
+  #fetchedBytes: number
+
+  constructor(
+    quotas: ChargedQuotas,
+    context: RequestContext<unknown>,
+    request: unknown,
+    startedMs: number,
+    connection: ThrottledConnection | undefined,
+  ) {
+    const isProduce = context.apiKey === produceApi.key
+    this.user = context.principal.name
+    this.clientId = context.clientId ?? ''
+    this.throttleMs = 0
+    this.#quotas = quotas
+    this.#context = context
+    this.#connection = connection
+    this.#countsTime =
+      quotas.request.isSet && !(isProduce && (request as ProduceRequest).acks === 0)
+    this.#workingSinceMs = startedMs
+    this.#untilMs = startedMs
+    this.#fetchedBytes = 0
+    if (isProduce) this.#takeProduced()
+  }
+
+  admitted(): void {
+    this.#takeTime()
+  }
+
+  withThrottleTime(answer: unknown): unknown {
+    this.#takeTime()
+    const quotas = this.#quotas
+    const nowMs = quotas.nowMs()
+    this.#workingSinceMs = nowMs
+    const response = answer as { readonly throttleTimeMs?: number }
+    if (response.throttleTimeMs === undefined) return answer
+    // The controller's answer to a forwarded request may bring a throttle time.
+    const quota = strictSince.has(this.#context.apiKey) ? quotas.mutation : quotas.request
+    this.#throttle(quota, undefined, response.throttleTimeMs, nowMs)
+    // Without a throttle time, clients take an empty answer to a full fetch for a broken one.
+    const leastMs = this.#fetchedBytes < 0 ? 1 : 0
+    const throttleTimeMs = Math.max(leastMs, Math.round(this.#untilMs - nowMs))
+    return throttleTimeMs === 0 ? answer : { ...response, throttleTimeMs }
+  }
+
+  /** Too late for this answer's throttle time: the next request pays. */
+  encoded(sizeBytes: number): void {
+    const nowMs = this.#quotas.nowMs()
+    this.#recordTime(nowMs)
+    if (this.#context.apiKey !== fetchApi.key || this.#fetchedBytes < 0) return
+    this.#quotas.fetch.meterOf(this, nowMs)?.rate.record(sizeBytes - this.#fetchedBytes, nowMs)
+  }
+
+  fetchBytesMax(): number {
+    const nowMs = this.#quotas.nowMs()
+    const meter = this.#quotas.fetch.meterOf(this, nowMs)
+    if (meter === undefined) return Infinity
+    const { limit, rate } = meter
+    const room = Math.min(rate.room(limit, nowMs), this.#windowBytes(meter))
+    return Math.max(1, Math.floor(room), Math.floor(limit * FETCH_SECONDS_MIN))
+  }
+
+  takeFetched(sizeBytes: number): boolean {
+    const { fetch } = this.#quotas
+    const nowMs = this.#quotas.nowMs()
+    const meter = fetch.meterOf(this, nowMs)
+    if (meter === undefined) return true
+    const { limit, rate } = meter
+    // A batch that is larger than the whole window would never fit: it goes first and is paid for afterwards.
+    const isOnCredit = sizeBytes > this.#windowBytes(meter) && rate.room(limit, nowMs) >= 0
+    rate.record(sizeBytes, nowMs)
+    const delayMs = rate.delayMs(limit, nowMs)
+    this.#throttle(fetch, meter, delayMs, nowMs)
+    const isSent = delayMs === 0 || isOnCredit
+    if (!isSent) rate.record(-sizeBytes, nowMs)
+    this.#fetchedBytes = isSent ? sizeBytes : -1
+    return isSent
+  }
+
+  takeMutations(partitionCount: number): boolean {
+    const { mutation } = this.#quotas
+    const nowMs = this.#quotas.nowMs()
+    const meter = mutation.meterOf(this, nowMs)
+    if (meter === undefined) return true
+    const { bucket, limit, rate } = meter
+    const { apiKey, version } = this.#context
+    const isStrict = version >= (strictSince.get(apiKey) ?? Infinity)
+    const owedMs = bucket.delayMs(limit, nowMs)
+    if (isStrict && owedMs > 0) {
+      this.#throttle(mutation, meter, owedMs, nowMs)
+      return false
+    }
+    bucket.take(partitionCount, limit, nowMs)
+    rate.record(partitionCount, nowMs)
+    if (!isStrict) this.#throttle(mutation, meter, bucket.delayMs(limit, nowMs), nowMs)
+    return true
+  }
+
+  /** What a client may fetch at once after a quiet window. */
+  #windowBytes({ limit }: Meter): number {
+    const { sampleMs, samplesMax } = this.#quotas.fetch.window
+    return (limit * (samplesMax - 1) * sampleMs) / 1000
+  }
+
+  #takeProduced(): void {
+    const { produce } = this.#quotas
+    const nowMs = this.#quotas.nowMs()
+    const meter = produce.meterOf(this, nowMs)
+    if (meter === undefined) return
+    meter.rate.record(this.#context.requestBytes, nowMs)
+    this.#throttle(produce, meter, meter.rate.delayMs(meter.limit, nowMs), nowMs)
+  }
+
+  #takeTime(): void {
+    if (!this.#countsTime) return
+    const nowMs = this.#quotas.nowMs()
+    const meter = this.#recordTime(nowMs)
+    if (meter === undefined) return
+    this.#throttle(
+      this.#quotas.request,
+      meter,
+      meter.rate.boundedDelayMs(meter.limit, nowMs),
+      nowMs,
+    )
+  }
+
+  /** Ends a stretch of work; returns the meter that it went to, if any. */
+  #recordTime(nowMs: number): Meter | undefined {
+    const sinceMs = this.#workingSinceMs
+    if (!this.#countsTime || sinceMs < 0) return undefined
+    this.#workingSinceMs = -1
+    const meter = this.#quotas.request.meterOf(this, nowMs)
+    meter?.rate.record((nowMs - sinceMs) * PERCENT_PER_MS, nowMs)
+    return meter
+  }
+
+  #throttle(quota: ClientQuota, meter: Meter | undefined, delayMs: number, nowMs: number): void {
+    const throttleMs = Math.min(delayMs, THROTTLE_MS_MAX)
+    if (throttleMs <= 0 || nowMs + throttleMs <= this.#untilMs) return
+    this.#untilMs = nowMs + throttleMs
+    this.throttleMs = Math.max(this.throttleMs, throttleMs)
+    meter?.recordThrottle(throttleMs, nowMs)
+    if (this.#connection === undefined) return
+    this.#quotas.throttled.pause(this.#connection, throttleMs, quota, this)
+  }
+}

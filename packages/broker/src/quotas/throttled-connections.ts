@@ -1,0 +1,72 @@
+import type { Clock, Timer } from '@samsa/base'
+import type { ThrottledConnection } from '@samsa/network'
+import type { Client, ClientQuota } from './client-quota.ts'
+
+/** A connection that is not read may be dead without the node noticing: this bounds how long it stays. */
+const PAUSE_MS_MAX = 600_000
+
+interface Pause {
+  readonly quota: ClientQuota
+  readonly client: Client
+  /** That the client has exceeded. */
+  readonly limit: number
+  readonly untilMs: number
+  readonly timer: Timer
+  stopWatching: (() => void) | undefined
+}
+
+/** Connections from which no request is taken until their throttle time is over (KIP-219). */
+export class ThrottledConnections {
+  readonly #clock: Clock
+  readonly #pauses: Map<ThrottledConnection, Pause>
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+    this.#pauses = new Map()
+  }
+
+  countOf(quota: ClientQuota): number {
+    let count = 0
+    for (const pause of this.#pauses.values()) if (pause.quota === quota) count++
+    return count
+  }
+
+  /** Of two pauses the one that ends later holds. */
+  pause(
+    connection: ThrottledConnection,
+    throttleMs: number,
+    quota: ClientQuota,
+    client: Client,
+  ): void {
+    const pauseMs = Math.min(throttleMs, PAUSE_MS_MAX)
+    const untilMs = this.#clock.monotonicMs() + pauseMs
+    if (untilMs <= (this.#pauses.get(connection)?.untilMs ?? -Infinity)) return
+    this.#forget(connection)
+    const timer = this.#clock.setTimer(pauseMs, () => this.#resume(connection))
+    const limit = quota.limitOf(client)
+    const pause: Pause = { quota, client, limit, untilMs, timer, stopWatching: undefined }
+    this.#pauses.set(connection, pause)
+    connection.beginThrottle()
+    // Last, since it calls back at once when the connection has ended.
+    pause.stopWatching = connection.onClose(() => this.#resume(connection))
+  }
+
+  /** Ends the pauses whose quota has been raised or removed. */
+  resumeRelieved(): void {
+    for (const [connection, { client, limit, quota }] of [...this.#pauses]) {
+      if (quota.limitOf(client) > limit) this.#resume(connection)
+    }
+  }
+
+  #resume(connection: ThrottledConnection): void {
+    this.#forget(connection)
+    connection.endThrottle()
+  }
+
+  #forget(connection: ThrottledConnection): void {
+    const pause = this.#pauses.get(connection)
+    pause?.timer.cancel()
+    pause?.stopWatching?.()
+    this.#pauses.delete(connection)
+  }
+}

@@ -1,0 +1,13 @@
+import { ErrorCode } from '@samsa/protocol'
+import type { Refusal } from './refusal.ts'
+
+/** The client's `controller_mutation_rate` (KIP-599). A request that only validates is charged too. */
+export interface MutationQuota {
+  /** Charges the partitions of one topic; false where the topic must be refused. */
+  takeMutations(partitionCount: number): boolean
+}
+
+export const quotaExceeded: Refusal = {
+  errorCode: ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+  message: null,
+}

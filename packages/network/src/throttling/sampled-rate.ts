@@ -1,0 +1,80 @@
+/** How a rate is measured: Kafka's `quota.window.num` and `quota.window.size.seconds`. */
+export interface RateWindow {
+  readonly samplesMax: number
+  readonly sampleMs: number
+}
+
+interface Sample {
+  readonly startMs: number
+  lastMs: number
+  sum: number
+}
+
+/**
+ * An amount per second, measured as Kafka measures a quota: over the last few samples, and never over less
+ * time than all but one of them take. So what was saved up in quiet seconds may come at once.
+ */
+export class SampledRate {
+  readonly #window: RateWindow
+  readonly #samples: Sample[]
+
+  constructor(window: RateWindow) {
+    this.#window = window
+    this.#samples = []
+  }
+
+  /** A negative amount takes back what was just recorded. */
+  record(amount: number, nowMs: number): void {
+    const last = this.#samples.at(-1)
+    if (last !== undefined && nowMs - last.startMs < this.#window.sampleMs) {
+      last.sum += amount
+      last.lastMs = nowMs
+      return
+    }
+    this.#expire(nowMs)
+    this.#samples.push({ startMs: nowMs, lastMs: nowMs, sum: amount })
+  }
+
+  /** Of all samples in the window. */
+  sum(nowMs: number): number {
+    this.#expire(nowMs)
+    let sum = 0
+    for (const sample of this.#samples) sum += sample.sum
+    return sum
+  }
+
+  perSecond(nowMs: number): number {
+    return (this.sum(nowMs) * 1000) / this.#measuredMs(nowMs)
+  }
+
+  /** The amount that may still come now; negative when the rate is above `perSecondMax`. */
+  room(perSecondMax: number, nowMs: number): number {
+    return (perSecondMax * this.#measuredMs(nowMs)) / 1000 - this.sum(nowMs)
+  }
+
+  /** The pause that brings the rate down to `perSecondMax`, in whole milliseconds. */
+  delayMs(perSecondMax: number, nowMs: number): number {
+    const excess = -this.room(perSecondMax, nowMs)
+    return excess > 0 ? Math.round((excess * 1000) / perSecondMax) : 0
+  }
+
+  /** The same, but one sample's time at most: Kafka's rule for connections and request time. */
+  boundedDelayMs(perSecondMax: number, nowMs: number): number {
+    return Math.min(this.#window.sampleMs, this.delayMs(perSecondMax, nowMs))
+  }
+
+  #measuredMs(nowMs: number): number {
+    this.#expire(nowMs)
+    const { samplesMax, sampleMs } = this.#window
+    const elapsedMs = nowMs - (this.#samples[0]?.startMs ?? nowMs)
+    const missingSamples = Math.max(0, samplesMax - 1 - Math.floor(elapsedMs / sampleMs))
+    return Math.max(1, elapsedMs + missingSamples * sampleMs)
+  }
+
+  /** A sample counts as long as its last amount lies in the window. */
+  #expire(nowMs: number): void {
+    const oldestMs = nowMs - this.#window.samplesMax * this.#window.sampleMs
+    const samples = this.#samples
+    while (samples.length > 0 && samples[0]!.lastMs <= oldestMs) samples.shift()
+  }
+}

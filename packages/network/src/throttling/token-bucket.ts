@@ -1,0 +1,30 @@
+import type { RateWindow } from './sampled-rate.ts'
+
+/** Holds what a rate yields in one whole window, and begins full. It may be overdrawn (KIP-599). */
+export class TokenBucket {
+  readonly #burstSeconds: number
+  #tokens: number
+  #filledMs: number
+
+  constructor({ sampleMs, samplesMax }: RateWindow, nowMs: number) {
+    this.#burstSeconds = (samplesMax * sampleMs) / 1000
+    this.#tokens = Infinity
+    this.#filledMs = nowMs
+  }
+
+  /** Negative while it is overdrawn. */
+  tokens(perSecond: number, nowMs: number): number {
+    const added = (perSecond * (nowMs - this.#filledMs)) / 1000
+    return Math.min(perSecond * this.#burstSeconds, this.#tokens + added)
+  }
+
+  take(count: number, perSecond: number, nowMs: number): void {
+    this.#tokens = this.tokens(perSecond, nowMs) - count
+    this.#filledMs = nowMs
+  }
+
+  /** Until it is overdrawn no longer, in whole milliseconds. */
+  delayMs(perSecond: number, nowMs: number): number {
+    return Math.max(0, Math.round((-this.tokens(perSecond, nowMs) * 1000) / perSecond))
+  }
+}
