@@ -48,7 +48,11 @@ const facts = readFileSync(new URL('support/apache-keys.jsonl', import.meta.url)
 const fixedHere: readonly string[] = ['listeners', 'listener.security.protocol.map']
 
 function expectDefined(keys: Keys, theirs: readonly Definition[]): void {
-  const ours = [...keys.values()].filter(({ name }) => !name.startsWith('samsa.'))
+  // Apache Kafka's authorizer reads them without a definition.
+  const ofAuthorizer = ['allow.everyone.if.no.acl.found', 'super.users']
+  const ours = [...keys.values()].filter(
+    ({ name }) => !name.startsWith('samsa.') && !ofAuthorizer.includes(name),
+  )
   expect(ours.map(({ name }) => name).toSorted()).toEqual(theirs.map(({ name }) => name).toSorted())
   for (const { name, ...fact } of theirs) {
     const key = keys.get(name)

@@ -20,8 +20,8 @@ import { defaultValue } from '../src/values/default-value.ts'
 
 test('the tables hold every key of Kafka 4.3.1, and ours', () => {
   const keys = [...staticKeys.values()]
-  expect(keys.filter(({ isOurs }) => !isOurs)).toHaveLength(360)
-  expect(keys.filter(({ isInternal }) => isInternal)).toHaveLength(20)
+  expect(keys.filter(({ isOurs }) => !isOurs)).toHaveLength(362)
+  expect(keys.filter(({ isInternal }) => isInternal)).toHaveLength(22)
   expect(keys.filter(({ isOurs }) => isOurs).every(({ name }) => name.startsWith('samsa.'))).toBe(
     true,
   )

@@ -275,7 +275,21 @@ test.each<[Changes, string]>([
   ],
   [
     { 'authorizer.class.name': 'org.example.Acls' },
-    'CONFIG_UNSUPPORTED authorizer.class.name=org.example.Acls: access control is not built yet, and without it everybody may do everything: remove the key to start all the same.',
+    "CONFIG_UNSUPPORTED authorizer.class.name=org.example.Acls: no Java classes are loaded here. For Kafka's ACLs set it to org.apache.kafka.metadata.authorizer.StandardAuthorizer.",
+  ],
+  [
+    {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:a; admin;',
+    },
+    'CONFIG_INVALID super.users has "admin", which is not a principal: write User:admin, with semicolons between principals.',
+  ],
+  [
+    {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'early.start.listeners': 'OTHER',
+    },
+    'CONFIG_CONFLICT early.start.listeners has OTHER, which is not a listener of this node: choose from PLAINTEXT,CONTROLLER.',
   ],
   [
     { 'remote.log.storage.system.enable': 'true' },

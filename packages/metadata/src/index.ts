@@ -1,3 +1,4 @@
+export { type AclFilter, matchesAclFilter } from './acls/acl-filter.ts'
 export {
   type AlteredResource,
   alterResource,
@@ -71,6 +72,8 @@ export {
 export { controllerRegistration } from './controller/operations/controller-registration.ts'
 export { cordonDirectories } from './controller/operations/cordon-directories.ts'
 export { createPartitions } from './controller/operations/create-partitions.ts'
+export { createAcls, createAclsRefusal } from './controller/operations/create-acls.ts'
+export { deleteAcls, deleteAclsRefusal } from './controller/operations/delete-acls.ts'
 export { createTopics, createTopicsRefusal } from './controller/operations/create-topics.ts'
 export {
   createToken,

@@ -31,8 +31,8 @@ export interface Requester {
   readonly peer: Peer
   /** Undefined where no quota applies. */
   readonly quota: FetchQuota | undefined
-  /** Whether rights are checked at all, so that they may change between two polls of a session. */
-  readonly hasLimitedRights: boolean
+  /** The same value for as long as its rights stay the same. */
+  readonly rights: unknown
   mayRead(topic: TopicResource): boolean
   /** Whether it may read as a replica does. */
   mayReplicate(): boolean

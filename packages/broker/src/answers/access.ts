@@ -3,7 +3,7 @@ import type { SharedContext } from '../handlers/services.ts'
 import { CLUSTER } from '../security/authorizer.ts'
 import type { Refusal } from '@samsa/metadata'
 import { resourceType } from '@samsa/config'
-import type { AclOperation, Resource } from '@samsa/network'
+import type { AclOperation, Audited, Resource } from '@samsa/network'
 
 interface Guard {
   readonly resource: Resource
@@ -45,7 +45,8 @@ export function accessRefusal(
   context: SharedContext,
   operation: AclOperation,
   { resourceType: type, resourceName }: { resourceType: number; resourceName: string },
+  audited: Audited = 'always',
 ): Refusal | null {
   const { resource, refusal } = guardOf(type, resourceName)
-  return context.may(operation, resource) ? null : refusal
+  return context.may(operation, resource, audited) ? null : refusal
 }

@@ -10,20 +10,24 @@ import {
   isInternalTopic,
 } from '@samsa/protocol'
 import type { NodeConfig } from '@samsa/config'
-import type { NodeServices } from '../handlers/services.ts'
+import type { NodeContext, NodeServices } from '../handlers/services.ts'
+import { askForClient } from '../quorum/ask-for-client.ts'
 
 const CREATION_MS_MAX = 30_000
+/** Every controller since Kafka 2.8 serves it. */
+const CREATION_VERSION = 7
 
 /**
  * Makes topics that clients asked for without making them, with the node's defaults, and
  * `__consumer_offsets` with its own settings; other internal topics are made by those who use them, and
  * the folder of the metadata log is nobody else's.
  * Nobody waits: what is refused (too few brokers, a name that collides) is logged, and whoever asks
- * again tries again.
+ * again tries again. With `client` the controller checks that client's rights, else this node's.
  */
 export function autoCreateTopics(
   services: Pick<NodeServices, 'config' | 'logger' | 'refusedTopics' | 'toController'>,
   names: readonly string[],
+  client?: NodeContext,
 ): void {
   const { config, logger, refusedTopics, toController } = services
   const topics = names
@@ -31,7 +35,11 @@ export function autoCreateTopics(
     .map((name) => newTopic(name, config))
   if (topics.length === 0) return
   const request = createTopicsRequest({ topics, timeoutMs: CREATION_MS_MAX })
-  toController.ask(createTopicsApi, request).whenSettled(
+  const answered =
+    client === undefined
+      ? toController.ask(createTopicsApi, request)
+      : askForClient(toController, client, createTopicsApi, CREATION_VERSION, request)
+  answered.whenSettled(
     (answer) => {
       for (const { name, errorCode, errorMessage } of answer?.topics ?? []) {
         if (errorCode === ErrorCode.NONE) {

@@ -19,8 +19,8 @@ export class NodeRequester implements Requester {
     return this.#context.connection
   }
 
-  get hasLimitedRights(): boolean {
-    return this.#context.services.authorizer.isEnabled
+  get rights(): unknown {
+    return this.#context.services.authorizer.rightsOf(this.#context.connection)
   }
 
   get quota(): Requester['quota'] {

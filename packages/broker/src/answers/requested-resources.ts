@@ -12,6 +12,7 @@ import {
   type Refusal,
   stepwise,
 } from '@samsa/metadata'
+import type { AclOperation, Audited } from '@samsa/network'
 
 /** A resource as a request names it. */
 export interface RequestedResource extends ConfigResource {
@@ -35,9 +36,26 @@ function refusalOf(
   context: SharedContext,
   resource: RequestedResource,
   again: ReadonlySet<ConfigResource>,
+  audited: Audited,
 ): Refusal | null {
   if (again.has(resource)) return invalidRequest('Each resource must appear at most once.')
-  return accessRefusal(context, 'alterConfigs', resource) ?? changesComplaint(resource.configs)
+  return (
+    changesComplaint(resource.configs) ??
+    accessRefusal(context, operationFor(context, resource), resource, audited)
+  )
+}
+
+/** On a controller's listener Apache Kafka asks for ClusterAction to change loggers. */
+function operationFor(
+  { connection, services }: SharedContext,
+  resource: ConfigResource,
+): AclOperation {
+  const isOfController = services.config.startup.controllerListenerNames.includes(
+    connection.listenerName,
+  )
+  return isOfController && resource.resourceType === resourceType.brokerLogger
+    ? 'clusterAction'
+    : 'alterConfigs'
 }
 
 function loggersOutcome(
@@ -57,12 +75,13 @@ export function resourcesToAlter(
   context: SharedContext,
   resources: readonly RequestedResource[],
   validateOnly: boolean,
+  audited: Audited,
 ): AlteredResource[] {
   const again = repeated(resources)
   return resources.map((resource) => {
     const { resourceType: type, resourceName, configs } = resource
     const altered = { resourceType: type, resourceName, alteration: stepwise(configs) }
-    const refusal = refusalOf(context, resource, again)
+    const refusal = refusalOf(context, resource, again, audited)
     if (refusal !== null) return { ...altered, outcome: refusal }
     if (type !== resourceType.brokerLogger) return altered
     return { ...altered, outcome: loggersOutcome(context, resource, validateOnly) }
@@ -73,12 +92,13 @@ export function resourcesToAlter(
 export function resourcesToReplace(
   context: SharedContext,
   resources: readonly RequestedResource[],
+  audited: Audited,
 ): AlteredResource[] {
   const again = repeated(resources)
   return resources.map((resource) => {
     const { resourceType: type, resourceName, configs } = resource
     const altered = { resourceType: type, resourceName, alteration: inFull(configs) }
-    const refusal = refusalOf(context, resource, again)
+    const refusal = refusalOf(context, resource, again, audited)
     return refusal === null ? altered : { ...altered, outcome: refusal }
   })
 }

@@ -11,6 +11,7 @@ import {
 import { type Api, ErrorCode } from '@samsa/protocol'
 import type { SharedContext } from '../handlers/services.ts'
 import { remoteController } from './remote-controller.ts'
+import { askForClient } from '../quorum/ask-for-client.ts'
 
 /*
  * Only a broker itself knows its loggers and the configuration that it was started with. It answers for
@@ -48,7 +49,8 @@ export function admitAlteration<
   // A request that is open as a whole was forwarded already, and no controller has answered.
   if (open.length === 0 || open.length === resources.length) return answer(local)
   const effect = new Completion<void>()
-  const response = channel.ask(api, { ...request, resources: open }).map((remote) => {
+  const rest = { ...request, resources: open }
+  const response = askForClient(channel, context, api, context.version, rest).map((remote) => {
     effect.resolve()
     const decided = new Map(remote?.responses.map((outcome) => [keyOf(outcome), outcome]))
     return input.respond(local.responses.map((outcome) => decided.get(keyOf(outcome)) ?? outcome))

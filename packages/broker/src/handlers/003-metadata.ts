@@ -44,7 +44,7 @@ export const metadataHandler: NodeHandler<MetadataRequest, MetadataResponse> = {
     const topics = topicsOf(wanted, request, context, view)
     if (version >= 8 && request.includeTopicAuthorizedOperations) {
       for (const topic of topics) {
-        if (topic.name !== null) {
+        if (topic.name !== null && topic.errorCode !== ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
           topic.topicAuthorizedOperations = topicAuthorizedOperations(context, topic.name)
         }
       }
@@ -104,7 +104,7 @@ function topicsOf(
   const answers: MetadataResponseTopic[] = []
   if (wanted.kind === 'all') {
     for (const topic of image.ascending('')) {
-      if (!context.may('describe', topicResource(topic.name))) continue
+      if (!context.may('describe', topicResource(topic.name), 'ifAllowed')) continue
       answers.push(told(topic))
     }
     return answers
@@ -124,7 +124,7 @@ function topicsOf(
   for (const name of wanted.names) {
     const topic = image.byName(name)
     if (!context.may('describe', topicResource(name))) {
-      answers.push(failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED))
+      answers.push(metadataResponseTopic({ name, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }))
     } else if (topic === undefined) missing.push(name)
     else answers.push(told(topic))
   }
@@ -140,7 +140,7 @@ function missingTopics(
   const { config } = context.services
   const isMaking =
     names.length > 0 && request.allowAutoTopicCreation && config.flag('auto.create.topics.enable')
-  const mayMakeAll = isMaking && context.may('create', CLUSTER)
+  const mayMakeAll = isMaking && context.may('create', CLUSTER, 'ifAllowed')
   const toMake: string[] = []
   const answers = names.map((name) => {
     if (isMaking && !mayMakeAll && !context.may('create', topicResource(name))) {
@@ -150,7 +150,7 @@ function missingTopics(
     if (isMaking) toMake.push(name)
     return failed(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
   })
-  autoCreateTopics(context.services, toMake)
+  autoCreateTopics(context.services, toMake, context)
   return answers
 }
 

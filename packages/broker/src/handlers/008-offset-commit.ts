@@ -8,7 +8,7 @@ import {
   type OffsetCommitResponse,
   type OffsetCommitResponseTopic,
 } from '@samsa/protocol'
-import { groupClientOf } from '../answers/group-access.ts'
+import { groupClientOf } from '../answers/group-client.ts'
 import { mapAdmission, refuseCommit } from '@samsa/coordinator'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { groupResource, topicResource } from '../security/authorizer.ts'

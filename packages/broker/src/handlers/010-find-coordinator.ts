@@ -13,13 +13,14 @@ import { TRANSACTIONS_UNSERVED } from '@samsa/replica'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { INVALID_REQUEST_MESSAGE } from '@samsa/metadata'
 import { ListenerView } from '../answers/listener-view.ts'
-import { groupResource } from '../security/authorizer.ts'
+import { CLUSTER, groupResource } from '../security/authorizer.ts'
 
 /** Several keys in one request (KIP-699). */
 const KEYS_VERSION = 4
 const GROUP = 0
 const TRANSACTION = 1
 const SHARE = 2
+const SHARE_VERSION = 6
 
 /**
  * FindCoordinator, v0-6: one key up to v3, several from v4 on; of groups (the only type before v1).
@@ -61,6 +62,13 @@ const nobody = (errorCode: number): Found => ({ errorCode, nodeId: -1, host: '',
 
 function find(key: string, keyType: number, context: NodeContext): Found {
   if (keyType === TRANSACTION) return nobody(TRANSACTIONS_UNSERVED)
+  if (
+    keyType === SHARE &&
+    context.version >= SHARE_VERSION &&
+    !context.may('clusterAction', CLUSTER)
+  ) {
+    return nobody(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
+  }
   if (keyType !== GROUP) return nobody(ErrorCode.INVALID_REQUEST)
   if (!context.may('describe', groupResource(key))) {
     return nobody(ErrorCode.GROUP_AUTHORIZATION_FAILED)

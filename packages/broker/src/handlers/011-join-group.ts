@@ -6,7 +6,7 @@ import {
   type JoinGroupResponse,
 } from '@samsa/protocol'
 import { joinRefusal, mapAdmission } from '@samsa/coordinator'
-import { groupClientOf } from '../answers/group-access.ts'
+import { groupClientOf } from '../answers/group-client.ts'
 import type { NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
 

@@ -8,7 +8,7 @@ import {
   type DescribeGroupsResponseGroup,
 } from '@samsa/protocol'
 import { describeRefusal } from '@samsa/coordinator'
-import { groupAuthorizedOperations } from '../answers/group-access.ts'
+import { groupAuthorizedOperations } from '../answers/authorized-operations.ts'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
 

@@ -13,9 +13,9 @@ export const listGroupsHandler: NodeHandler<ListGroupsRequest, ListGroupsRespons
 
   admit(request, context) {
     const response = context.services.groups.listGroups(request)
-    if (context.may('describe', CLUSTER)) return answer(response)
+    if (context.may('describe', CLUSTER, 'ifAllowed')) return answer(response)
     const groups = response.groups.filter(({ groupId }) =>
-      context.may('describe', groupResource(groupId)),
+      context.may('describe', groupResource(groupId), 'ifAllowed'),
     )
     return answer({ ...response, groups })
   },

@@ -39,7 +39,7 @@ export const createTopicsHandler: SharedHandler<CreateTopicsRequest, CreateTopic
       refused: sorted.refused,
       validateOnly,
       rules: newTopicRules(config),
-      mayDescribe: (name) => context.may('describeConfigs', topicResource(name)),
+      mayDescribe: (name) => context.may('describeConfigs', topicResource(name), 'ifAllowed'),
     })
     const decided = controller.submit(operation, (errorCode) =>
       createTopicsRefusal(topics, { errorCode, message: null }),
@@ -64,7 +64,7 @@ interface Sorted {
 function sortedOut(topics: readonly CreateTopicsRequestTopic[], context: SharedContext): Sorted {
   const counts = new Map<string, number>()
   for (const { name } of topics) counts.set(name, (counts.get(name) ?? 0) + 1)
-  const mayMakeAll = context.may('create', CLUSTER)
+  const mayMakeAll = context.may('create', CLUSTER, 'ifAllowed')
   const refusals = new Map<string, CreateTopicsResponseTopic>()
   for (const [name, count] of counts) {
     if (count > 1) {

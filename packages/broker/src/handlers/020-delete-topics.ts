@@ -37,7 +37,7 @@ export const deleteTopicsHandler: SharedHandler<DeleteTopicsRequest, DeleteTopic
     const operation = deleteTopics({
       quota: context.charge,
       ...sorted,
-      accessRefusal: (topic) => accessRefusal(context, topic),
+      accessRefusal: (topic, by) => accessRefusal(context, topic, by),
     })
     return controller.submit(operation, (errorCode) => refusal(asked, errorCode))
   },
@@ -53,10 +53,14 @@ function references(request: DeleteTopicsRequest, { version }: SharedContext): T
   }))
 }
 
-function accessRefusal(context: SharedContext, topic: string): AccessRefusal | undefined {
-  if (context.may('delete', CLUSTER)) return undefined
+function accessRefusal(
+  context: SharedContext,
+  topic: string,
+  by: 'id' | 'name',
+): AccessRefusal | undefined {
+  if (context.may('delete', CLUSTER, 'ifAllowed')) return undefined
   const hidesName = !context.may('describe', topicResource(topic))
-  if (!hidesName && context.may('delete', topicResource(topic))) return undefined
+  if ((by === 'id' || !hidesName) && context.may('delete', topicResource(topic))) return undefined
   return {
     errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
     message: 'Topic authorization failed.',

@@ -48,6 +48,12 @@ function refusalOf(request: InitProducerIdRequest, context: NodeContext): number
   if (transactionalId === null && !mayProduce(context)) {
     return ErrorCode.CLUSTER_AUTHORIZATION_FAILED
   }
+  if (
+    transactionalId !== null &&
+    !context.may('write', { type: 'transactionalId', name: transactionalId })
+  ) {
+    return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+  }
   if ((producerId === NONE) !== (producerEpoch === NONE)) return ErrorCode.INVALID_REQUEST
   if (transactionalId === null) return ErrorCode.NONE
   return transactionalId === '' ? ErrorCode.INVALID_REQUEST : TRANSACTIONS_UNSERVED

@@ -1,6 +1,7 @@
 import { alterConfigsApi, alterConfigsResponse } from '@samsa/protocol'
 import type { AlterConfigsRequest, AlterConfigsResponse } from '@samsa/protocol'
 import { type AlteredResource, alterOperation } from '@samsa/metadata'
+import type { Audited } from '@samsa/network'
 import { resourcesToReplace } from '../answers/requested-resources.ts'
 import type { SharedContext, SharedHandler } from './services.ts'
 import { admitAlteration, isForwardedWhole } from '../answers/split-alteration.ts'
@@ -14,12 +15,13 @@ const SET = alterOperation.set
 export const alterConfigsHandler: SharedHandler<AlterConfigsRequest, AlterConfigsResponse> = {
   api: alterConfigsApi,
   versions: [0, 2],
-  isForController: (request, context) => isForwardedWhole(context, resourcesOf(request, context)),
+  isForController: (request, context) =>
+    isForwardedWhole(context, resourcesOf(request, context, 'never')),
 
   admit(request, context) {
     const { config } = context.services
     const input = {
-      resources: resourcesOf(request, context),
+      resources: resourcesOf(request, context, 'always'),
       validateOnly: request.validateOnly,
       startup: config.startup,
       respond: (responses: AlterConfigsResponse['responses']) =>
@@ -29,11 +31,15 @@ export const alterConfigsHandler: SharedHandler<AlterConfigsRequest, AlterConfig
   },
 }
 
-function resourcesOf(request: AlterConfigsRequest, context: SharedContext): AlteredResource[] {
+function resourcesOf(
+  request: AlterConfigsRequest,
+  context: SharedContext,
+  audited: Audited,
+): AlteredResource[] {
   const resources = request.resources.map(({ resourceType, resourceName, configs }) => ({
     resourceType,
     resourceName,
     configs: configs.map(({ name, value }) => ({ name, value, configOperation: SET })),
   }))
-  return resourcesToReplace(context, resources)
+  return resourcesToReplace(context, resources, audited)
 }

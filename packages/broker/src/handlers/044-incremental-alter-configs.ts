@@ -18,13 +18,13 @@ export const incrementalAlterConfigsHandler: SharedHandler<
   api: incrementalAlterConfigsApi,
   versions: [0, 1],
   isForController: ({ resources }, context) =>
-    isForwardedWhole(context, resourcesToAlter(context, resources, true)),
+    isForwardedWhole(context, resourcesToAlter(context, resources, true, 'never')),
 
   admit(request, context) {
     const { resources, validateOnly } = request
     const { config } = context.services
     const input = {
-      resources: resourcesToAlter(context, resources, validateOnly),
+      resources: resourcesToAlter(context, resources, validateOnly, 'always'),
       validateOnly,
       startup: config.startup,
       respond: (responses: IncrementalAlterConfigsResponse['responses']) =>

@@ -25,13 +25,16 @@ export const envelopeHandler: Handler<EnvelopeRequest, EnvelopeResponse, Control
 
   admit({ clientHostAddress, requestData, requestPrincipal }, context) {
     const refused = (errorCode: number): EnvelopeResponse => envelopeResponse({ errorCode })
+    // The broker tries again, where a denial would be final for its client.
+    if (!context.services.authorizer.isReady) return answer(refused(ErrorCode.NOT_CONTROLLER))
     const forbidden = clusterRefusal(context, 'clusterAction')
     if (forbidden !== null) return answer(refused(forbidden.errorCode))
     const principal = principalOf(requestPrincipal)
     if (principal === undefined) return answer(refused(ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE))
     const { listenerName, local } = context.connection
     const client = { host: hostText(clientHostAddress), port: 0 }
-    const from = new InnerConnection(listenerName, local, client, principal)
+    if (client.host === '') return answer(refused(ErrorCode.INVALID_REQUEST))
+    const from = new InnerConnection(listenerName, principal, local, client)
     const frame = Buffer.concat(requestData.pieces as Uint8Array[])
     const passed = context.services.innerRequests().pass(frame, from)
     return answer(

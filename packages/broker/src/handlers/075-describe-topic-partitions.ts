@@ -50,7 +50,8 @@ export const describeTopicPartitionsHandler: NodeHandler<
       ? allTopics(view.image.topics.ascending(from))
       : names.filter((name) => name >= from)
     for (const name of wanted) {
-      if (!page.add(name, name === from ? start : 0, isAll)) break
+      // Named topics that are denied are listed even behind a full page.
+      if (!page.add(name, name === from ? start : 0, isAll) && isAll) break
     }
     return answer(page.response())
   },
@@ -82,9 +83,11 @@ class Page {
   /** False when the page is full. Of all topics only those that are there and allowed are told. */
   add(name: string, start: number, isAll: boolean): boolean {
     if (!this.#context.may('describe', topicResource(name))) {
-      if (!isAll) this.#unauthorized.push(failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED))
+      const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED
+      if (!isAll) this.#unauthorized.push(describeTopicPartitionsResponseTopic({ name, errorCode }))
       return true
     }
+    if (this.#nextCursor !== null) return false
     if (this.#countLeft === 0) return this.#full(name, 0)
     const topic = this.#view.image.topics.byName(name)
     if (topic === undefined) {

@@ -21,6 +21,9 @@ import { deleteTopicsHandler } from './020-delete-topics.ts'
 import { deleteRecordsHandler } from './021-delete-records.ts'
 import { initProducerIdHandler } from './022-init-producer-id.ts'
 import { offsetForLeaderEpochHandler } from './023-offset-for-leader-epoch.ts'
+import { describeAclsHandler } from './029-describe-acls.ts'
+import { createAclsHandler } from './030-create-acls.ts'
+import { deleteAclsHandler } from './031-delete-acls.ts'
 import { describeConfigsHandler } from './032-describe-configs.ts'
 import { alterConfigsHandler } from './033-alter-configs.ts'
 import { alterReplicaLogDirsHandler } from './034-alter-replica-log-dirs.ts'
@@ -90,6 +93,9 @@ export const brokerHandlers: readonly AnyHandler<NodeServices>[] = [
   deleteRecordsHandler,
   initProducerIdHandler,
   offsetForLeaderEpochHandler,
+  describeAclsHandler,
+  createAclsHandler,
+  deleteAclsHandler,
   describeConfigsHandler,
   alterConfigsHandler,
   alterReplicaLogDirsHandler,
@@ -130,6 +136,9 @@ export const controllerHandlers: readonly AnyHandler<ControllerServices>[] = [
   apiVersionsHandler,
   createTopicsHandler,
   deleteTopicsHandler,
+  describeAclsHandler,
+  createAclsHandler,
+  deleteAclsHandler,
   describeConfigsHandler,
   alterConfigsHandler,
   saslAuthenticateHandler,

@@ -6,6 +6,7 @@ import type { NodeMetadata } from '../node/node-metadata.ts'
 import type { RequestMetrics, Server } from '@samsa/network'
 import type { FetchSessionCache, LocalReplicaManager, RunningFollowers } from '@samsa/replica'
 import type { NodeQuotas } from '../quotas/node-quotas.ts'
+import type { StandardAuthorizer } from '../security/acl/standard-authorizer.ts'
 import { ControllerTotals } from './controller-totals.ts'
 
 /** Where a node is between its start and its end, in this order. */
@@ -34,6 +35,7 @@ export class WatchedNode {
   stage: NodeStage
   /** It can serve no longer, and stops. */
   failure: Error | undefined
+  authorizer: StandardAuthorizer | undefined
   logs: LogManager | undefined
   metadata: NodeMetadata | undefined
   metadataLog: PartitionLog | undefined
@@ -50,6 +52,7 @@ export class WatchedNode {
     this.metrics = metrics
     this.stage = 'opening directories'
     this.failure = undefined
+    this.authorizer = undefined
     this.logs = undefined
     this.metadata = undefined
     this.metadataLog = undefined

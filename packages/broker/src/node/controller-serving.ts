@@ -6,6 +6,7 @@ import type { ControllerServices } from '../handlers/services.ts'
 import { controllerHandlers } from '../handlers/table.ts'
 import { InnerConnection } from '../quorum/inner-connection.ts'
 import type { LocalController } from '../quorum/leader-channel.ts'
+import { THIS_NODE } from '../security/authorizer.ts'
 import { Listeners, servedBy, sharedServicesOf } from './listeners.ts'
 import type { NodeParts } from './node-parts.ts'
 
@@ -31,7 +32,7 @@ export class ControllerServing implements LocalController {
       innerRequests: () => this.#inner,
     }
     this.#inner = new InnerRequests(table, services, quotas)
-    this.#self = new InnerConnection(config.controllerListenerNames[0] ?? '')
+    this.#self = new InnerConnection(config.controllerListenerNames[0] ?? '', THIS_NODE)
     const endpoints = config.listeners.filter(({ isController }) => isController)
     const dispatcher = new Dispatcher(table, services, { metrics: requests, intercept, quotas })
     this.listeners = new Listeners(parts, endpoints, dispatcher)

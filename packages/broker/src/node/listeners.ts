@@ -13,7 +13,6 @@ import {
 } from '@samsa/network'
 import { advertisedAddress, type Endpoint } from '@samsa/config'
 import type { SharedServices } from '../handlers/services.ts'
-import { allowEverything } from '../security/authorizer.ts'
 import { connectionKeysOf, connectionLimitsOf, frameBudgetOf, netLimitsOf } from './limits.ts'
 import type { NodeParts } from './node-parts.ts'
 
@@ -46,7 +45,7 @@ export function sharedServicesOf(
     logger: loggers.get('kafka.server'),
     loggers,
     config: nodeConfig,
-    authorizer: allowEverything,
+    authorizer: parts.authorizer,
     advertised: (listenerName, local) =>
       addressAmongBrokers(parts, listenerName) ?? advertisedAddress(config, listenerName, local),
     metadata: metadata.reader,

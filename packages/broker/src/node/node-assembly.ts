@@ -18,7 +18,12 @@ import {
   quorumTimesOf,
   snapshotLimitsOf,
 } from './limits.ts'
-import { loggerNames, quorumEndpoints, type StaticConfig } from '@samsa/config'
+import {
+  authorizerSettingsOf,
+  loggerNames,
+  quorumEndpoints,
+  type StaticConfig,
+} from '@samsa/config'
 import { type Interceptor, RequestMetrics } from '@samsa/network'
 import type { NodeMetadata } from './node-metadata.ts'
 import { openMetadata } from './open-metadata.ts'
@@ -29,6 +34,8 @@ import { NetRaftTransport } from '../quorum/raft-transport.ts'
 import { NodeQuotas } from '../quotas/node-quotas.ts'
 import { ControllerRegistrar } from '../registration/controller-registrar.ts'
 import { VotersCheck } from '../registration/voters-check.ts'
+import { StandardAuthorizer } from '../security/acl/standard-authorizer.ts'
+import { allowEverything } from '../security/authorizer.ts'
 import { BrokerPart } from './broker-part.ts'
 import { ControllerServing } from './controller-serving.ts'
 import { NodeHttp } from './node-http.ts'
@@ -73,6 +80,7 @@ export class NodeAssembly implements RunningNode {
   readonly #security: NodeSecurity
   readonly #fail: (error: Error) => void
   readonly #watched: WatchedNode
+  readonly #authorizer: StandardAuthorizer | undefined
   readonly #http: NodeHttp | undefined
   /** They log what is wrong with the quorum, until the node stops. */
   readonly #reports: { close(): void }[]
@@ -100,6 +108,10 @@ export class NodeAssembly implements RunningNode {
       credentials: () => this.#metadata!.reader.image(),
     })
     this.#watched = new WatchedNode(options.config, options.metrics)
+    const settings = authorizerSettingsOf(options.config)
+    this.#authorizer =
+      settings && new StandardAuthorizer(settings, this.#loggers.get('kafka.authorizer.logger'))
+    this.#watched.authorizer = this.#authorizer
     this.#fail = (error) => {
       this.#watched.failure ??= error
       resolve(error)
@@ -171,6 +183,10 @@ export class NodeAssembly implements RunningNode {
     ensureWanted()
     metadata.reader.subscribe(this.#config)
     metadata.reader.subscribe(parts.quotas)
+    metadata.reader.subscribe({
+      name: 'authorizer',
+      publish: (_delta, { acls }) => this.#authorizer?.follow(acls),
+    })
     const incarnationId = doors.random.uuid()
     if (config.isController) this.#registerController(parts, controller, incarnationId)
     if (config.isBroker) {
@@ -250,6 +266,7 @@ export class NodeAssembly implements RunningNode {
       wheel,
       nodeId: this.nodeId,
       clusterId: this.#clusterId,
+      authorizer: this.#authorizer ?? allowEverything,
       metadata,
       security: this.#security,
       quotas,

@@ -1,6 +1,6 @@
 import type { Doors, MemoryPool, NamedLoggers, NodeId, Wheel } from '@samsa/base'
 import type { NodeConfig, StaticConfig } from '@samsa/config'
-import type { Interceptor, RequestMetrics } from '@samsa/network'
+import type { Authorizer, Interceptor, RequestMetrics } from '@samsa/network'
 import type { BatchTools } from '@samsa/protocol'
 import type { NodeQuotas } from '../quotas/node-quotas.ts'
 import type { NodeMetadata } from './node-metadata.ts'
@@ -18,6 +18,7 @@ export interface NodeParts {
   readonly nodeId: NodeId
   readonly clusterId: string
   readonly quotas: NodeQuotas
+  readonly authorizer: Authorizer
   readonly metadata: NodeMetadata
   readonly security: NodeSecurity
   /** Undefined where nobody can ask for them. */

@@ -1,5 +1,5 @@
 import type { Address } from '@samsa/base'
-import { ANONYMOUS, type ConnectionInfo, type Principal } from '@samsa/network'
+import type { ConnectionInfo, Principal } from '@samsa/network'
 
 const NOWHERE: Address = { host: '', port: 0 }
 
@@ -16,9 +16,9 @@ export class InnerConnection implements ConnectionInfo {
 
   constructor(
     listenerName: string,
+    principal: Principal,
     local: Address = NOWHERE,
     remote: Address = NOWHERE,
-    principal: Principal = ANONYMOUS,
   ) {
     this.listenerName = listenerName
     this.local = local

@@ -9,6 +9,7 @@ import type { Peer, RaftOutcome, RaftTransport } from '@samsa/raft'
 import type { RaftRequest, SendFailure } from '@samsa/raft/core'
 import { askedApis, type WireTerms } from '@samsa/raft/wire'
 import type { ClientSecurity } from '@samsa/security'
+import { LACKS_CLUSTER_ACTION } from '../security/authorizer.ts'
 
 export interface NetRaftTransportOptions {
   readonly net: Net
@@ -131,6 +132,9 @@ export class NetRaftTransport implements RaftTransport {
       const remedy =
         'correct log.dirs or the addresses of the quorum, or format all nodes with one --cluster-id'
       return logger.log('warn', `${whose}: ${remedy}`)
+    }
+    if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
+      return logger.log('warn', LACKS_CLUSTER_ACTION, { host, port, api })
     }
     const error = errorName(errorCode)
     logger.log('warn', 'a replica of the quorum refuses', { host, port, api, error })

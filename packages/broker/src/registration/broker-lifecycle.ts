@@ -18,6 +18,7 @@ import {
 } from '@samsa/protocol'
 import type { ImageConditions } from './image-conditions.ts'
 import { RegistrationError } from './registration-error.ts'
+import { LACKS_CLUSTER_ACTION } from '../security/authorizer.ts'
 
 /** What this node says of itself as a broker. */
 export interface BrokerDescription {
@@ -295,6 +296,7 @@ function endsShutdown(response: BrokerHeartbeatResponse | undefined): boolean {
 }
 
 const refusedHeartbeats: Readonly<Record<number, string>> = {
+  [ErrorCode.CLUSTER_AUTHORIZATION_FAILED]: LACKS_CLUSTER_ACTION,
   [ErrorCode.STALE_BROKER_EPOCH]:
     'this broker was unregistered, or another process has registered with its node id',
   [ErrorCode.REQUEST_TIMED_OUT]:
@@ -307,7 +309,6 @@ const final: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_REGISTRATION,
   ErrorCode.UNSUPPORTED_VERSION,
   ErrorCode.BROKER_ID_NOT_REGISTERED,
-  ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
 ])
 
 function refusal(nodeId: NodeId, errorCode: number): RegistrationError {
@@ -322,6 +323,8 @@ function reasonOf(nodeId: NodeId, errorCode: number): string {
       return 'the controllers are of another cluster. Correct controller.quorum.voters or controller.quorum.bootstrap.servers, or take the log directories that belong to it.'
     case ErrorCode.DUPLICATE_BROKER_REGISTRATION:
       return `another process with node.id=${nodeId} is alive. Give each node an id of its own.`
+    case ErrorCode.CLUSTER_AUTHORIZATION_FAILED:
+      return `${LACKS_CLUSTER_ACTION}.`
     case ErrorCode.INVALID_REGISTRATION:
       return 'one of its listeners has no address that others can dial. Correct advertised.listeners.'
     case ErrorCode.UNSUPPORTED_VERSION:

@@ -14,12 +14,17 @@ export function hostBytes(host: string): Uint8Array {
   return Uint8Array.from(groups.flatMap((group) => [group >> 8, group & 0xff]))
 }
 
-/** The text of 4 or 16 bytes; '' for anything else. */
+/** The text of 4 or 16 bytes as Java writes it, IPv6 in eight groups; '' for anything else. */
 export function hostText(bytes: Uint8Array): string {
   if (bytes.length === 4) return bytes.join('.')
   if (bytes.length !== 2 * GROUPS) return ''
   const groups = Array.from({ length: GROUPS }, (_, index) =>
     ((bytes[2 * index]! << 8) | bytes[2 * index + 1]!).toString(16),
   )
-  return groups.join(':').replace(/(^|:)0(:0)+(:|$)/, '::')
+  return groups.join(':')
+}
+
+/** A client's address as ACLs spell it. Without a zone, which an Envelope cannot carry. */
+export function aclHost(host: string): string {
+  return host.includes(':') ? hostText(hostBytes(host)) : host
 }

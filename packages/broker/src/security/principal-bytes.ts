@@ -10,10 +10,15 @@ import {
 const VERSION = 0
 
 /** As Kafka's default principal builder writes it: a version, then the principal. */
-export function principalBytes({ type, name }: Principal): Uint8Array {
+export function principalBytes({ type, name, isTokenAuthenticated }: Principal): Uint8Array {
   const writer = new Writer()
   writer.int16(VERSION)
-  defaultPrincipalDataSchema.codec.encode(writer, defaultPrincipalData({ type, name }), VERSION)
+  const data = defaultPrincipalData({
+    type,
+    name,
+    tokenAuthenticated: isTokenAuthenticated === true,
+  })
+  defaultPrincipalDataSchema.codec.encode(writer, data, VERSION)
   return writer.finishBytes()
 }
 
@@ -24,8 +29,11 @@ export function principalOf(bytes: Uint8Array | null): Principal | undefined {
     const reader = new Reader(bytes)
     const version = reader.int16()
     if (version !== VERSION) return undefined
-    const { type, name } = defaultPrincipalDataSchema.codec.decode(reader, version)
-    return { type, name }
+    const { type, name, tokenAuthenticated } = defaultPrincipalDataSchema.codec.decode(
+      reader,
+      version,
+    )
+    return { type, name, isTokenAuthenticated: tokenAuthenticated }
   } catch (error) {
     if (error instanceof DecodeError) return undefined
     throw error

@@ -12,6 +12,7 @@ import { alterConfigsHandler } from '../../src/handlers/033-alter-configs.ts'
 import { listConfigResourcesHandler } from '../../src/handlers/074-list-config-resources.ts'
 import { alterRequest } from '../config/support/apache.ts'
 import { ConfigClient } from '../config/support/config-client.ts'
+import { denyEverything } from './support/deny-everything.ts'
 
 const TOPIC = 2
 const BROKER_LOGGER = 8
@@ -96,7 +97,7 @@ test('levels of loggers change at once, those below follow, and no record is wri
 })
 
 test('whoever may not describe the cluster is told of no resource', () => {
-  const authorizer = { isEnabled: true, allows: () => false, allowsAny: () => false }
+  const authorizer = denyEverything
   const client = new ConfigClient({ authorizer })
   client.cluster.createTopic('t')
   const answer = client.ask(listConfigResourcesHandler, listConfigResourcesRequest(), 1)

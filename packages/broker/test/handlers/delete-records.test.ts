@@ -11,6 +11,7 @@ import { fetch, listOffset, produceAll, put, told } from '../replica/support/req
 import type { TestClient } from '../replica/support/test-client.ts'
 import { TestFollower } from '../replica/support/test-follower.ts'
 import { TestNode } from '../replica/support/test-node.ts'
+import { denyEverything } from './support/deny-everything.ts'
 
 /** Topic, partition, offset; the answer as `[error, low watermark]`, in the order of the request. */
 async function cut(
@@ -180,8 +181,7 @@ test('it is answered once the last live replica begins there, with where that is
 test('without the right to delete the answer is error 29', async () => {
   await using node = await TestNode.start({
     authorizer: {
-      isEnabled: true,
-      allowsAny: () => false,
+      ...denyEverything,
       allows: (_request, operation) => operation !== 'delete',
     },
   })

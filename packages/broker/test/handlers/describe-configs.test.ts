@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { describeConfigsHandler } from '../../src/handlers/032-describe-configs.ts'
 import { alterRequest } from '../config/support/apache.ts'
 import { ConfigClient } from '../config/support/config-client.ts'
+import { denyEverything } from './support/deny-everything.ts'
 
 function request(...asked: readonly (readonly [type: number, name: string, keys?: string[]])[]) {
   return describeConfigsRequest({
@@ -93,8 +94,7 @@ test('each resource has its own error, and a topic that does not exist has no se
 test('whoever may not describe a resource is told so, and of nothing else', () => {
   const client = new ConfigClient({
     authorizer: {
-      isEnabled: true,
-      allowsAny: () => false,
+      ...denyEverything,
       allows: (
         {
           connection: {

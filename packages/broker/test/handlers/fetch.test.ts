@@ -15,6 +15,7 @@ import {
 import type { TestClient } from '../replica/support/test-client.ts'
 import { ZERO_UUID } from '@samsa/base'
 import { TestNode, UNKNOWN_ID } from '../replica/support/test-node.ts'
+import { denyEverything } from './support/deny-everything.ts'
 
 /** A fetch under way: what came of it, once something did. */
 class Pending {
@@ -520,8 +521,7 @@ test('a replica that nobody knows is refused: it is not told what is not committ
 test('without the right to act for the cluster a replica is error 29, without that to read a consumer', async () => {
   await using node = await TestNode.start({
     authorizer: {
-      isEnabled: true,
-      allowsAny: () => false,
+      ...denyEverything,
       allows: (_request, operation, { name }) => operation === 'read' && name === 't',
     },
   })

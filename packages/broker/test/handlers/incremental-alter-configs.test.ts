@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { incrementalAlterConfigsHandler } from '../../src/handlers/044-incremental-alter-configs.ts'
 import { alterRequest, type AlterStep } from '../config/support/apache.ts'
 import { ConfigClient } from '../config/support/config-client.ts'
+import { denyEverything } from './support/deny-everything.ts'
 
 const SET = 0
 const DELETE = 1
@@ -119,8 +120,7 @@ test('each resource has its own error', () => {
 test('whoever may not alter a resource is told so, and it stays as it is', () => {
   const client = new ConfigClient({
     authorizer: {
-      isEnabled: true,
-      allowsAny: () => false,
+      ...denyEverything,
       allows: (_request, operation, { type, name }) =>
         operation === 'alterConfigs' && type === 'topic' && name === 'mine',
     },

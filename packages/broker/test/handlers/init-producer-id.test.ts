@@ -6,6 +6,7 @@ import {
 } from '@samsa/protocol'
 import type { TestClient } from '../replica/support/test-client.ts'
 import { TestNode } from '../replica/support/test-node.ts'
+import { denyEverything } from './support/deny-everything.ts'
 
 async function init(
   client: TestClient,
@@ -59,7 +60,7 @@ test('a transactional id gets at once an error that no client takes for a passin
 
 test('without the right to write idempotently the answer is error 31', async () => {
   await using node = await TestNode.start({
-    authorizer: { isEnabled: true, allows: () => false, allowsAny: () => false },
+    authorizer: denyEverything,
   })
   using client = node.client()
   expect(await init(client, 5)).toEqual([31, -1, -1])

@@ -8,6 +8,7 @@ import {
 import { put } from '../replica/support/requests.ts'
 import type { TestClient } from '../replica/support/test-client.ts'
 import { TestNode } from '../replica/support/test-node.ts'
+import { denyEverything } from './support/deny-everything.ts'
 
 /** `[error, epoch, end offset]` of one partition. */
 async function endOf(
@@ -80,8 +81,7 @@ test('a topic may be described, or the client acts for the cluster; else it is e
   const allowed = new Set(['describe'])
   await using node = await TestNode.start({
     authorizer: {
-      isEnabled: true,
-      allowsAny: () => false,
+      ...denyEverything,
       allows: (_request, operation) => allowed.has(operation),
     },
   })

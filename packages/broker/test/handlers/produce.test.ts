@@ -14,6 +14,7 @@ import {
 import { CLOSED } from '../replica/support/test-client.ts'
 import { TestNode, UNKNOWN_ID } from '../replica/support/test-node.ts'
 import { turn, until } from '@samsa/testkit/by-hand'
+import { denyEverything } from './support/deny-everything.ts'
 
 const MAGIC_OFFSET = 16
 
@@ -202,8 +203,7 @@ test('internal topics are closed to clients, but not to the tools that mend them
 test('a topic that may not be written is error 29, whatever is wrong besides', async () => {
   await using node = await TestNode.start({
     authorizer: {
-      isEnabled: true,
-      allowsAny: () => false,
+      ...denyEverything,
       allows: (_request, operation, { name }) => operation !== 'write' || name === 't',
     },
   })

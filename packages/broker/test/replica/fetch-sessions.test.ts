@@ -14,6 +14,7 @@ import {
 } from './support/requests.ts'
 import type { TestClient } from './support/test-client.ts'
 import { TestNode } from './support/test-node.ts'
+import { denyEverything } from '../handlers/support/deny-everything.ts'
 
 const PLENTY_MS = 60_000
 const TWO_MINUTES_MS = 120_000
@@ -444,8 +445,7 @@ test('rights that are taken away end what a session gives, from the next poll on
   let isAllowed = true
   await using node = await TestNode.start({
     authorizer: {
-      isEnabled: true,
-      allowsAny: () => false,
+      ...denyEverything,
       allows: (_request, operation) => operation !== 'read' || isAllowed,
     },
   })

@@ -7,6 +7,7 @@ import { LATEST, offsetFor } from '../consumer/list-offsets.ts'
 import type { IsolationLevel } from '../consumer/options.ts'
 import { ClientError } from '../errors.ts'
 import type { OffsetToCommit } from '../group/group-offsets.ts'
+import { type Acl, type AclFilter, createAcls, deleteAcls, describeAcls } from './acls.ts'
 import {
   type ClusterDescription,
   describeCluster,
@@ -170,6 +171,21 @@ export class Admin {
     options?: ChangeOptions,
   ): Promise<readonly Outcome<void>[]> {
     return alterClientQuotas(this.#cluster, changes, options)
+  }
+
+  /** As one broker has them; a change reaches all brokers a moment after it was made. */
+  describeAcls(filter: AclFilter = {}): Promise<readonly Acl[]> {
+    return describeAcls(this.#cluster, filter)
+  }
+
+  /** In the order given. An ACL that exists already is a success. */
+  createAcls(acls: readonly Acl[]): Promise<readonly Outcome<void>[]> {
+    return createAcls(this.#cluster, acls)
+  }
+
+  /** For each filter the ACLs that it deleted. The empty filter deletes all. */
+  deleteAcls(filters: readonly AclFilter[]): Promise<readonly Outcome<readonly Acl[]>[]> {
+    return deleteAcls(this.#cluster, filters)
   }
 
   listGroups(filter?: GroupFilter): Promise<readonly GroupListing[]> {

@@ -36,6 +36,18 @@ export function answersByName<Part extends Told, Value>(
   })
 }
 
+/** The same for `count` items that are answered by position. */
+export function answersInOrder<Part extends Told, Value>(
+  api: string,
+  count: number,
+  parts: readonly Part[],
+  valueOf: (part: Part) => Value,
+): readonly Outcome<Value>[] {
+  return Array.from({ length: count }, (_, index) =>
+    answered(api, parts[index] ?? unanswered, () => valueOf(parts[index]!)),
+  )
+}
+
 interface ToldTopic<Part> {
   readonly name: string
   readonly partitions: readonly Part[]

@@ -1,3 +1,4 @@
+export type { Acl, AclFilter } from './acls.ts'
 export { Admin } from './admin.ts'
 export type {
   BrokerDescription,

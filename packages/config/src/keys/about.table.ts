@@ -83,6 +83,14 @@ export const topicKeysWithoutEffect: readonly string[] = [
 export const brokerAbout: Readonly<Record<string, string>> = {
   'advertised.listeners':
     'Addresses that clients are told to dial, one for each listener. Unset, a node that is alone answers with the address that was dialled, and one of several with its host name.',
+  'allow.everyone.if.no.acl.found':
+    'Whether every client may use a resource to which no ACL applies.',
+  'authorizer.class.name':
+    'Set it to org.apache.kafka.metadata.authorizer.StandardAuthorizer to enforce ACLs; empty allows everything.',
+  'early.start.listeners':
+    'Controller listeners on which super users are served before the ACLs are loaded; all of them by default.',
+  'super.users':
+    'Principals that ACLs do not restrict, with semicolons between them: User:admin;User:broker.',
   'auto.create.topics.enable':
     'Whether asking for the metadata of a topic that does not exist makes it.',
   'auto.leader.rebalance.enable':

@@ -374,3 +374,9 @@ follower.replication.throttled.rate | long | 9223372036854775807 | [0,...] | med
 leader.replication.throttled.rate | long | 9223372036854775807 | [0,...] | medium | cluster-wide
 replica.alter.log.dirs.io.max.bytes.per.second | long | 9223372036854775807 | [0,...] | medium | cluster-wide
 `
+
+/** Kafka's authorizer reads these itself, so they are described only when set. */
+export const authorizerKeyRows: string = `
+allow.everyone.if.no.acl.found | boolean | false | any | medium | read-only | internal
+super.users | string | null | any | medium | read-only | internal
+`

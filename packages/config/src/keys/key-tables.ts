@@ -1,6 +1,6 @@
 import type { BrokerKey, Fallback, TopicKey } from './config-key.ts'
 import { brokerAbout, topicAbout, topicKeysWithoutEffect } from './about.table.ts'
-import { brokerKeyRows, dynamicOnlyKeyRows } from './broker-keys.table.ts'
+import { authorizerKeyRows, brokerKeyRows, dynamicOnlyKeyRows } from './broker-keys.table.ts'
 import { parseBrokerRows, parseTopicRows } from './parse-rows.ts'
 import { clientMetricsKeyRows, groupKeyRows, quotaKeyRows } from './resource-keys.table.ts'
 import { samsaKeyRows } from './samsa-keys.table.ts'
@@ -34,6 +34,7 @@ const about: Readonly<Record<string, string>> = { ...fallbackAbout(), ...brokerA
 /** Every key that `server.properties` may hold: Kafka's, and then our own. */
 export const staticKeys: ReadonlyMap<string, BrokerKey> = byName([
   ...parseBrokerRows(brokerKeyRows, about),
+  ...parseBrokerRows(authorizerKeyRows, about),
   ...parseBrokerRows(samsaKeyRows, about),
 ])
 

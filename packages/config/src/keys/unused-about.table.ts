@@ -8,7 +8,6 @@ add.partitions.to.txn.retry.backoff.ms | First pause before a partition is added
 alter.config.policy.class.name | Class that may refuse changes of configurations.
 alter.log.dirs.replication.quota.window.num | Samples that the rate of copying between log directories is measured over.
 alter.log.dirs.replication.quota.window.size.seconds | Length of one of these samples.
-authorizer.class.name | Class that decides who may do what; empty lets everybody do everything.
 background.threads | Threads for periodic work.
 client.quota.callback.class | Class that says which quota a client has.
 config.providers | Names of providers from which values of other keys are read.
@@ -25,7 +24,6 @@ controller.quorum.fetch.snapshot.max.bytes | Most bytes of a metadata snapshot i
 controller.socket.timeout.ms | How long a request to the controller may take.
 create.topic.policy.class.name | Class that may refuse new topics.
 delete.records.purgatory.purge.interval.requests | Finished DeleteRecords requests after which the list of waiting ones is tidied.
-early.start.listeners | Listeners that accept connections before the authorizer is ready.
 fetch.purgatory.purge.interval.requests | Finished fetches after which the list of waiting ones is tidied.
 follower.fetch.last.tiered.offset.enable | Whether an empty follower of a tiered partition begins behind what is in remote storage.
 follower.replication.throttled.rate | Bytes that throttled replicas may fetch in a second, all together.

@@ -4,6 +4,7 @@
  */
 export const loggerNames: readonly string[] = [
   'kafka',
+  'kafka.authorizer.logger',
   'kafka.controller',
   'kafka.coordinator.group',
   'kafka.log',

@@ -1,6 +1,7 @@
 import { assert, failure, nodeId, success, type Result } from '@samsa/base'
 import { parseBootstrapServer, parseHttpAddress, parseQuorumVoter } from '../values/addresses.ts'
 import type { ConfigValue } from '../values/config-value.ts'
+import { checkAuthorizer } from './authorizer-settings.ts'
 import type { ConfigError } from './config-error.ts'
 import { crossCheck } from './cross-checks.ts'
 import { gatherValues, type ConfigSources, type GivenValue } from './given-values.ts'
@@ -9,7 +10,7 @@ import { readListening, type Listening } from './read-listening.ts'
 import { checkSasl } from './read-sasl.ts'
 import { logDirectories, readValues, valueOrDefault, type ReadValues } from './read-values.ts'
 import type { StaticConfig } from './static-config.ts'
-import { unsupportedAuthorizer, unsupportedClasses, unsupportedTiering } from './unsupported.ts'
+import { unsupportedClasses, unsupportedTiering } from './unsupported.ts'
 
 type Parsed = ReadonlyMap<string, ConfigValue>
 
@@ -63,7 +64,6 @@ export function loadStaticConfig(
   const early = [
     ...gathered.errors,
     ...read.errors,
-    ...unsupportedAuthorizer(read.parsed),
     ...unsupportedTiering(read.parsed),
     ...unsupportedClasses(read.parsed),
   ]
@@ -75,6 +75,6 @@ export function loadStaticConfig(
   if (!listening.ok) return failure([...listening.failure, ...crossed])
 
   const config = build(gathered.values, read, listening.value)
-  const errors = [...crossed, ...checkNode(config), ...checkSasl(config)]
+  const errors = [...crossed, ...checkNode(config), ...checkSasl(config), ...checkAuthorizer(config)]
   return errors.length > 0 ? failure(errors) : success(config)
 }

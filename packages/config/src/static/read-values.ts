@@ -33,6 +33,18 @@ function isHeeded(name: string): boolean {
   return base === undefined || connectionKeys.includes(base)
 }
 
+const authorizerKeys: readonly string[] = [
+  'allow.everyone.if.no.acl.found',
+  'early.start.listeners',
+  'super.users',
+]
+
+function lacksAuthorizer(name: string, given: ReadonlyMap<string, GivenValue>): boolean {
+  return (
+    authorizerKeys.includes(name) && (given.get('authorizer.class.name')?.value.trim() ?? '') === ''
+  )
+}
+
 /** Reads each value as its key says. A key that is unknown, or without use here, is no error. */
 export function readValues(given: ReadonlyMap<string, GivenValue>): ReadValues {
   const parsed = new Map<string, ConfigValue>()
@@ -47,6 +59,7 @@ export function readValues(given: ReadonlyMap<string, GivenValue>): ReadValues {
       continue
     }
     if (key.about === null || !isHeeded(name)) unusedKeys.push(name)
+    else if (lacksAuthorizer(name, given)) unusedKeys.push(name)
     const result = parseValue({ ...key, name }, value)
     if (result.ok) parsed.set(name, result.value)
     else {

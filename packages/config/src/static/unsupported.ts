@@ -16,17 +16,6 @@ export function unsupportedListeners(entries: readonly string[], map: ProtocolMa
   })
 }
 
-/** An authorizer that is not there would let everybody do everything. */
-export function unsupportedAuthorizer(parsed: ReadonlyMap<string, ConfigValue>): ConfigError[] {
-  const key = 'authorizer.class.name'
-  const authorizer = parsed.get(key)?.text ?? ''
-  if (authorizer === '') return []
-  const message =
-    `${key}=${authorizer}: access control is not built yet, and without it everybody may do ` +
-    `everything: remove the key to start all the same.`
-  return [new ConfigError('CONFIG_UNSUPPORTED', key, message)]
-}
-
 /** Who switches it on relies on old segments being kept elsewhere. */
 export function unsupportedTiering(parsed: ReadonlyMap<string, ConfigValue>): ConfigError[] {
   const key = 'remote.log.storage.system.enable'

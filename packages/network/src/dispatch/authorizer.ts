@@ -1,27 +1,9 @@
+import type { aclOperations, aclResourceTypes } from '@samsa/protocol'
 import type { ConnectionInfo } from '../connection/connection-info.ts'
 
-export type ResourceType =
-  | 'topic'
-  | 'group'
-  | 'cluster'
-  | 'transactionalId'
-  | 'delegationToken'
-  | 'user'
+export type ResourceType = keyof typeof aclResourceTypes
 
-export type AclOperation =
-  | 'read'
-  | 'write'
-  | 'create'
-  | 'delete'
-  | 'alter'
-  | 'describe'
-  | 'clusterAction'
-  | 'describeConfigs'
-  | 'alterConfigs'
-  | 'idempotentWrite'
-  | 'createTokens'
-  | 'describeTokens'
-  | 'twoPhaseCommit'
+export type AclOperation = Exclude<keyof typeof aclOperations, 'all'>
 
 export interface Resource {
   readonly type: ResourceType
@@ -43,6 +25,10 @@ export type Audited = 'always' | 'ifAllowed' | 'never'
 export interface Authorizer {
   /** False without `authorizer.class.name`. */
   readonly isEnabled: boolean
+  /** False until the ACLs are loaded: only super users are allowed anything. */
+  readonly isReady: boolean
+  /** The same value for as long as the rights on a connection stay the same. */
+  rightsOf(connection: ConnectionInfo): unknown
   allows(
     request: AuthorizedRequest,
     operation: AclOperation,

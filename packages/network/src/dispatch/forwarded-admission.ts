@@ -1,5 +1,6 @@
 import { type Admission, Completion } from '@samsa/base'
-import { type AnyApi, Reader } from '@samsa/protocol'
+import type { AnyApi } from '@samsa/protocol'
+import { readResponse } from './read-response.ts'
 
 /**
  * What came of passing a request on, as if a handler had admitted it: `answered` gives the controller's answer,
@@ -29,14 +30,6 @@ export function forwardedAdmission(
     }
   }, fail)
   return { effect, response }
-}
-
-/** The body of an answer that begins with its header; throws `DecodeError`. */
-export function readResponse(api: AnyApi, version: number, answer: Uint8Array): unknown {
-  const reader = new Reader(Buffer.from(answer))
-  reader.int32()
-  if (api.responseHeaderVersion(version) === 1) reader.unknownTags()
-  return api.response.decode(reader, version)
 }
 
 function follow<Value>(

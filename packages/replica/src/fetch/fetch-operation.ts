@@ -197,6 +197,7 @@ export class FetchOperation implements SessionPoll {
   #park(): void {
     this.#state = 'parked'
     this.#terms!.isNews = false
+    this.#terms!.forgetRights()
     for (const partition of this.#partitions) partition.dropRead()
     const { wheel } = this.#environment
     this.#timer ??= wheel.schedule(this.#deadlineMs, this.#onDeadline)
@@ -298,7 +299,9 @@ export class FetchOperation implements SessionPoll {
 
   /** Its order is that of the answer. */
   #createSession(hasErroneous: boolean): FetchSession | undefined {
-    const { replicaId, usesTopicIds } = this.#terms!
+    const { follower, replicaId, usesTopicIds } = this.#terms!
+    // A follower's session may evict others, so a client must not get one by naming a replica id.
+    if (follower !== undefined && !this.#requester!.mayReplicate()) return undefined
     const partitions = this.#partitions
     if (hasErroneous) partitions.sort(erroneousLast)
     const session = this.#environment.create(replicaId, usesTopicIds, partitions)

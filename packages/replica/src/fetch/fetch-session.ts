@@ -51,6 +51,8 @@ export class FetchSession implements FetchOwner {
   epoch: number
   /** As the latest poll named it: who sees more than the one before has to look at everything. */
   replicaId: number
+  /** `Requester.rights` of the latest incremental poll, likewise. */
+  rights: unknown
   /** Taken out of the cache; a fetch that is under way still ends. */
   isClosed: boolean
   /** The one that is under way, or the last one, which is used again. */
@@ -72,6 +74,7 @@ export class FetchSession implements FetchOwner {
     this.newer = undefined
     this.epoch = nextEpoch(INITIAL_EPOCH)
     this.replicaId = replicaId
+    this.rights = undefined
     this.isClosed = false
     this.operation = undefined
     this.dirty = []

@@ -60,6 +60,11 @@ export class RequestTerms implements FetchTerms {
     return this.#mayRead
   }
 
+  /** Rights may be withdrawn while a fetch is parked. */
+  forgetRights(): void {
+    this.#topic = undefined
+  }
+
   #ask(topic: string): boolean {
     if (this.follower !== undefined) return this.#requester.mayReplicate()
     const resource = this.replicas.topic(topic)?.resource ?? { type: 'topic', name: topic }

@@ -68,7 +68,9 @@ function resolve(partition: FetchPartition, terms: FetchTerms): LocalPartition |
   const { replicas } = terms
   if (partition.topic === '' && terms.usesTopicIds) {
     partition.topic = replicas.topicName(partition.topicId) ?? ''
-    if (partition.topic === '') return refuse(partition, ErrorCode.UNKNOWN_TOPIC_ID, true)
+    // A follower's right is to the cluster, and is checked before anything is revealed.
+    const isUnknown = partition.topic === '' && (terms.follower === undefined || terms.mayRead(''))
+    if (isUnknown) return refuse(partition, ErrorCode.UNKNOWN_TOPIC_ID, true)
   }
   const { topic } = partition
   if (!terms.mayRead(topic)) return refuse(partition, ErrorCode.TOPIC_AUTHORIZATION_FAILED, true)

@@ -87,7 +87,9 @@ function openIncremental(
   store.advance(session)
   const replicaId = replicaIdOf(request, requester.version)
   // Rights may have changed, which no partition tells of.
-  if (requester.hasLimitedRights || replicaId !== session.replicaId) session.touchAll()
+  const { rights } = requester
+  if (rights !== session.rights || replicaId !== session.replicaId) session.touchAll()
+  session.rights = rights
   session.replicaId = replicaId
   return store.operationFor(session).begin(request, requester, session.dirty, false)
 }

@@ -1,4 +1,5 @@
 import type { Section } from '../section.ts'
+import { authorizerSection } from './authorizer.ts'
 import { connectionsSection, requestQueueSection, softwareSection } from './connections.ts'
 import { controllerSection } from './controller.ts'
 import { fetchersSection, replicationInSection } from './fetchers.ts'
@@ -58,6 +59,7 @@ export const metricsSections: Readonly<Record<string, readonly Section[]>> = {
     directoryInstrumentsSection,
   ],
   'Consumer groups': [groupsSection],
+  ACLs: [authorizerSection],
   'The controller': [controllerSection],
   'The metadata quorum': [quorumSection, quorumStateSection],
   'The process': [

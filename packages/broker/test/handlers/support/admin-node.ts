@@ -5,7 +5,7 @@ import { LayeredNodeConfig } from '../../../src/node/layered-node-config.ts'
 import { RefusedTopics } from '../../../src/answers/refused-topics.ts'
 import { brokerHandlers, controllerHandlers } from '../../../src/handlers/table.ts'
 import { InnerConnection } from '../../../src/quorum/inner-connection.ts'
-import { allowEverything } from '../../../src/security/authorizer.ts'
+import { allowEverything, THIS_NODE } from '../../../src/security/authorizer.ts'
 import type { ReplicaManager } from '@samsa/replica'
 import type { NodeServices } from '../../../src/handlers/services.ts'
 import { startupWith } from '@samsa/config/test-support'
@@ -13,6 +13,7 @@ import { ControllerBench } from '@samsa/metadata/test-support'
 import { CountingRandom, StillClock } from '@samsa/testkit/by-hand'
 import { type AnyServices, CLOSED, TestClient } from '../../replica/support/test-client.ts'
 import type { TestNode } from '../../replica/support/test-node.ts'
+import { denyEverything } from './deny-everything.ts'
 
 const nothingHosted: Partial<ReplicaManager> = {
   topicById: () => undefined,
@@ -49,7 +50,7 @@ export class AdminNode implements Disposable {
     // Not the bench's: that one runs whatever waits.
     const clock = data?.clock ?? new StillClock()
     if (data !== undefined) this.bench.loader.subscribe(data.replicas)
-    const self = new InnerConnection('CONTROLLER')
+    const self = new InnerConnection('CONTROLLER', THIS_NODE)
     const services: Partial<AnyServices> = {
       innerRequests: () => inner,
       missingBrokers: { heartbeat: () => undefined },
@@ -96,9 +97,8 @@ export class AdminNode implements Disposable {
 /** Nobody may do anything but what is listed, as `operation type name`. */
 export function allowing(...rights: readonly string[]): Authorizer {
   return {
-    isEnabled: true,
-    allowsAny: () => false,
-    allows: (_request, operation, { type, name }) =>
-      rights.includes(`${operation} ${type} ${name}`),
+    ...denyEverything,
+    allows: ({ connection }, operation, { type, name }) =>
+      connection.principal === THIS_NODE || rights.includes(`${operation} ${type} ${name}`),
   }
 }

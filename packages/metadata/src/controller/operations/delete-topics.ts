@@ -26,7 +26,7 @@ export interface DeleteTopicsInput {
   /** Ids that were asked for more than once: their topics stay, even when named as well. */
   readonly repeatedIds: ReadonlySet<Uuid>
   /** Why the client may not delete a topic; undefined when it may. */
-  accessRefusal(topic: string): AccessRefusal | undefined
+  accessRefusal(topic: string, by: 'id' | 'name'): AccessRefusal | undefined
   readonly quota?: MutationQuota | undefined
   /** Results of what was refused before, told before the others. */
   readonly refused: readonly DeleteTopicsResponseTopic[]
@@ -65,14 +65,14 @@ export function deleteTopics(input: DeleteTopicsInput): ControllerOperation<Dele
         const topic = image.topics.byId(topicId)
         if (topic === undefined) results.push(result({ topicId }, unknownId))
         else {
-          const refusal = input.accessRefusal(topic.name)
+          const refusal = input.accessRefusal(topic.name, 'id')
           if (refusal === undefined) deleted.set(topicId, topic)
           else results.push(result(refusal.hidesName ? { topicId } : namesOf(topic), refusal))
         }
       }
       for (const { name } of input.topics) {
         if (name === null) continue
-        const refusal = input.accessRefusal(name)
+        const refusal = input.accessRefusal(name, 'name')
         const topic = image.topics.byName(name)
         if (refusal?.hidesName === true) results.push(result({ name }, refusal))
         else if (topic === undefined) results.push(result({ name }, unknownTopic))

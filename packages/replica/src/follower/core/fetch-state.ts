@@ -150,8 +150,13 @@ export function onLeaderRange(
   return failed(state, state.failures < LASTING_FAILURES ? '' : what, terms)
 }
 
+const NOT_AUTHORIZED =
+  "The leader denies ClusterAction to this node's principal: add it to super.users on all nodes."
+
 /** The leader, or the own disk, refuses. */
 export function onError(state: FetchState, errorCode: number, terms: FetchTerms): FetchStep {
+  if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+    return failed(state, NOT_AUTHORIZED, terms)
   const isPassing = passing.has(errorCode) && state.failures < LASTING_FAILURES
   return failed(state, isPassing ? '' : errorName(errorCode), terms)
 }

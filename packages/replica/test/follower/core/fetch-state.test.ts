@@ -80,7 +80,7 @@ test('an error that passes with a change of leaders is told once it lasts, other
     ...silence,
   ])
   const [first, ...rest] = told(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-  expect(first).toBe('TOPIC_AUTHORIZATION_FAILED')
+  expect(first).toMatch(/denies ClusterAction .* super\.users/)
   expect(new Set(rest)).toEqual(new Set(['']))
 })
 

@@ -1,0 +1,23 @@
+import type { AclFilter, Refusal } from '@samsa/metadata'
+import { type CreateAclsRequestCreation, ErrorCode } from '@samsa/protocol'
+import type { SharedContext } from '../handlers/services.ts'
+import { clusterRefusal } from './authorized-operations.ts'
+
+/** Apache Kafka takes a request with this code for unreadable, and closes the connection. */
+const UNKNOWN = 0
+
+export function isUnreadableFilter(filter: AclFilter): boolean {
+  const { resourceTypeFilter, patternTypeFilter, operation, permissionType } = filter
+  return [resourceTypeFilter, patternTypeFilter, operation, permissionType].includes(UNKNOWN)
+}
+
+export function isUnreadableCreation(creation: CreateAclsRequestCreation): boolean {
+  const { resourceType, resourcePatternType, operation, permissionType } = creation
+  return [resourceType, resourcePatternType, operation, permissionType].includes(UNKNOWN)
+}
+
+/** Null where the client may create and delete ACLs. */
+export function aclChangeRefusal(context: SharedContext): Refusal | null {
+  if (context.services.authorizer.isEnabled) return clusterRefusal(context, 'alter')
+  return { errorCode: ErrorCode.SECURITY_DISABLED, message: 'No Authorizer is configured.' }
+}

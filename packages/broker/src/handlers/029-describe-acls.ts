@@ -1,0 +1,51 @@
+import { answer, CLOSE_CONNECTION } from '@samsa/base'
+import { matchesAclFilter, type Refusal } from '@samsa/metadata'
+import {
+  describeAclsApi,
+  type DescribeAclsRequest,
+  type DescribeAclsResponse,
+  describeAclsResponse,
+  describeAclsResponseResource,
+  describeAclsResponseResourceAcl,
+  ErrorCode,
+} from '@samsa/protocol'
+import { isUnreadableFilter } from '../answers/acl-requests.ts'
+import { clusterRefusal } from '../answers/authorized-operations.ts'
+import type { SharedHandler } from './services.ts'
+
+const disabled: Refusal = {
+  errorCode: ErrorCode.SECURITY_DISABLED,
+  message: 'No Authorizer is configured on the broker',
+}
+
+/** DescribeAcls, v1-3 (KIP-140): the ACLs in this node's image that match a filter, by resource pattern. */
+export const describeAclsHandler: SharedHandler<DescribeAclsRequest, DescribeAclsResponse> = {
+  api: describeAclsApi,
+  versions: [1, 3],
+
+  admit(filter, context) {
+    if (isUnreadableFilter(filter)) return answer(CLOSE_CONNECTION)
+    const { authorizer, metadata } = context.services
+    const refusal = authorizer.isEnabled ? clusterRefusal(context, 'describe') : disabled
+    if (refusal !== null) {
+      return answer(
+        describeAclsResponse({ errorCode: refusal.errorCode, errorMessage: refusal.message }),
+      )
+    }
+    const matching = [...metadata.image().acls.values()].filter((acl) =>
+      matchesAclFilter(filter, acl),
+    )
+    const byPattern = Map.groupBy(
+      matching,
+      (acl) => `${acl.resourceType} ${acl.patternType} ${acl.resourceName}`,
+    )
+    const resources = Array.from(byPattern.values(), (ofPattern) => {
+      const { resourceType, resourceName, patternType } = ofPattern[0]!
+      const acls = ofPattern.map(({ principal, host, operation, permissionType }) =>
+        describeAclsResponseResourceAcl({ principal, host, operation, permissionType }),
+      )
+      return describeAclsResponseResource({ resourceType, resourceName, patternType, acls })
+    })
+    return answer(describeAclsResponse({ errorMessage: '', resources }))
+  },
+}

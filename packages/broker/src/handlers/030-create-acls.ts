@@ -1,0 +1,24 @@
+import { answer, CLOSE_CONNECTION } from '@samsa/base'
+import { createAcls, createAclsRefusal } from '@samsa/metadata'
+import { createAclsApi, type CreateAclsRequest, type CreateAclsResponse } from '@samsa/protocol'
+import { aclChangeRefusal, isUnreadableCreation } from '../answers/acl-requests.ts'
+import type { SharedHandler } from './services.ts'
+
+/**
+ * CreateAcls, v1-3 (KIP-140). Decided by the controller, each ACL for itself; answered when the change is
+ * committed. Other nodes enforce it once they have fetched it.
+ */
+export const createAclsHandler: SharedHandler<CreateAclsRequest, CreateAclsResponse> = {
+  api: createAclsApi,
+  versions: [1, 3],
+  isForController: ({ creations }) => !creations.some(isUnreadableCreation),
+
+  admit(request, context) {
+    if (request.creations.some(isUnreadableCreation)) return answer(CLOSE_CONNECTION)
+    const refusal = aclChangeRefusal(context)
+    if (refusal !== null) return answer(createAclsRefusal(request, refusal))
+    return context.services.controller.submit(createAcls(request), (errorCode) =>
+      createAclsRefusal(request, { errorCode, message: null }),
+    )
+  },
+}

@@ -1,0 +1,24 @@
+import { answer, CLOSE_CONNECTION } from '@samsa/base'
+import { deleteAcls, deleteAclsRefusal } from '@samsa/metadata'
+import { deleteAclsApi, type DeleteAclsRequest, type DeleteAclsResponse } from '@samsa/protocol'
+import { aclChangeRefusal, isUnreadableFilter } from '../answers/acl-requests.ts'
+import type { SharedHandler } from './services.ts'
+
+/**
+ * DeleteAcls, v1-3 (KIP-140). Decided by the controller, each filter for itself; answered when the change is
+ * committed. Other nodes enforce it once they have fetched it.
+ */
+export const deleteAclsHandler: SharedHandler<DeleteAclsRequest, DeleteAclsResponse> = {
+  api: deleteAclsApi,
+  versions: [1, 3],
+  isForController: ({ filters }) => !filters.some(isUnreadableFilter),
+
+  admit(request, context) {
+    if (request.filters.some(isUnreadableFilter)) return answer(CLOSE_CONNECTION)
+    const refusal = aclChangeRefusal(context)
+    if (refusal !== null) return answer(deleteAclsRefusal(request, refusal))
+    return context.services.controller.submit(deleteAcls(request), (errorCode) =>
+      deleteAclsRefusal(request, { errorCode, message: null }),
+    )
+  },
+}

@@ -1,0 +1,69 @@
+import type { MetadataImage } from '@samsa/metadata'
+import { ACL_WILDCARD } from '@samsa/protocol'
+import type { Acl } from './acl.ts'
+import { AclPatterns } from './acl-patterns.ts'
+
+const ANY_PRINCIPAL = 'User:*'
+
+/** The ACLs of the image, grouped so that a decision looks only at those of its client. */
+export class AclIndex {
+  #acls: MetadataImage['acls'] = new Map()
+  /** By `clientKey`; and by the resource type alone, for all clients together. */
+  readonly #groups: Map<string | number, AclPatterns> = new Map()
+
+  get size(): number {
+    return this.#acls.size
+  }
+
+  /** Adds and removes what differs from the last call. False where the map is the same. */
+  follow(acls: MetadataImage['acls']): boolean {
+    const before = this.#acls
+    if (acls === before) return false
+    for (const [id, acl] of before) if (acls.get(id) !== acl) this.#remove(acl)
+    for (const [id, acl] of acls) if (before.get(id) !== acl) this.#add(acl)
+    this.#acls = acls
+    return true
+  }
+
+  /** The up to four groups that apply to a client; valid until the ACLs change. */
+  ofClient(resourceType: number, principal: string, host: string): AclPatterns[] {
+    return [
+      clientKey(resourceType, principal, host),
+      clientKey(resourceType, principal, ACL_WILDCARD),
+      clientKey(resourceType, ANY_PRINCIPAL, host),
+      clientKey(resourceType, ANY_PRINCIPAL, ACL_WILDCARD),
+    ]
+      .map((key) => this.#groups.get(key))
+      .filter((group) => group !== undefined)
+  }
+
+  /** Whether any ACL, of any principal, applies to the resource. */
+  hasAclFor(resourceType: number, name: string): boolean {
+    return this.#groups.get(resourceType)?.has(name) ?? false
+  }
+
+  #add(acl: Acl): void {
+    for (const key of keysOf(acl)) {
+      const group = this.#groups.get(key) ?? new AclPatterns()
+      group.add(acl)
+      this.#groups.set(key, group)
+    }
+  }
+
+  #remove(acl: Acl): void {
+    for (const key of keysOf(acl)) {
+      const group = this.#groups.get(key)!
+      group.remove(acl)
+      if (group.isEmpty) this.#groups.delete(key)
+    }
+  }
+}
+
+/** With a length, since both texts may contain any separator. */
+const clientKey = (resourceType: number, principal: string, host: string): string =>
+  `${resourceType} ${host.length} ${host}${principal}`
+
+const keysOf = ({ host, principal, resourceType }: Acl): (string | number)[] => [
+  clientKey(resourceType, principal, host),
+  resourceType,
+]

@@ -1,0 +1,80 @@
+import { aclOperations } from '@samsa/protocol'
+import { type Acl, coversOperation, prefixOf, stronger } from './acl.ts'
+import { PrefixTable } from './prefix-table.ts'
+
+/** The deciding ACL by the code of the operation. */
+type ByOperation = readonly (Acl | undefined)[]
+
+const NO_ACLS: ByOperation = Array.from(
+  { length: Math.max(...Object.values(aclOperations)) + 1 },
+  () => undefined,
+)
+
+/** ACLs of one resource type, by the names that they apply to. */
+export class AclPatterns {
+  readonly #literal: Map<string, Set<Acl>> = new Map()
+  readonly #prefixed: Map<string, Set<Acl>> = new Map()
+  /** Built from `#prefixed` at the first lookup after that has changed. */
+  #table: PrefixTable<Set<Acl>, ByOperation> | undefined = undefined
+
+  get isEmpty(): boolean {
+    return this.#literal.size === 0 && this.#prefixed.size === 0
+  }
+
+  add(acl: Acl): void {
+    const [byName, name] = this.#change(acl)
+    byName.set(name, (byName.get(name) ?? new Set<Acl>()).add(acl))
+  }
+
+  remove(acl: Acl): void {
+    const [byName, name] = this.#change(acl)
+    const acls = byName.get(name)!
+    acls.delete(acl)
+    if (acls.size === 0) byName.delete(name)
+  }
+
+  *values(): Generator<Acl> {
+    for (const acls of this.#prefixed.values()) yield* acls
+    for (const acls of this.#literal.values()) yield* acls
+  }
+
+  /** Whether any ACL applies to the name. */
+  has(name: string): boolean {
+    return this.#literal.has(name) || this.#ofPrefixes(name) !== undefined
+  }
+
+  /** The ACL that decides an operation on the resource of that name. */
+  find(name: string, operation: number): Acl | undefined {
+    const prefixed = this.findPrefixed(name, operation)
+    const literal = this.#literal.get(name)
+    return literal === undefined ? prefixed : strongest(literal, operation, prefixed)
+  }
+
+  /** The same among prefixes and the wildcard. */
+  findPrefixed(name: string, operation: number): Acl | undefined {
+    return this.#ofPrefixes(name)?.[operation]
+  }
+
+  #ofPrefixes(name: string): ByOperation | undefined {
+    if (this.#prefixed.size === 0) return undefined
+    this.#table ??= new PrefixTable(this.#prefixed, merged)
+    return this.#table.get(name)
+  }
+
+  #change(acl: Acl): [byName: Map<string, Set<Acl>>, name: string] {
+    const prefix = prefixOf(acl)
+    if (prefix === undefined) return [this.#literal, acl.resourceName]
+    this.#table = undefined
+    return [this.#prefixed, prefix]
+  }
+}
+
+function merged(acls: Set<Acl>, ofShorter: ByOperation = NO_ACLS): ByOperation {
+  return ofShorter.map((inherited, operation) => strongest(acls, operation, inherited))
+}
+
+function strongest(acls: Set<Acl>, operation: number, inherited: Acl | undefined): Acl | undefined {
+  let found = inherited
+  for (const acl of acls) if (coversOperation(acl, operation)) found = stronger(found, acl)
+  return found
+}

@@ -1,0 +1,65 @@
+import type { ConnectionInfo, Principal } from '@samsa/network'
+import { aclHost } from '../host-bytes.ts'
+import { type Acl, isAllow, namesOperation, prefixOf, stronger } from './acl.ts'
+import type { AclIndex } from './acl-index.ts'
+import type { AclPatterns } from './acl-patterns.ts'
+
+/** The ACLs of one principal at one address; valid until the ACLs change. */
+export class ClientRights {
+  readonly principal: Principal
+  /** As ACLs spell them. */
+  readonly principalText: string
+  readonly host: string
+  readonly isSuperUser: boolean
+  readonly #index: AclIndex
+  readonly #byResourceType: (readonly AclPatterns[] | undefined)[]
+
+  constructor(
+    { principal, remote }: ConnectionInfo,
+    index: AclIndex,
+    superUsers: readonly string[],
+  ) {
+    this.principal = principal
+    this.principalText = `${principal.type}:${principal.name}`
+    this.host = aclHost(remote.host)
+    this.isSuperUser = superUsers.includes(this.principalText)
+    this.#index = index
+    this.#byResourceType = []
+  }
+
+  /** The ACL that decides an operation on a resource. */
+  find(resourceType: number, name: string, operation: number): Acl | undefined {
+    let found: Acl | undefined
+    for (const group of this.#groupsOf(resourceType))
+      found = stronger(found, group.find(name, operation))
+    return found
+  }
+
+  /** An ACL that allows the operation on some resource, and that no denial covers as a whole. */
+  findAny(resourceType: number, operation: number): Acl | undefined {
+    const groups = this.#groupsOf(resourceType)
+    const isDeniedIn = (group: AclPatterns, acl: Acl): boolean => {
+      const prefix = prefixOf(acl)
+      const found =
+        prefix === undefined
+          ? group.find(acl.resourceName, operation)
+          : group.findPrefixed(prefix, operation)
+      return found !== undefined && !isAllow(found)
+    }
+    for (const group of groups) {
+      for (const acl of group.values()) {
+        if (!isAllow(acl) || !namesOperation(acl, operation)) continue
+        if (!groups.some((other) => isDeniedIn(other, acl))) return acl
+      }
+    }
+    return undefined
+  }
+
+  #groupsOf(resourceType: number): readonly AclPatterns[] {
+    return (this.#byResourceType[resourceType] ??= this.#index.ofClient(
+      resourceType,
+      this.principalText,
+      this.host,
+    ))
+  }
+}

@@ -1,0 +1,148 @@
+import type { Logger, LogLevel } from '@samsa/base'
+import type { AuthorizerSettings } from '@samsa/config'
+import type { MetadataImage } from '@samsa/metadata'
+import type {
+  AclOperation,
+  Audited,
+  AuthorizedRequest,
+  Authorizer,
+  ConnectionInfo,
+  Resource,
+  ResourceType,
+} from '@samsa/network'
+import {
+  aclCodeName,
+  aclOperations,
+  aclPatternTypes,
+  aclResourceTypes,
+  apis,
+} from '@samsa/protocol'
+import { THIS_NODE } from '../authorizer.ts'
+import { type Acl, isAllow } from './acl.ts'
+import { AclIndex } from './acl-index.ts'
+import { ClientRights } from './client-rights.ts'
+
+/** What has decided. */
+type Rule = Acl | 'super user' | 'no ACL on the resource' | 'no matching ACL' | 'ACLs not loaded'
+
+/** Apache Kafka tries this name first for `allowsAny`, which is how `allow.everyone.if.no.acl.found` counts. */
+const PROBE_NAME = 'hardcode'
+
+/**
+ * Decides as Kafka's StandardAuthorizer does (KIP-801). Until `follow` is first called it allows only super
+ * users, on the early listeners.
+ */
+export class StandardAuthorizer implements Authorizer {
+  readonly isEnabled = true
+  isReady = false
+  /** Decisions since the node started. */
+  allowedCount = 0
+  deniedCount = 0
+  readonly #settings: AuthorizerSettings
+  readonly #audit: Logger
+  readonly #index: AclIndex = new AclIndex()
+  #rights: WeakMap<ConnectionInfo, ClientRights> = new WeakMap()
+
+  constructor(settings: AuthorizerSettings, audit: Logger) {
+    this.#settings = settings
+    this.#audit = audit
+  }
+
+  get aclCount(): number {
+    return this.#index.size
+  }
+
+  /** Call it only once the node has caught up with the quorum: an older image may lack a denial. */
+  follow(acls: MetadataImage['acls']): void {
+    if (this.#index.follow(acls)) this.#rights = new WeakMap()
+    this.isReady = true
+  }
+
+  rightsOf(connection: ConnectionInfo): ClientRights {
+    const known = this.#rights.get(connection)
+    if (known?.principal === connection.principal) return known
+    const rights = new ClientRights(connection, this.#index, this.#settings.superUsers)
+    this.#rights.set(connection, rights)
+    return rights
+  }
+
+  allows(
+    request: AuthorizedRequest,
+    operation: AclOperation,
+    resource: Resource,
+    audited: Audited,
+  ): boolean {
+    if (request.connection.principal === THIS_NODE) return true
+    const rule = this.#ruleFor(request.connection, operation, resource)
+    return this.#record(request, operation, resource, rule, audited)
+  }
+
+  allowsAny(request: AuthorizedRequest, operation: AclOperation, type: ResourceType): boolean {
+    const { connection } = request
+    if (connection.principal === THIS_NODE) return true
+    let rule = this.#ruleFor(connection, operation, { type, name: PROBE_NAME })
+    if (!isAllowing(rule)) {
+      rule =
+        this.rightsOf(connection).findAny(aclResourceTypes[type], aclOperations[operation]) ?? rule
+    }
+    return this.#record(request, operation, { type, name: '(any)' }, rule, 'always')
+  }
+
+  #ruleFor(connection: ConnectionInfo, operation: AclOperation, { type, name }: Resource): Rule {
+    const { allowsWithoutAcl, earlyListeners } = this.#settings
+    const rights = this.rightsOf(connection)
+    if (!this.isReady && !(rights.isSuperUser && earlyListeners.includes(connection.listenerName)))
+      return 'ACLs not loaded'
+    if (rights.isSuperUser) return 'super user'
+    const resourceType = aclResourceTypes[type]
+    const acl = rights.find(resourceType, name, aclOperations[operation])
+    if (acl !== undefined) return acl
+    return allowsWithoutAcl && !this.#index.hasAclFor(resourceType, name)
+      ? 'no ACL on the resource'
+      : 'no matching ACL'
+  }
+
+  /** Counts and audits a decision; returns whether it allows. */
+  #record(
+    request: AuthorizedRequest,
+    operation: AclOperation,
+    resource: Resource,
+    rule: Rule,
+    audited: Audited,
+  ): boolean {
+    const isAllowed = isAllowing(rule)
+    if (isAllowed) this.allowedCount++
+    else this.deniedCount++
+    const level = auditLevel(isAllowed, audited)
+    if (!this.#audit.isEnabled(level)) return isAllowed
+    const { host, principalText: principal } = this.rightsOf(request.connection)
+    this.#audit.log(level, isAllowed ? 'access allowed' : 'access denied', {
+      principal,
+      host,
+      operation,
+      resource: `${resource.type}:${resource.name}`,
+      request: apiName(request.apiKey),
+      rule: typeof rule === 'string' ? rule : aclText(rule),
+    })
+    return isAllowed
+  }
+}
+
+function isAllowing(rule: Rule): boolean {
+  return typeof rule === 'string'
+    ? rule === 'super user' || rule === 'no ACL on the resource'
+    : isAllow(rule)
+}
+
+function auditLevel(isAllowed: boolean, audited: Audited): LogLevel {
+  if (isAllowed) return audited === 'never' ? 'trace' : 'debug'
+  return audited === 'always' ? 'info' : 'trace'
+}
+
+const apiName = (apiKey: number): string | undefined => apis.find(({ key }) => key === apiKey)?.name
+
+function aclText(acl: Acl): string {
+  const action = `${isAllow(acl) ? 'allow' : 'deny'} ${aclCodeName(aclOperations, acl.operation)}`
+  const pattern = `${aclCodeName(aclPatternTypes, acl.patternType)} ${acl.resourceName}`
+  return `${action} on ${pattern} to ${acl.principal} from ${acl.host}`
+}

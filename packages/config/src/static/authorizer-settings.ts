@@ -1,0 +1,55 @@
+import { ConfigError } from './config-error.ts'
+import type { StaticConfig } from './static-config.ts'
+
+const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+const CLASS_KEY = 'authorizer.class.name'
+const EARLY_KEY = 'early.start.listeners'
+
+export interface AuthorizerSettings {
+  /** `super.users`, each as `User:name`. */
+  readonly superUsers: readonly string[]
+  /** `allow.everyone.if.no.acl.found` */
+  readonly allowsWithoutAcl: boolean
+  /** `early.start.listeners`: where super users are served before the ACLs are loaded. */
+  readonly earlyListeners: readonly string[]
+}
+
+/** Undefined where the node has no authorizer. */
+export function authorizerSettingsOf({
+  controllerListenerNames,
+  parsed,
+}: StaticConfig): AuthorizerSettings | undefined {
+  if ((parsed.get(CLASS_KEY)?.text ?? '') === '') return undefined
+  const superUsers = (parsed.get('super.users')?.text ?? '').split(';').map((user) => user.trim())
+  return {
+    superUsers: superUsers.filter((user) => user !== ''),
+    allowsWithoutAcl: parsed.get('allow.everyone.if.no.acl.found')?.flag ?? false,
+    earlyListeners: parsed.get(EARLY_KEY)?.list ?? controllerListenerNames,
+  }
+}
+
+export function checkAuthorizer(config: StaticConfig): ConfigError[] {
+  const settings = authorizerSettingsOf(config)
+  if (settings === undefined) return []
+  const errors: ConfigError[] = []
+  const className = config.parsed.get(CLASS_KEY)?.text
+  if (className !== STANDARD_AUTHORIZER) {
+    const message = `${CLASS_KEY}=${className}: no Java classes are loaded here. For Kafka's ACLs set it to ${STANDARD_AUTHORIZER}.`
+    errors.push(new ConfigError('CONFIG_UNSUPPORTED', CLASS_KEY, message))
+  }
+  for (const user of settings.superUsers) {
+    if (user.includes(':')) continue
+    const message = `super.users has "${user}", which is not a principal: write User:${user}, with semicolons between principals.`
+    errors.push(new ConfigError('CONFIG_INVALID', 'super.users', message))
+  }
+  const known = new Set([
+    ...config.listeners.map(({ name }) => name),
+    ...config.controllerListenerNames,
+  ])
+  for (const name of settings.earlyListeners) {
+    if (known.has(name)) continue
+    const message = `${EARLY_KEY} has ${name}, which is not a listener of this node: choose from ${[...known].join(',')}.`
+    errors.push(new ConfigError('CONFIG_CONFLICT', EARLY_KEY, message))
+  }
+  return errors
+}

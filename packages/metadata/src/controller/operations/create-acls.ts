@@ -1,0 +1,104 @@
+import {
+  type AccessControlEntryRecord,
+  accessControlEntryRecord,
+  accessControlEntryRecordSchema,
+  ACL_ANY,
+  ACL_MATCH,
+  aclCodeName,
+  aclOperations,
+  aclPatternTypes,
+  aclPermissions,
+  aclResourceTypes,
+  type CreateAclsRequest,
+  type CreateAclsResponse,
+  createAclsResponse,
+  createAclsResponseResult,
+  ErrorCode,
+} from '@samsa/protocol'
+import { metadataRecord } from '@samsa/raft'
+import type { ControllerOperation } from '../controller.ts'
+import { excessiveRecords, type Refusal, REQUEST_RECORDS_MAX } from '../refusal.ts'
+
+type Acl = AccessControlEntryRecord
+
+/** Apache Kafka fails the whole request with this code. */
+const filterCodes: Refusal = {
+  errorCode: ErrorCode.UNKNOWN_SERVER_ERROR,
+  message: 'ANY and MATCH are for filters: no ACL of the request was created.',
+}
+
+/** Creates the valid ACLs, all at once. One that exists already is a success and writes nothing. */
+export function createAcls(request: CreateAclsRequest): ControllerOperation<CreateAclsResponse> {
+  return {
+    name: 'createAcls',
+    decide(image, context) {
+      const acls = request.creations.map((creation) =>
+        accessControlEntryRecord({
+          ...creation,
+          patternType: creation.resourcePatternType,
+          unknownTaggedFields: null,
+        }),
+      )
+      if (acls.some(hasFilterCode))
+        return { records: [], response: createAclsRefusal(request, filterCodes) }
+      const added = new Map<string, Acl>()
+      const results = acls.map((acl) => {
+        const errorMessage = problemOf(acl)
+        if (errorMessage !== null)
+          return createAclsResponseResult({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage })
+        added.set(keyOf(acl), acl)
+        return createAclsResponseResult({ errorMessage: '' })
+      })
+      const names = new Set(acls.map(({ resourceName }) => resourceName))
+      for (const acl of image.acls.values())
+        if (names.has(acl.resourceName)) added.delete(keyOf(acl))
+      if (added.size > REQUEST_RECORDS_MAX)
+        return { records: [], response: createAclsRefusal(request, excessiveRecords) }
+      const records = Array.from(added.values(), (acl) =>
+        metadataRecord(accessControlEntryRecordSchema, { ...acl, id: context.randomUuid() }),
+      )
+      return { records, response: createAclsResponse({ results }) }
+    },
+  }
+}
+
+/** The same error for every ACL of the request. */
+export function createAclsRefusal(
+  { creations }: CreateAclsRequest,
+  { errorCode, message }: Refusal,
+): CreateAclsResponse {
+  const result = createAclsResponseResult({ errorCode, errorMessage: message })
+  return createAclsResponse({ results: creations.map(() => result) })
+}
+
+const codesOf = (acl: Acl): number[] => [
+  acl.resourceType,
+  acl.patternType,
+  acl.operation,
+  acl.permissionType,
+]
+
+const keyOf = (acl: Acl): string =>
+  JSON.stringify([codesOf(acl), acl.resourceName, acl.principal, acl.host])
+
+const hasFilterCode = (acl: Acl): boolean =>
+  codesOf(acl).includes(ACL_ANY) || acl.patternType === ACL_MATCH
+
+function problemOf(acl: Acl): string | null {
+  if (acl.resourceType === aclResourceTypes.cluster && acl.resourceName !== 'kafka-cluster') {
+    return 'The only valid name for the CLUSTER resource is kafka-cluster'
+  }
+  if (acl.resourceName === '') return 'Invalid empty resource name'
+  for (const [field, codes] of [
+    ['resourceType', aclResourceTypes],
+    ['patternType', aclPatternTypes],
+    ['operation', aclOperations],
+    ['permissionType', aclPermissions],
+  ] as const) {
+    if (aclCodeName<string>(codes, acl[field]) === undefined) return `Invalid ${field} UNKNOWN`
+  }
+  if (acl.principal.includes(':')) return null
+  // The whole of a principal may not fit into a string of the answer.
+  const shown = acl.principal.slice(0, 1000)
+  return `Could not parse principal from \`${shown}\` (no colon is present separating the principal type from the principal name)`
+}

@@ -1,0 +1,106 @@
+import type { Uuid } from '@samsa/base'
+import {
+  ACL_ANY,
+  ACL_MATCH,
+  aclCodeName,
+  aclOperations,
+  aclPatternTypes,
+  aclPermissions,
+  aclResourceTypes,
+  type DeleteAclsRequest,
+  type DeleteAclsResponse,
+  deleteAclsResponse,
+  deleteAclsResponseFilterResult,
+  deleteAclsResponseFilterResultMatchingAcl,
+  ErrorCode,
+  removeAccessControlEntryRecord,
+  removeAccessControlEntryRecordSchema,
+} from '@samsa/protocol'
+import { metadataRecord } from '@samsa/raft'
+import { type AclFilter, matchesAclFilter } from '../../acls/acl-filter.ts'
+import type { ControllerOperation, Decision } from '../controller.ts'
+import { type Refusal, REQUEST_RECORDS_MAX } from '../refusal.ts'
+
+/** In one answer, which lists an ACL once for every filter that matches it. */
+const MATCHES_MAX = 10 * REQUEST_RECORDS_MAX
+/** Of a filter with an ACL: the controller does nothing else meanwhile. */
+const COMPARISONS_MAX = 20_000_000
+
+const TOO_MANY_ACLS = `Cannot remove more than ${REQUEST_RECORDS_MAX} acls in a single delete operation.`
+const TOO_MANY_FILTERS = 'The request has too many broad filters: send them in several requests.'
+
+/** Removes the ACLs that match any valid filter, all at once. */
+export function deleteAcls(request: DeleteAclsRequest): ControllerOperation<DeleteAclsResponse> {
+  const refused = (message: string): Decision<DeleteAclsResponse> => ({
+    records: [],
+    response: deleteAclsRefusal(request, { errorCode: ErrorCode.INVALID_REQUEST, message }),
+  })
+  return {
+    name: 'deleteAcls',
+    decide(image) {
+      const all = [...image.acls.values()]
+      const byName = Map.groupBy(all, ({ resourceName }) => resourceName)
+      const removed = new Set<Uuid>()
+      const response = deleteAclsResponse()
+      let [comparisons, matches] = [0, 0]
+      for (const filter of request.filters) {
+        const result = deleteAclsResponseFilterResult({ errorMessage: problemOf(filter) })
+        response.filterResults.push(result)
+        if (result.errorMessage !== null) {
+          result.errorCode = ErrorCode.INVALID_REQUEST
+          continue
+        }
+        const { patternTypeFilter, resourceNameFilter: name } = filter
+        const candidates =
+          name === null || patternTypeFilter === ACL_MATCH ? all : (byName.get(name) ?? [])
+        const matching = candidates.filter((acl) => matchesAclFilter(filter, acl))
+        for (const { id } of matching) removed.add(id)
+        comparisons += candidates.length
+        matches += matching.length
+        if (removed.size > REQUEST_RECORDS_MAX) return refused(TOO_MANY_ACLS)
+        if (matches > MATCHES_MAX || comparisons > COMPARISONS_MAX) return refused(TOO_MANY_FILTERS)
+        result.matchingAcls = matching.map((acl) =>
+          deleteAclsResponseFilterResultMatchingAcl({
+            ...acl,
+            errorMessage: null,
+            unknownTaggedFields: null,
+          }),
+        )
+      }
+      const records = Array.from(removed, (id) =>
+        metadataRecord(
+          removeAccessControlEntryRecordSchema,
+          removeAccessControlEntryRecord({ id }),
+        ),
+      )
+      return { records, response }
+    },
+  }
+}
+
+/** The same error for every filter of the request. */
+export function deleteAclsRefusal(
+  { filters }: DeleteAclsRequest,
+  { errorCode, message }: Refusal,
+): DeleteAclsResponse {
+  const result = deleteAclsResponseFilterResult({ errorCode, errorMessage: message })
+  return deleteAclsResponse({ filterResults: filters.map(() => result) })
+}
+
+function problemOf({
+  resourceTypeFilter,
+  patternTypeFilter,
+  operation,
+  permissionType,
+}: AclFilter): string | null {
+  const isKnownPattern =
+    patternTypeFilter === ACL_MATCH || isKnown(aclPatternTypes, patternTypeFilter)
+  if (!isKnownPattern || !isKnown(aclResourceTypes, resourceTypeFilter))
+    return 'Unknown patternFilter.'
+  return isKnown(aclOperations, operation) && isKnown(aclPermissions, permissionType)
+    ? null
+    : 'Unknown entryFilter.'
+}
+
+const isKnown = (codes: Readonly<Record<string, number>>, code: number): boolean =>
+  code === ACL_ANY || aclCodeName(codes, code) !== undefined
