@@ -88,6 +88,7 @@ export class BrokerConnections {
       security: this.#settings.security,
       requestMsMax: purpose === 'group' ? groupRequestMsMax : requestMsMax,
       responseBytesMax,
+      onThrottle: (throttleMs) => this.#settings.throttle.pause(throttleMs),
     })
     kept.dialled = connection
     try {

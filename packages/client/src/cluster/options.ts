@@ -1,5 +1,6 @@
 import type { Address, Clock, Net, Random } from '@samsa/base'
 import type { ClientSecurity } from '@samsa/security'
+import { ThrottleTime } from '../connection/throttle-time.ts'
 import { ClientError } from '../errors.ts'
 import { ClientTimers } from './client-timers.ts'
 import { type Trouble, Watch } from './watch.ts'
@@ -42,6 +43,8 @@ export interface ClusterOptions {
 
 /** The same with nothing left open. */
 export type ClusterSettings = Readonly<Required<Omit<ClusterOptions, 'onTrouble'>>> & {
+  /** Of all connections. */
+  readonly throttle: ThrottleTime
   readonly watch: Watch
   readonly timers: ClientTimers
 }
@@ -50,6 +53,7 @@ export function clusterSettings(options: ClusterOptions): ClusterSettings {
   if (options.bootstrap.length === 0) {
     throw new ClientError('CLIENT_UNSUPPORTED', 'bootstrap names no broker.')
   }
+  const throttle = new ThrottleTime(options.clock)
   return {
     net: options.net,
     clock: options.clock,
@@ -68,7 +72,8 @@ export function clusterSettings(options: ClusterOptions): ClusterSettings {
     operationMsMax: options.operationMsMax ?? 60_000,
     metadataMsMax: options.metadataMsMax ?? 300_000,
     allowsTopicCreation: options.allowsTopicCreation ?? true,
-    watch: new Watch(options.clock, options.onTrouble),
+    throttle,
+    watch: new Watch(options.clock, throttle, options.onTrouble),
     timers: new ClientTimers(options.clock),
   }
 }

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '@samsa/base'
+import type { ThrottleTime } from '../connection/throttle-time.ts'
 import type { ClientError } from '../errors.ts'
 
 /** What has got nowhere for a while, and is still being tried. */
@@ -35,12 +36,18 @@ const unwatched: Effort = { begun: ignore, failed: ignore, succeeded: ignore, en
  */
 export class Watch {
   readonly #clock: Clock
+  readonly #throttle: ThrottleTime
   readonly #onTrouble: ((trouble: Trouble) => void) | undefined
   readonly #efforts: Set<WatchedEffort>
   #timer: Timer | undefined
 
-  constructor(clock: Clock, onTrouble: ((trouble: Trouble) => void) | undefined) {
+  constructor(
+    clock: Clock,
+    throttle: ThrottleTime,
+    onTrouble: ((trouble: Trouble) => void) | undefined,
+  ) {
     this.#clock = clock
+    this.#throttle = throttle
     this.#onTrouble = onTrouble
     this.#efforts = new Set()
     this.#timer = undefined
@@ -71,7 +78,7 @@ export class Watch {
     this.#timer = this.#clock.setTimer(PATIENCE_MS, () => this.#look())
     let worst: Trouble | undefined
     for (const effort of this.#efforts) {
-      const trouble = effort.trouble()
+      const trouble = effort.trouble(this.#throttle.sinceMs())
       if (trouble !== undefined && isWorse(trouble, worst)) worst = trouble
     }
     if (worst !== undefined) this.#onTrouble?.(worst)
@@ -126,9 +133,10 @@ class WatchedEffort implements Effort {
     this.#onEnd(this)
   }
 
-  /** Undefined while there is none. */
-  trouble(): Trouble | undefined {
-    const forMs = this.#clock.monotonicMs() - this.#sinceMs
+  /** Undefined while there is none. Waiting out a throttle time is none. */
+  trouble(sinceThrottleMs: number): Trouble | undefined {
+    const waitedMs = this.#clock.monotonicMs() - this.#sinceMs
+    const forMs = this.#error === undefined ? Math.min(waitedMs, sinceThrottleMs) : waitedMs
     const usualMs = this.#error === undefined ? this.#patienceMs : 0
     if (forMs < PATIENCE_MS + usualMs) return undefined
     return { operation: this.#operation, error: this.#error, brokers: this.#brokers(), forMs }

@@ -15,6 +15,7 @@ import type { ClientSecurity, SaslLogin } from '@samsa/security'
 import { ClientError } from '../errors.ts'
 import { logIn } from './log-in.ts'
 import { ResponseFrames } from './response-frames.ts'
+import { ThrottledWrites } from './throttled-writes.ts'
 
 export interface ClientConnectionOptions {
   readonly net: Net
@@ -28,6 +29,8 @@ export interface ClientConnectionOptions {
    */
   readonly requestMsMax: number
   readonly responseBytesMax: number
+  /** Called when an answer asks for a pause. Pauses do not count toward `requestMsMax`. */
+  readonly onThrottle?: (throttleMs: number) => void
 }
 
 interface InFlight {
@@ -62,6 +65,7 @@ export class ClientConnection {
   readonly ready: Promise<void>
   readonly #options: ClientConnectionOptions
   readonly #socket: Socket
+  readonly #writes: ThrottledWrites
   readonly #writer: Writer
   readonly #frames: ResponseFrames
   readonly #inFlight: InFlight[]
@@ -80,6 +84,7 @@ export class ClientConnection {
     this.address = address
     this.#options = options
     this.#socket = socket
+    this.#writes = new ThrottledWrites(socket, options.clock)
     this.#writer = new Writer()
     this.#frames = new ResponseFrames(options.responseBytesMax, (frame) => this.#onFrame(frame))
     this.#inFlight = []
@@ -168,13 +173,16 @@ export class ClientConnection {
         const what = `${api.name} to ${this.#name}: no answer within ${limitMs} ms.`
         this.#end(new ClientError('CLIENT_TIMED_OUT', what))
       }
-      const timer = limitMs === Infinity ? undefined : clock.setTimer(limitMs, onTimeOut)
+      const time = answerMsMax === Infinity ? this.#writes.time : clock
+      const timer = limitMs === Infinity ? undefined : time.setTimer(limitMs, onTimeOut)
       this.#submit(api.key, frame, {
         correlationId: this.#lastCorrelationId,
         timer,
         answer: (reader) => {
           if (api.responseHeaderVersion(version) === 1) reader.unknownTags()
-          resolve(api.response.decode(reader, version))
+          const response = api.response.decode(reader, version)
+          this.#throttle(response)
+          resolve(response)
         },
         fail: reject,
       })
@@ -262,14 +270,22 @@ export class ClientConnection {
     ) {
       return this.#write(frame, request)
     }
-    if (this.#options.clock.monotonicMs() >= this.#renewAtMs) this.#logIn(login).catch(ignore)
+    const sendAtMs = this.#options.clock.monotonicMs() + this.#writes.time.leftMs()
+    if (sendAtMs >= this.#renewAtMs) this.#logIn(login).catch(ignore)
     if (this.#held === undefined) this.#write(frame, request)
     else this.#held.push({ frame, request })
   }
 
   #write(frame: readonly Uint8Array[], request: InFlight | undefined): void {
     if (request !== undefined) this.#inFlight.push(request)
-    this.#socket.write(frame, ignore)
+    this.#writes.write(frame)
+  }
+
+  #throttle(response: unknown): void {
+    const { throttleTimeMs = 0 } = response as { readonly throttleTimeMs?: number }
+    if (throttleTimeMs <= 0) return
+    this.#writes.time.pause(throttleTimeMs)
+    this.#options.onThrottle?.(throttleTimeMs)
   }
 
   /** Under the next correlation id. */
@@ -335,6 +351,7 @@ export class ClientConnection {
   #end(error: ClientError): void {
     if (this.#closed !== undefined) return
     this.#closed = error
+    this.#writes.close()
     this.#socket.destroy()
     this.#onUnconnected(error)
     if (error.code === 'CLIENT_AUTHENTICATION_FAILED')

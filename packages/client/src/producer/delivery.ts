@@ -22,7 +22,7 @@ interface Part {
  * refused as too large goes on in parts, each with an offset of its own.
  */
 export class Delivery {
-  /** Monotonic. */
+  /** Monotonic, without throttle times. */
   readonly expiresAtMs: number
   /** Resolves when it is known of every record what became of it; never rejects. */
   readonly settled: Promise<void>

@@ -18,7 +18,7 @@ export interface ProducerOptions extends ClusterOptions {
   readonly requestBytesMax?: number
   /** Requests under way to each broker. */
   readonly inFlightMax?: number
-  /** From `send` on; what is not delivered by then fails. */
+  /** From `send` on, without the pauses that quotas ask for; what is not delivered by then fails. */
   readonly deliveryMsMax?: number
   /** Records not yet delivered; beyond it `send` waits. */
   readonly bufferedBytesMax?: number

@@ -22,7 +22,7 @@ interface Receipt {
 /** Both clocks, read together. */
 interface Now {
   readonly wallMs: number
-  readonly monotonicMs: number
+  readonly unthrottledMs: number
 }
 
 /** An error where the record cannot be written anywhere. */
@@ -148,7 +148,10 @@ export class Producer {
 
   #now(): Now {
     const { clock } = this.#cluster.settings
-    return { wallMs: clock.wallMs(), monotonicMs: clock.monotonicMs() }
+    return {
+      wallMs: clock.wallMs(),
+      unthrottledMs: this.#cluster.settings.throttle.unthrottledMs(),
+    }
   }
 
   /** Whether a record may go into a batch now. */
@@ -239,7 +242,7 @@ export class Producer {
       partition,
       this.#settings,
     ))
-    const delivery = queue.append(written, bytes, now.monotonicMs)
+    const delivery = queue.append(written, bytes, now.unthrottledMs)
     this.#bufferedBytes += bytes
     const index = delivery.recordsCount - 1
     this.#sender.onAppended(queue, index === 0)

@@ -116,7 +116,7 @@ export class Sender {
   #pump(): void {
     if (this.#isAborted) return
     const nowMs = this.#cluster.settings.clock.monotonicMs()
-    this.#expire(nowMs)
+    this.#expire()
     if (this.#active.size === 0) return
     if (this.#settings.isIdempotent && this.#identity === undefined) return this.#obtainIdentity()
     const byLeader = new Map<number, PartitionQueue[]>()
@@ -301,7 +301,9 @@ export class Sender {
   }
 
   /** A batch that is under way when its time is over may still arrive: it is as uncertain as any. */
-  #expire(nowMs: number): void {
+  #expire(): void {
+    const { throttle, timers } = this.#cluster.settings
+    const nowMs = throttle.unthrottledMs()
     let nextMs = Number.POSITIVE_INFINITY
     for (const queue of this.#active) {
       while (queue.expiresAtMs <= nowMs) {
@@ -318,7 +320,7 @@ export class Sender {
       this.#expiry?.cancel()
       this.#expiry = undefined
     } else
-      this.#expiry ??= this.#cluster.settings.timers.after(nextMs - nowMs, () => {
+      this.#expiry ??= timers.after(Math.max(nextMs - nowMs, throttle.leftMs()), () => {
         this.#expiry = undefined
         this.wake()
       })

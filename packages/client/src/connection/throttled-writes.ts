@@ -1,0 +1,37 @@
+import type { Clock, Socket, Timer } from '@samsa/base'
+import { ThrottleTime } from './throttle-time.ts'
+
+const ignore = (): void => {}
+
+/** Writes a connection's requests in order, and holds them back during the pause that an answer has asked for. */
+export class ThrottledWrites {
+  readonly time: ThrottleTime
+  readonly #socket: Socket
+  readonly #frames: (readonly Uint8Array[])[]
+  /** Runs while frames are held. */
+  #timer: Timer | undefined
+
+  constructor(socket: Socket, clock: Clock) {
+    this.time = new ThrottleTime(clock)
+    this.#socket = socket
+    this.#frames = []
+    this.#timer = undefined
+  }
+
+  write(frame: readonly Uint8Array[]): void {
+    if (this.#timer === undefined && this.time.leftMs() === 0) {
+      this.#socket.write(frame, ignore)
+      return
+    }
+    this.#frames.push(frame)
+    this.#timer ??= this.time.setTimer(0, () => {
+      this.#timer = undefined
+      for (const held of this.#frames.splice(0)) this.#socket.write(held, ignore)
+    })
+  }
+
+  close(): void {
+    this.#timer?.cancel()
+    this.#frames.length = 0
+  }
+}
