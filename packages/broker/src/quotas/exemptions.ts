@@ -18,8 +18,6 @@ import {
   isInternalTopic,
   listOffsetsApi,
   offsetForLeaderEpochApi,
-  saslAuthenticateApi,
-  saslHandshakeApi,
   updateRaftVoterApi,
   voteApi,
 } from '@samsa/protocol'
@@ -54,8 +52,7 @@ export class Exemptions {
 
   covers(context: AuthorizingContext, request: unknown): boolean {
     const { apiKey, connection } = context
-    // Before its login every client is ANONYMOUS, other nodes too: they must not wait for each other.
-    if (apiKey === saslHandshakeApi.key || apiKey === saslAuthenticateApi.key) return true
+    // Other nodes begin their connections with it, too, and may share their principal with clients.
     if (apiKey === apiVersionsApi.key && !this.#greeted.has(connection)) {
       this.#greeted.add(connection)
       return true
