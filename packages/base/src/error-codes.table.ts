@@ -279,6 +279,10 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     meaning: 'The peer did not answer in time.',
     remedy: 'Check the network between the two, and firewalls that drop silently.',
   },
+  NET_TLS: {
+    meaning: 'One end refused the certificate of the other, or the two do not agree on TLS.',
+    remedy: "The message says why; see docs/security/tls.md and the peer's log.",
+  },
   NET_UNREACHABLE: {
     meaning: 'There is no way to the address, or its name is not known.',
     remedy: 'Check names, routes and the advertised address.',

@@ -129,14 +129,6 @@ test.each<[Changes, string]>([
     `CONFIG_INVALID Configuration 'listeners' values must not be empty. (server.properties)`,
   ],
   [
-    { listeners: 'SSL://:9092,CONTROLLER://:9093' },
-    'CONFIG_UNSUPPORTED Listener SSL of listeners uses SSL, and only PLAINTEXT is built so far: map it to PLAINTEXT in listener.security.protocol.map, or remove it.',
-  ],
-  [
-    { 'listener.security.protocol.map': 'PLAINTEXT:SASL_SSL,CONTROLLER:PLAINTEXT' },
-    'CONFIG_UNSUPPORTED Listener PLAINTEXT of listeners uses SASL_SSL, and only PLAINTEXT is built so far: map it to PLAINTEXT in listener.security.protocol.map, or remove it.',
-  ],
-  [
     { 'listener.security.protocol.map': 'PLAINTEXT:FOO,CONTROLLER:PLAINTEXT' },
     'CONFIG_INVALID Invalid security protocol `FOO` defined in listener.security.protocol.map: it must be one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL',
   ],

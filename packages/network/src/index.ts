@@ -12,6 +12,7 @@ export {
   type FrameBudgetLimits,
   type FrameMemory,
 } from './connection/frame-memory.ts'
+export type { ListenerTls } from './connection/listener-definition.ts'
 export { defaultNetLimits, type NetLimits } from './connection/net-limits.ts'
 export { ChunkBuffers, PieceSender } from './connection/piece-sender.ts'
 export { ANONYMOUS, type Principal } from './connection/principal.ts'

@@ -1,4 +1,4 @@
-import type { Address, Listener, Net, Socket } from '@samsa/base'
+import type { Address, Listener, Net, Socket, TlsSettings } from '@samsa/base'
 
 /** A real network whose connections can be cut, as by a broken router: nobody is told beforehand. */
 export class CuttingNet implements Net {
@@ -17,8 +17,8 @@ export class CuttingNet implements Net {
     return Promise.reject(new Error('clients do not listen'))
   }
 
-  connect(to: Address): Socket {
-    const socket = this.#net.connect(to)
+  connect(to: Address, tls?: TlsSettings): Socket {
+    const socket = this.#net.connect(to, tls)
     this.#sockets.add(socket)
     this.connects++
     return socket

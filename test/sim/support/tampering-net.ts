@@ -7,6 +7,7 @@ import type {
   NetError,
   Socket,
   SocketHandlers,
+  TlsSettings,
 } from '@samsa/base'
 import { type AnyApi, apis, Reader, Writer } from '@samsa/protocol'
 
@@ -62,9 +63,9 @@ export class TamperingNet implements Net {
     return Promise.reject(new Error('clients do not listen'))
   }
 
-  connect(to: Address): Socket {
+  connect(to: Address, tls?: TlsSettings): Socket {
     this.connects.push(to)
-    return new TamperedSocket(this.#net.connect(to), this.#clock, this.#rules)
+    return new TamperedSocket(this.#net.connect(to, tls), this.#clock, this.#rules)
   }
 }
 

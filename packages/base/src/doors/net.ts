@@ -72,11 +72,51 @@ export interface Listener {
   close(): Promise<void>
 }
 
+/** Why an accepted connection was not secured. */
+export type HandshakeFailure =
+  /** The peer hung up before a hello, as health checks do. */
+  | { readonly kind: 'silent' }
+  /** It speaks something else. */
+  | { readonly kind: 'plainText' | 'http' }
+  /** `reason` holds nothing that the peer has chosen. */
+  | { readonly kind: 'failed'; readonly reason: string }
+
+/** The last call is `onSecured` or `onFailed`. None comes from inside `accept`, or after `abort`. */
+export interface HandshakeHandlers {
+  /** The client's hello has come. The handshake waits for `answer`, which must not be called from here. */
+  onHello(): void
+  /** The socket has to be started at once. `certificate` is the client's, verified, as DER. */
+  onSecured(socket: Socket, certificate: Uint8Array | undefined): void
+  /** The connection is closed. */
+  onFailed(failure: HandshakeFailure): void
+}
+
+/** A server's side of a handshake under way. It has no deadline of its own. */
+export interface TlsHandshake {
+  /** Does the costly part before it returns: key exchange and signature. Once, after `onHello`. */
+  answer(): void
+  /** Closes the connection, unless the handshake is over. */
+  abort(): void
+}
+
+/** What a server needs for TLS. */
+export interface TlsServing {
+  /** Takes over an accepted socket that was not started. The settings have passed `check`. */
+  accept(socket: Socket, settings: TlsSettings, handlers: HandshakeHandlers): TlsHandshake
+  /**
+   * Rejects with `NET_TLS` where the settings cannot be used, or where `client` fails a handshake in memory
+   * with a server that has them. Host names are not checked.
+   */
+  check(settings: TlsSettings, client?: TlsSettings): Promise<void>
+}
+
 export interface Net {
   /** Rejects with `NetError` (`NET_ADDRESS_IN_USE`, …). */
   listen(options: ListenOptions, onConnection: (socket: Socket) => void): Promise<Listener>
   /** Returns at once; `onConnect` or `onClose` tells how it went, with `tls` after the handshake. */
   connect(to: Address, tls?: TlsSettings): Socket
+  /** Absent where the door serves no TLS. */
+  tls?(): TlsServing
   /** The name of this machine; absent where the door has none. */
   hostName?(): string
 }
@@ -90,6 +130,7 @@ export type NetFailure =
   | 'NET_CLOSED'
   | 'NET_UNREACHABLE'
   | 'NET_PERMISSION'
+  | 'NET_TLS'
   | 'NET_IO'
 
 export class NetError extends BrokerError {

@@ -58,6 +58,7 @@ function lastOf(error: Error): Error {
   return last instanceof Error ? last : error
 }
 
-function errnoOf(error: Error): string {
+/** Node's code of an error; empty where it has none. */
+export function errnoOf(error: Error): string {
   return 'code' in error && typeof error.code === 'string' ? error.code : ''
 }

@@ -5,6 +5,8 @@ import type { Address, ListenOptions, Listener, Net, Socket } from './net.ts'
 import { FileSending, LateSystemCalls, type SystemCalls } from './node-file-sending.ts'
 import { listenEverywhere, systemLookUp, type LookUp } from './node-listener.ts'
 import { connectSocket, NodeSocket, ReadBuffer, wrapHandle } from './node-socket.ts'
+import { NodeTls } from './node-tls.ts'
+import type { TlsSettings } from './tls.ts'
 
 export interface NodeNetOptions {
   /** Bytes of the buffer that the system reads into; every socket of this door shares it. */
@@ -51,6 +53,7 @@ export class NodeNet implements Net {
   readonly #onRefused: () => void
   readonly #onAcceptedClose: () => void
   #acceptedCount: number
+  #tls: NodeTls | undefined
 
   constructor(options: NodeNetOptions = {}) {
     this.#acceptedMax = options.acceptedMax ?? Infinity
@@ -59,6 +62,7 @@ export class NodeNet implements Net {
     this.#onRefused = options.onRefused ?? (() => {})
     this.#onAcceptedClose = () => void this.#acceptedCount--
     this.#acceptedCount = 0
+    this.#tls = undefined
     this.#calls = new LateSystemCalls(options.loadSystemCalls)
     this.#buffer =
       options.readsIntoOwnBuffer === false
@@ -84,7 +88,13 @@ export class NodeNet implements Net {
     })
   }
 
-  connect(to: Address): Socket {
+  tls(): NodeTls {
+    this.#tls ??= new NodeTls()
+    return this.#tls
+  }
+
+  connect(to: Address, tls?: TlsSettings): Socket {
+    if (tls !== undefined) return this.tls().connect(to, tls, this.#lookUp, this.#holdsProcess)
     const socket = connectSocket(to, this.#buffer, new FileSending(this.#calls), this.#lookUp)
     if (!this.#holdsProcess) socket.unref()
     return socket

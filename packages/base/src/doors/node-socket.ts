@@ -122,6 +122,11 @@ export class NodeSocket implements Socket {
     return this.#unsentBytes
   }
 
+  /** For the door: what TLS takes over. */
+  get stream(): net.Socket {
+    return this.#socket
+  }
+
   /** For the door: its descriptor is free. */
   whenClosed(callback: () => void): void {
     this.#socket.on('close', callback)
@@ -304,15 +309,7 @@ export function connectSocket(
   files: FileSending,
   lookUp: LookUp,
 ): NodeSocket {
-  const base = {
-    ...to,
-    noDelay: true,
-    keepAlive: true,
-    allowHalfOpen: true,
-    // Somebody may listen on one of a name's addresses only: each is tried.
-    autoSelectFamily: true,
-    lookup: lookupOf(lookUp),
-  }
+  const base = connectOptions(to, lookUp)
   if (buffer === undefined) return new NodeSocket(connecting(base), false, files, to)
   const bytes = buffer.forSocket()
   const socket = connecting({
@@ -325,6 +322,19 @@ export function connectSocket(
     return true
   }
   return wrapped
+}
+
+/** How every outgoing connection is made. */
+export function connectOptions(to: Address, lookUp: LookUp): net.TcpNetConnectOpts {
+  return {
+    ...to,
+    noDelay: true,
+    keepAlive: true,
+    allowHalfOpen: true,
+    // Somebody may listen on one of a name's addresses only: each is tried.
+    autoSelectFamily: true,
+    lookup: lookupOf(lookUp),
+  }
 }
 
 /** As Node wants to be told. */
@@ -372,6 +382,6 @@ function sizeOf(pieces: readonly Uint8Array[]): number {
 }
 
 /** IPv4 peers of a dual-stack listener appear as `::ffff:1.2.3.4`: people and quotas know `1.2.3.4`. */
-function addressOf(host: string | undefined, port: number | undefined): Address {
+export function addressOf(host: string | undefined, port: number | undefined): Address {
   return { host: (host ?? '').replace(/^::ffff:(?=\d+\.)/, ''), port: port ?? 0 }
 }

@@ -19,7 +19,7 @@ export interface TlsSettings {
   readonly trusted: readonly string[] | undefined
   /** Not empty. */
   readonly versions: readonly TlsVersion[]
-  /** By OpenSSL's names; empty: its defaults. */
+  /** By OpenSSL's names; empty: the door's defaults. */
   readonly cipherSuites: readonly string[]
   /** Of a server: `ssl.client.auth`. */
   readonly clientAuth: 'none' | 'requested' | 'required'

@@ -19,6 +19,7 @@ import type {
 import type { GroupCoordinator, ProducerIds } from '@samsa/coordinator'
 import type { FetchSessions, ReplicaManager } from '@samsa/replica'
 import type { RefusedTopics } from '../answers/refused-topics.ts'
+import type { NodeCertificates } from '../security/tls/node-certificates.ts'
 
 /** What handlers reach on the listeners of controllers, whether or not the node is a broker, too. */
 export interface ControllerServices {
@@ -37,6 +38,8 @@ export interface ControllerServices {
   readonly metadata: MetadataReader
   /** Undefined where delegation tokens are not enabled. */
   readonly tokens: TokenIssuer | undefined
+  /** Absent where the node has no TLS. */
+  readonly certificates?: Pick<NodeCertificates, 'complaintOf'> | undefined
   readonly controller: Controller
   readonly quorum: Pick<
     RaftClient,

@@ -7,6 +7,7 @@ import type { RequestMetrics, Server } from '@samsa/network'
 import type { FetchSessionCache, LocalReplicaManager, RunningFollowers } from '@samsa/replica'
 import type { NodeQuotas } from '../quotas/node-quotas.ts'
 import type { StandardAuthorizer } from '../security/acl/standard-authorizer.ts'
+import type { ListenerCertificates } from '../security/tls/listener-certificates.ts'
 import { ControllerTotals } from './controller-totals.ts'
 
 /** Where a node is between its start and its end, in this order. */
@@ -44,6 +45,7 @@ export class WatchedNode {
   serving: ServedParts | undefined
   /** Of brokers and controllers, each with its listeners. */
   readonly servers: Server[]
+  certificates: readonly ListenerCertificates[]
   /** Undefined where nobody can ask for them. */
   requests: RequestMetrics | undefined
 
@@ -60,6 +62,7 @@ export class WatchedNode {
     this.quotas = undefined
     this.serving = undefined
     this.servers = []
+    this.certificates = []
     this.requests = undefined
   }
 }

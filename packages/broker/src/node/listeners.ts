@@ -50,6 +50,7 @@ export function sharedServicesOf(
       addressAmongBrokers(parts, listenerName) ?? advertisedAddress(config, listenerName, local),
     metadata: metadata.reader,
     tokens: TokenIssuer.of(nodeConfig),
+    certificates: parts.security.certificates,
     controller: metadata.controller,
     quorum: metadata.raft,
   }
@@ -97,7 +98,7 @@ export class Listeners {
       logger: loggers.get('kafka.network'),
       limits: netLimitsOf(nodeConfig),
       listeners: endpoints.map(({ host, name, port }) => ({
-        definition: { name, host, port, layers: [] },
+        definition: { name, host, port, tls: parts.security.certificates?.ofListener(name) },
         dispatcher,
         quotas,
         memory: quotas.isProtected(name) ? brokerMemory : clientMemory,

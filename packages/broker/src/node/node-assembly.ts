@@ -167,6 +167,9 @@ export class NodeAssembly implements RunningNode {
     ensureWanted()
     this.#watched.stage = 'reading metadata'
     const metadata = await this.#openMetadata(logs)
+    const { certificates } = this.#security
+    await certificates?.load(metadata.reader.image())
+    this.#watched.certificates = certificates?.listeners ?? []
     ensureWanted()
     const parts = this.#partsOf(metadata)
     const controller = new ControllerServing(parts, {
@@ -180,6 +183,7 @@ export class NodeAssembly implements RunningNode {
     }
     this.#watched.stage = 'joining the quorum'
     await this.#joinQuorum(metadata)
+    await certificates?.follow(metadata.reader)
     ensureWanted()
     metadata.reader.subscribe(this.#config)
     metadata.reader.subscribe(parts.quotas)

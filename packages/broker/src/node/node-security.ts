@@ -4,6 +4,8 @@ import type { ClientSecurity } from '@samsa/security'
 import { readJaasFile } from '../security/sasl/jaas-file.ts'
 import { NodeSasl } from '../security/sasl/node-sasl.ts'
 import type { StoredCredentials } from '../security/sasl/stored-accounts.ts'
+import { NodeCertificates } from '../security/tls/node-certificates.ts'
+import { tlsUsesOf } from '../security/tls/tls-uses.ts'
 import type { LayeredNodeConfig } from './layered-node-config.ts'
 
 export interface NodeSecurityOptions {
@@ -20,12 +22,19 @@ const LOG_INTERVAL_MS = 60_000
 export class NodeSecurity {
   readonly #options: NodeSecurityOptions
   readonly #failures: LogThrottle
+  #certificates: NodeCertificates | undefined
   #sasl: NodeSasl | undefined
 
   constructor(options: NodeSecurityOptions) {
     this.#options = options
     this.#failures = new LogThrottle(options.doors.clock, LOG_INTERVAL_MS)
+    this.#certificates = undefined
     this.#sasl = undefined
+  }
+
+  /** Undefined where the node neither has nor dials a listener with TLS. */
+  get certificates(): NodeCertificates | undefined {
+    return this.#certificates
   }
 
   /** Undefined where the node neither has nor dials a listener with SASL. */
@@ -35,6 +44,7 @@ export class NodeSecurity {
 
   /** Before the node listens or dials. Rejects with `SecurityConfigError`. */
   async open(): Promise<void> {
+    if (tlsUsesOf(this.#options.config.startup).length > 0) this.#openTls()
     if (usesSasl(this.#options.config.startup)) await this.#openSasl()
   }
 
@@ -43,12 +53,21 @@ export class NodeSecurity {
     const protocol = this.#options.config.startup.securityProtocols.get(name)
     if (protocol === 'PLAINTEXT') return undefined
     return {
+      tls: this.#certificates?.toListener(name),
       login: this.#sasl?.loginAt(name),
       onFailure: (reason) => this.#logFailure(name, reason),
     }
   }
 
-  close(): void {}
+  close(): void {
+    this.#certificates?.close()
+  }
+
+  #openTls(): void {
+    const { config, doors, loggers } = this.#options
+    const logger = loggers.get('kafka.network')
+    this.#certificates = new NodeCertificates({ ...doors, config, logger })
+  }
 
   async #openSasl(): Promise<void> {
     const { config, credentials: stored, doors, loggers } = this.#options

@@ -88,7 +88,7 @@ function serverOf(options: QuorumListenerOptions): Server {
     loggers,
     raft,
   }
-  const definition = { name, host, port, layers: [] }
+  const definition = { name, host, port }
   return new Server({
     net,
     clock,

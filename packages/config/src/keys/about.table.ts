@@ -275,6 +275,8 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'Memory for requests that are arriving or being worked on: so much for clients, for other brokers and for controllers. One request at a time may go beyond it.',
   'samsa.small.request.memory.bytes.max':
     'Memory for requests of up to 16 KiB, which large ones cannot take away.',
+  'samsa.ssl.handshake.time.percent':
+    "Share of the node's time that a lasting storm of TLS handshakes on one listener gets while requests are served.",
   'samsa.tail.cache.bytes':
     'Memory for the newest records of partitions that are read at their end; 0 switches it off.',
   'samsa.tail.cache.idle.ms':

@@ -23,6 +23,7 @@ samsa.open.files.max | int | 8192 | [16,...] | low | read-only
 samsa.partition.append.queue.bytes.max | int | 4194304 | [65536,...] | low | read-only
 samsa.request.memory.bytes.max | long | 268435456 | [4194304,...] | medium | read-only
 samsa.small.request.memory.bytes.max | int | 67108864 | [65536,...] | low | read-only
+samsa.ssl.handshake.time.percent | int | 20 | [1,...,100] | low | read-only
 samsa.tail.cache.bytes | int | 33554432 | [0,...] | medium | read-only
 samsa.tail.cache.idle.ms | int | 10000 | [0,...] | low | read-only
 `

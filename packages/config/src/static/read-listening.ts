@@ -4,7 +4,6 @@ import { ConfigError } from './config-error.ts'
 import { parseEndpoints, parseProtocolMap, type ProtocolMap } from './listeners.ts'
 import { valueOrDefault } from './read-values.ts'
 import type { StaticConfig } from './static-config.ts'
-import { unsupportedListeners } from './unsupported.ts'
 
 type Parsed = ReadonlyMap<string, ConfigValue>
 
@@ -65,8 +64,6 @@ export function readListening(
   const entries = list(parsed, 'listeners')
   const map = parseProtocolMap(text(parsed, MAP), parsed.has(MAP), controllerListenerNames, entries)
   if (!map.ok) return failure([new ConfigError('CONFIG_INVALID', MAP, map.failure)])
-  const unsupported = unsupportedListeners(entries, map.value)
-  if (unsupported.length > 0) return failure(unsupported)
 
   const listeners = parseEndpoints('listeners', entries, map.value, controllerListenerNames)
   const key = 'advertised.listeners'

@@ -1,20 +1,6 @@
 import { findBrokerKey } from '../keys/key-tables.ts'
 import type { ConfigValue } from '../values/config-value.ts'
 import { ConfigError } from './config-error.ts'
-import { listenerNameOf, type ProtocolMap } from './listeners.ts'
-
-/** Listeners that ask for more than PLAINTEXT. To ignore that would be to serve them unprotected. */
-export function unsupportedListeners(entries: readonly string[], map: ProtocolMap): ConfigError[] {
-  return entries.flatMap((entry) => {
-    const name = listenerNameOf(entry)
-    const protocol = map.get(name)
-    if (protocol === undefined || protocol.endsWith('PLAINTEXT')) return []
-    const message =
-      `Listener ${name} of listeners uses ${protocol}, and only PLAINTEXT is built so far: ` +
-      `map it to PLAINTEXT in listener.security.protocol.map, or remove it.`
-    return [new ConfigError('CONFIG_UNSUPPORTED', 'listeners', message)]
-  })
-}
 
 /** Who switches it on relies on old segments being kept elsewhere. */
 export function unsupportedTiering(parsed: ReadonlyMap<string, ConfigValue>): ConfigError[] {

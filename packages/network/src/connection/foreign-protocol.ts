@@ -8,7 +8,7 @@ const httpBeginnings: ReadonlySet<string> = new Set(
   ),
 )
 
-export type ForeignProtocol = 'TLS' | 'HTTP' | 'SASL'
+export type ForeignProtocol = 'TLS' | 'PLAINTEXT' | 'HTTP' | 'SASL'
 
 /** SaslHandshake: no client begins with it where it does not want to log in. */
 export const SASL_HANDSHAKE_KEY = 17
@@ -22,6 +22,8 @@ export function foreignProtocol(prefix: Uint8Array): ForeignProtocol | undefined
 const advice: Readonly<Record<ForeignProtocol, string>> = {
   TLS: 'a client speaks TLS to a listener without it, and is closed: set its security.protocol to PLAINTEXT',
   SASL: 'a client wants to log in (SASL) at a listener without it: set its security.protocol to PLAINTEXT',
+  PLAINTEXT:
+    'a client speaks plain text to a listener with TLS, and is closed: set its security.protocol to SSL or SASL_SSL',
   HTTP: "a client speaks HTTP to a listener of Kafka's protocol, and is closed: it has the wrong port",
 }
 

@@ -1,17 +1,21 @@
-import type { Socket } from '@samsa/base'
+import type { TlsSettings } from '@samsa/base'
+import type { Principal } from './principal.ts'
 
-/** Wraps a socket in another one (TLS), outermost last. */
-export type SocketLayer = (socket: Socket) => Socket
-
-/**
- * A listener is a name, an address and a chain of layers between the socket and the frames. What
- * secures a connection later is one more layer, not another kind of listener.
- */
 export interface ListenerDefinition {
   /** Upper case, as in `listeners`. */
   readonly name: string
   /** '' means all addresses. */
   readonly host: string
   readonly port: number
-  readonly layers: readonly SocketLayer[]
+  /** Absent where clients speak plain text. */
+  readonly tls?: ListenerTls | undefined
+}
+
+export interface ListenerTls {
+  /** Called for each connection: certificates are renewed. */
+  settings(): TlsSettings
+  /** Of a client's verified certificate (DER); undefined refuses the client. */
+  principalOf(certificate: Uint8Array): Principal | undefined
+  /** Of the event loop's time that a lasting storm of handshakes gets while requests are served. */
+  readonly handshakeShare: number
 }

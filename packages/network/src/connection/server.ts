@@ -1,4 +1,5 @@
-import type { Address, Clock, Listener, Logger, Net } from '@samsa/base'
+import { assert, queueMicrotask } from '@samsa/base'
+import type { Address, Clock, Listener, Logger, Net, Socket } from '@samsa/base'
 import { saslAuthenticators } from '../sasl/sasl-authenticator.ts'
 import type { SaslListener } from '../sasl/sasl-listener.ts'
 import { Acceptor } from './acceptor.ts'
@@ -9,9 +10,11 @@ import { Connection, type ConnectionHost } from './connection.ts'
 import { ConnectionTable } from './connection-table.ts'
 import { ForeignProtocolLog } from './foreign-protocol.ts'
 import type { FrameMemory } from './frame-memory.ts'
+import { Handshakes } from './handshakes.ts'
 import type { ListenerDefinition } from './listener-definition.ts'
 import type { NetLimits } from './net-limits.ts'
 import { ChunkBuffers } from './piece-sender.ts'
+import { ANONYMOUS, type Principal } from './principal.ts'
 import { RequestTurns } from './request-turns.ts'
 
 export interface ServerOptions {
@@ -39,12 +42,15 @@ export interface ConnectionTally {
   readonly listenerName: string
   openedCount: number
   closedCount: number
+  /** Of TLS; undefined on a listener without it. */
+  readonly handshakes: { completedCount: number; failedCount: number } | undefined
 }
 
 /** A listener's door, for whoever makes room in front of it. */
 interface OpenDoor {
   readonly quotas: ConnectionQuotas
   readonly acceptor: Acceptor
+  readonly handshakes: Handshakes | undefined
 }
 
 /** The listeners of a node and all connections that came through them. */
@@ -58,6 +64,7 @@ export class Server {
   readonly #doors: OpenDoor[]
   readonly #tallies: readonly ConnectionTally[]
   #lastConnectionId: number
+  #lastRequestMs: number
 
   constructor(options: ServerOptions) {
     this.#options = options
@@ -71,8 +78,10 @@ export class Server {
       listenerName: definition.name,
       openedCount: 0,
       closedCount: 0,
+      handshakes: definition.tls && { completedCount: 0, failedCount: 0 },
     }))
     this.#lastConnectionId = 0
+    this.#lastRequestMs = -Infinity
   }
 
   get connectionCount(): number {
@@ -126,7 +135,10 @@ export class Server {
     const listeners = [...this.#listeners.values()]
     this.#listeners.clear()
     await Promise.all(listeners.map((listener) => listener.close()))
-    for (const { acceptor } of this.#doors.splice(0)) acceptor.close()
+    for (const { acceptor, handshakes } of this.#doors.splice(0)) {
+      acceptor.close()
+      handshakes?.close()
+    }
     this.#table.closeAll('the node is stopping')
   }
 
@@ -144,23 +156,58 @@ export class Server {
     const { definition, quotas } = served
     const tally = this.#tallies.find(({ listenerName }) => listenerName === definition.name)!
     const host = this.#hostOf(served, tally)
+    const open = (socket: Socket, principal: Principal): void => {
+      const connection = new Connection(++this.#lastConnectionId, definition.name, socket, host)
+      connection.principal = principal
+      this.#table.add(connection)
+      connection.start()
+      this.#closeExcess(quotas)
+    }
+    const handshakes = this.#handshakesOf(served, tally, open)
     const acceptor = new Acceptor({
       clock,
       logger,
       quotas,
       listenerName: definition.name,
       waitingMax: limits.backlogMax,
-      serve: (accepted) => {
-        const socket = definition.layers.reduce((inner, layer) => layer(inner), accepted)
-        const connection = new Connection(++this.#lastConnectionId, definition.name, socket, host)
-        this.#table.add(connection)
+      serve: (socket) => {
         tally.openedCount++
-        connection.start()
-        this.#closeExcess(quotas)
+        if (handshakes === undefined) open(socket, ANONYMOUS)
+        else handshakes.begin(socket)
       },
     })
-    this.#doors.push({ quotas, acceptor })
+    this.#doors.push({ quotas, acceptor, handshakes })
     return acceptor
+  }
+
+  #handshakesOf(
+    { definition: { name, tls }, quotas }: ServedListener,
+    tally: ConnectionTally,
+    open: (socket: Socket, principal: Principal) => void,
+  ): Handshakes | undefined {
+    if (tls === undefined) return undefined
+    const { clock, logger, net } = this.#options
+    assert(net.tls !== undefined, `the network of listener ${name} has TLS`)
+    return new Handshakes({
+      door: net.tls(),
+      clock,
+      logger,
+      foreignProtocols: this.#foreignProtocols,
+      listenerName: name,
+      tls,
+      lastRequestMs: () => this.#lastRequestMs,
+      onSecured: (socket, principal) => {
+        tally.handshakes!.completedCount++
+        open(socket, principal)
+      },
+      onClosed: (remote, hasFailed) => {
+        if (hasFailed) tally.handshakes!.failedCount++
+        tally.closedCount++
+        quotas.leave(name, remote.host)
+        // Later, because this may be called from within the acceptor.
+        queueMicrotask(() => this.#letIn(quotas))
+      },
+    })
   }
 
   /** One for all connections of a listener: there may be ten thousand. */
@@ -179,7 +226,10 @@ export class Server {
       foreignProtocols: this.#foreignProtocols,
       authenticatorOf: sasl && saslAuthenticators(sasl),
       orderRule: (apiKey) => dispatcher.orderRule(apiKey),
-      admit: (connection, frame, slot) => dispatcher.admit(connection, frame, slot),
+      admit: (connection, frame, slot) => {
+        this.#lastRequestMs = connection.lastActiveMs
+        dispatcher.admit(connection, frame, slot)
+      },
       closed: (connection) => {
         this.#table.delete(connection)
         tally.closedCount++

@@ -1,4 +1,5 @@
-import type { Address, Listener, ListenOptions, Net, Socket } from '@samsa/base'
+import { assert } from '@samsa/base'
+import type { Address, Listener, ListenOptions, Net, Socket, TlsSettings } from '@samsa/base'
 
 import { Phase } from './event-queue.ts'
 import type { SimNetwork } from './sim-network.ts'
@@ -43,7 +44,8 @@ export class SimNet implements Net {
     })
   }
 
-  connect(to: Address): Socket {
+  connect(to: Address, tls?: TlsSettings): Socket {
+    assert(tls === undefined, 'the simulated network has no TLS: test it over real sockets')
     this.#process.record('net.connect', checksumOfText(`${to.host}:${to.port}`))
     return this.#network.connect(this.#process, to, this.#scratch)
   }

@@ -1,5 +1,6 @@
 import type { Section } from '../section.ts'
 import { authorizerSection } from './authorizer.ts'
+import { certificatesSection } from './certificates.ts'
 import { connectionsSection, requestQueueSection, softwareSection } from './connections.ts'
 import { controllerSection } from './controller.ts'
 import { fetchersSection, replicationInSection } from './fetchers.ts'
@@ -46,7 +47,7 @@ export const metricsSections: Readonly<Record<string, readonly Section[]>> = {
     waitingSection,
     fetchSessionsSection,
   ],
-  Connections: [connectionsSection, softwareSection],
+  Connections: [connectionsSection, softwareSection, certificatesSection],
   Quotas: quotaSections,
   Replicas: [replicasSection, replicationInSection, fetchersSection, partitionsSection],
   Logs: [

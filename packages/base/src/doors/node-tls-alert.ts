@@ -1,0 +1,58 @@
+/**
+ * Node lets OpenSSL accept every client certificate and reports a bad one only afterwards, so OpenSSL sends no
+ * alert. A client that gets none sees a lost connection and tries again until it times out. This file makes the
+ * missing record. It takes the place of the server's last flight, which has not left when Node reports.
+ */
+import type { CipherGCMTypes } from 'node:crypto'
+
+import { UNTRUSTED } from './node-tls-errors.ts'
+
+const ALERT = 21
+const APPLICATION_DATA = 23
+const FATAL = 2
+const TAG_BYTES = 16
+/** RFC 8446, section 6. */
+const alerts = { badCertificate: 42, certificateExpired: 45, unknownCa: 48 } as const
+
+const suites: Readonly<Record<string, readonly [cipher: string, keyBytes: number, hash: string]>> =
+  {
+    TLS_AES_128_GCM_SHA256: ['aes-128-gcm', 16, 'sha256'],
+    TLS_AES_256_GCM_SHA384: ['aes-256-gcm', 32, 'sha384'],
+    TLS_CHACHA20_POLY1305_SHA256: ['chacha20-poly1305', 32, 'sha256'],
+  }
+
+/** The secret of what a TLS 1.3 server sends after the handshake, if this line of the key log has it. */
+export function serverSecretIn(line: Buffer): Uint8Array | undefined {
+  const [label, , secret = ''] = line.toString('latin1').trim().split(' ')
+  return label === 'SERVER_TRAFFIC_SECRET_0' ? Buffer.from(secret, 'hex') : undefined
+}
+
+/** The record that refuses a certificate for OpenSSL's `code`. TLS 1.2 has no `secret`, and sends it in the clear. */
+export function certificateAlert(
+  code: string,
+  cipherSuite: string,
+  secret: Uint8Array | undefined,
+): Uint8Array {
+  const suite = suites[cipherSuite]
+  if (secret === undefined || suite === undefined) {
+    return Uint8Array.of(ALERT, 3, 3, 0, 2, FATAL, alertFor(code))
+  }
+  const { createCipheriv, createHmac } = process.getBuiltinModule('node:crypto')
+  const [algorithm, keyBytes, hash] = suite
+  // HKDF-Expand-Label of one block (RFC 8446, section 7.1). The nonce of the first record is the IV itself.
+  const expand = (label: string, sizeBytes: number): Uint8Array =>
+    createHmac(hash, secret)
+      .update(Uint8Array.of(0, sizeBytes, label.length, ...Buffer.from(label), 0, 1))
+      .digest()
+      .subarray(0, sizeBytes)
+  const content = Uint8Array.of(FATAL, alertFor(code), ALERT)
+  const header = Uint8Array.of(APPLICATION_DATA, 3, 3, 0, content.length + TAG_BYTES)
+  const [key, iv] = [expand('tls13 key', keyBytes), expand('tls13 iv', 12)]
+  const cipher = createCipheriv(algorithm as CipherGCMTypes, key, iv).setAAD(header)
+  return Buffer.concat([header, cipher.update(content), cipher.final(), cipher.getAuthTag()])
+}
+
+function alertFor(code: string): number {
+  if (code === 'CERT_HAS_EXPIRED') return alerts.certificateExpired
+  return UNTRUSTED.test(code) ? alerts.unknownCa : alerts.badCertificate
+}

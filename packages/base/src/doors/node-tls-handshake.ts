@@ -1,0 +1,108 @@
+import { writeSync } from 'node:fs'
+import type { TLSSocket } from 'node:tls'
+
+import type { HandshakeFailure, HandshakeHandlers, Socket, TlsHandshake } from './net.ts'
+import { errnoOf } from './node-errors.ts'
+import { certificateAlert, serverSecretIn } from './node-tls-alert.ts'
+import { NOT_TLS, tlsReason } from './node-tls-errors.ts'
+import { onTlsError, tlsHandleOf } from './node-tls-handle.ts'
+import type { TlsSettings } from './tls.ts'
+
+/** A server's side of one handshake. */
+export class NodeTlsHandshake implements TlsHandshake {
+  readonly #socket: TLSSocket
+  /** Undefined once the handshake is over. */
+  #handlers: HandshakeHandlers | undefined
+  #hasHello: boolean
+  /** For the alert that refuses a certificate. */
+  #secret: Uint8Array | undefined
+
+  constructor(
+    socket: TLSSocket,
+    { clientAuth }: TlsSettings,
+    open: () => Socket,
+    handlers: HandshakeHandlers,
+  ) {
+    this.#socket = socket
+    this.#handlers = handlers
+    this.#hasHello = false
+    this.#secret = undefined
+    const handle = tlsHandleOf(socket)
+    handle.oncertcb = () => this.#onHello()
+    handle.enableCertCb()
+    socket.disableRenegotiation()
+    if (clientAuth !== 'none')
+      socket.on('keylog', (line) => (this.#secret ??= serverSecretIn(line)))
+    onTlsError(socket, (error) => this.#fail(this.#failureOf(error)))
+    const onHangUp = (): void => this.#fail(this.#hangUp())
+    socket.on('end', onHangUp).on('close', onHangUp)
+    socket.once('secure', () => this.#onSecure(open))
+  }
+
+  answer(): void {
+    if (this.#socket.destroyed) return
+    const handle = tlsHandleOf(this.#socket)
+    handle.readStart()
+    handle.certCbDone()
+  }
+
+  abort(): void {
+    if (this.#finish() !== undefined) this.#socket.destroy()
+  }
+
+  #onHello(): void {
+    if (this.#socket.destroyed) return
+    this.#hasHello = true
+    // Node would buffer without a limit what the client sends while it waits.
+    tlsHandleOf(this.#socket).readStop()
+    this.#handlers?.onHello()
+  }
+
+  #onSecure(open: () => Socket): void {
+    const socket = this.#socket
+    if (socket.destroyed) return
+    // OpenSSL has refused a client without a certificate where one is required.
+    const certificate = socket.getPeerX509Certificate()?.raw
+    const error = certificate && tlsHandleOf(socket).verifyError()
+    if (error) this.#refuse(error)
+    else this.#finish()?.onSecured(open(), certificate)
+  }
+
+  #refuse(error: Error): void {
+    const alert = certificateAlert(errnoOf(error), this.#socket.getCipher().name, this.#secret)
+    try {
+      writeSync(tlsHandleOf(this.#socket).fd, alert)
+    } catch {
+      // The client is gone, or sockets have no descriptors (Windows): it is closed without the alert.
+    }
+    this.#fail({ kind: 'failed', reason: tlsReason(error) })
+  }
+
+  #failureOf(error: Error): HandshakeFailure {
+    if ('syscall' in error) return this.#hangUp()
+    const code = errnoOf(error)
+    if (code.startsWith('ERR_SSL_HTTP')) return { kind: 'http' }
+    if (!this.#hasHello && NOT_TLS.test(code)) return { kind: 'plainText' }
+    return { kind: 'failed', reason: tlsReason(error) }
+  }
+
+  #hangUp(): HandshakeFailure {
+    return this.#hasHello
+      ? { kind: 'failed', reason: 'the peer hung up: it may not accept our certificate' }
+      : { kind: 'silent' }
+  }
+
+  #fail(failure: HandshakeFailure): void {
+    const handlers = this.#finish()
+    if (handlers === undefined) return
+    this.#socket.destroy()
+    handlers.onFailed(failure)
+  }
+
+  #finish(): HandshakeHandlers | undefined {
+    const handlers = this.#handlers
+    this.#handlers = undefined
+    this.#secret = undefined
+    return handlers
+  }
+}

@@ -1,0 +1,223 @@
+import type { TLSSocket } from 'node:tls'
+
+import { assert } from '../errors.ts'
+import { queueMicrotask } from '../microtask.ts'
+import { type Address, addressText, NetError, type Socket, type SocketHandlers } from './net.ts'
+import { addressOf } from './node-socket.ts'
+import { tlsError } from './node-tls-errors.ts'
+import { onTlsError, readInto } from './node-tls-handle.ts'
+import { SliceQueue } from './slice-queue.ts'
+
+/** Shared by all sockets of a door: OpenSSL is done with either when its call returns. */
+export interface TlsBuffers {
+  /** One decrypted record. */
+  readonly record: Uint8Array
+  /** What one write encrypts. */
+  readonly slice: Uint8Array
+}
+
+interface Write {
+  readonly sizeBytes: number
+  readonly done: (error: NetError | null) => void
+}
+
+/**
+ * One connection under TLS. Node's TLS differs from its TCP in two ways that this class hides: it takes one
+ * write at a time, and after a pause it goes on handing out the records that it has read already.
+ */
+export class NodeTlsSocket implements Socket {
+  readonly remote: Address
+  local: Address
+  unsentBytes: number
+  readonly #socket: TLSSocket
+  readonly #description: string
+  readonly #slices: SliceQueue
+  readonly #writes: Write[]
+  /** Records that came during a pause. */
+  readonly #held: Uint8Array[]
+  readonly #onWritten: (error?: Error | null) => void
+  #handlers: SocketHandlers | undefined
+  #state: 'connecting' | 'open' | 'destroyed'
+  /** Of the slice under way; 0 without one. */
+  #writingBytes: number
+  /** Bytes of `#writes` that have left. */
+  #writtenBytes: number
+  #isPaused: boolean
+  #isEnding: boolean
+  /** These two are reported behind the held records. */
+  #isEndDue: boolean
+  #isCloseDue: boolean
+  #failure: NetError | null
+
+  /** An accepted `socket` has finished its handshake; a dialled one has not. */
+  constructor(socket: TLSSocket, buffers: TlsBuffers, remote: Address, isDialled: boolean) {
+    this.remote = remote
+    this.local = addressOf(socket.localAddress, socket.localPort)
+    this.unsentBytes = 0
+    this.#socket = socket
+    this.#description = `connection ${isDialled ? 'to' : 'from'} ${addressText(this.remote)}`
+    this.#slices = new SliceQueue(buffers.slice)
+    this.#writes = []
+    this.#held = []
+    this.#onWritten = (error) => this.#written(error ?? null)
+    this.#handlers = undefined
+    this.#state = isDialled ? 'connecting' : 'open'
+    this.#writingBytes = 0
+    this.#writtenBytes = 0
+    this.#isPaused = false
+    this.#isEnding = false
+    this.#isEndDue = false
+    this.#isCloseDue = false
+    this.#failure = null
+    const read = (): void => readInto(socket, buffers.record, (bytes) => this.#onRead(bytes))
+    if (isDialled) socket.once('secureConnect', read).once('secureConnect', () => this.#onConnect())
+    else read()
+    onTlsError(socket, (error) => this.#fail(tlsError(error, this.#description)))
+    socket.on('end', () => this.#onEnd()).on('close', () => this.#onClose())
+  }
+
+  start(handlers: SocketHandlers): void {
+    assert(this.#handlers === undefined, 'a socket is started once')
+    this.#handlers = handlers
+  }
+
+  write(pieces: readonly Uint8Array[], done: Write['done']): void {
+    if (this.#state === 'destroyed' || this.#isEnding) {
+      return queueMicrotask(() => done(this.#closedError()))
+    }
+    let sizeBytes = 0
+    for (const piece of pieces) {
+      sizeBytes += piece.length
+      this.#slices.push(piece)
+    }
+    this.unsentBytes += sizeBytes
+    this.#writes.push({ sizeBytes, done })
+    if (sizeBytes === 0) queueMicrotask(() => this.#reportWritten())
+    else this.#writeNext()
+  }
+
+  /** The system cannot send what has to be encrypted. */
+  sendFile(): number {
+    return 0
+  }
+
+  pause(): void {
+    this.#isPaused = true
+    if (this.#state === 'open') this.#socket.pause()
+  }
+
+  resume(): void {
+    if (!this.#isPaused) return
+    this.#isPaused = false
+    queueMicrotask(() => {
+      this.#deliver()
+      if (!this.#isPaused && this.#state === 'open') this.#socket.resume()
+    })
+  }
+
+  end(): void {
+    this.#isEnding = true
+    this.#writeNext()
+  }
+
+  destroy(): void {
+    this.#state = 'destroyed'
+    this.#held.length = 0
+    this.#isEndDue = false
+    this.#socket.destroy()
+    if (this.#isCloseDue) queueMicrotask(() => this.#deliver())
+  }
+
+  #onConnect(): void {
+    if (this.#state !== 'connecting') return
+    this.#state = 'open'
+    this.#socket.setNoDelay(true).setKeepAlive(true)
+    this.local = addressOf(this.#socket.localAddress, this.#socket.localPort)
+    this.#handlers?.onConnect?.()
+    this.#writeNext()
+  }
+
+  #onRead(bytes: Uint8Array): void {
+    if (this.#state !== 'open') return
+    if (!this.#isPaused && this.#held.length === 0) return this.#handlers?.onData(bytes)
+    this.#held.push(bytes.slice())
+    this.#socket.pause()
+  }
+
+  #onEnd(): void {
+    if (this.#state === 'connecting') {
+      const reason = 'the peer hung up during the TLS handshake: is its listener one with TLS?'
+      return this.#fail(new NetError('NET_RESET', `${this.#description}: ${reason}`))
+    }
+    this.#isEndDue = this.#state === 'open'
+    this.#deliver()
+  }
+
+  #onClose(): void {
+    this.#state = 'destroyed'
+    this.#slices.clear()
+    for (const { sizeBytes, done } of this.#writes.splice(0)) {
+      this.unsentBytes -= sizeBytes
+      done(this.#failure ?? this.#closedError())
+    }
+    this.#isCloseDue = true
+    this.#deliver()
+  }
+
+  #deliver(): void {
+    while (this.#held.length > 0) {
+      if (this.#isPaused) return
+      const bytes = this.#held.shift()!
+      this.#handlers?.onData(bytes)
+    }
+    if (this.#isEndDue) {
+      if (this.#isPaused) return
+      this.#isEndDue = false
+      this.#handlers?.onEnd()
+    }
+    if (!this.#isCloseDue) return
+    const handlers = this.#handlers
+    this.#handlers = undefined
+    handlers?.onClose(this.#failure)
+  }
+
+  #writeNext(): void {
+    if (this.#state !== 'open' || this.#writingBytes > 0 || this.#socket.destroyed) return
+    if (this.#slices.isEmpty) {
+      if (this.#isEnding && !this.#socket.writableEnded) this.#socket.end()
+      return
+    }
+    const slice = this.#slices.take()
+    this.#writingBytes = slice.length
+    // Past `Writable`, which might keep the shared slice for later. Only a failure is reported at once.
+    this.#socket._write(slice, 'buffer' as BufferEncoding, this.#onWritten)
+  }
+
+  #written(error: Error | null): void {
+    if (this.#socket.destroyed) return
+    if (error !== null) return this.#fail(tlsError(error, this.#description))
+    this.#writtenBytes += this.#writingBytes
+    this.#writingBytes = 0
+    this.#reportWritten()
+    this.#writeNext()
+  }
+
+  #reportWritten(): void {
+    while (this.#writes.length > 0 && this.#writes[0]!.sizeBytes <= this.#writtenBytes) {
+      const { sizeBytes, done } = this.#writes.shift()!
+      this.#writtenBytes -= sizeBytes
+      this.unsentBytes -= sizeBytes
+      done(null)
+    }
+  }
+
+  #fail(failure: NetError): void {
+    if (this.#state === 'destroyed') return
+    this.#failure = failure
+    this.destroy()
+  }
+
+  #closedError(): NetError {
+    return new NetError('NET_CLOSED', `${this.#description}: it is closed`)
+  }
+}

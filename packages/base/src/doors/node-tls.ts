@@ -1,0 +1,100 @@
+import net from 'node:net'
+import type { Duplex } from 'node:stream'
+import type { ConnectionOptions, SecureContext, TLSSocket } from 'node:tls'
+
+import { assert } from '../errors.ts'
+import { NetError } from './net.ts'
+import type { Address, HandshakeHandlers, Socket, TlsHandshake, TlsServing } from './net.ts'
+import type { LookUp } from './node-listener.ts'
+import { connectOptions, NodeSocket } from './node-socket.ts'
+import { secureContextOf } from './node-tls-context.ts'
+import { tlsReason } from './node-tls-errors.ts'
+import { onTlsError, tlsHandleOf } from './node-tls-handle.ts'
+import { NodeTlsHandshake } from './node-tls-handshake.ts'
+import { NodeTlsSocket, type TlsBuffers } from './node-tls-socket.ts'
+import type { TlsSettings } from './tls.ts'
+
+/** The most that a TLS record holds. */
+const RECORD_BYTES = 16_384
+/** Encrypted in about 0.1 ms, and still in the processor's cache when the system copies it. */
+const SLICE_BYTES = 262_144
+
+/** TLS by Node's OpenSSL. Making one loads `node:tls`. */
+export class NodeTls implements TlsServing {
+  readonly #module = process.getBuiltinModule('node:tls')
+  readonly #contexts = new WeakMap<TlsSettings, SecureContext>()
+  readonly #buffers: TlsBuffers = {
+    record: new Uint8Array(RECORD_BYTES),
+    slice: new Uint8Array(SLICE_BYTES),
+  }
+
+  accept(socket: Socket, settings: TlsSettings, handlers: HandshakeHandlers): TlsHandshake {
+    assert(socket instanceof NodeSocket, 'a door secures its own sockets')
+    const secured = this.#serverOver(socket.stream, settings)
+    const open = (): Socket => new NodeTlsSocket(secured, this.#buffers, socket.remote, false)
+    return new NodeTlsHandshake(secured, settings, open, handlers)
+  }
+
+  connect(to: Address, settings: TlsSettings, lookUp: LookUp, holdsProcess: boolean): Socket {
+    let socket: TLSSocket
+    try {
+      // Server name indication is for names only (RFC 6066, section 3).
+      const name = net.isIP(to.host) === 0 && { servername: to.host.replace(/\.$/, '') }
+      socket = this.#client(settings, { ...connectOptions(to, lookUp), ...name })
+    } catch (error) {
+      socket = new net.Socket().destroy(error as Error) as TLSSocket
+    }
+    if (!holdsProcess) socket.unref()
+    return new NodeTlsSocket(socket, this.#buffers, to, true)
+  }
+
+  async check(settings: TlsSettings, client?: TlsSettings): Promise<void> {
+    try {
+      this.#contextOf(settings)
+      if (client !== undefined) await this.#shakeHands(settings, client)
+    } catch (error) {
+      throw new NetError('NET_TLS', tlsReason(error as Error), { cause: error })
+    }
+  }
+
+  async #shakeHands(ofServer: TlsSettings, ofClient: TlsSettings): Promise<void> {
+    const [near, far] = process.getBuiltinModule('node:stream').duplexPair()
+    const client = this.#client({ ...ofClient, checksHostName: false }, { socket: near })
+    const server = this.#serverOver(far, ofServer)
+    const secured = (socket: TLSSocket, event: string): Promise<void> =>
+      new Promise((resolve, reject) => onTlsError(socket.once(event, resolve), reject))
+    try {
+      await Promise.all([secured(client, 'secureConnect'), secured(server, 'secure')])
+      const error = server.getPeerX509Certificate() && tlsHandleOf(server).verifyError()
+      if (error) throw error
+    } finally {
+      client.destroy()
+      server.destroy()
+    }
+  }
+
+  #serverOver(stream: Duplex, settings: TlsSettings): TLSSocket {
+    return new this.#module.TLSSocket(stream, {
+      isServer: true,
+      secureContext: this.#contextOf(settings),
+      requestCert: settings.clientAuth !== 'none',
+      rejectUnauthorized: settings.clientAuth === 'required',
+    })
+  }
+
+  #client(settings: TlsSettings, options: ConnectionOptions): TLSSocket {
+    return this.#module.connect({
+      ...options,
+      secureContext: this.#contextOf(settings),
+      // Whatever NODE_TLS_REJECT_UNAUTHORIZED says.
+      rejectUnauthorized: true,
+      ...(!settings.checksHostName && { checkServerIdentity: () => undefined }),
+    })
+  }
+
+  #contextOf(settings: TlsSettings): SecureContext {
+    const context = this.#contexts.get(settings) ?? secureContextOf(settings)
+    this.#contexts.set(settings, context)
+    return context
+  }
+}

@@ -1,0 +1,113 @@
+import { assert, type Doors, isoTime, type Logger, LogThrottle, type TlsServing } from '@samsa/base'
+import type { ConfigLayers } from '@samsa/config'
+import { checkRenewal } from './check-renewal.ts'
+import { readTlsEnds, type TlsEnds } from './tls-ends.ts'
+import { TlsInputs } from './tls-inputs.ts'
+import { tlsPropertiesOf, type TlsUse } from './tls-uses.ts'
+
+const DAY_MS = 86_400_000
+/** Expiry is near within this time, or for short-lived certificates within this part of their life. */
+const NEAR_MS = 14 * DAY_MS
+const NEAR_SHARE = 0.1
+/** What was refused is tried again unchanged: a certificate may not have been valid yet. */
+const RETRY_MS = 60_000
+
+export interface ListenerCertificatesOptions extends Pick<Doors, 'clock' | 'disk'> {
+  readonly door: TlsServing
+  readonly logger: Pick<Logger, 'log'>
+}
+
+/** The TLS settings in force for one listener. Open connections keep those that they began with. */
+export class ListenerCertificates {
+  readonly use: TlsUse
+  readonly #options: ListenerCertificatesOptions
+  readonly #expiryWarnings: LogThrottle
+  #ends: TlsEnds | undefined
+  #refused: { readonly inputs: TlsInputs; readonly untilMs: number } | undefined
+
+  constructor(use: TlsUse, options: ListenerCertificatesOptions) {
+    this.use = use
+    this.#options = options
+    this.#expiryWarnings = new LogThrottle(options.clock, DAY_MS)
+    this.#ends = undefined
+    this.#refused = undefined
+  }
+
+  get ends(): TlsEnds {
+    assert(this.#ends !== undefined, 'certificates are loaded before a node listens or dials')
+    return this.#ends
+  }
+
+  /** While the node starts, whatever it had before. Rejects with `SecurityConfigError`. */
+  async load(layers: ConfigLayers): Promise<void> {
+    const { clock, door } = this.#options
+    const inputs = await this.#changedInputs(layers)
+    if (inputs !== undefined) this.#ends = await readTlsEnds(this.use, inputs, door, clock.wallMs())
+    this.#warnOfExpiry()
+  }
+
+  /** Rejects with `SecurityConfigError` where `renew` would keep the old settings. */
+  async validate(layers: ConfigLayers): Promise<void> {
+    const inputs = await this.#changedInputs(layers)
+    if (inputs !== undefined) await this.#readRenewed(inputs)
+  }
+
+  /** Takes up changed properties and files, or warns why not. One call at a time. */
+  async renew(layers: ConfigLayers): Promise<void> {
+    const inputs = await this.#changedInputs(layers)
+    if (inputs !== undefined && !(await this.#wasJustRefused(layers))) await this.#renewFrom(inputs)
+    this.#warnOfExpiry()
+  }
+
+  async #renewFrom(inputs: TlsInputs): Promise<void> {
+    const { clock, logger } = this.#options
+    const listener = this.use.listenerName
+    try {
+      this.#ends = await this.#readRenewed(inputs)
+      this.#refused = undefined
+      const { certificate, expiresMs } = this.#ends
+      const own = certificate && { serial: certificate.serialNumber, expires: isoTime(expiresMs) }
+      logger.log('info', 'TLS settings renewed', { listener, ...own })
+    } catch (error) {
+      this.#refused = { inputs, untilMs: clock.monotonicMs() + RETRY_MS }
+      const reason = (error as Error).message
+      logger.log('warn', 'changed TLS settings cannot be used; the old ones stay', {
+        listener,
+        reason,
+      })
+    }
+  }
+
+  async #readRenewed(inputs: TlsInputs): Promise<TlsEnds> {
+    const { clock, door } = this.#options
+    const next = await readTlsEnds(this.use, inputs, door, clock.wallMs())
+    await checkRenewal(this.ends, next, door, clock.wallMs())
+    return next
+  }
+
+  async #changedInputs(layers: ConfigLayers): Promise<TlsInputs | undefined> {
+    const properties = tlsPropertiesOf(layers, this.use)
+    const isSame = (await this.#ends?.inputs.areCurrent(properties)) ?? false
+    return isSame ? undefined : new TlsInputs(properties, this.#options.disk)
+  }
+
+  async #wasJustRefused(layers: ConfigLayers): Promise<boolean> {
+    const refused = this.#refused
+    if (refused === undefined || this.#options.clock.monotonicMs() >= refused.untilMs) return false
+    return refused.inputs.areCurrent(tlsPropertiesOf(layers, this.use))
+  }
+
+  #warnOfExpiry(): void {
+    const { certificate, expiresMs } = this.ends
+    if (certificate === undefined) return
+    const { clock, logger } = this.#options
+    const leftMs = expiresMs - clock.wallMs()
+    const lifeMs = expiresMs - certificate.validFromDate.getTime()
+    if (leftMs > Math.min(NEAR_MS, lifeMs * NEAR_SHARE)) return
+    const [level, state] =
+      leftMs < 0 ? (['error', 'has expired'] as const) : (['warn', 'expires soon'] as const)
+    if (!this.#expiryWarnings.take(`${state} ${expiresMs}`)) return
+    const fields = { listener: this.use.listenerName, expires: isoTime(expiresMs) }
+    logger.log(level, `a certificate of the keystore ${state}: renew it`, fields)
+  }
+}

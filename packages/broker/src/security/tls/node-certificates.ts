@@ -1,0 +1,163 @@
+import type { Doors, Logger, Timer, TlsSettings } from '@samsa/base'
+import {
+  type ConfigLayers,
+  layersOf,
+  listenerProperties,
+  type NodeConfig,
+  resourceType,
+} from '@samsa/config'
+import type {
+  MetadataDelta,
+  MetadataImage,
+  MetadataPublisher,
+  MetadataReader,
+} from '@samsa/metadata'
+import { ANONYMOUS, type ListenerTls } from '@samsa/network'
+import { principalMapping, SecurityConfigError } from '@samsa/security'
+import { ListenerCertificates } from './listener-certificates.ts'
+import { CLIENT_AUTH, tlsUsesOf } from './tls-uses.ts'
+
+/** Between two looks at keystores and truststores. */
+const LOOK_INTERVAL_MS = 5000
+
+export interface NodeCertificatesOptions extends Pick<Doors, 'clock' | 'disk' | 'net'> {
+  readonly config: Pick<NodeConfig, 'number' | 'startup'>
+  readonly logger: Pick<Logger, 'log'>
+}
+
+/** The TLS settings of all listeners that a node has or dials. They follow dynamic configs and files. */
+export class NodeCertificates implements MetadataPublisher {
+  readonly name = 'certificates'
+  readonly listeners: readonly ListenerCertificates[]
+  readonly #options: NodeCertificatesOptions
+  readonly #served: Map<string, ListenerTls>
+  #layers: ConfigLayers
+  #renewing: Promise<void>
+  #timer: Timer | undefined
+  #isClosed: boolean
+
+  /** Throws `SecurityConfigError`. */
+  constructor(options: NodeCertificatesOptions) {
+    const { startup } = options.config
+    const door = options.net.tls?.()
+    if (door === undefined) {
+      throw new SecurityConfigError(
+        'listener.security.protocol.map',
+        'a simulated network has no TLS',
+      )
+    }
+    this.listeners = tlsUsesOf(startup).map(
+      (use) => new ListenerCertificates(use, { ...options, door }),
+    )
+    this.#options = options
+    this.#layers = { given: startup.given, perBroker: new Map(), clusterDefault: new Map() }
+    this.#served = new Map(
+      this.listeners
+        .filter(({ use }) => use.isServed)
+        .map((each) => [each.use.listenerName, this.#serve(each)]),
+    )
+    this.#renewing = Promise.resolve()
+    this.#timer = undefined
+    this.#isClosed = false
+  }
+
+  /**
+   * Before the node listens or dials, with the metadata that it has on disk: dynamic configs may have replaced
+   * a keystore long ago. Rejects with `SecurityConfigError`.
+   */
+  async load({ configs }: Pick<MetadataImage, 'configs'>): Promise<void> {
+    this.#layers = layersOf(this.#options.config.startup, configs)
+    for (const listener of this.listeners) await listener.load(this.#layers)
+  }
+
+  /** Once the metadata has caught up, and before clients are served. Rejects as `load` does. */
+  async follow(reader: Pick<MetadataReader, 'image' | 'subscribe'>): Promise<void> {
+    await this.load(reader.image())
+    for (const listener of this.listeners) this.#warnOfClientAuth(listener)
+    reader.subscribe(this)
+    this.#lookLater()
+  }
+
+  publish(delta: MetadataDelta, image: MetadataImage): void {
+    if (!delta.configs.some(({ type }) => type === resourceType.broker)) return
+    this.#layers = layersOf(this.#options.config.startup, image.configs)
+    void this.#renew()
+  }
+
+  ofListener(name: string): ListenerTls | undefined {
+    return this.#served.get(name)
+  }
+
+  /** For connections to the listener of that name on other nodes. */
+  toListener(name: string): (() => TlsSettings) | undefined {
+    const listener = this.listeners.find(({ use }) => use.listenerName === name && use.isDialled)
+    return listener && (() => listener.ends.client!)
+  }
+
+  /** Why the node could not go on with `layers`, in which `keys` are set anew; undefined where it could. */
+  async complaintOf(layers: ConfigLayers, keys: readonly string[]): Promise<string | undefined> {
+    try {
+      for (const listener of this.listeners) {
+        const prefix = `listener.name.${listener.use.listenerName.toLowerCase()}.`
+        if (keys.some((key) => key.startsWith(prefix) || key.startsWith('ssl.')))
+          await listener.validate(layers)
+      }
+      return undefined
+    } catch (error) {
+      return (error as Error).message
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#timer?.cancel()
+  }
+
+  #serve(listener: ListenerCertificates): ListenerTls {
+    const { hasSasl, listenerName } = listener.use
+    const nameOf = principalMapping(listenerProperties(this.#layers, listenerName))
+    return {
+      settings: () => listener.ends.server!,
+      handshakeShare: this.#options.config.number('samsa.ssl.handshake.time.percent') / 100,
+      principalOf(certificate) {
+        // There the login alone says who the client is.
+        if (hasSasl) return ANONYMOUS
+        const name = nameOf(certificate)
+        return name === undefined ? undefined : { type: 'User', name }
+      },
+    }
+  }
+
+  #warnOfClientAuth({
+    ends: { server },
+    use: { listenerName: listener },
+  }: ListenerCertificates): void {
+    if (server === undefined) return
+    const { logger } = this.#options
+    const given = listenerProperties(this.#layers, listener).get(CLIENT_AUTH) ?? 'none'
+    if (server.clientAuth === 'none' && /^\s*requ/i.test(given)) {
+      const key = `listener.name.${listener.toLowerCase()}.${CLIENT_AUTH}`
+      logger.log('warn', `${CLIENT_AUTH} does not hold for a SASL_SSL listener: set ${key}`, {
+        listener,
+      })
+    } else if (server.clientAuth !== 'none' && server.trusted === undefined) {
+      const message =
+        'certificates of all public authorities are accepted: set ssl.truststore.location'
+      logger.log('warn', message, { listener })
+    }
+  }
+
+  #lookLater(): void {
+    if (this.#isClosed) return
+    this.#timer = this.#options.clock.setTimer(LOOK_INTERVAL_MS, () => {
+      void this.#renew().then(() => this.#lookLater())
+    })
+  }
+
+  #renew(): Promise<void> {
+    this.#renewing = this.#renewing.then(async () => {
+      for (const listener of this.listeners) if (!this.#isClosed) await listener.renew(this.#layers)
+    })
+    return this.#renewing
+  }
+}

@@ -1,0 +1,80 @@
+import { X509Certificate } from 'node:crypto'
+import type { TlsServing, TlsSettings } from '@samsa/base'
+import { readTlsSettings, SecurityConfigError, type SecurityProperties } from '@samsa/security'
+import { whyUntrusted } from '@samsa/security'
+import type { TlsInputs } from './tls-inputs.ts'
+import type { TlsUse } from './tls-uses.ts'
+
+/** The node's two ends of a listener's connections, each where the node has that end. */
+export interface TlsEnds {
+  readonly server: TlsSettings | undefined
+  readonly client: TlsSettings | undefined
+  /** The node's own; one that only dials may have none. */
+  readonly certificate: X509Certificate | undefined
+  /** When the first certificate of its chain expires; infinite without one. */
+  readonly expiresMs: number
+  readonly inputs: TlsInputs
+}
+
+/** Reads and checks them. Rejects with `SecurityConfigError`. */
+export async function readTlsEnds(
+  use: TlsUse,
+  inputs: TlsInputs,
+  door: TlsServing,
+  nowMs: number,
+): Promise<TlsEnds> {
+  const read = async (role: 'server' | 'client'): Promise<TlsSettings> => {
+    const readFile = (path: string): Promise<Uint8Array> => inputs.readFile(path)
+    const settings = await readTlsSettings(inputs, role, { readFile, nowMs })
+    const reason = await whyFails(door, settings)
+    if (reason === undefined) return settings
+    const complaint = `OpenSSL cannot use it with these settings (${reason})`
+    throw new SecurityConfigError(storeKey(inputs, 'keystore'), complaint)
+  }
+  const server = use.isServed ? await read('server') : undefined
+  const client = use.isDialled ? await read('client') : undefined
+  const reason = use.isInterBroker ? await whyApart(door, server, client, nowMs) : undefined
+  if (reason !== undefined) {
+    throw new SecurityConfigError(
+      storeKey(inputs, 'keystore'),
+      `brokers could not connect to each other on listener ${use.listenerName} with this and ` +
+        `${storeKey(inputs, 'truststore')}, because ${reason}`,
+    )
+  }
+  const chain = (server ?? client)?.identity?.chain.map((pem) => new X509Certificate(pem)) ?? []
+  // Peers go by their own copy of a root.
+  const checked = chain.filter(({ issuer, subject }, index) => index === 0 || issuer !== subject)
+  const expiresMs = Math.min(...checked.map(({ validToDate }) => validToDate.getTime()))
+  return { server, client, certificate: chain[0], expiresMs, inputs }
+}
+
+/** Why the client fails a handshake with the server; undefined where it does not, or one is absent. */
+export async function whyApart(
+  door: TlsServing,
+  server: TlsSettings | undefined,
+  client: TlsSettings | undefined,
+  nowMs: number,
+): Promise<string | undefined> {
+  if (server?.identity === undefined || client === undefined) return undefined
+  const reason = await whyFails(door, server, client)
+  if (reason === undefined || client.trusted === undefined) return reason
+  // This one names the certificate.
+  return whyUntrusted(server.identity, client.trusted, 'server', nowMs) ?? reason
+}
+
+/** The key that gives the store, as the user wrote it or should. */
+export function storeKey(properties: SecurityProperties, kind: 'keystore' | 'truststore'): string {
+  const inline =
+    kind === 'keystore' ? 'ssl.keystore.certificate.chain' : 'ssl.truststore.certificates'
+  return properties.nameOf(properties.get(inline) ? inline : `ssl.${kind}.location`)
+}
+
+function whyFails(
+  door: TlsServing,
+  ...ends: Parameters<TlsServing['check']>
+): Promise<string | undefined> {
+  return door.check(...ends).then(
+    () => undefined,
+    (error: Error) => error.message,
+  )
+}

@@ -1,0 +1,50 @@
+import type { Disk } from '@samsa/base'
+import { type SecurityProperties, STORE_BYTES_MAX } from '@samsa/security'
+
+/**
+ * The properties and files that settings were read from, remembered to notice a change. Files are compared by
+ * content: times and inodes miss swapped symbolic links and quick rewrites.
+ */
+export class TlsInputs implements SecurityProperties {
+  readonly #properties: SecurityProperties
+  readonly #disk: Pick<Disk, 'readFile'>
+  readonly #keys: Set<string>
+  readonly #files: Map<string, Promise<Uint8Array>>
+
+  constructor(properties: SecurityProperties, disk: Pick<Disk, 'readFile'>) {
+    this.#properties = properties
+    this.#disk = disk
+    this.#keys = new Set()
+    this.#files = new Map()
+  }
+
+  get(key: string): string | undefined {
+    this.#keys.add(key)
+    return this.#properties.get(key)
+  }
+
+  nameOf(key: string): string {
+    return this.#properties.nameOf(key)
+  }
+
+  /** Reads each file once, so that the server's and the client's settings come from the same bytes. */
+  readFile(path: string): Promise<Uint8Array> {
+    const content = this.#files.get(path) ?? this.#disk.readFile(path, STORE_BYTES_MAX)
+    this.#files.set(path, content)
+    return content
+  }
+
+  /** Whether `properties` and the files are as they were. */
+  async areCurrent(properties: SecurityProperties): Promise<boolean> {
+    if ([...this.#keys].some((key) => properties.get(key) !== this.get(key))) return false
+    for (const [path, content] of this.#files) {
+      const now = await orEmpty(this.#disk.readFile(path, STORE_BYTES_MAX))
+      if (Buffer.compare(now, await orEmpty(content)) !== 0) return false
+    }
+    return true
+  }
+}
+
+function orEmpty(content: Promise<Uint8Array>): Promise<Uint8Array> {
+  return content.catch(() => new Uint8Array(0))
+}

@@ -1,0 +1,32 @@
+import { type ConfigLayers, listenerProperties, type StaticConfig } from '@samsa/config'
+import type { SecurityProperties } from '@samsa/security'
+
+/** What a node does with a listener that has TLS. */
+export interface TlsUse {
+  readonly listenerName: string
+  readonly isServed: boolean
+  /** On other nodes. */
+  readonly isDialled: boolean
+  readonly isInterBroker: boolean
+  readonly hasSasl: boolean
+}
+
+export const CLIENT_AUTH = 'ssl.client.auth'
+
+export function tlsUsesOf(config: StaticConfig): TlsUse[] {
+  return [...config.securityProtocols].flatMap(([listenerName, protocol]) => {
+    const isServed = config.listeners.some(({ name }) => name === listenerName)
+    const isInterBroker = config.isBroker && listenerName === config.interBrokerListenerName
+    const isDialled = isInterBroker || listenerName === config.controllerListenerNames[0]
+    const hasSasl = protocol === 'SASL_SSL'
+    const isUsed = (protocol === 'SSL' || hasSasl) && (isServed || isDialled)
+    return isUsed ? [{ listenerName, isServed, isDialled, isInterBroker, hasSasl }] : []
+  })
+}
+
+/** As in Apache Kafka (KIP-684), `ssl.client.auth` holds for a SASL_SSL listener only with its prefix. */
+export function tlsPropertiesOf(layers: ConfigLayers, use: TlsUse): SecurityProperties {
+  const properties = listenerProperties(layers, use.listenerName)
+  if (!use.hasSasl || properties.nameOf(CLIENT_AUTH) !== CLIENT_AUTH) return properties
+  return { ...properties, get: (key) => (key === CLIENT_AUTH ? 'none' : properties.get(key)) }
+}

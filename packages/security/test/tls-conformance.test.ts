@@ -1,0 +1,77 @@
+import type { Net, TlsSettings } from '@samsa/base'
+import { createNodeDoors } from '@samsa/base/node'
+import {
+  conforms,
+  type DoorCase,
+  type DoorWorld,
+  netDataCases,
+  netLifeCases,
+} from '@samsa/testkit/conformance'
+import { acceptOne, pattern, pingPong } from '@samsa/testkit/conformance'
+import { expect } from 'vitest'
+import { createAuthority, issueCertificate } from '../src/issuing/index.ts'
+
+const nowMs = Date.now()
+const authority = createAuthority({ subject: { CN: 'authority' }, nowMs })
+const settings: TlsSettings = {
+  identity: issueCertificate(authority, { subject: { CN: 'node' }, hosts: ['localhost'], nowMs }),
+  trusted: authority.chain,
+  versions: ['TLSv1.3'],
+  cipherSuites: [],
+  clientAuth: 'required',
+  checksHostName: true,
+}
+
+/** This machine, with TLS on every connection. */
+async function securedWorld(tls: TlsSettings): Promise<DoorWorld> {
+  const real = createNodeDoors()
+  const net: Net = {
+    connect: (to) => real.net.connect(to, tls),
+    listen: (options, onSecured) =>
+      real.net.listen(options, (socket) => {
+        const handshake = real.net.tls!().accept(socket, tls, {
+          onHello: () => real.clock.endOfTurn(() => handshake.answer()),
+          onSecured,
+          onFailed: () => {},
+        })
+      }),
+  }
+  const doors = { ...real, net }
+  const close = (): Promise<void> => real.compute.close()
+  return {
+    doors,
+    peer: doors,
+    host: 'localhost',
+    root: '',
+    run: (work) => work(),
+    stall() {},
+    close,
+  }
+}
+
+const pauseAmongRecords: DoorCase = {
+  promise: 'a pause holds back the records and the end that were read with the last one',
+  async check(world) {
+    const [{ near, far, close }, other] = [await acceptOne(world), await acceptOne(world)]
+    const bytes = pattern(40_000)
+    far.socket.pause()
+    await near.write(bytes)
+    near.socket.end()
+    await pingPong(other, 5)
+    far.socket.resume()
+    await far.has(1)
+    far.socket.pause()
+    await pingPong(other, 5)
+    expect([far.receivedBytes, far.calls]).toEqual([16_384, ['data']])
+    far.socket.resume()
+    await far.ended
+    expect(far.received.equals(bytes)).toBe(true)
+    await Promise.all([close(), other.close()])
+  },
+}
+
+conforms('bytes under TLS', [...netDataCases, pauseAmongRecords], () => securedWorld(settings))
+conforms('connections under TLS 1.3', netLifeCases, () => securedWorld(settings))
+conforms('connections under TLS 1.2', netLifeCases, () =>
+  securedWorld({ ...settings, versions: ['TLSv1.2'] }),
+)
