@@ -10,13 +10,29 @@ nearest one.
 
 | | |
 | --- | --- |
-| address | \`-b HOST:PORT\`, several with commas; else \`SAMSA_BOOTSTRAP_SERVERS\` or \`KAFKA_BOOTSTRAP_SERVERS\`, else \`localhost:9092\` |
+| address | \`-b HOST:PORT\`, several with commas; else \`SAMSA_BOOTSTRAP_SERVERS\` or \`KAFKA_BOOTSTRAP_SERVERS\`, else \`bootstrap.servers\` of \`--command-config\`, else \`localhost:9092\` |
 | output | data on stdout, everything else on stderr; \`-o json\` prints one document of the shape below, to which fields may be added |
 | exit code | 0 done, 1 failed (what could be done is done), 2 not understood |
 | care | on a terminal you are asked before something is deleted or moved, unless you say \`--yes\`; \`--dry-run\` only shows what would happen |
 | names with a dash in front | behind \`--\` or \`=\`: \`samsa topic describe -- -orders\`, \`--topic=-orders\` |
 | completion | \`source <(samsa completion bash)\`, the same with \`zsh\`; fish: \`samsa completion fish \\| source\` |
 | paths | relative to where you stand, also through pnpm |
+
+## Secured clusters
+
+\`--command-config FILE\`, or \`SAMSA_COMMAND_CONFIG\`, names the file that Kafka's own tools take:
+
+\`\`\`properties
+security.protocol=SASL_SSL
+ssl.truststore.type=PEM
+ssl.truststore.location=ca.pem
+sasl.mechanism=SCRAM-SHA-512
+sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="alice" password="secret";
+\`\`\`
+
+Commands read \`security.protocol\`, [\`ssl.*\`](security/keystores.md), \`sasl.*\`, \`client.id\` and \`bootstrap.servers\` from it.
+Other keys, such as \`acks\` or \`group.id\`, are skipped: use the commands' options. \`samsa dev --tls --user alice\` starts a
+node to try it on, and writes such a file.
 
 ## Coming from Kafka's tools
 

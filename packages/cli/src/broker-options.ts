@@ -1,13 +1,14 @@
 import type { Address } from '@samsa/base'
 import { duration } from './frame/duration.ts'
-import { type Option, valued, type Word, word } from './frame/option.ts'
+import { type Option, text, valued, type Word, word } from './frame/option.ts'
 import { UsageError } from './frame/usage-error.ts'
 
 const PORT = 9092
+export const LOCAL_BROKER: Address = { host: 'localhost', port: PORT }
 
 /** `host:port`, with brackets around what has colons of its own, or `host`; several with commas. */
-function addressesOf(text: string, label: string): readonly Address[] {
-  const parts = text.split(',')
+export function addressesOf(list: string, label: string): readonly Address[] {
+  const parts = list.split(',')
   return parts.map((address) => {
     const [, host, port] = /^\s*\[?([^\s,/]+?)\]?:(\d{1,5})\s*$/.exec(address) ?? []
     if (host !== undefined && Number(port) <= 65_535) return { host, port: Number(port) }
@@ -20,7 +21,8 @@ function addressesOf(text: string, label: string): readonly Address[] {
 
 /** Options of every command that talks to brokers. */
 export const brokerOptions: {
-  readonly 'bootstrap-server': Option<readonly Address[]>
+  readonly 'bootstrap-server': Option<readonly Address[] | undefined>
+  readonly 'command-config': Option<string | undefined>
   readonly timeout: Option<number>
 } = {
   'bootstrap-server': valued(
@@ -29,12 +31,21 @@ export const brokerOptions: {
       value: 'HOST:PORT',
       about: `any broker of the cluster, or several with commas; without :PORT it is ${PORT}`,
       environment: ['SAMSA_BOOTSTRAP_SERVERS', 'KAFKA_BOOTSTRAP_SERVERS'],
-      fallback: 'localhost:9092',
+      without: 'localhost:9092',
       section: 'Connection',
       elsewhere: ['brokers', 'broker-list', 'X'],
     },
     addressesOf,
   ),
+  'command-config': text({
+    value: 'FILE',
+    about:
+      "Kafka's client properties: security.protocol, ssl.*, sasl.*, client.id, bootstrap.servers",
+    environment: ['SAMSA_COMMAND_CONFIG'],
+    completes: 'file',
+    section: 'Connection',
+    elsewhere: ['producer.config', 'consumer.config', 'tls', 'ssl', 'sasl', 'user', 'password'],
+  }),
   timeout: duration({
     value: 'TIME',
     about: 'how long is tried, such as 10s or 500ms',
@@ -51,6 +62,7 @@ export const topicWord: Word<string> = word('TOPIC', 'the topic', {
 
 /** The values of `brokerOptions`. */
 export interface GivenBroker {
-  readonly 'bootstrap-server': readonly Address[]
+  readonly 'bootstrap-server': readonly Address[] | undefined
+  readonly 'command-config': string | undefined
   readonly timeout: number
 }

@@ -1,4 +1,4 @@
-import { addressText, type Logger } from '@samsa/base'
+import type { Logger } from '@samsa/base'
 import {
   type ClusterNode,
   clusterNodeProperties,
@@ -15,9 +15,11 @@ import {
   votersKnownIn,
 } from '@samsa/broker/server'
 import { askApiVersions } from './ask-api-versions.ts'
+import { bootstrapText } from './client-listener.ts'
 import { CommandError } from './command-error.ts'
 import { checkedConfig, configOf } from './config-of.ts'
 import { areFormatted, formatNew } from './data-directory.ts'
+import type { LocalSecurity } from './local/local-security.ts'
 import type { Running } from './run-until-stopped.ts'
 import { startFailure } from './start-failure.ts'
 
@@ -34,6 +36,7 @@ export interface DevClusterOptions {
   readonly httpPort: number
   readonly overrides: readonly string[]
   readonly logger: Logger
+  readonly security: LocalSecurity | undefined
 }
 
 /** Throws `CommandError` where the folder is that of another number of nodes: nothing is begun anew. */
@@ -91,11 +94,7 @@ export class DevCluster implements Running {
 
   /** For clients. */
   get bootstrap(): string {
-    return this.nodes
-      .map(({ addresses }) =>
-        addressText({ host: HOST, port: addresses.get('PLAINTEXT')?.port ?? 0 }),
-      )
-      .join(',')
+    return this.nodes.map((node, at) => bootstrapText(node, this.configs[at]!)).join(',')
   }
 
   async stop(): Promise<void> {
@@ -136,7 +135,8 @@ async function configsOf(options: DevClusterOptions): Promise<readonly StaticCon
   return nodes.map((node, index) => {
     const http = httpPort === 0 ? 0 : httpPort + index
     const properties = clusterNodeProperties(node, nodes)
-    const propertiesText = `${properties}\n${BALANCE_SOON}\nsamsa.http.address=${HOST}:${http}`
+    const secured = options.security?.nodeProperties({ ...node, plainPort: 0 }) ?? ''
+    const propertiesText = `${properties}\n${secured}${BALANCE_SOON}\nsamsa.http.address=${HOST}:${http}`
     const sources = { propertiesText, overrides }
     // The warnings are the same for all nodes.
     return index === 0 ? configOf(sources, undefined, logger) : checkedConfig(sources, undefined)

@@ -15,6 +15,8 @@ export interface RunNodeOptions {
   readonly portOption?: number
   /** Where the port of `samsa.http.address` is taken the node warns, and does without. */
   readonly mayLackHttp?: boolean
+  /** What is left to do before the node counts as ready. */
+  readonly prepare?: (node: RunningNode) => Promise<void> | undefined
   /** Told once the node has answered its own ApiVersions. */
   onReady(node: RunningNode, startupMs: number): void
   /** Told after a clean stop. */
@@ -35,6 +37,7 @@ export function runNode(options: RunNodeOptions): Promise<number> {
     },
     async onReady(node) {
       await askApiVersions(node, config)
+      await options.prepare?.(node)
       const startupMs = Math.round(performance.now())
       await readyFile?.write(node, config, startupMs)
       options.onReady(node, startupMs)

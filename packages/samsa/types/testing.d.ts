@@ -22,6 +22,14 @@ export interface KafkaOptions {
   readonly topics?: Readonly<Record<string, number | TopicOptions>> | undefined
   /** Keys of Kafka's `server.properties`. A key that nobody knows is refused. */
   readonly configs?: Configs | undefined
+  /** Clients need TLS, with certificates made for the test. With `'mutual'` each user shows one too. */
+  readonly tls?: boolean | 'mutual' | undefined
+  /** Users log in. Nodes take all three mechanisms; `clientConfig` gives this one, for `true` SCRAM-SHA-512. */
+  readonly sasl?: boolean | 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512' | undefined
+  /** Names, or passwords by name; default `['admin']`. Implies `sasl`, unless they are names with `tls: 'mutual'`. */
+  readonly users?: readonly string[] | Readonly<Record<string, string>> | undefined
+  /** The first user may do everything, others what ACLs allow. The principal of alice is `User:alice`. */
+  readonly acls?: boolean | undefined
   /**
    * Where records lie. `'disk'`, the default, is a temporary folder. With `'memory'` no file is made; a topic
    * is then lost with the object that `startKafka` gave.
@@ -45,6 +53,28 @@ export interface KafkaOptions {
    * vitest and Jest give a test, so that the error says what was missing.
    */
   readonly timeoutMs?: number | undefined
+}
+
+interface Login<Mechanism> {
+  readonly mechanism: Mechanism
+  readonly username: string
+  readonly password: string
+}
+
+/** Addresses, certificates and login of one user, as each family of clients takes them. No files are needed. */
+export interface ClientConfig {
+  /** For `new Kafka(…)`. `ssl` holds PEM, as options of `node:tls`. */
+  readonly kafkajs: {
+    readonly brokers: string[]
+    readonly ssl?: { readonly ca: string; readonly key?: string; readonly cert?: string }
+    readonly sasl?: Login<'plain'> | Login<'scram-sha-256'> | Login<'scram-sha-512'>
+  }
+  /** For clients built on librdkafka, and `kcat -X`. */
+  readonly librdkafka: Record<string, string>
+  /** For Kafka's Java client. */
+  readonly java: Record<string, string>
+  /** `java` as the text of a file for `--command-config`. */
+  readonly properties: string
 }
 
 /** A record to be written. A plain string is a value without a key. */
@@ -148,6 +178,16 @@ export interface TestKafka {
   readonly clusterId: string
   /** All of them, those too that do not run. */
   readonly nodes: readonly TestNode[]
+
+  /**
+   * What a client needs to connect as this user, by default the first one.
+   *
+   * ```js
+   * const kafka = await startKafka({ tls: true, users: ['alice', 'bob'] })
+   * const client = new Kafka(kafka.clientConfig('bob').kafkajs)
+   * ```
+   */
+  clientConfig(user?: string): ClientConfig
 
   /**
    * The node that leads a partition (0 by default): the one that clients write to and read from.

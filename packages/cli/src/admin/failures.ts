@@ -1,9 +1,14 @@
 import type { ClientError, Outcome, RefusedError } from '@samsa/client'
 import { CommandError } from '../command-error.ts'
 
+const NO_RIGHT = 'This user needs an ACL for it; --command-config says who the user is.'
+
 /** What can be done about errors of brokers, where their name and sentence do not say so. */
 const remedies: Readonly<Record<string, string>> = {
   UNKNOWN_TOPIC_OR_PARTITION: 'samsa topic list shows what there is.',
+  TOPIC_AUTHORIZATION_FAILED: NO_RIGHT,
+  GROUP_AUTHORIZATION_FAILED: NO_RIGHT,
+  CLUSTER_AUTHORIZATION_FAILED: NO_RIGHT,
   TOPIC_ALREADY_EXISTS: '--if-not-exists leaves it as it is.',
   INVALID_CONFIG: 'samsa config explain KEY says what a key takes.',
   INVALID_REPLICATION_FACTOR: 'samsa cluster info shows the brokers that there are.',

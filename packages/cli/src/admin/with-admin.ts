@@ -14,21 +14,20 @@ export async function withAdmin<Value>(
   task: (admin: Admin) => Promise<Value>,
 ): Promise<Value> {
   // Not before it is needed: help and mistyped options do without.
-  const [client, { clusterOptionsFor, unanswered }] = await Promise.all([
+  const [client, { clusterOptionsFor, connect }] = await Promise.all([
     import('@samsa/client'),
     import('../connect.ts'),
   ])
   const tellTrouble = troubleTeller((line) => terminal.tell(line))
+  const clusterOptions = await clusterOptionsFor(options)
   const admin = new client.Admin({
-    ...clusterOptionsFor(options),
+    ...clusterOptions,
     onTrouble: (trouble) => {
       if (trouble.error !== undefined || trouble.forMs >= SLOW_MS) tellTrouble(trouble)
     },
   })
   try {
-    await admin.connect().catch((error: unknown) => {
-      throw unanswered(options, error)
-    })
+    await connect(admin, options, clusterOptions)
     return await task(admin)
   } catch (error) {
     throw withRemedy(error)

@@ -17,15 +17,16 @@ export async function brokerNames(
   environment: Terminal['environment'],
 ): Promise<readonly Candidate[]> {
   if (!('bootstrap-server' in options)) return []
-  const [{ Admin: Client }, { createNodeDoors }] = await Promise.all([
+  const [{ Admin: Client }, { clusterOptionsFor }] = await Promise.all([
     import('@samsa/client'),
-    import('@samsa/base/node'),
+    import('../connect.ts'),
   ])
-  const { net, clock, random } = createNodeDoors()
-  const { 'bootstrap-server': bootstrap } = givenBroker(words, environment)
-  const limits = { requestMsMax: ANSWER_MS_MAX, operationMsMax: ANSWER_MS_MAX }
-  const admin = new Client({ net, clock, random, bootstrap, clientId: 'samsa', ...limits })
-  const late = clock.setTimer(ANSWER_MS_MAX, () => admin.close())
+  const cluster = await clusterOptionsFor({
+    ...givenBroker(words, environment),
+    timeout: ANSWER_MS_MAX,
+  })
+  const admin = new Client(cluster)
+  const late = cluster.clock.setTimer(ANSWER_MS_MAX, () => admin.close())
   try {
     const names = await namesOf(admin, what)
     // What would break a line of the answer, or steer the terminal, is typed by hand.
@@ -45,8 +46,12 @@ async function namesOf(admin: Admin, what: 'topic' | 'group'): Promise<readonly 
 
 /** From what is typed so far, of which the rest is of no interest. */
 function givenBroker(words: readonly string[], environment: Terminal['environment']): GivenBroker {
-  const at = words.findLastIndex((word) => /^(-b|--bootstrap-server)(=|$)/.test(word))
-  const given = at < 0 ? [] : words.slice(at, words[at]?.includes('=') === true ? at + 1 : at + 2)
+  const typed = [/^(-b|--bootstrap-server)(=|$)/, /^--command-config(=|$)/].flatMap((option) => {
+    const at = words.findLastIndex((word) => option.test(word))
+    return at < 0 ? [] : words.slice(at, words[at]?.includes('=') === true ? at + 1 : at + 2)
+  })
+  // The shell has not expanded the line yet.
+  const given = typed.map((word) => word.replace(/^~(?=\/)/, () => environment['HOME'] ?? '~'))
   const command: Command = { words: {}, options: brokerOptions, run: () => Promise.resolve(0) }
   return parseCommandLine(command, given, environment).options as unknown as GivenBroker
 }

@@ -42,6 +42,7 @@ import {
   type QuotaChange,
   type QuotaFilter,
 } from './quotas.ts'
+import { requiredMechanisms } from './required-login.ts'
 import { type MovedOffset, type OffsetMove, resetGroupOffsets } from './reset-offsets.ts'
 import {
   alterScramCredentials,
@@ -76,6 +77,11 @@ export class Admin {
   /** Connects to any broker. Rejects where none answers, instead of trying again as requests do. */
   async connect(): Promise<void> {
     await this.#cluster.anyBroker()
+  }
+
+  /** For a client without a login: the SASL mechanisms of a listener that insists on one, else none. */
+  requiredMechanisms(): Promise<readonly string[]> {
+    return requiredMechanisms(this.#cluster)
   }
 
   listTopics(): Promise<readonly TopicDescription[]> {

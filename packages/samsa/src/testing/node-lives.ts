@@ -40,7 +40,13 @@ export class NodeLives {
     this.#changing = Promise.resolve()
   }
 
+  /** For our own client, which needs no login there. */
   get address(): Address {
+    return this.#options.places.plainAddressOf(this.id)
+  }
+
+  /** For the test's clients. */
+  get clientAddress(): Address {
     return this.#options.places.addressOf(this.id)
   }
 
@@ -118,7 +124,7 @@ export class NodeLives {
         await formatNode({ config, doors, tools, clusterId: this.#clusterId })
       const intercept = this.#interceptor()
       const node = await startNode({ config, doors, tools, logger, intercept, signal })
-      places.keep(this.id, node.addresses.get('PLAINTEXT')?.port ?? 0)
+      places.keep(this.id, node.addresses)
       return node
     } catch (error) {
       storage.close()

@@ -1,5 +1,7 @@
+import type { Address } from '@samsa/base'
 import { type ClusterNode, clusterNodeProperties, loneNodeProperties } from '@samsa/broker'
 import { freePorts } from '@samsa/broker/server'
+import type { LocalSecurity } from '@samsa/cli/local'
 
 const HOST = '127.0.0.1'
 
@@ -20,10 +22,15 @@ export class Places {
   readonly #ids: readonly number[]
   /** Of the node's clients by its id; 0 until the system has chosen one. */
   readonly #ports: Map<number, number>
+  /** For other nodes and our own client; the same ports, unless those of clients are secured. */
+  readonly #plainPorts: Map<number, number>
+  readonly #security: LocalSecurity | undefined
   readonly #controllerPorts: Map<number, number>
 
   /** Clients reach the nodes on ports from `port` on; 0 for free ones. */
-  constructor(ids: readonly number[], port: number) {
+  constructor(ids: readonly number[], port: number, security?: LocalSecurity) {
+    this.#security = security
+    this.#plainPorts = new Map()
     this.#ids = ids
     this.#ports = new Map(ids.map((id, index) => [id, port === 0 ? 0 : port + index]))
     this.#controllerPorts = new Map()
@@ -44,9 +51,14 @@ export class Places {
     return { host: HOST, port: this.#ports.get(id)! }
   }
 
-  /** The node keeps this port for its clients. */
-  keep(id: number, port: number): void {
-    this.#ports.set(id, port)
+  plainAddressOf(id: number): Address {
+    return { host: HOST, port: this.#plainPorts.get(id) ?? 0 }
+  }
+
+  /** The node keeps the ports of these listeners. */
+  keep(id: number, addresses: ReadonlyMap<string, Address>): void {
+    this.#ports.set(id, addresses.get(this.#security?.protocol ?? 'PLAINTEXT')?.port ?? 0)
+    this.#plainPorts.set(id, addresses.get('PLAINTEXT')?.port ?? 0)
   }
 
   propertiesOf(id: number, logDir: string): string {
@@ -59,6 +71,10 @@ export class Places {
           )
     return [
       properties,
+      this.#security?.nodeProperties({
+        ...this.#nodeOf(id, logDir),
+        plainPort: this.plainAddressOf(id).port,
+      }) ?? '',
       // One is enough for the groups of a test, and is there sooner.
       'offsets.topic.num.partitions=1',
       ...(this.#ids.length === 1 ? [] : sharingOneThread),
@@ -66,6 +82,6 @@ export class Places {
   }
 
   #nodeOf(id: number, logDir: string): ClusterNode {
-    return { id, logDir, ...this.addressOf(id), controllerPort: this.#controllerPorts.get(id)! }
+    return { id, logDir, ...this.addressOf(id), controllerPort: this.#controllerPorts.get(id) ?? 0 }
   }
 }

@@ -1,12 +1,14 @@
 import { type Clock, type Logger, type Random, silentLogger } from '@samsa/base'
 import { NodeClock, NodeRandom } from '@samsa/base/node'
 import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerators'
+import type { LocalSecurity } from '@samsa/cli/local'
 import type { BatchTools } from '@samsa/protocol'
 import { SeededRandom } from '@samsa/testkit/seeded-random'
 import type * as api from '../../types/testing.d.ts'
 import { loggerOf } from '../logger.ts'
 import { checkInteger, checkText, refuseUnknownOptions } from '../options.ts'
 import { Faults } from './faults/faults.ts'
+import { securityOf } from './security.ts'
 import { timeoutOf } from './wait.ts'
 
 const TIMEOUT_MS = 4000
@@ -19,6 +21,10 @@ const optionNames = [
   'topics',
   'brokers',
   'configs',
+  'tls',
+  'sasl',
+  'users',
+  'acls',
   'storage',
   'memoryBytesMax',
   'directory',
@@ -36,6 +42,7 @@ export interface Settings {
   readonly clock: Clock
   /** Of the object itself; nodes have their own. */
   readonly random: Random
+  readonly security: LocalSecurity | undefined
   readonly faults: Faults
   readonly logger: Logger
   readonly tools: BatchTools
@@ -52,6 +59,7 @@ export function settingsOf(options: api.KafkaOptions): Settings {
     ids,
     clock,
     random: randomOf(options.seed, 0),
+    security: securityOf(options),
     faults: new Faults(clock, ids),
     logger: options.logger === undefined ? silentLogger : loggerOf(options.logger),
     tools: createBatchTools(loadNodeAccelerators()),

@@ -1,3 +1,5 @@
+import { NodeNet } from '@samsa/base/node'
+import { addUsers } from '@samsa/cli/local'
 import type * as api from '../../types/testing.d.ts'
 import { starting } from '../start-failure.ts'
 import { Cluster } from './cluster.ts'
@@ -18,7 +20,7 @@ export const startKafka: typeof api.startKafka = (options = {}) => holdingProces
 async function start(options: api.KafkaOptions): Promise<api.TestKafka> {
   const settings = settingsOf(options)
   const topics = Object.entries(options.topics ?? {}).map(([name, it]) => newTopicOf(name, it))
-  const places = new Places(settings.ids, options.port ?? 0)
+  const places = new Places(settings.ids, options.port ?? 0, settings.security)
   const storages = storagesFor(settings, leftovers)
   const nodes = settings.ids.map(
     (id, index) => new NodeLives({ id, settings, places, storage: storages[index]! }),
@@ -27,6 +29,15 @@ async function start(options: api.KafkaOptions): Promise<api.TestKafka> {
   const kafka = new TestKafka(new Cluster(settings, nodes))
   try {
     await kafka.prepare(topics)
+    const { clock, random, security } = settings
+    if (security !== undefined) {
+      const net = new NodeNet({ holdsProcess: false })
+      await addUsers(
+        security,
+        nodes.map(({ address }) => address),
+        { clock, net, random },
+      )
+    }
     return kafka
   } catch (error) {
     await kafka.stop()

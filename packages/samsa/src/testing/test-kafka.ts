@@ -7,6 +7,7 @@ import { Groups } from './groups.ts'
 import type { OwnClient } from './own-client.ts'
 import type { NodeLives } from './node-lives.ts'
 import { readTopic, recordOf } from './records.ts'
+import { clientConfigOf } from './security.ts'
 import { TestNode } from './test-node.ts'
 import { newTopicOf } from './topic-options.ts'
 import { late, timeoutOf, within } from './wait.ts'
@@ -25,6 +26,10 @@ export class TestKafka implements api.TestKafka {
     this.brokers = this.nodes.map(({ broker }) => broker)
     this.clusterId = cluster.running[0]!.running!.clusterId
     this.#cluster = cluster
+  }
+
+  clientConfig(user?: string): api.ClientConfig {
+    return clientConfigOf(this.#cluster.settings.security, this.brokers, user)
   }
 
   async leaderOf(topic: string, partition: number = 0): Promise<TestNode> {

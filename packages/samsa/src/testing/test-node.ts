@@ -12,7 +12,7 @@ export class TestNode implements api.TestNode {
 
   constructor(cluster: Cluster, lives: NodeLives) {
     this.id = lives.id
-    this.broker = addressText(lives.address)
+    this.broker = addressText(lives.clientAddress)
     this.#cluster = cluster
     this.#lives = lives
   }

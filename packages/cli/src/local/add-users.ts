@@ -1,0 +1,54 @@
+import type { Address, Doors } from '@samsa/base'
+import { Admin, allOf } from '@samsa/client'
+import { SCRAM_ITERATIONS_MIN, scramMechanisms } from '@samsa/security'
+import { CommandError } from '../command-error.ts'
+import type { LocalSecurity } from './local-security.ts'
+
+const SPREAD_MS_MAX = 30_000
+const POLL_MS = 5
+
+/**
+ * Gives the users their SCRAM credentials, and resolves when every node has them: a client does not try a refused
+ * login again. Formatting would not do, since the folder may be an old one. `nodes` are the plain listeners.
+ */
+export async function addUsers(
+  { clients }: LocalSecurity,
+  nodes: readonly Address[],
+  doors: Pick<Doors, 'clock' | 'net' | 'random'>,
+): Promise<void> {
+  const logins = [...clients.values()].flatMap(({ login }) => login ?? [])
+  if (logins.length === 0) return
+  const { clock } = doors
+  const admins = nodes.map((node) => new Admin({ ...doors, bootstrap: [node], clientId: 'samsa' }))
+  const writer = new Admin({ ...doors, bootstrap: nodes, clientId: 'samsa' })
+  const iterationsAt = async (admin: Admin): Promise<number[]> =>
+    (await admin.describeScramCredentials())
+      .filter(({ user }) => clients.has(user))
+      .map(({ iterations }) => iterations)
+  try {
+    // All that a node shows of a credential is its iterations: they set new ones apart from those of an earlier run.
+    const earlier = await iterationsAt(writer)
+    let iterations = SCRAM_ITERATIONS_MIN
+    while (earlier.includes(iterations)) iterations++
+    for (const { name: mechanism } of scramMechanisms) {
+      const changes = logins.map(({ password, username }) => ({
+        user: username,
+        password,
+        mechanism,
+        iterations,
+      }))
+      allOf(await writer.alterScramCredentials(changes))
+    }
+    const endMs = clock.monotonicMs() + SPREAD_MS_MAX
+    const count = logins.length * scramMechanisms.length
+    for (const admin of admins) {
+      while ((await iterationsAt(admin)).filter((each) => each === iterations).length < count) {
+        if (clock.monotonicMs() > endMs)
+          throw new CommandError(`a node does not know the users after ${SPREAD_MS_MAX} ms.`)
+        await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve))
+      }
+    }
+  } finally {
+    for (const admin of [writer, ...admins]) admin.close()
+  }
+}

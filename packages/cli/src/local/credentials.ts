@@ -1,0 +1,90 @@
+import { propertyText, type TlsIdentity } from '@samsa/base'
+import { loginModules } from '@samsa/security'
+
+export type PasswordMechanism = 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512'
+
+/** What one client needs, whichever library it is. */
+export interface Credentials {
+  readonly protocol: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
+  /** The authority's certificate, as PEM. */
+  readonly ca?: string | undefined
+  readonly identity?: TlsIdentity | undefined
+  readonly login?:
+    | {
+        readonly mechanism: PasswordMechanism
+        readonly username: string
+        readonly password: string
+      }
+    | undefined
+}
+
+type Properties = Record<string, string>
+
+export function javaProperties(
+  { ca, identity, login, protocol }: Credentials,
+  bootstrap: string,
+): Properties {
+  return {
+    'bootstrap.servers': bootstrap,
+    'security.protocol': protocol,
+    ...(login && {
+      'sasl.mechanism': login.mechanism,
+      'sasl.jaas.config': jaasValue(login.mechanism, [
+        ['username', login.username],
+        ['password', login.password],
+      ]),
+    }),
+    ...storeProperties(ca, identity),
+  }
+}
+
+export function librdkafkaProperties(
+  { ca, identity, login, protocol }: Credentials,
+  bootstrap: string,
+): Properties {
+  return {
+    'bootstrap.servers': bootstrap,
+    'security.protocol': protocol.toLowerCase(),
+    ...(login && {
+      'sasl.mechanism': login.mechanism,
+      'sasl.username': login.username,
+      'sasl.password': login.password,
+    }),
+    ...(ca !== undefined && { 'ssl.ca.pem': ca }),
+    ...(identity && { 'ssl.key.pem': identity.key, 'ssl.certificate.pem': identity.chain[0]! }),
+  }
+}
+
+/** Inline, so that no file is needed. */
+export function storeProperties(
+  ca: string | undefined,
+  identity: TlsIdentity | undefined,
+): Properties {
+  const oneLine = (pem: string): string => pem.trim().replaceAll('\n', ' ')
+  return {
+    ...(ca !== undefined && {
+      'ssl.truststore.type': 'PEM',
+      'ssl.truststore.certificates': oneLine(ca),
+    }),
+    ...(identity && {
+      'ssl.keystore.type': 'PEM',
+      'ssl.keystore.key': oneLine(identity.key),
+      'ssl.keystore.certificate.chain': oneLine(identity.chain[0]!),
+    }),
+  }
+}
+
+export function jaasValue(
+  mechanism: PasswordMechanism,
+  options: readonly (readonly [string, string])[],
+): string {
+  const texts = options.map(([key, value]) => ` ${key}="${value.replace(/["\\]/g, '\\$&')}"`)
+  return `${loginModules[mechanism]} required${texts.join('')};`
+}
+
+/** People read and copy these lines: `=` and `:` in a value need no backslash, and get none. */
+export function propertiesText(properties: Properties): string {
+  return Object.entries(properties)
+    .map(([key, value]) => `${key}=${propertyText(value).replace(/\\([=:])/g, '$1')}\n`)
+    .join('')
+}

@@ -1,0 +1,182 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto'
+import { readFile, rename, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { TlsIdentity } from '@samsa/base'
+import { createNodeDoors } from '@samsa/base/node'
+import type { RunningNode } from '@samsa/broker'
+import { CommandError } from '../command-error.ts'
+import { makeDataDirectory } from '../data-directory.ts'
+import { UsageError } from '../frame/usage-error.ts'
+import { isNotFound, systemError } from '../system-error.ts'
+import { addUsers } from './add-users.ts'
+import {
+  type Credentials,
+  javaProperties,
+  librdkafkaProperties,
+  propertiesText,
+} from './credentials.ts'
+import { localAuthority, LocalSecurity, whyNoUser } from './local-security.ts'
+
+/** Certificate and key in one file, so that they cannot get out of step. */
+const AUTHORITY_FILE = 'ca-private.pem'
+const AUTHORITY_DAYS = 3650
+const CA_FILE = 'ca.pem'
+
+export interface GivenSecurity {
+  readonly tls: boolean
+  readonly mtls: boolean
+  readonly sasl: boolean
+  readonly acls: boolean
+  readonly user: readonly string[]
+  readonly override: readonly string[]
+}
+
+/** The security of `samsa dev`, and its files. They lie in the data folder itself: a folder there would be a partition. */
+export class DevSecurity {
+  readonly local: LocalSecurity
+  readonly #folder: string
+  readonly #authority: TlsIdentity
+
+  private constructor(local: LocalSecurity, folder: string, authority: TlsIdentity) {
+    this.local = local
+    this.#folder = folder
+    this.#authority = authority
+  }
+
+  /** Writes nothing yet. Rejects with `UsageError` or `CommandError`. */
+  static async prepare(given: GivenSecurity, folder: string): Promise<DevSecurity> {
+    const users = new Map(given.user.map(userOf))
+    if (users.size < given.user.length) throw new UsageError('--user names one user twice.')
+    const nowMs = Date.now()
+    const authority =
+      (await keptAuthority(join(folder, AUTHORITY_FILE))) ??
+      localAuthority({ nowMs, days: AUTHORITY_DAYS })
+    const sasl = given.sasl || users.values().some((password) => password !== undefined)
+    const tls = given.mtls ? 'mutual' : given.tls
+    const local = new LocalSecurity({
+      tls,
+      sasl,
+      users,
+      acls: given.acls,
+      authority,
+      validity: { nowMs },
+    })
+    const conflict = local.conflictWith(given.override)
+    if (conflict !== undefined) throw new UsageError(`${conflict}.`)
+    return new DevSecurity(local, folder, authority)
+  }
+
+  /** The first user's. */
+  get commandConfig(): string {
+    return join(this.#folder, 'client.properties')
+  }
+
+  /** Once the nodes run: adds the users and writes the clients' files. */
+  async finish(nodes: readonly RunningNode[]): Promise<void> {
+    const { clients, protocol } = this.local
+    const { chain, key } = this.#authority
+    await addUsers(
+      this.local,
+      nodes.map(({ addresses }) => addresses.get('PLAINTEXT')!),
+      createNodeDoors(),
+    )
+    await makeDataDirectory(this.#folder, '--data')
+    await this.#write(AUTHORITY_FILE, key + chain.join(''))
+    const bootstrap = nodes
+      .map(({ addresses }) => `localhost:${addresses.get(protocol)?.port}`)
+      .join(',')
+    for (const [user, credentials] of clients)
+      await this.#writeClient(this.#stemOf(user), credentials, bootstrap)
+  }
+
+  /** For the greeting. */
+  describe(): string[] {
+    const { clients, protocol } = this.local
+    const rows = [...clients].flatMap(([user, { identity, login }]) => {
+      const who = identity || login ? `${user}, ` : ''
+      return [
+        [`${this.#stemOf(user)}.properties`, `${who}for samsa and Java: --command-config`],
+        [`${this.#stemOf(user)}.conf`, `${who}for librdkafka: kcat -F`],
+      ]
+    })
+    if (protocol.endsWith('SSL'))
+      rows.push([CA_FILE, 'the authority that other clients have to trust'])
+    const width = Math.max(...rows.map(([name = '']) => name.length))
+    return [
+      '',
+      `Clients connect with ${protocol}. Their settings are in the data folder:`,
+      ...rows.map(([name = '', about]) => `  ${name.padEnd(width)}  ${about}`),
+    ]
+  }
+
+  #stemOf(user: string): string {
+    const [first] = this.local.clients.keys()
+    return user === first ? 'client' : `client-${user}`
+  }
+
+  async #writeClient(stem: string, credentials: Credentials, bootstrap: string): Promise<void> {
+    await this.#write(`${stem}.properties`, propertiesText(javaProperties(credentials, bootstrap)))
+    // librdkafka's files have no escapes, so they cannot hold PEM.
+    const { ca, identity, ...rest } = credentials
+    const properties = librdkafkaProperties(rest, bootstrap)
+    if (ca !== undefined) properties['ssl.ca.location'] = await this.#write(CA_FILE, ca, 0o644)
+    if (identity !== undefined) {
+      const path = await this.#write(`${stem}.pem`, identity.key + identity.chain.join(''))
+      properties['ssl.key.location'] = path
+      properties['ssl.certificate.location'] = path
+    }
+    await this.#write(
+      `${stem}.conf`,
+      Object.entries(properties)
+        .map(([key, value]) => `${key}=${value}\n`)
+        .join(''),
+    )
+  }
+
+  /** Resolves with the path. */
+  async #write(name: string, text: string, mode: number = 0o600): Promise<string> {
+    const path = join(this.#folder, name)
+    try {
+      await writeFile(`${path}.tmp`, text, { mode })
+      await rename(`${path}.tmp`, path)
+      return path
+    } catch (error) {
+      throw systemError(error, `cannot write ${path}`, 'Choose another folder with --data.')
+    }
+  }
+}
+
+function userOf(text: string): [name: string, password: string | undefined] {
+  const [, name = '', password] = /^([^:]*)(?::(.*))?$/s.exec(text) ?? []
+  const complaint = whyNoUser(name, password)
+  if (complaint !== undefined)
+    throw new UsageError(`--user wants NAME or NAME:PASSWORD; ${complaint}.`)
+  return [name, password]
+}
+
+/** The authority outlives a restart, so that clients go on trusting. */
+async function keptAuthority(path: string): Promise<TlsIdentity | undefined> {
+  const remedy = 'Remove it, and a new authority is made.'
+  const pem = await readFile(path, 'utf8').catch((error: unknown) => {
+    if (isNotFound(error)) return undefined
+    throw systemError(error, `cannot read ${path}`, 'Choose another folder with --data.')
+  })
+  if (pem === undefined) return undefined
+  try {
+    const certificate = new X509Certificate(pem)
+    const key = createPrivateKey(pem)
+    if (
+      certificate.ca &&
+      certificate.checkPrivateKey(key) &&
+      certificate.validToDate > new Date()
+    ) {
+      return {
+        key: String(key.export({ type: 'pkcs8', format: 'pem' })),
+        chain: [String(certificate)],
+      }
+    }
+  } catch {
+    throw new CommandError(`${path} is damaged. ${remedy}`)
+  }
+  throw new CommandError(`${path} has expired, or is no authority with its key. ${remedy}`)
+}

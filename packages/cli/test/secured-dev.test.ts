@@ -1,0 +1,103 @@
+/** `samsa dev` with security, and commands with the files that it writes. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { DevSecurity } from '../src/local/dev-security.ts'
+import { run } from './support/run.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'samsa-secured-'))
+const data = join(folder, 'data')
+const alice = join(data, 'client.properties')
+const bob = join(data, 'client-bob.properties')
+const readyFile = join(folder, 'ready.json')
+const bin = (name: string) => join(import.meta.dirname, '../bin', name)
+let greeting = ''
+let stop: () => Promise<unknown>
+
+beforeAll(async () => {
+  const flags = 'dev --port 0 --mtls --acls --user alice:top-secret --user bob'.split(' ')
+  const child = spawn(process.execPath, [
+    bin('samsa.mjs'),
+    ...flags,
+    '--data',
+    data,
+    '--ready-file',
+    readyFile,
+  ])
+  const exited = once(child, 'exit')
+  stop = () => (child.kill('SIGKILL'), exited)
+  let log = ''
+  child.stderr.on('data', (text) => (log += text))
+  const failed = exited.then(() => Promise.reject(new Error(log)))
+  greeting = String(await Promise.race([once(child.stdout, 'data'), failed]))
+})
+afterAll(async () => {
+  await stop()
+  rmSync(folder, { recursive: true })
+})
+
+test('the greeting names a private file, with which commands and completion work', async () => {
+  expect(greeting).toContain(`produce greetings --command-config ${alice}`)
+  expect(greeting).not.toContain('top-secret')
+  expect(statSync(alice).mode & 0o777).toBe(0o600)
+  await run(['produce', 'greetings', '--command-config', alice], {}, undefined, [
+    Buffer.from('hello\n'),
+  ])
+  expect(
+    await run(['consume', 'greetings', '-c', '1'], { SAMSA_COMMAND_CONFIG: alice }),
+  ).toMatchObject({ code: 0, stdout: 'hello\n' })
+  // Completion gives up early, as it may on a busy machine.
+  await expect
+    .poll(() => run(['__complete', 'zsh', 'consume', '--command-config', alice, 'gr']))
+    .toMatchObject({ stdout: 'greetings\t\n' })
+})
+
+test.for([
+  ['a wrong password', /top-secret/, 'bad-secret', /cannot log in with SCRAM-SHA-512.* Check sasl/],
+  ['no truststore', /^ssl.truststore.*/gm, '', /not signed by an authority.* Check ssl/],
+  ['no login', /SASL_SSL/, 'SSL', /wants a login with SASL_SSL \(.*PLAIN/],
+  ['no TLS', /SASL_SSL/, 'SASL_PLAINTEXT', /listeners with TLS do. Check security.protocol/],
+  ['no protocol', /^security.*/m, '', /security.protocol: it is missing/],
+  ["librdkafka's keys", /ssl.truststore.certificates/, 'ssl.ca.pem', /key of librdkafka/],
+] as const)('a file with %s fails in one line', async ([, pattern, replacement, message]) => {
+  const path = join(folder, 'changed.properties')
+  writeFileSync(path, readFileSync(alice, 'utf8').replace(pattern, replacement))
+  const { code, stderr } = await run(['topic', 'list', '--command-config', path])
+  expect([code, stderr.trim().split('\n')]).toEqual([1, [expect.stringMatching(message)]])
+  expect(stderr).not.toContain('-secret')
+})
+
+test('without a file the error points to --command-config', async () => {
+  const [address = ''] = /localhost:\d+/.exec(greeting) ?? []
+  expect((await run(['topic', 'list', '-b', address])).stderr).toContain('--command-config FILE')
+})
+
+test.for(['topic create other', 'produce greetings', 'consume greetings'])(
+  '%s says that a right is missing',
+  async (line) => {
+    const ended = await run([...line.split(' '), '--command-config', bob], {}, undefined, [
+      Buffer.from('a\n'),
+    ])
+    expect(ended).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('AUTHORIZATION_FAILED'),
+    })
+  },
+)
+
+test('the next start has the same authority and passwords', async () => {
+  const given = { tls: true, mtls: false, sasl: true, acls: false, user: ['bob'], override: [] }
+  const again = (await DevSecurity.prepare(given, data)).local.clients.get('bob')
+  expect(again?.ca).toBe(readFileSync(join(data, 'ca.pem'), 'utf8'))
+  expect(readFileSync(bob, 'utf8')).toContain(`password="${again?.login?.password}"`)
+})
+
+test("a container's health check passes without a certificate", async () => {
+  expect(await once(spawn(process.execPath, [bin('healthcheck.mjs'), readyFile]), 'exit')).toEqual([
+    0,
+    null,
+  ])
+})

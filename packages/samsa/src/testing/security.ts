@@ -1,0 +1,94 @@
+import {
+  javaProperties,
+  librdkafkaProperties,
+  localAuthority,
+  LocalSecurity,
+  propertiesText,
+  whyNoUser,
+} from '@samsa/cli/local'
+import type * as api from '../../types/testing.d.ts'
+import { overridesOf } from '../config.ts'
+
+const kafkajsMechanisms = {
+  PLAIN: 'plain',
+  'SCRAM-SHA-256': 'scram-sha-256',
+  'SCRAM-SHA-512': 'scram-sha-512',
+} as const
+
+/** From 1970 on, for centuries: a test may fake the date, while OpenSSL sees the real one. */
+const validity = { nowMs: 0, days: 100_000 }
+
+/** Undefined where the options ask for none. Throws a `TypeError` for wrong ones. */
+export function securityOf(options: api.KafkaOptions): LocalSecurity | undefined {
+  const { acls = false, configs = {}, sasl = false, tls = false } = options
+  checkChoice('tls', tls, ['mutual'])
+  checkChoice('sasl', sasl, Object.keys(kafkajsMechanisms))
+  checkChoice('acls', acls, [])
+  const users = usersOf(options.users ?? [])
+  if (!tls && !sasl && !acls && users.size === 0) return undefined
+  const hasPasswords = users.values().some((password) => password !== undefined)
+  const security = new LocalSecurity({
+    tls,
+    sasl: sasl || hasPasswords,
+    acls,
+    users,
+    validity,
+    authority: localAuthority(validity),
+  })
+  const conflict =
+    options.sasl === false && security.protocol.startsWith('SASL')
+      ? "without sasl, users and acls need tls: 'mutual', and users have no passwords"
+      : security.conflictWith(overridesOf(configs))
+  if (conflict !== undefined) throw new TypeError(`startKafka: ${conflict}.`)
+  return security
+}
+
+function checkChoice(name: string, value: unknown, texts: readonly string[]): void {
+  if (typeof value === 'boolean' || texts.includes(value as string)) return
+  const choices = [...texts.map((text) => `'${text}'`), 'true or false']
+  throw new TypeError(`startKafka: ${name} is ${choices.join(', ')}.`)
+}
+
+function usersOf(
+  given: NonNullable<api.KafkaOptions['users']>,
+): ReadonlyMap<string, string | undefined> {
+  const refusal = "startKafka: users are ['alice'] or { alice: 'password' }"
+  if (typeof given !== 'object') throw new TypeError(`${refusal}.`)
+  const users = new Map<string, string | undefined>(
+    Array.isArray(given) ? given.map((name) => [name, undefined]) : Object.entries(given),
+  )
+  for (const [name, password] of users) {
+    const complaint = whyNoUser(name, password)
+    if (complaint !== undefined) throw new TypeError(`${refusal}; ${complaint}.`)
+  }
+  return users
+}
+
+/** Of the first user by default. */
+export function clientConfigOf(
+  security: LocalSecurity | undefined,
+  brokers: readonly string[],
+  user: string | undefined,
+): api.ClientConfig {
+  const names = [...(security?.clients.keys() ?? [])]
+  if (user !== undefined && !names.includes(user)) {
+    throw new TypeError(
+      `clientConfig: there is no user ${JSON.stringify(user)}. Name it in the option users of startKafka.`,
+    )
+  }
+  const credentials = security?.clients.get(user ?? names[0]!) ?? { protocol: 'PLAINTEXT' }
+  const { ca, identity, login } = credentials
+  const java = javaProperties(credentials, brokers.join(','))
+  return {
+    kafkajs: {
+      brokers: [...brokers],
+      ...(ca !== undefined && {
+        ssl: { ca, ...(identity && { key: identity.key, cert: identity.chain[0]! }) },
+      }),
+      ...(login && { sasl: { ...login, mechanism: kafkajsMechanisms[login.mechanism] } }),
+    },
+    librdkafka: librdkafkaProperties(credentials, brokers.join(',')),
+    java,
+    properties: propertiesText(java),
+  }
+}

@@ -1,0 +1,78 @@
+import { Kafka, logLevel } from 'kafkajs'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { startKafka } from '../src/testing.ts'
+import type { ClientConfig, KafkaOptions } from '../types/testing.d.ts'
+
+const patient = { topics: { orders: 1 }, storage: 'memory', timeoutMs: 60_000 } as const
+
+async function send(config: ClientConfig['kafkajs']): Promise<void> {
+  const client = new Kafka({
+    ...config,
+    logLevel: logLevel.NOTHING,
+    connectionTimeout: 60_000,
+    retry: { retries: 0 },
+  })
+  const producer = client.producer()
+  try {
+    await producer.connect()
+    await producer.send({ topic: 'orders', messages: [{ value: 'a' }] })
+  } finally {
+    await producer.disconnect()
+  }
+}
+
+test.for<KafkaOptions>([
+  { tls: true },
+  { sasl: 'PLAIN', users: { 'a.b-c': String.raw` "ä\=;# ` } },
+  { tls: 'mutual', sasl: 'SCRAM-SHA-256' },
+])('with %j a client needs its clientConfig, which outlasts a restart', async (options) => {
+  await using kafka = await startKafka({ ...patient, ...options })
+  const { kafkajs } = kafka.clientConfig()
+  await kafka.stop()
+  await kafka.start()
+  await kafka.produce('orders', 'own')
+  await send(kafkajs)
+  await expect(send({ brokers: kafka.brokers })).rejects.toThrow(/connection/i)
+  expect(await kafka.read('orders')).toMatchObject([{ value: 'own' }, { value: 'a' }])
+})
+
+test("with acls only the first user has rights, and the test's own calls", async () => {
+  await using kafka = await startKafka({
+    ...patient,
+    tls: 'mutual',
+    users: ['alice', 'bob'],
+    acls: true,
+  })
+  await send(kafka.clientConfig().kafkajs)
+  await expect(send(kafka.clientConfig('bob').kafkajs)).rejects.toThrow(/authoriz/i)
+  expect(await kafka.read('orders')).toHaveLength(1)
+  expect(() => kafka.clientConfig('carol')).toThrow('no user "carol"')
+})
+
+test('every node of a cluster knows the users at once', async () => {
+  await using kafka = await startKafka({ ...patient, brokers: 3, tls: true, sasl: true })
+  await Promise.all(
+    kafka.brokers.map((broker) => send({ ...kafka.clientConfig().kafkajs, brokers: [broker] })),
+  )
+  expect(await kafka.read('orders')).toHaveLength(3)
+})
+
+test('certificates are valid although the test fakes the date', async () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.UTC(2001, 0) })
+  onTestFinished(() => void vi.useRealTimers())
+  await using kafka = await startKafka({ ...patient, tls: 'mutual' })
+  await expect(send(kafka.clientConfig().kafkajs)).resolves.toBeUndefined()
+})
+
+test.for([
+  [{ tls: 'yes' }, "tls is 'mutual', true or false"],
+  [{ sasl: 'GSSAPI' }, "sasl is 'PLAIN'"],
+  [{ users: 'alice' }, "users are ['alice']"],
+  [{ users: ['a b'] }, 'a name begins with'],
+  [{ users: { alice: '' } }, 'a password is'],
+  [{ users: ['alice'], sasl: false }, 'without sasl'],
+  [{ tls: true, configs: { listeners: 'PLAINTEXT://127.0.0.1:0' } }, 'listeners cannot be set'],
+  [{ acls: true, configs: { 'super.users': 'User:a' } }, 'User:ANONYMOUS'],
+] as const)('%j is refused', async ([options, message]) => {
+  await expect(startKafka(options as KafkaOptions)).rejects.toThrow(message)
+})

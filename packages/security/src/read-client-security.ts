@@ -1,0 +1,60 @@
+import { escapeUnprintable, nearestName } from '@samsa/base'
+import type { ClientSecurity } from './client-security.ts'
+import { readSaslLogin } from './sasl/read-login.ts'
+import type { SaslEnvironment } from './sasl/sasl-environment.ts'
+import { SecurityConfigError } from './security-config-error.ts'
+import { clientProperties } from './security-properties.ts'
+import { readTlsSettings } from './tls/read-tls-settings.ts'
+import type { TlsSources } from './tls/stores/open-store.ts'
+import { choiceOf } from './tls/values.ts'
+
+/** librdkafka's files look like Java's. Skipping its keys would, for one, trust other authorities than meant. */
+const librdkafkaKeys: ReadonlyMap<string, string> = new Map([
+  ['ssl.ca.location', 'ssl.truststore.location'],
+  ['ssl.ca.pem', 'ssl.truststore.certificates'],
+  ['ssl.certificate.location', 'ssl.keystore.location'],
+  ['ssl.certificate.pem', 'ssl.keystore.certificate.chain'],
+  ['ssl.key.location', 'ssl.keystore.location'],
+  ['ssl.key.pem', 'ssl.keystore.key'],
+  ['sasl.mechanisms', 'sasl.mechanism'],
+  ['sasl.username', 'sasl.jaas.config'],
+  ['sasl.password', 'sasl.jaas.config'],
+])
+
+/** TLS and login from the properties of Kafka's Java client. Rejects with `SecurityConfigError`. */
+export async function readClientSecurity(
+  given: ReadonlyMap<string, string>,
+  environment: SaslEnvironment & Pick<TlsSources, 'readFile'>,
+): Promise<ClientSecurity> {
+  const properties = clientProperties(given)
+  const protocol = choiceOf(properties, 'security.protocol', [
+    'PLAINTEXT',
+    'SSL',
+    'SASL_PLAINTEXT',
+    'SASL_SSL',
+  ])
+  for (const [key, value] of given) {
+    const java = librdkafkaKeys.get(key)
+    if (java !== undefined && !given.has(java)) {
+      throw new SecurityConfigError(
+        key,
+        `this is a key of librdkafka: write the Java client's ${java}`,
+      )
+    }
+    if (protocol !== undefined || value.trim() === '') continue
+    if (/^(ssl|sasl)\./.test(key) || nearestName(key, ['security.protocol']) !== undefined) {
+      throw new SecurityConfigError(
+        'security.protocol',
+        `it is missing, so ${escapeUnprintable(key)} would have no effect: set it to SSL, SASL_SSL, SASL_PLAINTEXT or PLAINTEXT`,
+      )
+    }
+  }
+  const sources = { ...environment, nowMs: environment.clock.wallMs() }
+  const settings = protocol?.endsWith('SSL')
+    ? await readTlsSettings(properties, 'client', sources)
+    : undefined
+  return {
+    tls: settings && (() => settings),
+    login: protocol?.startsWith('SASL') ? readSaslLogin(properties, environment) : undefined,
+  }
+}
