@@ -21,6 +21,9 @@ importers:
       esbuild:
         specifier: ^0.28.2
         version: 0.28.2
+      jose:
+        specifier: ^6.3.1
+        version: 6.3.1
       lz4-wasm:
         specifier: ^0.9.2
         version: 0.9.2
@@ -345,6 +348,9 @@ importers:
       '@samsa/base':
         specifier: workspace:*
         version: link:../base
+      jose:
+        specifier: ^6.3.1
+        version: 6.3.1
     devDependencies:
       '@samsa/testkit':
         specifier: workspace:*
@@ -1440,6 +1446,9 @@ packages:
     engines: {node: ^8.16.0 || ^10.6.0 || >=11.0.0}
     os: [darwin]
 
+  jose@6.3.1:
+    resolution: {integrity: sha512-mk93iX+xGxYGLrE4ClUZQ7ejfBIr6BO8ZZJ0/sFHlMAA1lJJRkVTN1eOOf+OWHvX6d0yEAixxyPOE7P6oZhOEg==}
+
   json-schema-traverse@1.0.0:
     resolution: {integrity: sha512-NM8/P9n3XjXhIZn1lLhkFaACTOURQXjWhV4BA/RnOv8xvgqtqpAX9IO4mRQxSx1Rlo4tqzeqb0sOlruaOy3dug==}
 
@@ -2402,6 +2411,8 @@ snapshots:
 
   fsevents@2.3.3:
     optional: true
+
+  jose@6.3.1: {}
 
   json-schema-traverse@1.0.0: {}
 

@@ -1,22 +1,514 @@
-import type { ClientConnection } from '@samsa/client'
-import { metadataApi, metadataRequest } from '@samsa/protocol'
-import { expect, test } from 'vitest'
-import { withSasl } from './support/sasl-world.ts'
+import { Admin, type ClientConnection, type ClientError, Consumer, Producer } from '@samsa/client'
+import {
+  type Api,
+  apiVersionsApi,
+  apiVersionsRequest,
+  createDelegationTokenApi,
+  createDelegationTokenRequest,
+  ErrorCode,
+  fetchApi,
+  fetchRequest,
+  fetchRequestTopic,
+  fetchRequestTopicPartition,
+  incrementalAlterConfigsApi,
+  incrementalAlterConfigsRequest,
+  incrementalAlterConfigsRequestResource,
+  incrementalAlterConfigsRequestResourceConfig,
+  metadataApi,
+  metadataRequest,
+  saslAuthenticateApi,
+  saslAuthenticateRequest,
+  saslHandshakeApi,
+  saslHandshakeRequest,
+  Writer,
+} from '@samsa/protocol'
+import { loginModules, type SaslLogin, scramMechanisms, scramUser } from '@samsa/security'
+import { describe, expect, test } from 'vitest'
+import { LiveNode } from './support/live-node.ts'
+import { CONTROLLERS, inCluster, STATIC_VOTERS } from './support/role-cluster.ts'
+import { LISTENER, type SaslWorld, withSasl } from './support/sasl-world.ts'
+import { simulatedTools } from './support/simulated-node.ts'
 
-const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
+const SCRAM = 'SCRAM-SHA-256'
+const ALICE = '\0alice\0alice-secret'
+const BROKER = 4
+const PLAIN_WORDS = 'Authentication failed: Invalid username or password'
+const SCRAM_WORDS = `Authentication failed during authentication due to invalid credentials with SASL mechanism ${SCRAM}`
+const noTopics = metadataRequest({ topics: [] })
 
 async function isServed(connection: ClientConnection): Promise<boolean> {
-  const asked = connection.send(metadataApi, 12, metadataRequest({ topics: [] }))
-  return (await asked.catch(() => undefined))?.brokers.length === 1
+  return (
+    (await connection.send(metadataApi, 12, noTopics).catch(() => undefined))?.brokers.length === 1
+  )
 }
 
+const handshake = (connection: ClientConnection, mechanism: string) =>
+  connection.send(saslHandshakeApi, 1, saslHandshakeRequest({ mechanism }))
+
+const authenticate = (connection: ClientConnection, token: string) =>
+  connection.send(
+    saslAuthenticateApi,
+    2,
+    saslAuthenticateRequest({ authBytes: Buffer.from(token) }),
+  )
+
+/** A login whose messages pass through `change`. */
+function altered(login: SaslLogin, change: (message: string) => string): SaslLogin {
+  return {
+    mechanism: login.mechanism,
+    begin() {
+      const client = login.begin()
+      return {
+        async respond(challenge) {
+          const message = await client.respond(challenge)
+          return message && Buffer.from(change(Buffer.from(message).toString()))
+        },
+      }
+    },
+  }
+}
+
+async function expectRefused(world: SaslWorld, login: SaslLogin, words: string): Promise<void> {
+  const fromMs = world.simulation.nowMs
+  await expect(world.connect(login)).rejects.toMatchObject({
+    errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED,
+    message: `node:9094: cannot log in with ${login.mechanism}: ${words}.`,
+  })
+  expect(world.simulation.nowMs - fromMs).toBeGreaterThanOrEqual(100)
+}
+
+/** Of a version that is not flexible. */
+function frameOf<Request>(api: Api<Request, unknown>, version: number, request: Request): Buffer {
+  const writer = new Writer()
+  writer.beginFrame()
+  writer.int16(api.key)
+  writer.int16(version)
+  writer.int32(api.key)
+  writer.nullableString(null)
+  api.request.encode(writer, request, version)
+  return Buffer.concat(writer.finish())
+}
+
+/** Writes all at once; what has come a second later, each frame as the key of its API. */
+async function sendRaw(world: SaslWorld, ...pieces: Uint8Array[]): Promise<(number | string)[]> {
+  const socket = world.client.doors.net.connect({ host: 'node', port: 9094 })
+  let received = Buffer.alloc(0)
+  let end = 'open'
+  socket.start({
+    onConnect: () => socket.write(pieces, () => {}),
+    onData: (bytes) => (received = Buffer.concat([received, bytes])),
+    onEnd: () => (end = 'closed'),
+    onClose: () => (end = 'closed'),
+  })
+  await world.pass(1000)
+  const frames: (number | string)[] = []
+  for (let at = 0; at < received.length; at += 4 + received.readInt32BE(at)) {
+    frames.push(received.readInt32BE(at) === 0 ? 'empty' : received.readInt32BE(at + 4))
+  }
+  return [...frames, end]
+}
+
+async function administer(world: SaslWorld): Promise<LiveNode> {
+  return new LiveNode(
+    world.node,
+    world.client,
+    await world.connect(undefined, 9092),
+    simulatedTools(),
+  )
+}
+
+describe('before a login', () => {
+  test(
+    'Metadata, SaslAuthenticate and a second ApiVersions close the connection',
+    withSasl(async (world) => {
+      const versions = frameOf(apiVersionsApi, 0, apiVersionsRequest())
+      expect(await sendRaw(world, frameOf(metadataApi, 4, noTopics))).toEqual(['closed'])
+      expect(
+        await sendRaw(world, frameOf(saslAuthenticateApi, 1, saslAuthenticateRequest())),
+      ).toEqual(['closed'])
+      expect(await sendRaw(world, versions)).toEqual([18, 'open'])
+      expect((await sendRaw(world, versions, versions)).at(-1)).toBe('closed')
+      expect(world.logged.join()).toContain('Metadata came before a login')
+    }),
+  )
+
+  test(
+    'an unknown mechanism gets the list of enabled ones, and is closed',
+    withSasl(async (world) => {
+      const connection = await world.connect()
+      expect(await handshake(connection, 'GSSAPI')).toMatchObject({
+        errorCode: ErrorCode.UNSUPPORTED_SASL_MECHANISM,
+        mechanisms: ['PLAIN', SCRAM, 'SCRAM-SHA-512'],
+      })
+      await expect(handshake(connection, 'PLAIN')).rejects.toMatchObject({
+        code: 'CLIENT_DISCONNECTED',
+      })
+    }),
+  )
+
+  test(
+    'another API within the exchange gets ILLEGAL_SASL_STATE, and is closed',
+    withSasl(async (world) => {
+      const connection = await world.connect()
+      await handshake(connection, 'PLAIN')
+      expect((await connection.send(fetchApi, 12, fetchRequest())).errorCode).toBe(
+        ErrorCode.ILLEGAL_SASL_STATE,
+      )
+      await expect(authenticate(connection, ALICE)).rejects.toMatchObject({
+        code: 'CLIENT_DISCONNECTED',
+      })
+    }),
+  )
+
+  test(
+    'the size of a frame over sasl.server.max.receive.size closes; afterwards it is taken',
+    withSasl(async (world) => {
+      expect(await sendRaw(world, Uint8Array.of(0, 8, 0, 0))).toEqual(['open'])
+      expect(await sendRaw(world, Uint8Array.of(0, 8, 0, 1))).toEqual(['closed'])
+      const large = await authenticate(
+        await world.connect(world.login('PLAIN')),
+        'x'.repeat(600_000),
+      )
+      expect(large.errorCode).toBe(ErrorCode.ILLEGAL_SASL_STATE)
+    }),
+  )
+
+  test(
+    'a connection has 30 seconds',
+    withSasl(async (world) => {
+      const [silent, loggedIn] = [await world.connect(), await world.connect(world.login('PLAIN'))]
+      await world.pass(30_100)
+      expect([silent.isOpen, loggedIn.isOpen]).toEqual([false, true])
+    }),
+  )
+})
+
+describe('a login', () => {
+  test(
+    'succeeds with each enabled mechanism',
+    withSasl(async (world) => {
+      for (const mechanism of ['PLAIN', SCRAM, 'SCRAM-SHA-512'] as const) {
+        expect(await isServed(await world.connect(world.login(mechanism)))).toBe(true)
+      }
+    }),
+  )
+
+  test(
+    'lets requests behind it through only where it succeeds, also with bare tokens',
+    withSasl(async (world) => {
+      const send = (version: number, token: string) =>
+        sendRaw(
+          world,
+          frameOf(saslHandshakeApi, version, saslHandshakeRequest({ mechanism: 'PLAIN' })),
+          version === 0
+            ? Uint8Array.of(0, 0, 0, token.length, ...Buffer.from(token))
+            : frameOf(
+                saslAuthenticateApi,
+                1,
+                saslAuthenticateRequest({ authBytes: Buffer.from(token) }),
+              ),
+          frameOf(metadataApi, 4, noTopics),
+        )
+      expect(await send(1, ALICE)).toEqual([17, 36, 3, 'open'])
+      // Closing with unread bytes resets the connection, which may take the refusal with it.
+      expect((await send(1, `${ALICE}x`)).join()).toMatch(/^17,(36,)?closed$/)
+      expect(await send(0, ALICE)).toEqual([17, 'empty', 3, 'open'])
+      expect(await send(0, `${ALICE}x`)).toEqual([17, 'closed'])
+    }),
+  )
+
+  test(
+    'with a delegation token has the rights of a token, until that expires',
+    withSasl(
+      async (world) => {
+        const create = async (login: SaslLogin) =>
+          (await world.connect(login)).send(
+            createDelegationTokenApi,
+            2,
+            createDelegationTokenRequest(),
+          )
+        const { tokenId, hmac } = await create(world.login('PLAIN'))
+        const password = Buffer.from(hmac).toString('base64')
+        const login = world.login(SCRAM, tokenId, password, 'tokenauth=true')
+        expect(await create(login)).toMatchObject({
+          errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
+          principalName: 'alice',
+        })
+        await expectRefused(world, world.login(SCRAM, tokenId, password), SCRAM_WORDS)
+        await expectRefused(
+          world,
+          world.login(SCRAM, tokenId, 'wrong', 'tokenauth=true'),
+          SCRAM_WORDS,
+        )
+        await expectRefused(
+          world,
+          world.login(SCRAM, 'unknown', password, 'tokenauth=true'),
+          SCRAM_WORDS,
+        )
+        const connection = await world.connect(login)
+        await world.pass(10_000)
+        expect(await isServed(connection)).toBe(false)
+        await expectRefused(world, login, SCRAM_WORDS)
+      },
+      ['delegation.token.expiry.time.ms=10000'],
+    ),
+  )
+
+  test(
+    'goes by sasl.enabled.mechanisms and sasl.jaas.config as they were last altered',
+    withSasl(async (world) => {
+      const node = await administer(world)
+      const set = (key: string, value: string) =>
+        node.configure(BROKER, '1', `${LISTENER}.${key}`, value)
+      const jaas = 'oauthbearer.sasl.jaas.config'
+      const login = world.login('OAUTHBEARER', '', '', 'unsecuredLoginStringClaim_sub=carol')
+      await expect(
+        set(jaas, 'com.sun.security.auth.module.JndiLoginModule required;'),
+      ).rejects.toThrow('not built in')
+      await set('sasl.enabled.mechanisms', 'OAUTHBEARER')
+      await expect(world.connect(login)).rejects.toThrow('the listener offers PLAIN')
+      expect(world.logged.join()).toContain('SASL keeps its former settings')
+      await set(jaas, `${loginModules.OAUTHBEARER} required unsecuredLoginStringClaim_sub=node;`)
+      expect(await isServed(await world.connect(login))).toBe(true)
+      expect(world.logged.join()).toContain('any client can be any user')
+      const expired = 'unsecuredLoginStringClaim_sub=carol unsecuredLoginLifetimeSeconds="-1"'
+      await expectRefused(
+        world,
+        world.login('OAUTHBEARER', '', '', expired),
+        '{"status":"invalid_token"}',
+      )
+    }),
+  )
+})
+
+describe('a failed login is answered late, and in the same words', () => {
+  test.for([
+    ['a wrong password', `${ALICE}x`],
+    ['an unknown user', '\0__proto__\0alice-secret'],
+    ['an empty user', '\0\0alice-secret'],
+    ['an empty password', '\0carol\0'],
+    ['no NULs', 'alice alice-secret'],
+    ["another user's authorization id (CVE-2017-12610)", `bob${ALICE}`],
+  ] as const)('PLAIN with %s', ([, message]) =>
+    withSasl(async (world) => {
+      await expectRefused(
+        world,
+        altered(world.login('PLAIN'), () => message),
+        PLAIN_WORDS,
+      )
+      expect(world.logged.join()).not.toContain('-secret')
+    })(),
+  )
+
+  test.for([
+    ['a wrong proof', /,p=..../, ',p=AAAA', 'wrong password for alice'],
+    ['an unknown user', /n=alice/, 'n=carol', 'unknown user'],
+    ['an empty user', /n=alice/, 'n=', 'malformed first'],
+    ["another user's authorization id (CVE-2017-12610)", /^n,,/, 'n,a=bob,', 'malformed first'],
+    ['a changed nonce (CVE-2024-56128)', /biws,r=/, '$&x', 'the nonce is not'],
+    ['a repeated nonce', /biws,r=(.{36})/, '$&$1', 'librdkafka before 2.6.1'],
+    ['a short proof', /,p=..../, ',p=', 'malformed final'],
+    ['a mandatory extension', /^n,,/, '$&m=x,', 'malformed first'],
+    ['channel binding', /^n,,/, 'p=tls-unique,,', 'malformed first'],
+    ['a bad escape', /n=alice/, '$&=2X', 'malformed first'],
+  ] as const)('SCRAM with %s', ([, part, replacement, reason]) =>
+    withSasl(async (world) => {
+      await expectRefused(
+        world,
+        altered(world.login(SCRAM), (text) => text.replace(part, replacement)),
+        SCRAM_WORDS,
+      )
+      expect(world.logged.join()).toContain(reason)
+    })(),
+  )
+
+  test(
+    'SCRAM with a replayed exchange',
+    withSasl(async (world) => {
+      const heard: string[] = []
+      await world.connect(altered(world.login(SCRAM), (text) => heard[heard.push(text) - 1]!))
+      const connection = await world.connect()
+      await handshake(connection, SCRAM)
+      await authenticate(connection, heard[0]!)
+      expect((await authenticate(connection, heard[1]!)).errorMessage).toBe(SCRAM_WORDS)
+    }),
+  )
+})
+
 test(
-  'a user is served after a login with any enabled mechanism, and not without one',
+  'an unknown SCRAM user gets a steady salt of its own, like a known one',
   withSasl(async (world) => {
-    for (const mechanism of MECHANISMS) {
-      expect(await isServed(await world.connect(world.login(mechanism)))).toBe(true)
+    const saltOf = async (name: string): Promise<string> => {
+      const connection = await world.connect()
+      await handshake(connection, SCRAM)
+      const { authBytes } = await authenticate(connection, `n,,n=${name},r=abc`)
+      return Buffer.from(authBytes).toString().split(',s=')[1]!
     }
-    expect(await isServed(await world.connect())).toBe(false)
-    expect(world.logged.join()).toContain('Metadata came before a login')
+    const unknown = await saltOf('carol')
+    expect(await saltOf('carol')).toBe(unknown)
+    expect(await saltOf('dave')).not.toBe(unknown)
+    expect(await saltOf('alice')).toHaveLength(unknown.length)
+  }),
+)
+
+describe('a session with an end', () => {
+  const limited = ['connections.max.reauth.ms=10000']
+  async function begin(world: SaslWorld): Promise<ClientConnection> {
+    const connection = await world.connect()
+    await handshake(connection, 'PLAIN')
+    expect((await authenticate(connection, ALICE)).sessionLifetimeMs).toBe(10_000)
+    return connection
+  }
+
+  test(
+    'is closed by the first request after it',
+    withSasl(async (world) => {
+      const connection = await begin(world)
+      expect(await isServed(connection)).toBe(true)
+      await world.pass(10_001)
+      expect(await isServed(connection)).toBe(false)
+    }, limited),
+  )
+
+  test.for([
+    ['user', 'PLAIN', '\0bob\0bob-secret'],
+    ['mechanism', SCRAM, 'n,,n=alice,r=abc'],
+  ] as const)('is not renewed by another %s', ([, mechanism, token]) =>
+    withSasl(async (world) => {
+      const connection = await begin(world)
+      await handshake(connection, mechanism)
+      expect((await authenticate(connection, token)).errorCode).toBe(
+        ErrorCode.SASL_AUTHENTICATION_FAILED,
+      )
+      expect(await isServed(connection)).toBe(false)
+    }, limited)(),
+  )
+
+  test(
+    'is renewed by the client, also behind a request that outlasts it',
+    withSasl(async (world) => {
+      const { name: topic } = await (await administer(world)).createTopic({})
+      const connection = await world.connect(world.login(SCRAM))
+      const topics = [fetchRequestTopic({ topic, partitions: [fetchRequestTopicPartition()] })]
+      const fetched = connection.send(
+        fetchApi,
+        12,
+        fetchRequest({ topics, minBytes: 1, maxWaitMs: 50_000 }),
+      )
+      await world.pass(9000)
+      expect(connection.inFlight).toBe(1)
+      const served: Promise<boolean>[] = []
+      for (let second = 0; second < 80; second++) {
+        served.push(isServed(connection))
+        await world.pass(1000)
+      }
+      expect((await fetched).responses).toHaveLength(1)
+      expect(await Promise.all(served)).not.toContain(false)
+    }, limited),
+  )
+})
+
+test(
+  'admin, producer and consumer fail at once with a wrong password',
+  withSasl(async (world) => {
+    const options = world.options(world.login(SCRAM, 'alice', 'wrong'))
+    const consumer = new Consumer({ ...options, tools: simulatedTools(), groupId: 'readers' })
+    const fromMs = world.simulation.nowMs
+    const attempts: (() => Promise<unknown>)[] = [
+      () => new Admin(options).describeCluster(),
+      () =>
+        new Producer({ ...options, tools: simulatedTools() }).send({
+          topic: 'orders',
+          value: Buffer.from('x'),
+        }),
+      () => {
+        consumer.subscribe(['orders'])
+        return consumer.poll(60_000)
+      },
+    ]
+    for (const attempt of attempts) {
+      expect(await attempt().catch(({ code }: ClientError) => code)).toBe(
+        'CLIENT_AUTHENTICATION_FAILED',
+      )
+    }
+    expect(world.simulation.nowMs - fromMs).toBeLessThan(2000)
+    await expect(world.connect(world.login(SCRAM), 9092)).rejects.toThrow(
+      'the listener has no SASL',
+    )
+  }),
+)
+
+test(
+  'nodes with SCRAM everywhere form a cluster, and start again with a password that was set since',
+  inCluster(async (cluster) => {
+    const { doors } = cluster.simulation.host('client')
+    const jaas = (password: string) =>
+      `${loginModules[SCRAM]} required username=node password=${password};`
+    const start = (name: string, password: string) =>
+      cluster.start(
+        name,
+        [
+          STATIC_VOTERS,
+          ...(name.startsWith('b')
+            ? [
+                `listeners=PLAINTEXT://${name}:9092,INNER://${name}:9094`,
+                'inter.broker.listener.name=INNER',
+              ]
+            : []),
+          'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,INNER:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
+          `sasl.enabled.mechanisms=${SCRAM},PLAIN`,
+          `sasl.mechanism.controller.protocol=${SCRAM}`,
+          `sasl.mechanism.inter.broker.protocol=${SCRAM}`,
+          'connections.max.reauth.ms=5000',
+          ...['controller', 'inner'].flatMap((listener) => [
+            `listener.name.${listener}.scram-sha-256.sasl.jaas.config=${jaas(password)}`,
+            `listener.name.${listener}.plain.sasl.jaas.config=${loginModules.PLAIN} required username=node password=wrong user_node=right;`,
+          ]),
+        ].join('\n'),
+      )
+    const names = [...CONTROLLERS, 'b4', 'b5']
+    const refusals = () =>
+      cluster.logged.filter((line) => line.includes('authentication with another node'))
+    cluster.scramUsers.push(
+      scramUser({ name: 'node', mechanism: scramMechanisms[0]!, password: 'first' }, doors.random),
+    )
+    await Promise.all(names.map((name) => start(name, 'first')))
+    const options = { ...doors, bootstrap: [{ host: 'b4', port: 9092 }], clientId: 'test' }
+    expect(await cluster.create('b4', 'orders', 2)).toBe(ErrorCode.NONE)
+    await cluster.pass(12_000)
+    const replicated = new Producer({ ...options, tools: simulatedTools() }).send({
+      topic: 'orders',
+      value: Buffer.from('x'),
+    })
+    expect(await cluster.timeOf(replicated)).toBeLessThan(1000)
+    expect(refusals()).toEqual([])
+
+    await new Admin(options).alterScramCredentials([
+      { user: 'node', mechanism: SCRAM, password: 'second' },
+    ])
+    for (const name of names) cluster.simulation.host(name).kill('process')
+    await Promise.all(names.map((name) => start(name, 'second')))
+    await cluster.pass(5000)
+    cluster.logged.length = 0
+
+    // With PLAIN their password is wrong: the follower says so, once.
+    const configs = [
+      incrementalAlterConfigsRequestResourceConfig({
+        name: 'sasl.mechanism.inter.broker.protocol',
+        value: 'PLAIN',
+      }),
+    ]
+    for (const resourceName of ['4', '5']) {
+      const resources = [
+        incrementalAlterConfigsRequestResource({ resourceType: BROKER, resourceName, configs }),
+      ]
+      await cluster.ask(
+        `b${resourceName}`,
+        incrementalAlterConfigsApi,
+        incrementalAlterConfigsRequest({ resources }),
+      )
+    }
+    await cluster.pass(20_000)
+    expect(refusals()).toHaveLength(1)
   }),
 )

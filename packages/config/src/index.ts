@@ -60,4 +60,10 @@ export { isJavaPattern } from './values/java-pattern.ts'
 export { javaInteger, javaSplit, javaTrim } from './values/java-text.ts'
 export { parseValue } from './values/parse-value.ts'
 export { listenerProperties } from './layers/listener-properties.ts'
-export { JAAS_FILE_KEY, readSaslConfig, type SaslConfig, usesSasl } from './static/read-sasl.ts'
+export {
+  checkSasl,
+  JAAS_FILE_KEY,
+  readSaslConfig,
+  type SaslConfig,
+  usesSasl,
+} from './static/read-sasl.ts'

@@ -56,10 +56,7 @@ test('what a container platform injects is an unknown key with one warning each,
   expect(listeners.map(({ name }) => name)).toEqual(['MY_LISTENER', 'CONTROLLER'])
   expect(rack).toBe('a=b c\nd')
   expect(given.get('metric.reporters')).toBe('')
-  expect(unusedKeys).toEqual([
-    'listener.name.my_listener.sasl.enabled.mechanisms',
-    'metric.reporters',
-  ])
+  expect(unusedKeys).toEqual(['metric.reporters'])
 })
 
 test('a variable without a value, and the bare prefix, say nothing', () => {

@@ -62,7 +62,14 @@ test('broker keys behind topic configs that do nothing yet count as unused', () 
 
 const packages: string = fileURLToPath(new URL('../../', import.meta.url))
 /** Whatever a node is made of may ask for a config. */
-const readers: readonly string[] = ['config', 'metadata', 'replica', 'coordinator', 'broker']
+const readers: readonly string[] = [
+  'security',
+  'config',
+  'metadata',
+  'replica',
+  'coordinator',
+  'broker',
+]
 
 function sources(isWanted: (path: string) => boolean = () => true): string[] {
   return readers.flatMap((name) =>

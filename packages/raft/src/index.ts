@@ -42,6 +42,7 @@ export {
   writeQuorumState,
 } from './store/quorum-state.ts'
 export { RaftNode, type RaftNodeOptions, type SnapshotContent } from './driver/raft-node.ts'
+export { readCommitted } from './driver/log-replay.ts'
 export { checkOnlyVote } from './driver/own-vote.ts'
 export type { SnapshotRetention } from './driver/snapshot-store.ts'
 export {

@@ -36,6 +36,7 @@ export {
   readEnabledMechanisms,
   type SaslServerEnvironment,
 } from './sasl/read-listener.ts'
+export { ALLOWED_URLS_KEY, checkProviderUrls } from './sasl/oauth/provider.ts'
 export { readSaslLogin, saslLoginOf } from './sasl/read-login.ts'
 export type { SaslEnvironment } from './sasl/sasl-environment.ts'
 export type { SaslIdentity, SaslServer, SaslStep } from './sasl/sasl-server.ts'

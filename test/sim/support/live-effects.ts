@@ -386,6 +386,7 @@ const cleaner = 'packages/log/test/clean/cleaner-config.test.ts'
 const connections = 'test/e2e/connection-limits.test.ts'
 const directories = 'test/e2e/log-directories.test.ts'
 const logChecks = 'test/sim/log-checks.test.ts'
+const sasl = 'test/sim/sasl.test.ts'
 const elections = 'packages/metadata/test/controller/elections.test.ts'
 const followers = 'packages/replica/test/follower/followers.test.ts'
 
@@ -406,5 +407,9 @@ export const seenElsewhere: Readonly<Record<string, string>> = {
   'num.recovery.threads.per.data.dir': directories,
   'num.replica.fetchers': followers,
   'replica.alter.log.dirs.io.max.bytes.per.second': directories,
+  'sasl.enabled.mechanisms': sasl,
+  'sasl.jaas.config': sasl,
+  'sasl.login.refresh.window.factor': 'packages/security/test/oauth.test.ts',
+  'sasl.mechanism.inter.broker.protocol': sasl,
   'unclean.leader.election.enable': elections,
 }

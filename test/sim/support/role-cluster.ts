@@ -15,6 +15,7 @@ import {
   metadataApi,
   metadataRequest,
 } from '@samsa/protocol'
+import type { ScramUser } from '@samsa/security'
 import { Simulation } from '@samsa/testkit'
 import { remove } from '../cluster/cluster-node.ts'
 import { DATA, simulatedTools } from './simulated-node.ts'
@@ -42,6 +43,8 @@ export class RoleCluster {
   readonly simulation: Simulation = new Simulation({ seed: 1 })
   /** Messages of all nodes, each behind the name of its host. */
   readonly logged: string[] = []
+  /** What nodes are formatted with. */
+  readonly scramUsers: ScramUser[] = []
 
   /** Formats what is not formatted; resolves when the node serves. */
   async start(
@@ -71,7 +74,13 @@ export class RoleCluster {
       atLevel: () => logger,
     }
     const options = { config: loaded.value, doors: host.doors, tools: simulatedTools() }
-    await formatNode({ ...options, clusterId: CLUSTER_ID, ignoresFormatted: true, initialQuorum })
+    await formatNode({
+      ...options,
+      clusterId: CLUSTER_ID,
+      ignoresFormatted: true,
+      initialQuorum,
+      scramUsers: this.scramUsers,
+    })
     return startNode({ ...options, logger })
   }
 

@@ -8,6 +8,7 @@ import type { FetchSessionCache, LocalReplicaManager, RunningFollowers } from '@
 import type { NodeQuotas } from '../quotas/node-quotas.ts'
 import type { StandardAuthorizer } from '../security/acl/standard-authorizer.ts'
 import type { ListenerCertificates } from '../security/tls/listener-certificates.ts'
+import type { LoginTally } from '../security/sasl/login-tally.ts'
 import { ControllerTotals } from './controller-totals.ts'
 
 /** Where a node is between its start and its end, in this order. */
@@ -46,6 +47,8 @@ export class WatchedNode {
   /** Of brokers and controllers, each with its listeners. */
   readonly servers: Server[]
   certificates: readonly ListenerCertificates[]
+  /** One for each listener with SASL. */
+  readonly logins: LoginTally[]
   /** Undefined where nobody can ask for them. */
   requests: RequestMetrics | undefined
 
@@ -63,6 +66,7 @@ export class WatchedNode {
     this.serving = undefined
     this.servers = []
     this.certificates = []
+    this.logins = []
     this.requests = undefined
   }
 }

@@ -163,6 +163,7 @@ export class NodeAssembly implements RunningNode {
   async #start(ensureWanted: () => void): Promise<void> {
     const { config, doors } = this.#options
     await this.#security.open()
+    this.#watched.logins.push(...(this.#security.sasl?.tallies.values() ?? []))
     const logs = await this.#openWatched()
     ensureWanted()
     this.#watched.stage = 'reading metadata'
@@ -184,6 +185,7 @@ export class NodeAssembly implements RunningNode {
     this.#watched.stage = 'joining the quorum'
     await this.#joinQuorum(metadata)
     await certificates?.follow(metadata.reader)
+    this.#security.sasl?.joinedQuorum()
     ensureWanted()
     metadata.reader.subscribe(this.#config)
     metadata.reader.subscribe(parts.quotas)
@@ -428,6 +430,8 @@ export class NodeAssembly implements RunningNode {
     this.#metadata = metadata
     this.#watched.metadata = metadata
     if (this.#http !== undefined) metadata.reader.subscribe(this.#watched.totals)
+    const [image, directory] = [metadata.reader.image(), config.metadataLogDir]
+    await this.#security.sasl?.beforeQuorum({ doors, tools, image, log, directory })
     return metadata
   }
 }

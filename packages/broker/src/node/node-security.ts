@@ -1,4 +1,5 @@
 import { type Doors, LogThrottle, type NamedLoggers } from '@samsa/base'
+import { fetchHttps } from '@samsa/base/node'
 import { usesSasl } from '@samsa/config'
 import type { ClientSecurity } from '@samsa/security'
 import { readJaasFile } from '../security/sasl/jaas-file.ts'
@@ -16,6 +17,7 @@ export interface NodeSecurityOptions {
   readonly credentials: () => StoredCredentials
 }
 
+const TRUSTSTORE_BYTES_MAX = 16_777_216
 const LOG_INTERVAL_MS = 60_000
 
 /** TLS and SASL of a node: of its listeners, and of the connections that it opens to other nodes. */
@@ -73,7 +75,10 @@ export class NodeSecurity {
     const { config, credentials: stored, doors, loggers } = this.#options
     const jaasFile = await readJaasFile(config.startup, doors.disk)
     const logger = loggers.get('kafka.network')
-    this.#sasl = new NodeSasl({ ...doors, config, logger, jaasFile, stored })
+    const readFile = (path: string): Promise<Uint8Array> =>
+      doors.disk.readFile(path, TRUSTSTORE_BYTES_MAX)
+    const oauth = { fetchHttps, readFile }
+    this.#sasl = new NodeSasl({ ...doors, oauth, config, logger, jaasFile, stored })
   }
 
   #logFailure(listener: string, reason: string): void {

@@ -1,3 +1,4 @@
+import { NodeDisk } from '@samsa/base/node'
 import type { ConfigReport } from '@samsa/broker'
 import { CommandError } from '../command-error.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -57,14 +58,16 @@ file. Exit code 1 when no node would start with it.`,
 
   async run({ words, options, terminal }) {
     // The tables of keys come with the broker.
-    const [{ reportConfig }, { noStartText, toldKeys }] = await Promise.all([
+    const [{ checkJaasFile, reportConfig }, { noStartText, toldKeys }] = await Promise.all([
       import('@samsa/broker'),
       import('../config-of.ts'),
     ])
     const { path, text: propertiesText } = await propertiesFileOf(words.file)
     const { environment } = terminal
-    const report = reportConfig({ propertiesText, environment, overrides: options.override })
-    const checked = checkedOf(report, path)
+    const sources = { propertiesText, environment, overrides: options.override }
+    const report = reportConfig(sources)
+    const errors = [...report.errors, ...(await checkJaasFile(sources, new NodeDisk()))]
+    const checked = checkedOf({ ...report, errors }, path)
     await show(terminal, options.output, json, checked, (all) => valuesText(all, options.all))
     for (const { message } of report.warnings)
       terminal.tell(message.replace('server.properties', path))

@@ -100,8 +100,12 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'broker.rack': 'Place of the node, for spreading replicas and for reading from near ones.',
   'broker.session.timeout.ms':
     'A broker that the controller has not heard of for so long is fenced: others lead in its place.',
+  'connection.failed.authentication.delay.ms':
+    'Pause before a connection that failed to authenticate is closed.',
   'connections.max.idle.ms':
     'A connection that is silent for longer is closed; negative never closes one.',
+  'connections.max.reauth.ms':
+    'Time after which a SASL client has to authenticate again; 0 never asks.',
   'controlled.shutdown.enable': 'Whether a broker hands over its partitions before it stops.',
   'controller.listener.names': 'Listeners on which the metadata quorum is reached.',
   'controller.quorum.append.linger.ms':
@@ -268,6 +272,8 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'A connection to a listener with SASL is closed when it has not logged in within this time.',
   'samsa.lost.log.dirs':
     'The directory.id of log directories that are lost for good: partitions that had all they had there begin anew, empty, in others.',
+  'samsa.oauthbearer.allowed.urls':
+    'The only URLs of OAuth providers that the node calls. -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls in KAFKA_OPTS sets it too.',
   'samsa.open.files.max': 'Segment and index files that are open at a time.',
   'samsa.partition.append.queue.bytes.max':
     'Bytes that may wait to be appended to one partition before its producers are not read.',
@@ -281,6 +287,34 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'Memory for the newest records of partitions that are read at their end; 0 switches it off.',
   'samsa.tail.cache.idle.ms':
     'A partition that nobody has read at its end for so long is not cached.',
+  'sasl.enabled.mechanisms':
+    'Mechanisms of listeners with SASL: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER. The default, Kerberos, is refused there.',
+  'sasl.jaas.config':
+    "Users of PLAIN and the node's own login, as listener.name.LISTENER.MECHANISM.sasl.jaas.config.",
+  'sasl.login.connect.timeout.ms':
+    'With sasl.login.read.timeout.ms, how long a request to an OAuth provider may take; 5000 where not set.',
+  'sasl.login.read.timeout.ms': 'Added to sasl.login.connect.timeout.ms; 5000 where not set.',
+  'sasl.login.refresh.window.factor': "Share of a credential's life after which it is renewed.",
+  'sasl.mechanism.controller.protocol': 'SASL mechanism towards controllers.',
+  'sasl.mechanism.inter.broker.protocol': 'SASL mechanism between brokers.',
+  'sasl.oauthbearer.client.credentials.client.id': 'Client id for OAuth client credentials.',
+  'sasl.oauthbearer.client.credentials.client.secret': 'Secret for OAuth client credentials.',
+  'sasl.oauthbearer.clock.skew.seconds':
+    'How far the clocks of brokers and OAuth provider may differ.',
+  'sasl.oauthbearer.expected.audience': 'Audiences of which a token must name one.',
+  'sasl.oauthbearer.expected.issuer': 'Issuer that a token must name.',
+  'sasl.oauthbearer.jwks.endpoint.refresh.ms':
+    'How often the keys of the OAuth provider are read anew.',
+  'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms':
+    'Pause between two fetches of the keys of the OAuth provider.',
+  'sasl.oauthbearer.jwks.endpoint.url': 'Where the keys of the OAuth provider are.',
+  'sasl.oauthbearer.scope': 'Scope that tokens are asked for with.',
+  'sasl.oauthbearer.sub.claim.name': 'Claim of a token that holds its subject.',
+  'sasl.oauthbearer.token.endpoint.url': 'Where tokens are got.',
+  'sasl.server.callback.handler.class':
+    "Chooses between signed and unsecured OAuth tokens. Only Kafka's own classes are understood.",
+  'sasl.server.max.receive.size':
+    'Largest SASL message of a client that has not authenticated yet.',
   'security.inter.broker.protocol':
     'Security protocol between brokers where inter.broker.listener.name is not set.',
   'socket.listen.backlog.size': 'Connections that the system may hold before they are accepted.',

@@ -69,7 +69,9 @@ const mechanismKeys: readonly string[] = [
 export function listenerBaseName(name: string): string | undefined {
   const base = listenerOverride.exec(name)?.[1]
   if (base === undefined) return undefined
-  return mechanismKeys.find((key) => base.endsWith(key)) ?? base
+  return (
+    mechanismKeys.find((key) => base.endsWith(key)) ?? base.replace(/^oauthbearer\.(?=sasl\.)/, '')
+  )
 }
 
 /** The key of that name, dynamic ones and those of one listener included. */

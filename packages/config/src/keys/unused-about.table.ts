@@ -11,8 +11,6 @@ alter.log.dirs.replication.quota.window.size.seconds | Length of one of these sa
 background.threads | Threads for periodic work.
 client.quota.callback.class | Class that says which quota a client has.
 config.providers | Names of providers from which values of other keys are read.
-connection.failed.authentication.delay.ms | Pause before a connection that failed to authenticate is closed.
-connections.max.reauth.ms | Time after which a SASL client has to authenticate again; 0 never asks.
 consumer.assignment.interval.ms | Shortest time between two assignments of a consumer group.
 consumer.heartbeat.interval.ms | How often members of a consumer group send heartbeats.
 consumer.session.timeout.ms | A member of a consumer group that is not heard of for so long is removed.
@@ -133,8 +131,6 @@ replication.quota.window.num | Samples that the rate of replication is measured 
 replication.quota.window.size.seconds | Length of one of these samples.
 request.timeout.ms | How long a request that a broker sends may take.
 sasl.client.callback.handler.class | Class that answers for the client in SASL.
-sasl.enabled.mechanisms | SASL mechanisms that clients may use.
-sasl.jaas.config | Login of SASL in the format of JAAS files, for one listener and mechanism.
 sasl.kerberos.kinit.cmd | Path of the kinit command.
 sasl.kerberos.min.time.before.relogin | Shortest time between two attempts to renew a Kerberos ticket.
 sasl.kerberos.principal.to.local.rules | Rules that make short names out of Kerberos principals.
@@ -143,16 +139,11 @@ sasl.kerberos.ticket.renew.jitter | Random share that is added to the time of re
 sasl.kerberos.ticket.renew.window.factor | Share of a ticket's life after which it is renewed.
 sasl.login.callback.handler.class | Class that gives credentials to a login.
 sasl.login.class | Class that logs in.
-sasl.login.connect.timeout.ms | How long connecting to an OAuth provider may take.
-sasl.login.read.timeout.ms | How long an OAuth provider may take to answer.
 sasl.login.refresh.buffer.seconds | How long before it expires a credential is renewed at the latest.
 sasl.login.refresh.min.period.seconds | Shortest time between two renewals of a credential.
-sasl.login.refresh.window.factor | Share of a credential's life after which it is renewed.
 sasl.login.refresh.window.jitter | Random share that is added to the time of renewal.
 sasl.login.retry.backoff.max.ms | Longest pause after a failed request to an OAuth provider.
 sasl.login.retry.backoff.ms | First pause after a failed request to an OAuth provider.
-sasl.mechanism.controller.protocol | SASL mechanism towards controllers.
-sasl.mechanism.inter.broker.protocol | SASL mechanism between brokers.
 sasl.oauthbearer.assertion.algorithm | How the JWT of an OAuth assertion is signed.
 sasl.oauthbearer.assertion.claim.aud | Audience that an OAuth assertion names.
 sasl.oauthbearer.assertion.claim.exp.seconds | How long an OAuth assertion is good for.
@@ -164,23 +155,10 @@ sasl.oauthbearer.assertion.file | File with a ready OAuth assertion.
 sasl.oauthbearer.assertion.private.key.file | File with the key that OAuth assertions are signed with.
 sasl.oauthbearer.assertion.private.key.passphrase | Passphrase of that key.
 sasl.oauthbearer.assertion.template.file | File with claims that go into every OAuth assertion.
-sasl.oauthbearer.client.credentials.client.id | Client id for OAuth client credentials.
-sasl.oauthbearer.client.credentials.client.secret | Secret for OAuth client credentials.
-sasl.oauthbearer.clock.skew.seconds | How far the clocks of brokers and OAuth provider may differ.
-sasl.oauthbearer.expected.audience | Audiences of which a token must name one.
-sasl.oauthbearer.expected.issuer | Issuer that a token must name.
-sasl.oauthbearer.jwks.endpoint.refresh.ms | How often the keys of the OAuth provider are read anew.
-sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms | Longest pause after a failed attempt to read them.
 sasl.oauthbearer.jwks.endpoint.retry.backoff.ms | First pause after a failed attempt to read them.
-sasl.oauthbearer.jwks.endpoint.url | Where the keys of the OAuth provider are.
 sasl.oauthbearer.jwt.retriever.class | Class that gets tokens.
 sasl.oauthbearer.jwt.validator.class | Class that checks tokens.
-sasl.oauthbearer.scope | Scope that tokens are asked for with.
 sasl.oauthbearer.scope.claim.name | Claim of a token that holds its scope.
-sasl.oauthbearer.sub.claim.name | Claim of a token that holds its subject.
-sasl.oauthbearer.token.endpoint.url | Where tokens are got.
-sasl.server.callback.handler.class | Class that checks for the server in SASL, for one listener and mechanism.
-sasl.server.max.receive.size | Largest SASL message of a client that has not authenticated yet.
 security.providers | Classes that register security providers of Java.
 server.max.startup.time.ms | How long a start may take before it is given up.
 share.assignment.interval.ms | Shortest time between two assignments of a share group.

@@ -1,3 +1,9 @@
+import {
+  checkLoginModule,
+  mechanismNamed,
+  parseJaasValue,
+  SecurityConfigError,
+} from '@samsa/security'
 import { dynamicOnlyKeys, findBrokerKey, listenerBaseName, staticKeys } from '../keys/key-tables.ts'
 import { invalidValue } from '../values/config-value.ts'
 import { parseAddressCounts } from '../values/address-counts.ts'
@@ -45,12 +51,28 @@ function refusal(names: readonly string[], why: string): string | undefined {
   return names.length === 0 ? undefined : `${why}: [${names.join(', ')}]`
 }
 
+/** Other login modules have let clients run code in Apache Kafka (CVE-2025-27819). */
+function saslComplaint(key: string, name: string, text: string): string | undefined {
+  try {
+    // Without a listener's prefix it is never read.
+    if (key === 'sasl.jaas.config' && name !== key) checkLoginModule(parseJaasValue(text, name))
+    if (key === 'sasl.enabled.mechanisms' || key === 'sasl.mechanism.inter.broker.protocol') {
+      for (const mechanism of text.split(',')) mechanismNamed(mechanism, name)
+    }
+    return undefined
+  } catch (error) {
+    if (error instanceof SecurityConfigError) return error.message
+    throw error
+  }
+}
+
 function valueComplaint([name, text]: readonly [string, string]): string | undefined {
   const key = findBrokerKey(name)
   if (key === undefined) return undefined
   const result = parseValue(key, text)
   if (!result.ok) return result.failure
-  if (key.type !== 'class' || text === key.defaultText) return undefined
+  if (text === key.defaultText) return undefined
+  if (key.type !== 'class') return saslComplaint(key.name, name, text)
   // Kafka looks for the class. Here none is ever loaded by its name: there are its own, and no others.
   return invalidValue({ ...key, name }, text, `Class ${text} could not be found.`)
 }

@@ -5,7 +5,6 @@ const notProperties: ReadonlySet<string> = new Set([
   'KAFKA_BOOTSTRAP_SERVERS',
   'KAFKA_HEAP_OPTS',
   'KAFKA_LOG4J_OPTS',
-  'KAFKA_OPTS',
   'KAFKA_JMX_OPTS',
   'KAFKA_JVM_PERFORMANCE_OPTS',
   'KAFKA_GC_LOG_OPTS',
@@ -35,6 +34,21 @@ export interface EnvironmentValue {
   readonly value: string
 }
 
+/** Java's system properties that secure a broker, and the keys that stand for them. */
+const systemProperties: ReadonlyMap<string, string> = new Map([
+  ['java.security.auth.login.config', 'samsa.jaas.file'],
+  ['org.apache.kafka.sasl.oauthbearer.allowed.urls', 'samsa.oauthbearer.allowed.urls'],
+])
+
+function readJavaOptions(variable: string, options: string): EnvironmentValue[] {
+  return [...options.matchAll(/-D([\w.]+)==?["']?([^\s"']+)/g)].flatMap(
+    ([, property = '', value = '']) => {
+      const key = systemProperties.get(property)
+      return key === undefined ? [] : [{ variable, key, value }]
+    },
+  )
+}
+
 /**
  * What the environment sets, as Kafka's container images read it. Much that begins with `KAFKA_` was
  * put there by a platform and means nothing: it comes out as a key that nobody knows.
@@ -47,6 +61,7 @@ export function readEnvironment(
     .flatMap((variable) => {
       const value = environment[variable]
       if (value === undefined || !variable.startsWith(PREFIX)) return []
+      if (variable === 'KAFKA_OPTS') return readJavaOptions(variable, value)
       if (variable === PREFIX || notProperties.has(variable)) return []
       return [{ variable, key: keyOfVariable(variable), value }]
     })

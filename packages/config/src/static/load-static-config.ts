@@ -75,6 +75,11 @@ export function loadStaticConfig(
   if (!listening.ok) return failure([...listening.failure, ...crossed])
 
   const config = build(gathered.values, read, listening.value)
-  const errors = [...crossed, ...checkNode(config), ...checkSasl(config), ...checkAuthorizer(config)]
+  const errors = [
+    ...crossed,
+    ...checkNode(config),
+    ...checkSasl(config),
+    ...checkAuthorizer(config),
+  ]
   return errors.length > 0 ? failure(errors) : success(config)
 }

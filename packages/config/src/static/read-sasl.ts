@@ -1,4 +1,6 @@
 import {
+  ALLOWED_URLS_KEY,
+  checkProviderUrls,
   type EnabledMechanism,
   type JaasFile,
   type MechanismConfig,
@@ -70,15 +72,23 @@ export function readSaslConfig(
       readMechanismConfig(mechanism, mechanismProperties(properties, mechanism), sectionOf(name)),
     )
   }
+  const allowed = config.parsed.get(ALLOWED_URLS_KEY)?.list ?? []
+  for (const name of new Set([...listeners.keys(), ...logins.keys()])) {
+    checkProviderUrls(mechanismProperties(listenerProperties(layers, name), 'OAUTHBEARER'), allowed)
+  }
   return { listeners, logins }
 }
 
 /** Where a JAAS file is named, the check waits until that has been read. */
-export function checkSasl(config: StaticConfig): ConfigError[] {
+export function checkSasl(config: StaticConfig, file?: JaasFile): ConfigError[] {
   const { given } = config
-  if (given.get(JAAS_FILE_KEY)) return []
+  if (file === undefined && given.get(JAAS_FILE_KEY)) return []
   try {
-    readSaslConfig(config, { given, perBroker: new Map(), clusterDefault: new Map() }, new Map())
+    readSaslConfig(
+      config,
+      { given, perBroker: new Map(), clusterDefault: new Map() },
+      file ?? new Map(),
+    )
     return []
   } catch (error) {
     if (!(error instanceof SecurityConfigError)) throw error

@@ -27,9 +27,12 @@ function missingKeys(given: ReadonlyMap<string, GivenValue>): ConfigError[] {
     })
 }
 
-/** Of what may be said of one listener, only its connections are counted here. */
+/** Of what may be said of one listener, only its security and its connections count here. */
 function isHeeded(name: string): boolean {
   const base = listenerBaseName(name)
+  // As in Kafka, a JAAS value counts only with the prefix of a mechanism.
+  if (/^(listener\.name\.[^.]*\.)?sasl\.jaas\.config$/.test(name)) return false
+  if (base?.startsWith('sasl.') === true || base === 'connections.max.reauth.ms') return true
   return base === undefined || connectionKeys.includes(base)
 }
 

@@ -176,7 +176,8 @@ class SaslAuthenticator implements Authenticator {
     if (request.kind === 'authenticate')
       return this.#evaluate({ exchange, slot, asked }, request.token)
     const refusal = asked.api.refusal(ErrorCode.ILLEGAL_SASL_STATE, asked.version)
-    this.#fail(`${asked.api.name} came during a login`, slot, responseTo(asked, refusal))
+    const reason = exchange.server.pendingFailure?.() ?? `${asked.api.name} came during a login`
+    this.#fail(reason, slot, responseTo(asked, refusal))
   }
 
   #evaluate(round: Round, token: Uint8Array): void {

@@ -59,3 +59,7 @@ export function optionsBelow({ options }: JaasEntry, prefix: string): Map<string
   const below = [...options].filter(([name]) => name.startsWith(prefix))
   return new Map(below.map(([name, value]) => [name.slice(prefix.length), value]))
 }
+
+export function optionProperties({ key, options }: JaasEntry): SecurityProperties {
+  return { get: (name) => options.get(name), nameOf: (name) => `${name} in ${key}` }
+}

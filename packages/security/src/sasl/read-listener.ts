@@ -10,6 +10,8 @@ import {
   optionsBelow,
   readMechanismConfig,
 } from './mechanism-config.ts'
+import { oauthServer } from './oauth/oauth-server.ts'
+import { readValidator } from './oauth/read-validator.ts'
 import { plainServer } from './plain.ts'
 import type { SaslEnvironment } from './sasl-environment.ts'
 import type { SaslServer } from './sasl-server.ts'
@@ -50,8 +52,13 @@ export function readEnabledMechanisms(
 
 function servingOf(config: MechanismConfig): EnabledMechanism['serve'] {
   const { jaas, mechanism } = config
-  if (mechanism === 'OAUTHBEARER')
-    throw new SecurityConfigError(jaas.key, 'OAUTHBEARER is not built yet.')
+  if (mechanism === 'OAUTHBEARER') {
+    const createValidator = readValidator(config)
+    return (environment) => {
+      const validate = createValidator(environment, environment.logger)
+      return () => oauthServer(validate)
+    }
+  }
   const scram = scramMechanisms.find(({ name }) => name === mechanism)
   if (scram !== undefined)
     return ({ accounts, random }) =>

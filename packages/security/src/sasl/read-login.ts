@@ -3,6 +3,7 @@ import { SecurityConfigError } from '../security-config-error.ts'
 import type { SecurityProperties } from '../security-properties.ts'
 import { loginModules, mechanismNamed } from './kafka-classes.ts'
 import { type MechanismConfig, readMechanismConfig } from './mechanism-config.ts'
+import { oauthLogin } from './oauth/oauth-login.ts'
 import { plainLogin } from './plain.ts'
 import type { SaslEnvironment } from './sasl-environment.ts'
 import { scramMechanisms } from './scram/scram-credential.ts'
@@ -21,8 +22,7 @@ export function readSaslLogin(
 /** Throws `SecurityConfigError`. */
 export function saslLoginOf(config: MechanismConfig, environment: SaslEnvironment): SaslLogin {
   const { jaas, mechanism } = config
-  if (mechanism === 'OAUTHBEARER')
-    throw new SecurityConfigError(jaas.key, 'OAUTHBEARER is not built yet.')
+  if (mechanism === 'OAUTHBEARER') return oauthLogin(config, environment)
   const [username, password] = [jaas.options.get('username'), jaas.options.get('password')]
   if (!username || !password) {
     const example = `${loginModules[mechanism]} required username="…" password="…";`

@@ -1,7 +1,12 @@
-import type { Clock, Random } from '@samsa/base'
+import type { Clock, FetchHttps, Random } from '@samsa/base'
 
 /** What the mechanisms need of the world. */
 export interface SaslEnvironment {
   readonly clock: Clock
   readonly random: Random
+  /** For OAUTHBEARER with a provider or a token file. */
+  readonly oauth?: {
+    readonly fetchHttps: FetchHttps
+    readonly readFile: (path: string) => Promise<Uint8Array>
+  }
 }

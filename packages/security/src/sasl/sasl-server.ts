@@ -17,6 +17,8 @@ export type SaslStep =
 export interface SaslServer {
   /** What the client reads whatever was wrong, where the mechanism has words of its own for that. */
   readonly failureText?: string
+  /** Why it is going to fail, where the last challenge was an error. Some clients ignore that and carry on. */
+  pendingFailure?(): string | undefined
   /** `message` is valid during the call only. Not called again after `complete` or `failed`. */
   evaluate(message: Uint8Array): SaslStep | Promise<SaslStep>
 }

@@ -2,6 +2,7 @@ import type { Section } from '../section.ts'
 import { authorizerSection } from './authorizer.ts'
 import { certificatesSection } from './certificates.ts'
 import { connectionsSection, requestQueueSection, softwareSection } from './connections.ts'
+import { loginsSection } from './logins.ts'
 import { controllerSection } from './controller.ts'
 import { fetchersSection, replicationInSection } from './fetchers.ts'
 import { groupsSection } from './groups.ts'
@@ -47,7 +48,7 @@ export const metricsSections: Readonly<Record<string, readonly Section[]>> = {
     waitingSection,
     fetchSessionsSection,
   ],
-  Connections: [connectionsSection, softwareSection, certificatesSection],
+  Connections: [connectionsSection, softwareSection, certificatesSection, loginsSection],
   Quotas: quotaSections,
   Replicas: [replicasSection, replicationInSection, fetchersSection, partitionsSection],
   Logs: [

@@ -16,6 +16,7 @@ import {
   type SaslServerEnvironment,
   SecurityConfigError,
 } from '@samsa/security'
+import { type EarlySources, readEarlyCredentials } from './early-credentials.ts'
 import { LoginTally } from './login-tally.ts'
 import { StoredAccounts, type StoredCredentials } from './stored-accounts.ts'
 
@@ -32,6 +33,9 @@ interface Mechanisms {
   readonly logins: ReadonlyMap<string, SaslLogin>
 }
 
+/** A login with credentials that may be out of date has to be repeated after this time. */
+const EARLY_SESSION_MS = 30_000
+
 /** SASL of a node: what its listeners offer, and how it logs in at others. Each login goes by the latest configs. */
 export class NodeSasl {
   /** By the names of the listeners with SASL. */
@@ -41,13 +45,19 @@ export class NodeSasl {
   readonly #dynamicValues: () => string
   #builtFrom: string
   #built: Mechanisms
+  /** Until a controller has joined its quorum. */
+  #early: StoredCredentials['scramCredentials'] | undefined
 
   /** Throws `SecurityConfigError`. */
   constructor(options: NodeSaslOptions) {
-    const { clock, config, logger, random, stored } = options
+    const { clock, config, logger, random } = options
     const tokenSecret = config.optionalText('delegation.token.secret.key')
     this.#options = options
-    this.#environment = { ...options, accounts: new StoredAccounts(stored, tokenSecret, random) }
+    this.#early = undefined
+    this.#environment = {
+      ...options,
+      accounts: new StoredAccounts(() => this.#credentials(), tokenSecret, random),
+    }
     this.#dynamicValues = config.live(() =>
       JSON.stringify([...config.layers.perBroker].filter(([key]) => /sasl\.|\.reauth\./.test(key))),
     )
@@ -84,6 +94,36 @@ export class NodeSasl {
       },
       begin: () => current().begin(),
     }
+  }
+
+  /** Before a controller listens. */
+  async beforeQuorum(sources: EarlySources): Promise<void> {
+    const {
+      config: { startup },
+      logger,
+    } = this.#options
+    const offered = startup.controllerListenerNames.flatMap((name) => [
+      ...(this.#built.offers.get(name)?.keys() ?? []),
+    ])
+    if (!offered.some((mechanism) => mechanism.startsWith('SCRAM'))) return
+    this.#early = await readEarlyCredentials(sources)
+    if (this.#early.size > 0) return
+    logger.log(
+      'warn',
+      'this controller knows no SCRAM user: where nodes log in with SCRAM, format each controller with --add-scram',
+    )
+  }
+
+  /** The image is up to date from now on. */
+  joinedQuorum(): void {
+    this.#early = undefined
+  }
+
+  #credentials(): StoredCredentials {
+    const { clock, stored } = this.#options
+    if (this.#early === undefined) return stored()
+    const trustedUntilMs = clock.wallMs() + EARLY_SESSION_MS
+    return { scramCredentials: this.#early, delegationTokens: new Map(), trustedUntilMs }
   }
 
   #current(): Mechanisms {

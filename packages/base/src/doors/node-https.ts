@@ -1,0 +1,70 @@
+import { lookup } from 'node:dns'
+import type { IncomingMessage } from 'node:http'
+import { BlockList, isIP, type LookupFunction } from 'node:net'
+import type { HttpsRequest, HttpsResponse } from './https.ts'
+import { NetError } from './net.ts'
+
+/** Clouds hand out a machine's own credentials at such addresses. */
+export function isLinkLocal(address: string): boolean {
+  const ranges = new BlockList()
+  ranges.addSubnet('169.254.0.0', 16, 'ipv4')
+  ranges.addSubnet('fe80::', 10, 'ipv6')
+  return ranges.check(address, isIP(address) === 6 ? 'ipv6' : 'ipv4')
+}
+
+const refusal = (host: string): NetError =>
+  new NetError('NET_PERMISSION', `${host} is a link-local address`)
+
+/** Checks the very addresses that are dialled: a second look-up might give others. */
+const checkedLookup: LookupFunction = (host, options, done) => {
+  lookup(host, options, (error, found, family) => {
+    if (error !== null) return done(error, found, family)
+    const addresses = typeof found === 'string' ? [found] : found.map(({ address }) => address)
+    done(addresses.some(isLinkLocal) ? refusal(host) : null, found, family)
+  })
+}
+
+/** The real `FetchHttps`. */
+export async function fetchHttps(request: HttpsRequest): Promise<HttpsResponse> {
+  const { body, headers, responseBytesMax, timeMsMax, tls } = request
+  const url = new URL(request.url)
+  if (isLinkLocal(url.hostname.replaceAll(/[[\]]/g, ''))) throw refusal(url.hostname)
+  const signal = AbortSignal.timeout(timeMsMax)
+  const outgoing = process.getBuiltinModule('node:https').request(url, {
+    method: body === undefined ? 'GET' : 'POST',
+    headers,
+    signal,
+    agent: false,
+    lookup: checkedLookup,
+    ca: tls.trusted?.slice(),
+    key: tls.identity?.key,
+    cert: tls.identity?.chain.join('\n'),
+    minVersion: tls.versions.includes('TLSv1.2') ? 'TLSv1.2' : 'TLSv1.3',
+    maxVersion: tls.versions.includes('TLSv1.3') ? 'TLSv1.3' : 'TLSv1.2',
+    ciphers: tls.cipherSuites.join(':') || undefined,
+  })
+  try {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      outgoing.on('response', resolve).on('error', reject).end(body)
+    })
+    return { status: response.statusCode ?? 0, text: await textOf(response, responseBytesMax) }
+  } catch (error) {
+    throw signal.aborted
+      ? new NetError('NET_TIMED_OUT', `no response within ${timeMsMax} ms`)
+      : error
+  } finally {
+    outgoing.destroy()
+  }
+}
+
+async function textOf(response: AsyncIterable<Buffer>, bytesMax: number): Promise<string> {
+  const chunks: Buffer[] = []
+  let sizeBytes = 0
+  for await (const chunk of response) {
+    sizeBytes += chunk.length
+    if (sizeBytes > bytesMax)
+      throw new NetError('NET_IO', `the response has more than ${bytesMax} bytes`)
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks).toString()
+}

@@ -1,0 +1,33 @@
+import type { SaslLogin } from '../../client-security.ts'
+import { SaslLoginError } from '../login-error.ts'
+import { type MechanismConfig, optionsBelow } from '../mechanism-config.ts'
+import type { SaslEnvironment } from '../sasl-environment.ts'
+import { SEPARATOR } from './oauth-server.ts'
+import { readTokenSource } from './token-sources.ts'
+
+/** The client's side of OAUTHBEARER (RFC 7628), with extensions (KIP-342). Throws `SecurityConfigError`. */
+export function oauthLogin(config: MechanismConfig, environment: SaslEnvironment): SaslLogin {
+  const nextToken = readTokenSource(config, environment)
+  const extensions = ['extension_', 'unsecuredLoginExtension_']
+    .flatMap((prefix) => [...optionsBelow(config.jaas, prefix)])
+    .map(([name, value]) => `${name}=${value}`)
+  const firstMessage = async (): Promise<Uint8Array> => {
+    const token = await nextToken()
+    // A file that was named by mistake must not travel to the broker.
+    if (!/^[\w-]+\.[\w-]+\.[\w-]*$/.test(token)) throw new SaslLoginError('the token is no JWT')
+    return Buffer.from(['n,,', `auth=Bearer ${token}`, ...extensions, SEPARATOR].join(SEPARATOR))
+  }
+  return {
+    mechanism: 'OAUTHBEARER',
+    begin() {
+      let round = 0
+      return {
+        respond(challenge) {
+          if (++round === 1) return firstMessage()
+          if (round > 2) return Promise.reject(new SaslLoginError('the broker refuses the token'))
+          return Promise.resolve(challenge.length === 0 ? undefined : Buffer.from(SEPARATOR))
+        },
+      }
+    },
+  }
+}

@@ -1,0 +1,42 @@
+import { failure } from '@samsa/base'
+import { failed, type SaslServer, type SaslStep } from '../sasl-server.ts'
+import { escapeName, textOf } from '../sasl-text.ts'
+import type { TokenResult } from './token-claims.ts'
+
+export type TokenValidator = (token: string) => TokenResult | Promise<TokenResult>
+
+/** Between the parts of a client's message; alone, it acknowledges an error. */
+export const SEPARATOR = '\u0001'
+const PARTS_MAX = 100
+const INVALID_TOKEN = '{"status":"invalid_token"}'
+
+/** One exchange of OAUTHBEARER (RFC 7628). A bad token gets a challenge first, and fails on its acknowledgement. */
+export function oauthServer(validate: TokenValidator): SaslServer {
+  let refusal: string | undefined
+  const stepOf = (result: TokenResult, actsAs: string | undefined): SaslStep => {
+    if (!result.ok) {
+      refusal = result.failure
+      return { kind: 'challenge', message: Buffer.from(INVALID_TOKEN) }
+    }
+    if (actsAs !== undefined && actsAs !== escapeName(result.value.name)) {
+      return stepOf(failure('the client asked to act as another user'), undefined)
+    }
+    return { kind: 'complete', message: new Uint8Array(), identity: result.value }
+  }
+  return {
+    failureText: INVALID_TOKEN,
+    pendingFailure: () => refusal,
+    evaluate(message) {
+      if (refusal !== undefined) return failed(refusal)
+      const [first = '', ...pairs] = textOf(message).split(SEPARATOR, PARTS_MAX)
+      const header = /^n,(?:a=([^,]+))?,$/.exec(first)
+      const auth = pairs.find((pair) => pair.startsWith('auth=')) ?? ''
+      const token = /^auth=bearer +([\w~+/.-]+=*)$/i.exec(auth)?.[1]
+      if (header === null || token === undefined) return failed('malformed message')
+      const result = validate(token)
+      return result instanceof Promise
+        ? result.then((known) => stepOf(known, header[1]))
+        : stepOf(result, header[1])
+    },
+  }
+}

@@ -1,0 +1,86 @@
+import type { HttpsRequest } from '@samsa/base'
+import { SecurityConfigError } from '../../security-config-error.ts'
+import type { SecurityProperties } from '../../security-properties.ts'
+import { readTlsSettings } from '../../tls/read-tls-settings.ts'
+import { SaslLoginError } from '../login-error.ts'
+import { type MechanismConfig, numberOf, optionProperties } from '../mechanism-config.ts'
+import type { SaslEnvironment } from '../sasl-environment.ts'
+import { type JsonObject, jsonObjectOf } from './jwt.ts'
+
+export const JWKS_URL_KEY = 'sasl.oauthbearer.jwks.endpoint.url'
+export const TOKEN_URL_KEY = 'sasl.oauthbearer.token.endpoint.url'
+export const ALLOWED_URLS_KEY = 'samsa.oauthbearer.allowed.urls'
+
+const RESPONSE_BYTES_MAX = 1_048_576
+/** For connecting, and again for the response. */
+const TIMEOUT_MS = 5000
+
+/** One request to an OAuth provider. Rejects with `SaslLoginError`. */
+export type AskProvider = (request: Pick<HttpsRequest, 'body' | 'headers'>) => Promise<JsonObject>
+
+function httpsUrlOf(properties: SecurityProperties, key: string): string {
+  const url = properties.get(key)?.trim() ?? ''
+  if (/^https:\/\/[^\s/@]+(\/\S*)?$/.test(url)) return url
+  throw new SecurityConfigError(
+    properties.nameOf(key),
+    'it has to be an https:// URL, without a user or password.',
+  )
+}
+
+/**
+ * Clients can alter a node's configs, and must not make it read files or call other servers that way
+ * (CVE-2025-27817). Throws `SecurityConfigError`.
+ */
+export function checkProviderUrls(
+  properties: SecurityProperties,
+  allowed: readonly string[],
+): void {
+  for (const key of [JWKS_URL_KEY, TOKEN_URL_KEY]) {
+    if (!properties.get(key) || allowed.includes(httpsUrlOf(properties, key))) continue
+    throw new SecurityConfigError(
+      properties.nameOf(key),
+      `the URL is not allowed; add it to ${ALLOWED_URLS_KEY}.`,
+    )
+  }
+}
+
+export function oauthAccess(
+  { oauth }: SaslEnvironment,
+  key: string,
+): NonNullable<SaslEnvironment['oauth']> {
+  if (oauth !== undefined) return oauth
+  throw new SecurityConfigError(key, 'this program reads no URLs; use another mechanism.')
+}
+
+/** The endpoint that `key` names. As in Kafka, its `ssl.*` settings are options of the login module. */
+export function providerAt(
+  key: string,
+  { jaas, properties }: MechanismConfig,
+  environment: SaslEnvironment,
+): AskProvider {
+  const url = httpsUrlOf(properties, key)
+  const { fetchHttps, readFile } = oauthAccess(environment, key)
+  const timeMsMax =
+    numberOf(properties, 'sasl.login.connect.timeout.ms', TIMEOUT_MS) +
+    numberOf(properties, 'sasl.login.read.timeout.ms', TIMEOUT_MS)
+  const name = url.replace(/\?.*/, '')
+  return async (request) => {
+    const nowMs = environment.clock.wallMs()
+    const { status, text } = await readTlsSettings(optionProperties(jaas), 'client', {
+      readFile,
+      nowMs,
+    })
+      .then((tls) =>
+        fetchHttps({ ...request, url, tls, timeMsMax, responseBytesMax: RESPONSE_BYTES_MAX }),
+      )
+      .catch((error: Error) => {
+        const reason = error.message || 'it cannot be reached'
+        throw new SaslLoginError(`${name}: ${reason}`, !(error instanceof SecurityConfigError))
+      })
+    if (status === 200) return jsonObjectOf(text)
+    throw new SaslLoginError(
+      `${name} answered with HTTP status ${status}`,
+      status >= 500 || status === 429,
+    )
+  }
+}

@@ -1,0 +1,89 @@
+import { failure, type Logger } from '@samsa/base'
+import { SecurityConfigError } from '../../security-config-error.ts'
+import {
+  type MechanismConfig,
+  numberOf,
+  optionProperties,
+  optionsBelow,
+} from '../mechanism-config.ts'
+import type { SaslEnvironment } from '../sasl-environment.ts'
+import { jwtPart } from './jwt.ts'
+import type { TokenValidator } from './oauth-server.ts'
+import { ProviderKeys } from './provider-keys.ts'
+import { JWKS_URL_KEY, providerAt } from './provider.ts'
+import { type ClaimRules, validateClaims } from './token-claims.ts'
+
+type CreateValidator = (environment: SaslEnvironment, logger: Pick<Logger, 'log'>) => TokenValidator
+
+const HANDLER_KEY = 'sasl.server.callback.handler.class'
+
+/** How a listener checks tokens. Unsecured ones have to be asked for. Throws `SecurityConfigError`. */
+export function readValidator(config: MechanismConfig): CreateValidator {
+  const { jaas, properties } = config
+  const handler = properties.get(HANDLER_KEY)
+  if (properties.get(JWKS_URL_KEY)) {
+    if (handler?.includes('Unsecured') !== true) return signedTokens(config)
+    throw new SecurityConfigError(
+      properties.nameOf(HANDLER_KEY),
+      `it takes unsigned tokens although ${JWKS_URL_KEY} is set; remove one of the two.`,
+    )
+  }
+  if (handler ? handler.includes('Unsecured') : optionsBelow(jaas, 'unsecured').size > 0)
+    return unsecuredTokens(config)
+  throw new SecurityConfigError(
+    properties.nameOf(JWKS_URL_KEY),
+    'OAUTHBEARER is enabled and has no keys to check tokens with; set it, or for tests give the login module unsecuredLoginStringClaim_sub="NAME".',
+  )
+}
+
+function rulesOf({ jaas, properties }: MechanismConfig): ClaimRules {
+  const text = (key: string): string | undefined => properties.get(key)?.trim() || undefined
+  return {
+    subjectClaim: text('sasl.oauthbearer.sub.claim.name') ?? 'sub',
+    skewMs: numberOf(properties, 'sasl.oauthbearer.clock.skew.seconds', 30) * 1000,
+    issuer: text('sasl.oauthbearer.expected.issuer'),
+    audiences: text('sasl.oauthbearer.expected.audience')?.split(/\s*,\s*/),
+    scopeClaim: jaas.options.get('unsecuredValidatorScopeClaimName') ?? 'scope',
+    requiredScopes: jaas.options.get('unsecuredValidatorRequiredScope')?.match(/\S+/g) ?? [],
+  }
+}
+
+function signedTokens(config: MechanismConfig): CreateValidator {
+  const { properties } = config
+  const given = rulesOf(config)
+  const rules = { ...given, audiences: given.audiences ?? [] }
+  const ageMsMax = numberOf(properties, 'sasl.oauthbearer.jwks.endpoint.refresh.ms', 3_600_000)
+  const pauseMs = numberOf(
+    properties,
+    'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms',
+    10_000,
+  )
+  return (environment, logger) => {
+    const { clock } = environment
+    const ask = providerAt(JWKS_URL_KEY, config, environment)
+    const keys = new ProviderKeys({ ask, clock, logger, ageMsMax, pauseMs })
+    return async (token) =>
+      (await keys.haveSigned(token))
+        ? validateClaims(jwtPart(token, 'claims'), rules, clock.wallMs())
+        : failure('no key of the provider has signed the token')
+  }
+}
+
+function unsecuredTokens(config: MechanismConfig): CreateValidator {
+  const { jaas } = config
+  const rules = {
+    ...rulesOf(config),
+    subjectClaim: jaas.options.get('unsecuredValidatorPrincipalClaimName') ?? 'sub',
+    skewMs: numberOf(optionProperties(jaas), 'unsecuredValidatorAllowableClockSkewMs', 0),
+  }
+  return ({ clock }, logger) => {
+    logger.log(
+      'warn',
+      `OAUTHBEARER takes unsigned tokens, so any client can be any user: outside tests, set ${config.properties.nameOf(JWKS_URL_KEY)}`,
+    )
+    return (token) =>
+      jwtPart(token, 'header').get('alg') === 'none' && token.endsWith('.')
+        ? validateClaims(jwtPart(token, 'claims'), rules, clock.wallMs())
+        : failure('the token is not an unsecured one')
+  }
+}

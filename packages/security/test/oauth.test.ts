@@ -1,0 +1,203 @@
+import { generateKeyPairSync } from 'node:crypto'
+import { once } from 'node:events'
+import type { RequestListener } from 'node:http'
+import { createServer } from 'node:https'
+import type { AddressInfo } from 'node:net'
+import { silentLogger } from '@samsa/base'
+import { fetchHttps, NodeClock, NodeRandom } from '@samsa/base/node'
+import { SignJWT } from 'jose/jwt/sign'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import {
+  clientProperties,
+  loginModules,
+  readMechanismConfig,
+  readSaslLogin,
+  type SecurityProperties,
+} from '../src/index.ts'
+import { createAuthority, issueCertificate } from '../src/issuing/index.ts'
+import { jwtPart, unsecuredJwt } from '../src/sasl/oauth/jwt.ts'
+import { oauthServer } from '../src/sasl/oauth/oauth-server.ts'
+import { readValidator } from '../src/sasl/oauth/read-validator.ts'
+
+let nowMs = Date.now()
+let url = ''
+let asked: (string | undefined)[] = []
+let serve: RequestListener
+
+const authority = createAuthority({ subject: { CN: 'authority' }, nowMs })
+const { key, chain } = issueCertificate(authority, {
+  subject: { CN: 'provider' },
+  hosts: ['localhost'],
+  nowMs,
+})
+const provider = createServer({ key, cert: chain[0] }, (request, response) => {
+  asked.push(request.headers.authorization)
+  serve(request, response)
+})
+const files = new Map([['/ca.pem', authority.chain[0]!]])
+const environment = {
+  clock: Object.assign(new NodeClock(), { wallMs: () => nowMs, monotonicMs: () => nowMs }),
+  random: new NodeRandom(),
+  oauth: { fetchHttps, readFile: (path: string) => Promise.resolve(Buffer.from(files.get(path)!)) },
+}
+const newPair = () => generateKeyPairSync('ec', { namedCurve: 'P-256' })
+const pairs = { old: newPair(), new: newPair() }
+
+function answer(status: number, body: object = {}): void {
+  serve = (_, response) =>
+    void response.writeHead(status, { location: url }).end(JSON.stringify(body))
+}
+
+function publish(kid: keyof typeof pairs): void {
+  answer(200, { keys: [{ ...pairs[kid].publicKey.export({ format: 'jwk' }), kid }] })
+}
+
+function sign(
+  claims: object = {},
+  signer: keyof typeof pairs = 'old',
+  kid: string = signer,
+): Promise<string> {
+  return new SignJWT({ sub: 'alice', aud: 'kafka', iss: 'us', exp: nowMs / 1000 + 100, ...claims })
+    .setProtectedHeader({ alg: 'ES256', kid })
+    .sign(pairs[signer].privateKey)
+}
+
+function propertiesWith(more: Record<string, string>): SecurityProperties {
+  const given = {
+    'sasl.mechanism': 'OAUTHBEARER',
+    'sasl.jaas.config': `${loginModules.OAUTHBEARER} required clientId=id clientSecret=secret ssl.truststore.type=PEM ssl.truststore.location="/ca.pem";`,
+    ...more,
+  }
+  return clientProperties(new Map(Object.entries(given)))
+}
+
+beforeAll(async () => {
+  await once(provider.listen(0, 'localhost'), 'listening')
+  url = `https://localhost:${(provider.address() as AddressInfo).port}/`
+})
+afterAll(() => void provider.close())
+beforeEach(() => {
+  asked = []
+  publish('old')
+})
+
+describe('a listener', () => {
+  /** What logs in with a token, and gives the user or the reason for the refusal. */
+  function listener(
+    audience = 'other, kafka',
+  ): (token: string, header?: string) => Promise<string> {
+    const properties = propertiesWith({
+      'sasl.oauthbearer.jwks.endpoint.url': url,
+      'sasl.oauthbearer.expected.audience': audience,
+      'sasl.oauthbearer.expected.issuer': 'us',
+    })
+    const validate = readValidator(readMechanismConfig('OAUTHBEARER', properties))(
+      environment,
+      silentLogger,
+    )
+    return async (token, header = 'n,,') => {
+      const server = oauthServer(validate)
+      let step = await server.evaluate(
+        Buffer.from(`${header}\u0001auth=Bearer ${token}\u0001\u0001`),
+      )
+      while (step.kind === 'challenge') step = await server.evaluate(Uint8Array.of(1))
+      return step.kind === 'failed' ? step.reason : step.identity.name
+    }
+  }
+
+  test.for([
+    [{ exp: 1 }, 'has expired'],
+    [{ exp: undefined }, 'no claim exp'],
+    [{ nbf: 2 ** 40 }, 'not valid yet'],
+    [{ aud: ['shop'] }, 'audience'],
+    [{ aud: undefined }, 'audience'],
+    [{ iss: 'them' }, 'issuer'],
+    [{ sub: '' }, 'no claim sub'],
+  ] as const)('refuses the claims %o', async ([claims, reason]) => {
+    expect(await listener()(await sign(claims))).toContain(reason)
+  })
+
+  test('that expects no audience refuses tokens that are meant for one', async () => {
+    expect(await listener('')(await sign())).toContain('audience')
+  })
+
+  test("takes the provider's signature alone, and is not made to fetch by bad tokens", async () => {
+    const logIn = listener()
+    const good = await sign()
+    expect(await Promise.all([logIn(good), logIn(good, 'n,a=alice,')])).toEqual(['alice', 'alice'])
+    expect(await logIn(good, 'n,a=bob,')).toContain('another user')
+    const unsigned = unsecuredJwt(jwtPart(good, 'claims'))
+    for (const token of [unsigned, await sign({}, 'new'), await sign({}, 'new', 'old'), 'x']) {
+      expect(await logIn(token)).toContain('no key')
+    }
+    expect(asked).toHaveLength(1)
+  })
+
+  test('follows a change of keys, and keeps them while the provider is down', async () => {
+    const logIn = listener()
+    await logIn(await sign())
+    publish('new')
+    nowMs += 10_000
+    expect(await logIn(await sign({}, 'new'))).toBe('alice')
+    expect(await logIn(await sign())).toContain('no key')
+    answer(503)
+    nowMs += 3_600_000
+    expect(await logIn(await sign({}, 'new'))).toBe('alice')
+    expect(asked).toHaveLength(3)
+  })
+})
+
+describe('a client', () => {
+  /** What gives the first message of its next login. */
+  function client(more: Record<string, string> = {}): () => Promise<string> {
+    const login = readSaslLogin(
+      propertiesWith({ 'sasl.oauthbearer.token.endpoint.url': url, ...more }),
+      environment,
+    )
+    return async () => Buffer.from((await login.begin().respond(new Uint8Array()))!).toString()
+  }
+
+  test('asks for a token with its credentials, and again after a share of its life', async () => {
+    const next = client({ 'sasl.login.refresh.window.factor': '0.5' })
+    const token = await sign()
+    answer(200, { access_token: token })
+    expect(await next()).toBe(`n,,\u0001auth=Bearer ${token}\u0001\u0001`)
+    nowMs += 49_000
+    await next()
+    expect(asked).toEqual([`Basic ${btoa('id:secret')}`])
+    answer(503)
+    nowMs += 2000
+    expect(await next()).toContain(token)
+    expect(asked).toHaveLength(2)
+    nowMs += 50_000
+    await expect(next()).rejects.toMatchObject({ isRetriable: true })
+  })
+
+  test('sends a token from a file, and no other content (CVE-2025-27817)', async () => {
+    const next = client({ 'sasl.oauthbearer.token.endpoint.url': 'file:///token' })
+    const token = await sign()
+    files.set('/token', `${token}\n`)
+    expect(await next()).toContain(token)
+    files.set('/token', 'a private note')
+    await expect(next()).rejects.toThrow(/^the token is no JWT$/)
+  })
+
+  test('follows no redirect, and bounds the size and time of a response', async () => {
+    answer(302)
+    await expect(client()()).rejects.toThrow('HTTP status 302')
+    expect(asked).toHaveLength(1)
+    answer(200, { access_token: 'x'.repeat(1_048_576) })
+    await expect(client()()).rejects.toThrow('more than 1048576 bytes')
+    serve = (_, response) => void response.write('{')
+    const hasty = client({
+      'sasl.login.connect.timeout.ms': '50',
+      'sasl.login.read.timeout.ms': '50',
+    })
+    await expect(hasty()).rejects.toThrow('no response within 100 ms')
+  })
+
+  test('gives its secret to no provider that it does not trust', async () => {
+    const jaas = `${loginModules.OAUTHBEARER} required clientId=id clientSecret=secret;`
+    await expect(client({ 'sasl.jaas.config': jaas })()).rejects.toThrow('certificate')
+  })
+})

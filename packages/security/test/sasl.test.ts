@@ -1,0 +1,105 @@
+import { NodeClock, NodeRandom } from '@samsa/base/node'
+import { describe, expect, test } from 'vitest'
+import {
+  clientProperties,
+  loginModules,
+  parseJaasFile,
+  parseJaasValue,
+  readSaslLogin,
+  saltPassword,
+  type SaslClient,
+  scramCredential,
+  scramMechanisms,
+} from '../src/index.ts'
+import { hmac, parseClientFirst, xor } from '../src/sasl/scram/scram-messages.ts'
+import { ScramServer } from '../src/sasl/scram/scram-server.ts'
+
+describe('JAAS', () => {
+  test.for([
+    [String.raw`M required p="a\"b\\c\n\101\q";`, 'a"b\\c\nAq'],
+    [`M REQUIRED p='a "b";//c' ;`, 'a "b";//c'],
+    ['// one\nM /* two\n */ required\r\n\tq="" p = a-b_c.1 // three\n;\n', 'a-b_c.1'],
+    ['M optional "p"="ü${x}";', 'ü${x}'],
+  ] as const)('reads %j', ([text, value]) => {
+    expect(parseJaasValue(text, 'key').options.get('p')).toBe(value)
+  })
+
+  test.for([
+    [' ', 'it is empty'],
+    ['M p="hunter2";', "lacks the flag 'required' at line 1, column 3"],
+    ['M required p="hunter2"', "lacks ';' at its end"],
+    ['M required\n p="hunter2;', 'lacks a value between quotes at line 2, column 4'],
+    ['M required p=my hunter2;', "lacks '='"],
+    ['M required p=my;hunter2;', 'one login module only'],
+  ] as const)('refuses %j without showing it', ([text, complaint]) => {
+    expect(() => parseJaasValue(text, 'key')).toThrow(complaint)
+    expect(() => parseJaasValue(text, 'key')).toThrow(/^key: (?!.*hunter2)/)
+  })
+
+  test('a placeholder in a file does not become a password', () => {
+    expect(() => parseJaasFile('KafkaServer { M required p="${a.b}"; };', 'key')).toThrow(
+      'system property',
+    )
+  })
+})
+
+describe('SCRAM', () => {
+  const sha256 = scramMechanisms[0]!
+  const random = new NodeRandom()
+  const textOf = (bytes: Uint8Array | undefined): string => Buffer.from(bytes!).toString()
+
+  async function begin(): Promise<{ client: SaslClient; name: string; nonce: string }> {
+    const jaas = `${loginModules[sha256.name]} required username="a,b=2C" password=x;`
+    const given = new Map([
+      ['sasl.mechanism', sha256.name],
+      ['sasl.jaas.config', jaas],
+    ])
+    const client = readSaslLogin(clientProperties(given), {
+      random,
+      clock: new NodeClock(),
+    }).begin()
+    return { client, ...parseClientFirst(textOf(await client.respond(new Uint8Array())))! }
+  }
+
+  test('a name may hold commas and equals signs', async () => {
+    expect((await begin()).name).toBe('a,b=2C')
+  })
+
+  test.for([4095, 16_385, 2 ** 40])('the client refuses %d iterations', async (iterations) => {
+    const { client, nonce } = await begin()
+    await expect(client.respond(Buffer.from(`r=${nonce}x,s=AAAA,i=${iterations}`))).rejects.toThrow(
+      'allowed are 4096 to 16384',
+    )
+  })
+
+  test('the client refuses a foreign nonce, and a server that does not know the password', async () => {
+    const { client, nonce } = await begin()
+    const challenge = Buffer.from(`r=${nonce}x,s=AAAA,i=4096`)
+    await expect((await begin()).client.respond(challenge)).rejects.toThrow('another exchange')
+    await client.respond(challenge)
+    await expect(client.respond(Buffer.from(`v=${'A'.repeat(43)}=`))).rejects.toThrow(
+      'has not proved',
+    )
+  })
+
+  test.for([
+    [4095, 'failed'],
+    [4096, 'complete'],
+  ] as const)('the right proof for %d stored iterations ends as %s', ([iterations, kind]) => {
+    const salt = random.bytes(8)
+    const salted = saltPassword(sha256, 'x', salt, iterations)
+    const keys = scramCredential(sha256, salted, salt, iterations)
+    const account = () => ({ salt, iterations, identity: { name: 'a' }, keys: () => keys })
+    const server = new ScramServer(sha256, { user: account, token: account }, random)
+    const step = server.evaluate(Buffer.from('n,,n=a,r=b'))
+    const challenge = step.kind === 'challenge' ? textOf(step.message) : ''
+    const final = `c=biws,${challenge.split(',')[0]}`
+    const proof = xor(
+      hmac(sha256, salted, 'Client Key'),
+      hmac(sha256, keys.storedKey, `n=a,r=b,${challenge},${final}`),
+    )
+    expect(
+      server.evaluate(Buffer.from(`${final},p=${Buffer.from(proof).toString('base64')}`)).kind,
+    ).toBe(kind)
+  })
+})
