@@ -16,6 +16,7 @@ const MICROS: readonly Micro[] = [
   { file: 'log', title: 'Log: start, append, read' },
   { file: 'produce', title: 'Produce through a node, without a network' },
   { file: 'fetch', title: 'Fetch through a node, without a network' },
+  { file: 'acl', title: 'Authorizer: one decision among 10,000 ACLs' },
   { file: 'scrape', title: 'Metrics: a scrape of a node with many partitions' },
   { file: 'raft', title: 'Metadata quorum: heartbeats at the leader' },
   { file: 'raft-call', title: 'Metadata quorum: a heartbeat on its way there and back' },

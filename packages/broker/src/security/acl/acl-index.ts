@@ -44,7 +44,7 @@ export class AclIndex {
 
   #add(acl: Acl): void {
     for (const key of keysOf(acl)) {
-      const group = this.#groups.get(key) ?? new AclPatterns()
+      const group = this.#groups.get(key) ?? new AclPatterns(this.#groups.get(acl.resourceType))
       group.add(acl)
       this.#groups.set(key, group)
     }
@@ -63,7 +63,8 @@ export class AclIndex {
 const clientKey = (resourceType: number, principal: string, host: string): string =>
   `${resourceType} ${host.length} ${host}${principal}`
 
+/** The group of all clients first: the other one refers to it. */
 const keysOf = ({ host, principal, resourceType }: Acl): (string | number)[] => [
-  clientKey(resourceType, principal, host),
   resourceType,
+  clientKey(resourceType, principal, host),
 ]

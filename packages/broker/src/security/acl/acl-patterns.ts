@@ -10,12 +10,23 @@ const NO_ACLS: ByOperation = Array.from(
   () => undefined,
 )
 
+/** Up to here a search of its own is faster than the shared one. */
+const FEW_PREFIXES = 3
+
 /** ACLs of one resource type, by the names that they apply to. */
 export class AclPatterns {
   readonly #literal: Map<string, Set<Acl>> = new Map()
   readonly #prefixed: Map<string, Set<Acl>> = new Map()
   /** Built from `#prefixed` at the first lookup after that has changed. */
   #table: PrefixTable<Set<Acl>, ByOperation> | undefined = undefined
+  /** Likewise, without the ACLs. */
+  #ranges: PrefixTable<Set<Acl>, true> | undefined = undefined
+  readonly #whole: AclPatterns
+
+  /** `whole` always has every ACL that this has. */
+  constructor(whole?: AclPatterns) {
+    this.#whole = whole ?? this
+  }
 
   get isEmpty(): boolean {
     return this.#literal.size === 0 && this.#prefixed.size === 0
@@ -40,7 +51,7 @@ export class AclPatterns {
 
   /** Whether any ACL applies to the name. */
   has(name: string): boolean {
-    return this.#literal.has(name) || this.#ofPrefixes(name) !== undefined
+    return this.#literal.has(name) || this.#currentRanges().get(name) === true
   }
 
   /** The ACL that decides an operation on the resource of that name. */
@@ -52,19 +63,24 @@ export class AclPatterns {
 
   /** The same among prefixes and the wildcard. */
   findPrefixed(name: string, operation: number): Acl | undefined {
-    return this.#ofPrefixes(name)?.[operation]
-  }
-
-  #ofPrefixes(name: string): ByOperation | undefined {
     if (this.#prefixed.size === 0) return undefined
     this.#table ??= new PrefixTable(this.#prefixed, merged)
-    return this.#table.get(name)
+    const byOperation =
+      this.#prefixed.size <= FEW_PREFIXES
+        ? this.#table.get(name)
+        : this.#table.getThrough(this.#whole.#currentRanges(), name)
+    return byOperation?.[operation]
+  }
+
+  #currentRanges(): PrefixTable<Set<Acl>, true> {
+    return (this.#ranges ??= new PrefixTable<Set<Acl>, true>(this.#prefixed, () => true))
   }
 
   #change(acl: Acl): [byName: Map<string, Set<Acl>>, name: string] {
     const prefix = prefixOf(acl)
     if (prefix === undefined) return [this.#literal, acl.resourceName]
     this.#table = undefined
+    this.#ranges = undefined
     return [this.#prefixed, prefix]
   }
 }

@@ -6,6 +6,11 @@ export class PrefixTable<Given, Merged> {
   /** Ascending: `#values[i]` holds from `#starts[i]` to the next start. */
   readonly #starts: string[]
   readonly #values: (Merged | undefined)[]
+  /** For tables of some of these prefixes: the positions of their starts among `#starts`. */
+  readonly #positions: WeakMap<object, readonly number[]> = new WeakMap()
+  /** The latest search. */
+  #name = ''
+  #position = 0
 
   constructor(
     prefixes: ReadonlyMap<string, Given>,
@@ -28,15 +33,42 @@ export class PrefixTable<Given, Merged> {
   }
 
   get(name: string): Merged | undefined {
+    return this.#values[this.#positionOf(name)]
+  }
+
+  /**
+   * The same through a table that has all of these prefixes, and others. Several tables then share one search
+   * among strings, which costs much more than one among numbers.
+   */
+  getThrough(whole: PrefixTable<Given, unknown>, name: string): Merged | undefined {
+    let positions = whole.#positions.get(this)
+    if (positions === undefined) {
+      positions = this.#starts.map((start) => whole.#positionOf(start))
+      whole.#positions.set(this, positions)
+    }
+    const position = whole.#positionOf(name)
+    let low = 0
+    // Not shared with the search below: V8 compiles a comparison for one type.
+    for (let high = positions.length; high - low > 1;) {
+      const middle = (low + high) >>> 1
+      if (positions[middle]! <= position) low = middle
+      else high = middle
+    }
+    return this.#values[low]
+  }
+
+  #positionOf(name: string): number {
+    if (name === this.#name) return this.#position
     const starts = this.#starts
     let low = 0
-    let high = starts.length
-    while (high - low > 1) {
+    for (let high = starts.length; high - low > 1;) {
       const middle = (low + high) >>> 1
       if (starts[middle]! <= name) low = middle
       else high = middle
     }
-    return this.#values[low]
+    this.#name = name
+    this.#position = low
+    return low
   }
 
   #begin(start: string, value: Merged | undefined): void {

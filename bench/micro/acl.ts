@@ -1,0 +1,94 @@
+/** `node bench/micro/acl.ts`: one decision among 10,000 ACLs of several shapes, and one change to them. */
+import { silentLogger, type Uuid } from '@samsa/base'
+import { StandardAuthorizer } from '@samsa/broker'
+import {
+  type AccessControlEntryRecord,
+  accessControlEntryRecord,
+  aclOperations,
+  aclPatternTypes,
+  aclPermissions,
+  aclResourceTypes,
+} from '@samsa/protocol'
+import { nanosecondsOf, printTable } from './measure.ts'
+
+type Request = Parameters<StandardAuthorizer['allows']>[0]
+
+const COUNT = 10_000
+const HOST = '10.0.0.1'
+const { literal, prefixed } = aclPatternTypes
+const topicOf = (index: number): string => `company.department.orders-${index}`
+/** Spreads ACLs over all four ways to name one client. */
+const spread = (index: number) => ({
+  principal: index & 1 ? 'User:*' : 'User:u0',
+  host: index & 2 ? '*' : HOST,
+})
+
+const shapes: Record<string, (index: number) => Partial<AccessControlEntryRecord>> = {
+  'many topics': (index) => ({ resourceName: topicOf(index) }),
+  'many principals on one topic': (index) => ({ principal: `User:u${index}` }),
+  'many hosts on one topic': (index) => ({ host: `10.0.${index >> 8}.${index & 255}` }),
+  'many prefixes': (index) => ({ patternType: prefixed, resourceName: topicOf(index) }),
+  'many prefixes, with wildcards': (index) => ({
+    ...spread(index),
+    patternType: prefixed,
+    resourceName: topicOf(index),
+  }),
+  'prefixes nested 248 deep': (index) => ({
+    ...spread(index),
+    patternType: prefixed,
+    resourceName: 'a'.repeat(1 + ((index >> 2) % 248)),
+    operation: 3 + Math.floor(index / 992),
+  }),
+}
+
+/** Flat, as a string from the wire is. */
+const decoded = (text: string): string => Buffer.from(text).toString()
+
+const rows = [['10,000 ACLs', 'allowed ns', 'denied ns', 'change of one ms']]
+for (const [name, shape] of Object.entries(shapes)) {
+  const plain = {
+    resourceType: aclResourceTypes.topic,
+    resourceName: topicOf(0),
+    patternType: literal,
+    principal: 'User:u0',
+    host: '*',
+    operation: aclOperations.read,
+    permissionType: aclPermissions.allow,
+  }
+  const acls = Array.from({ length: COUNT }, (_, index) => {
+    const acl = { ...plain, ...shape(index), id: String(index) as Uuid }
+    return accessControlEntryRecord({ ...acl, resourceName: decoded(acl.resourceName) })
+  })
+  const images = [acls, acls.slice(1)].map((some) => new Map(some.map((acl) => [acl.id, acl])))
+  // The dearer setting: a denial also looks at the ACLs of all other clients.
+  const authorizer = new StandardAuthorizer(
+    { superUsers: [], allowsWithoutAcl: true, earlyListeners: [] },
+    silentLogger,
+  )
+  authorizer.follow(images[0]!)
+  const request = {
+    apiKey: 1,
+    connection: { principal: { type: 'User', name: 'u0' }, remote: { host: HOST } },
+  } as Request
+  const resources = acls.map(
+    ({ resourceName }) => ({ type: 'topic', name: decoded(resourceName) }) as const,
+  )
+  let at = 0
+  const decide = (operation: 'read' | 'twoPhaseCommit'): boolean => {
+    at = (at + 7919) % COUNT
+    return authorizer.allows(request, operation, resources[at]!, 'always')
+  }
+  // The first decisions build the tables.
+  for (let round = 0; round < 10 * COUNT; round++) decide(round & 1 ? 'read' : 'twoPhaseCommit')
+  const times = nanosecondsOf([
+    { name: 'allowed', run: () => decide('read') },
+    { name: 'denied', run: () => decide('twoPhaseCommit') },
+  ])
+  const change = (): void => {
+    authorizer.follow(images.reverse()[0]!)
+    decide('read')
+  }
+  const [changeNs] = nanosecondsOf([{ name: 'change', run: change }])
+  rows.push([name, ...times.map((time) => time.toFixed(0)), (changeNs! / 1e6).toFixed(1)])
+}
+printTable(rows)
