@@ -7,6 +7,7 @@ import {
   listPartitionReassignmentsResponse,
   type ListPartitionReassignmentsResponse,
   type ListPartitionReassignmentsResponseTopicPartition,
+  listPartitionReassignmentsResponseTopicPartition,
 } from '@samsa/protocol'
 import { isReassigning, type TopicsImage } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
@@ -26,7 +27,16 @@ export const listPartitionReassignmentsHandler: SharedHandler<
     const refusal = clusterRefusal(context, 'describe')
     if (refusal !== null) {
       const { errorCode, message } = refusal
-      return answer(listPartitionReassignmentsResponse({ errorCode, errorMessage: message }))
+      const topics = (request.topics ?? []).map(({ name, partitionIndexes }) => ({
+        name,
+        partitions: partitionIndexes.map((partitionIndex) =>
+          listPartitionReassignmentsResponseTopicPartition({ partitionIndex }),
+        ),
+        unknownTaggedFields: null,
+      }))
+      return answer(
+        listPartitionReassignmentsResponse({ errorCode, errorMessage: message, topics }),
+      )
     }
     const { services } = context
     if (services.quorum.leaderAndEpoch().leaderId !== services.nodeId) {

@@ -458,6 +458,22 @@ test('rights that are taken away end what a session gives, from the next poll on
   expect(await session.told()).toEqual(['t-0: error 29'])
 })
 
+test('a parked fetch gives no records once its right is withdrawn, and a false replica gets no session', async () => {
+  const allowed = new Set(['read', 'write'])
+  await using node = await TestNode.start({
+    authorizer: { ...denyEverything, allows: (_request, operation) => allowed.has(operation) },
+  })
+  await node.createTopic('t')
+  using client = node.client()
+  using producer = node.client()
+  expect((await new Session(client).fetch([['t', 0, 0]], { replicaId: 5 })).sessionId).toBe(0)
+  const parked = new Session(client).told([['t', 0, 0]], { maxWaitMs: PLENTY_MS, minBytes: 1 })
+  await until(() => node.sessions.waitingCount === 1, 'the fetch is parked')
+  allowed.delete('read')
+  await produceTo(producer, 0, 'secret')
+  expect(await parked).toEqual(['t-0: error 29'])
+})
+
 test('every poll counts as a read of all partitions in the session, whatever it looks at', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { partitions: 3 })

@@ -1,0 +1,59 @@
+import {
+  createAclsRequest,
+  createAclsRequestCreation,
+  deleteAclsRequest,
+  deleteAclsRequestFilter,
+  ErrorCode,
+} from '@samsa/protocol'
+import { expect, test } from 'vitest'
+import { createAcls, deleteAcls } from '../../src/index.ts'
+import { ControllerBench } from '../support/controller-bench.ts'
+
+const creating = (count: number) =>
+  createAcls(
+    createAclsRequest({
+      creations: Array.from({ length: count }, (_, index) =>
+        createAclsRequestCreation({
+          resourceType: 2,
+          resourceName: `t${index}`,
+          principal: 'User:a',
+          host: '*',
+          operation: 3,
+          permissionType: 3,
+        }),
+      ),
+    }),
+  )
+
+const deleting = (count: number) =>
+  deleteAcls(
+    deleteAclsRequest({
+      filters: Array.from({ length: count }, () =>
+        deleteAclsRequestFilter({
+          resourceTypeFilter: 1,
+          resourceNameFilter: null,
+          principalFilter: null,
+          hostFilter: null,
+          operation: 1,
+          permissionType: 1,
+        }),
+      ),
+    }),
+  )
+
+test('a request that would change more than 10,000 ACLs, or list them over and over, changes none', () => {
+  const bench = new ControllerBench()
+  expect(bench.run(creating(10_001)).results[0]!.errorCode).toBe(ErrorCode.POLICY_VIOLATION)
+  expect(bench.image.acls.size).toBe(0)
+  bench.run(creating(10_000))
+  expect(bench.run(deleting(11)).filterResults[0]!.errorMessage).toMatch(/too many broad filters/)
+  // Only one of these is new.
+  bench.run(creating(10_001))
+  expect(bench.run(deleting(1)).filterResults).toMatchObject([
+    {
+      errorCode: ErrorCode.INVALID_REQUEST,
+      errorMessage: 'Cannot remove more than 10000 acls in a single delete operation.',
+    },
+  ])
+  expect(bench.image.acls.size).toBe(10_001)
+})

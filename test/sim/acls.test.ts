@@ -1,0 +1,201 @@
+import { type Acl, Admin, valueOf } from '@samsa/client'
+import {
+  ErrorCode,
+  fetchApi,
+  fetchRequest,
+  fetchRequestTopic,
+  fetchRequestTopicPartition,
+  incrementalAlterConfigsApi,
+  incrementalAlterConfigsRequest,
+  incrementalAlterConfigsRequestResource,
+  metadataApi,
+  metadataRequest,
+  metadataRequestTopic,
+} from '@samsa/protocol'
+import { expect, test } from 'vitest'
+import { CONTROLLERS, inCluster, type RoleCluster, STATIC_VOTERS } from './support/role-cluster.ts'
+import { connectFrom, formatHost, startSimulatedNode } from './support/simulated-node.ts'
+
+const { NONE, TOPIC_AUTHORIZATION_FAILED } = ErrorCode
+const AUTHORIZER = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+/** Open until there are ACLs, and without super users: clients and nodes differ by their addresses alone. */
+const OPEN = [AUTHORIZER, 'allow.everyone.if.no.acl.found=true']
+const VOTER = 'controller.quorum.voters=1@c1:9093'
+const cluster = { resourceType: 'cluster', resourceName: 'kafka-cluster' } as const
+
+const acl = (change: Partial<Acl>): Acl => ({
+  resourceType: 'topic',
+  resourceName: '*',
+  patternType: 'literal',
+  principal: 'User:ANONYMOUS',
+  host: '*',
+  operation: 'read',
+  permission: 'allow',
+  ...change,
+})
+
+function adminOf({ simulation }: RoleCluster, host: string): Admin {
+  return new Admin({
+    ...simulation.host('client').doors,
+    bootstrap: [{ host, port: 9092 }],
+    clientId: 'test',
+  })
+}
+
+test(
+  'no prefix hides another, in any order and after a restart (KAFKA-14265)',
+  inCluster(async (world) => {
+    const host = world.simulation.host('node')
+    await formatHost(host.doors)
+    const node = await startSimulatedNode(host, OPEN)
+    const admin = adminOf(world, 'node')
+    const names = ['f', 'fooab', 'foobar', 'fz', 'g']
+    await admin.createTopics(names.map((name) => ({ name })))
+    const readable = async (): Promise<string[]> => {
+      const connection = await connectFrom(world.simulation.host('client'), host)
+      const topics = names.map((topic) =>
+        fetchRequestTopic({ topic, partitions: [fetchRequestTopicPartition()] }),
+      )
+      const { responses } = await connection.send(fetchApi, 12, fetchRequest({ topics }))
+      connection.close()
+      return responses
+        .filter(({ partitions }) => partitions[0]!.errorCode === NONE)
+        .map(({ topic }) => topic)
+    }
+    const listed = async (): Promise<string[]> => (await admin.listTopics()).map(({ name }) => name)
+    await admin.createAcls([
+      acl({ principal: 'User:other' }),
+      acl({ resourceName: 'foo' }),
+      acl({ ...cluster, operation: 'alter' }),
+    ])
+    const prefixes = ['f', 'fooa', 'foob'].map((resourceName) =>
+      acl({ resourceName, patternType: 'prefixed' }),
+    )
+    for (const order of [prefixes, prefixes.toReversed()]) {
+      await admin.deleteAcls(prefixes)
+      expect([await readable(), await listed()]).toEqual([[], []])
+      for (const one of order) await admin.createAcls([one])
+      expect(await readable()).toEqual(names.slice(0, -1))
+      expect(await listed()).toEqual(names.slice(0, -1))
+      expect([...(await admin.describeTopics(['fz', 'g'])).values()].map(({ ok }) => ok)).toEqual([
+        true,
+        false,
+      ])
+    }
+    const denial = acl({ resourceName: 'f', patternType: 'prefixed', permission: 'deny' })
+    await admin.createAcls([denial])
+    expect(await readable()).toEqual([])
+
+    // The node registers with itself, although no principal has ClusterAction.
+    await node.stop()
+    await startSimulatedNode(host, [AUTHORIZER])
+    expect(await readable()).toEqual([])
+    expect(
+      await admin.describeAcls({
+        resourceName: 'fz',
+        patternType: 'match',
+        principal: 'User:ANONYMOUS',
+      }),
+    ).toEqual([prefixes[0], denial])
+    expect((await admin.deleteAcls([{ permission: 'deny' }])).map(valueOf)).toEqual([[denial]])
+    expect(await readable()).toEqual(names.slice(0, -1))
+    expect(await world.create('node', 'new')).toBe(TOPIC_AUTHORIZATION_FAILED)
+    admin.close()
+  }),
+)
+
+test(
+  'a fetch session reports a withdrawn right, although its partition has no news',
+  inCluster(async (world) => {
+    const host = world.simulation.host('node')
+    await formatHost(host.doors)
+    await startSimulatedNode(host, OPEN)
+    await world.create('node', 'f')
+    const admin = adminOf(world, 'node')
+    const connection = await connectFrom(world.simulation.host('client'), host)
+    const topics = [fetchRequestTopic({ topic: 'f', partitions: [fetchRequestTopicPartition()] })]
+    const { sessionId } = await connection.send(
+      fetchApi,
+      12,
+      fetchRequest({ topics, sessionEpoch: 0 }),
+    )
+    const poll = async (sessionEpoch: number): Promise<number | undefined> =>
+      (await connection.send(fetchApi, 12, fetchRequest({ sessionId, sessionEpoch }))).responses[0]
+        ?.partitions[0]?.errorCode
+    expect(await poll(1)).toBeUndefined()
+    await admin.createAcls([acl({ permission: 'deny' })])
+    expect(await poll(2)).toBe(TOPIC_AUTHORIZATION_FAILED)
+    admin.close()
+  }),
+)
+
+test(
+  'the controller checks the rights of the client, not those of the broker that asks for it',
+  inCluster(async (world) => {
+    const settings = [VOTER, ...OPEN].join('\n')
+    await world.start('c1', settings)
+    await world.start('b4', settings)
+    const addressOf = (name: string): string => world.simulation.host(name).address
+    const admin = adminOf(world, 'b4')
+    await admin.createAcls([
+      acl({ ...cluster, operation: 'clusterAction', host: addressOf('b4') }),
+      acl({ resourceName: 'brokers', operation: 'all', host: addressOf('b4') }),
+      acl({
+        resourceName: 'own',
+        patternType: 'prefixed',
+        operation: 'all',
+        host: addressOf('client'),
+      }),
+    ])
+    expect(await admin.deleteAcls([{}])).toMatchObject([
+      { failure: { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED } },
+    ])
+    expect(await world.create('b4', 'brokers')).toBe(TOPIC_AUTHORIZATION_FAILED)
+    expect(await world.create('b4', 'own')).toBe(NONE)
+
+    await world.ask(
+      'b4',
+      metadataApi,
+      metadataRequest({ topics: [metadataRequestTopic({ name: 'own-auto' })] }),
+    )
+    await world.pass(1000)
+    expect((await admin.listTopics()).map(({ name }) => name)).toEqual(['own', 'own-auto'])
+
+    const resources = ['brokers', 'own'].map((resourceName) =>
+      incrementalAlterConfigsRequestResource({ resourceType: 2, resourceName }),
+    )
+    const { responses } = await world.ask(
+      'b4',
+      incrementalAlterConfigsApi,
+      incrementalAlterConfigsRequest({ resources }),
+    )
+    expect(responses.map(({ errorCode }) => errorCode)).toEqual([TOPIC_AUTHORIZATION_FAILED, NONE])
+    admin.close()
+  }),
+)
+
+test(
+  'a node whose principal lacks ClusterAction says what to do, and joins once that is done',
+  inCluster(async (world) => {
+    const settings = `${VOTER}\n${AUTHORIZER}`
+    const controller = await world.start('c1', settings)
+    const starting = world.start('b4', settings)
+    await world.pass(3000)
+    expect(
+      world.logged.filter((line) => /^b4: .*denies ClusterAction.*super\.users/.test(line)),
+    ).toHaveLength(1)
+    await controller.stop()
+    await world.start('c1', `${settings}\nsuper.users=User:ANONYMOUS`)
+    await starting
+    expect(await world.unfenced('b4')).toEqual([4])
+  }),
+)
+
+test(
+  'three controllers elect a leader before they have loaded ACLs, as super users',
+  inCluster(async (world) => {
+    const settings = `${STATIC_VOTERS}\n${AUTHORIZER}\nsuper.users=User:ANONYMOUS`
+    await Promise.all([...CONTROLLERS, 'b4'].map((name) => world.start(name, settings)))
+    expect(await world.create('b4', 't')).toBe(NONE)
+  }),
+)

@@ -1,0 +1,94 @@
+import { ErrorCode, errorName } from '@samsa/protocol'
+import type { JsonObject } from '@samsa/protocol/schema'
+import { eventually } from '../eventually.ts'
+import { type Answered, CLOSED } from '../schema-client.ts'
+import { errorCodesOf, type SecuredServer, valuesOf } from './secured-server.ts'
+
+const principal = 'User:filtered'
+const acl = {
+  resourceType: 2,
+  resourceName: 'foo',
+  resourcePatternType: 3,
+  principal,
+  host: '*',
+  operation: 3,
+  permissionType: 3,
+}
+const anyAcl = {
+  resourceTypeFilter: 1,
+  resourceNameFilter: null,
+  patternTypeFilter: 1,
+  principalFilter: principal,
+  hostFilter: null,
+  operation: 1,
+  permissionType: 1,
+}
+
+const stock: JsonObject[] = [
+  acl,
+  { ...acl, resourceName: '*', operation: 2 },
+  { ...acl, resourceName: 'fo', resourcePatternType: 4, permissionType: 2 },
+  { ...acl, resourceName: 'foobar', resourcePatternType: 4, host: '10.0.0.1' },
+  { ...acl, resourceName: 'group', resourceType: 3 },
+]
+
+const each = (fields: readonly string[], codes: readonly number[]): JsonObject[] =>
+  fields.flatMap((field) => codes.map((code) => ({ [field]: code })))
+
+const filters: JsonObject[] = [
+  {},
+  ...each(
+    ['resourceTypeFilter', 'patternTypeFilter', 'operation', 'permissionType'],
+    [0, 2, 3, 99],
+  ),
+  ...['foo', 'fo', '*'].flatMap((resourceNameFilter) =>
+    [1, 2, 3, 4].map((patternTypeFilter) => ({ resourceNameFilter, patternTypeFilter })),
+  ),
+  { hostFilter: '*' },
+  { hostFilter: '10.0.0.1' },
+  { principalFilter: 'User:*' },
+]
+
+const creations: JsonObject[] = [
+  {},
+  ...each(['resourceType', 'resourcePatternType', 'operation', 'permissionType'], [0, 1, 99]),
+  { resourcePatternType: 2 },
+  { resourceType: 4 },
+  { resourceName: '' },
+  { principal: 'alice' },
+  { principal: 'Group:' },
+  { host: '' },
+]
+
+/** Filters and invalid ACLs: a line for each request, with what differs from a plain one. */
+export async function aclRequests(server: SecuredServer): Promise<string[]> {
+  const create = (acls: JsonObject[]): Promise<Answered> =>
+    server.asSuperUser('CreateAcls', 3, { creations: acls })
+  const describe = (filter: JsonObject): Promise<Answered> =>
+    server.asSuperUser('DescribeAcls', 3, { ...anyAcl, ...filter })
+  const remove = (filter: JsonObject): Promise<Answered> =>
+    server.asSuperUser('DeleteAcls', 3, { filters: [{ ...anyAcl, ...filter }] })
+  const lines: string[] = []
+  await create([...stock, ...stock])
+  await eventually('the broker has the ACLs', async () => valuesOf(await describe({}), /^host$/)[0])
+  for (const filter of filters) lines.push(lineOf('DescribeAcls', filter, await describe(filter)))
+  for (const filter of filters) {
+    lines.push(lineOf('DeleteAcls', filter, await remove(filter)))
+    await create(stock)
+  }
+  for (const change of creations)
+    lines.push(lineOf('CreateAcls', change, await create([{ ...acl, ...change }, acl])))
+  return lines
+}
+
+function lineOf(api: string, asked: JsonObject, answer: Answered): string {
+  const head = `${api} ${JSON.stringify(asked)}:`
+  if (answer === CLOSED) return `${head} ${CLOSED}`
+  const codes = errorCodesOf(answer)
+  if (codes.length === 0)
+    return [head, 'ok', ...(valuesOf(answer, /^resourceName$/) as string[]).sort()].join(' ')
+  // Only Samsa gives a reason with that code.
+  const messages =
+    codes[0] === ErrorCode.UNKNOWN_SERVER_ERROR ? [] : valuesOf(answer, /^errorMessage$/)
+  return [head, codes.length, errorName(codes[0]!), ...(messages as string[]).slice(0, 1)].join(' ')
+}

@@ -1,0 +1,117 @@
+import { brokerHandlers, controllerHandlers } from '@samsa/broker'
+import { errorName } from '@samsa/protocol'
+import { type Fields, includesVersion, type Json, type JsonObject } from '@samsa/protocol/schema'
+import { type Answered, CLOSED, schemaOf } from '../schema-client.ts'
+import { filledRequest, type Names } from '../versions/requests.ts'
+import { ABSENT, KNOWN, type Row, rows } from './rows.table.ts'
+import { errorCodesOf, type Role, type SecuredServer, valuesOf } from './secured-server.ts'
+import { users } from './users.ts'
+
+/** Every API that Samsa serves, with the kind of listener. */
+export const servedApis: readonly {
+  role: Role
+  api: string
+  versions: readonly [number, number]
+}[] = [
+  ...brokerHandlers.map(({ api, versions }) => ({
+    role: 'broker' as const,
+    api: api.name,
+    versions,
+  })),
+  ...controllerHandlers.map(({ api, versions }) => ({
+    role: 'controller' as const,
+    api: api.name,
+    versions,
+  })),
+]
+
+export const isRowOf = (row: Row, { api, role }: { api: string; role: Role }): boolean =>
+  row.api === api && (row.only ?? role) === role
+
+const FRESH = 'fresh'
+const NO_OPERATIONS = -(2 ** 31)
+
+/**
+ * Sends every row as every user in its newest version, to each kind of listener that serves it. A block has the
+ * answer to the user without rights, then the users that got another. The user without rights also sends the
+ * oldest version, which is listed where its answer differs.
+ */
+export async function rightsMatrix(server: SecuredServer): Promise<string[]> {
+  const known = await server.prepare()
+  const lines: string[] = []
+  let fresh: Names | undefined
+  for (const row of rows) {
+    const asking = users.filter((user) => row.without?.test(user) !== true)
+    for (const target of row.targets ?? ['known']) {
+      const blocks: { role: Role; text: string }[] = []
+      for (const { role, versions } of servedApis.filter((served) => isRowOf(row, served))) {
+        const cell = async (user: string, version: number = versions[1]): Promise<string> => {
+          const names =
+            target === 'fresh'
+              ? (fresh ??= await server.createTopic(FRESH))
+              : { known, absent: ABSENT }[target]
+          const summary = summaryOf(
+            await server.as(user, role, row.api, version, requestOf(row, version, names)),
+          )
+          if (target === 'fresh' && summary.startsWith('ok')) fresh = undefined
+          return summary
+        }
+        const cells =
+          target === 'fresh'
+            ? await Array.fromAsync(asking, (user) => cell(user))
+            : await Promise.all(asking.map((user) => cell(user)))
+        const oldest = row.versionMin ?? versions[0]
+        const old = await cell('none', oldest)
+        blocks.push({
+          role,
+          text:
+            blockOf(asking, cells) + (old === cells[0] ? '' : `\n  ${old}: none, in v${oldest}`),
+        })
+      }
+      const title = [row.api, row.label, row.targets && target].filter(Boolean).join(', ')
+      for (const [text, same] of Map.groupBy(blocks, (block) => block.text)) {
+        lines.push(`${title} (${same.map(({ role }) => role).join(', ')}): ${text}`)
+      }
+    }
+  }
+  return lines
+}
+
+function blockOf(asking: readonly string[], cells: readonly string[]): string {
+  const [, ...others] = Map.groupBy(asking, (_, index) => cells[index]!)
+  return [cells[0], ...others.map(([cell, same]) => `  ${cell}: ${same.join(' ')}`)].join('\n')
+}
+
+/** Errors, authorized operations, and whether the answer names something that exists. */
+function summaryOf(answer: Answered): string {
+  if (answer === CLOSED) return CLOSED
+  const errors = errorCodesOf(answer).map(errorName).join(' ')
+  const operations = valuesOf(answer, /authorizedOperations$/i)
+    .map(Number)
+    .filter((bits) => bits !== NO_OPERATIONS)
+  const isNamed = valuesOf(answer, /(name|^topic|^groupId)$/i).some(
+    (name) => name === KNOWN || name === FRESH,
+  )
+  return [
+    errors || 'ok',
+    ...operations.map((bits) => `operations=${bits}`),
+    ...(isNamed ? ['named'] : []),
+  ].join(' ')
+}
+
+function requestOf({ api, fields }: Row, version: number, names: Names): JsonObject {
+  const request = { ...filledRequest(api, version, names), ...fields?.(names) }
+  return inVersion(request, schemaOf(api).request.fields, version) as JsonObject
+}
+
+function inVersion(json: Json, fields: Fields, version: number): Json {
+  if (json === null) return null
+  if (Array.isArray(json)) return json.map((item) => inVersion(item, fields, version))
+  const kept: JsonObject = {}
+  for (const [name, value] of Object.entries(json as JsonObject)) {
+    const field = fields[name]
+    if (field === undefined || !includesVersion(field.versions, version)) continue
+    kept[name] = 'shape' in field.type ? inVersion(value, field.type.shape.fields, version) : value
+  }
+  return kept
+}

@@ -1,0 +1,287 @@
+import { CLUSTER_METADATA } from '@samsa/protocol'
+import type { JsonObject } from '@samsa/protocol/schema'
+import { batch } from '../inputs/batches.ts'
+import { frameOf } from '../schema-client.ts'
+import type { Names } from '../versions/requests.ts'
+
+/** The name of a topic, a group and a token's owner that exist. */
+export const KNOWN = 'known'
+/** A name of nothing, and an id of nothing. */
+export const ABSENT: Names = { text: 'absent', topicId: 'AAAAAAAAAAAAAAAAAAAAYw' }
+
+/** A request that every user sends. It leaves unchanged what other cells depend on. */
+export interface Row {
+  readonly api: string
+  readonly label?: string
+  /** Sent once for each: a name that exists (the default), one that does not, or a topic made for the user. */
+  readonly targets?: readonly ('known' | 'absent' | 'fresh')[]
+  /** In place of those of `filledRequest`, as far as a version has them. */
+  readonly fields?: (names: Names) => JsonObject
+  /** Where the API is served by both. */
+  readonly only?: 'broker' | 'controller'
+  readonly versionMin?: number
+  /** Users that are left out, since Samsa refuses transactions to them as well. */
+  readonly without?: RegExp
+}
+
+const both = ['known', 'absent'] as const
+const otherCluster = (): JsonObject => ({ clusterId: ABSENT.topicId })
+const noBroker = (): JsonObject => ({ brokerId: 99, brokerEpoch: 1 })
+const transactional = (): Buffer =>
+  batch({ isTransactional: true, producerId: 7, producerEpoch: 0, baseSequence: 0 })
+
+const producing = ({ text: name, topicId }: Names, ...batches: Buffer[]): JsonObject => ({
+  transactionalId: 'id',
+  topicData: [
+    { name, topicId, partitionData: [{ records: Buffer.concat(batches).toString('base64') }] },
+  ],
+})
+
+const configResources: readonly (readonly [label: string, type: number, name?: string])[] = [
+  ['topic', 2],
+  ['broker', 4, ''],
+  ['client metrics', 16],
+  ['group', 32],
+  ['loggers', 8, '1'],
+]
+
+const configRows = (api: string, resources = configResources): Row[] =>
+  resources.map(([label, resourceType, name]) => ({
+    api,
+    label,
+    targets: label === 'topic' ? both : ['known'],
+    fields: ({ text }) => ({
+      validateOnly: true,
+      resources: [{ resourceType, resourceName: name ?? text }],
+    }),
+  }))
+
+const aclFilter = {
+  resourceTypeFilter: 1,
+  resourceNameFilter: 'absent',
+  operation: 1,
+  permissionType: 1,
+}
+
+export const rows: readonly Row[] = [
+  { api: 'Produce', targets: both },
+  {
+    api: 'Produce',
+    label: 'transactional',
+    without: /^transactionalId_write/,
+    fields: (names) => producing(names, transactional()),
+  },
+  {
+    api: 'Produce',
+    label: 'second batch transactional',
+    fields: (names) => producing(names, batch(), transactional()),
+  },
+  { api: 'Fetch', only: 'broker', targets: both },
+  {
+    api: 'Fetch',
+    only: 'broker',
+    label: 'as replica',
+    targets: both,
+    fields: () => ({ replicaId: 9, replicaState: { replicaId: 9 } }),
+  },
+  {
+    api: 'Fetch',
+    only: 'broker',
+    label: 'as future replica',
+    fields: () => ({ replicaId: -3, replicaState: { replicaId: -3 } }),
+  },
+  { api: 'Fetch', only: 'controller', versionMin: 13, fields: otherCluster },
+  { api: 'ListOffsets', targets: both },
+  {
+    api: 'Metadata',
+    targets: both,
+    versionMin: 12,
+    fields: () => ({ allowAutoTopicCreation: false }),
+    label: 'by id',
+  },
+  {
+    api: 'Metadata',
+    targets: both,
+    versionMin: 10,
+    fields: ({ text }) => ({
+      topics: [{ name: text }],
+      allowAutoTopicCreation: false,
+      includeClusterAuthorizedOperations: true,
+      includeTopicAuthorizedOperations: true,
+    }),
+  },
+  { api: 'Metadata', label: 'all', versionMin: 1, fields: () => ({ topics: null }) },
+  {
+    api: 'Metadata',
+    label: 'creating an invalid name',
+    fields: () => ({ topics: [{ name: 'a b' }] }),
+  },
+  { api: 'OffsetCommit', targets: both },
+  { api: 'OffsetFetch', targets: both },
+  {
+    api: 'OffsetFetch',
+    label: 'all',
+    versionMin: 2,
+    fields: ({ text }) => ({ topics: null, groups: [{ groupId: text, topics: null }] }),
+  },
+  { api: 'FindCoordinator' },
+  {
+    api: 'FindCoordinator',
+    label: 'transaction',
+    versionMin: 1,
+    without: /^transactionalId_(write|describe)/,
+    fields: () => ({ keyType: 1 }),
+  },
+  { api: 'FindCoordinator', label: 'share', versionMin: 1, fields: () => ({ keyType: 2 }) },
+  { api: 'JoinGroup' },
+  { api: 'Heartbeat' },
+  { api: 'LeaveGroup' },
+  { api: 'SyncGroup', fields: () => ({ protocolType: 'consumer', protocolName: 'range' }) },
+  { api: 'DescribeGroups', targets: both, fields: () => ({ includeAuthorizedOperations: true }) },
+  { api: 'ListGroups' },
+  { api: 'SaslHandshake', fields: () => ({ mechanism: 'PLAIN' }) },
+  { api: 'ApiVersions' },
+  {
+    api: 'CreateTopics',
+    targets: both,
+    fields: ({ text }) => ({
+      validateOnly: true,
+      topics: [{ name: text, numPartitions: 1, replicationFactor: 1 }],
+    }),
+  },
+  {
+    api: 'DeleteTopics',
+    targets: ['fresh', 'absent'],
+    fields: ({ text }) => ({ topics: [{ name: text }] }),
+  },
+  { api: 'DeleteTopics', label: 'by id', versionMin: 6, targets: ['fresh', 'absent'] },
+  { api: 'DeleteRecords', targets: both },
+  { api: 'InitProducerId', fields: () => ({ transactionalId: null }) },
+  {
+    api: 'InitProducerId',
+    label: 'empty transactional id',
+    fields: () => ({ transactionalId: '' }),
+  },
+  { api: 'OffsetForLeaderEpoch', targets: both },
+  { api: 'DescribeAcls', fields: () => aclFilter },
+  {
+    api: 'CreateAcls',
+    fields: () => ({
+      creations: [
+        {
+          resourceType: 2,
+          resourceName: 'other',
+          principal: 'User:other',
+          host: '*',
+          operation: 3,
+          permissionType: 3,
+        },
+      ],
+    }),
+  },
+  { api: 'DeleteAcls', fields: () => ({ filters: [aclFilter] }) },
+  ...configRows('DescribeConfigs'),
+  ...configRows('AlterConfigs', configResources.slice(0, -1)),
+  { api: 'AlterReplicaLogDirs' },
+  { api: 'DescribeLogDirs' },
+  { api: 'SaslAuthenticate' },
+  {
+    api: 'CreatePartitions',
+    targets: both,
+    fields: ({ text }) => ({
+      validateOnly: true,
+      topics: [{ name: text, count: 2, assignments: null }],
+    }),
+  },
+  {
+    api: 'CreateDelegationToken',
+    label: 'own',
+    fields: () => ({ renewers: [], ownerPrincipalType: null, ownerPrincipalName: null }),
+  },
+  {
+    api: 'CreateDelegationToken',
+    label: 'for another',
+    versionMin: 3,
+    fields: () => ({ renewers: [], ownerPrincipalType: 'User', ownerPrincipalName: 'other' }),
+  },
+  { api: 'RenewDelegationToken' },
+  { api: 'ExpireDelegationToken' },
+  // Apache Kafka's controllers advertise this and DescribeUserScramCredentials, and have no handler for them.
+  {
+    api: 'DescribeDelegationToken',
+    only: 'broker',
+    fields: () => ({ owners: [{ principalType: 'User', principalName: KNOWN }] }),
+  },
+  { api: 'DeleteGroups', targets: ['absent'] },
+  { api: 'ElectLeaders', targets: both },
+  ...configRows('IncrementalAlterConfigs'),
+  { api: 'AlterPartitionReassignments', targets: both },
+  { api: 'ListPartitionReassignments' },
+  { api: 'OffsetDelete', targets: ['absent'], fields: () => ({ groupId: KNOWN }) },
+  { api: 'DescribeClientQuotas', fields: () => ({ components: [] }) },
+  {
+    api: 'AlterClientQuotas',
+    fields: () => ({
+      validateOnly: true,
+      entries: [
+        {
+          entity: [{ entityType: 'user', entityName: 'other' }],
+          ops: [{ key: 'producer_byte_rate', value: 1 }],
+        },
+      ],
+    }),
+  },
+  { api: 'DescribeUserScramCredentials', only: 'broker' },
+  {
+    api: 'AlterUserScramCredentials',
+    fields: () => ({ upsertions: [], deletions: [{ name: 'other', mechanism: 1 }] }),
+  },
+  { api: 'Vote', fields: otherCluster },
+  { api: 'BeginQuorumEpoch', fields: otherCluster },
+  { api: 'EndQuorumEpoch', fields: otherCluster },
+  {
+    api: 'DescribeQuorum',
+    fields: () => ({ topics: [{ topicName: CLUSTER_METADATA, partitions: [{}] }] }),
+  },
+  { api: 'AlterPartition', fields: noBroker },
+  { api: 'UpdateFeatures', fields: () => ({ featureUpdates: [] }) },
+  {
+    api: 'Envelope',
+    fields: () => ({
+      requestData: frameOf('UnregisterBroker', 0, { brokerId: 99 }).subarray(4).toString('base64'),
+      requestPrincipal: Buffer.from('\0\0\x05User\x05none\0\0').toString('base64'),
+      clientHostAddress: Buffer.from([127, 0, 0, 1]).toString('base64'),
+    }),
+  },
+  { api: 'FetchSnapshot', fields: otherCluster },
+  {
+    api: 'DescribeCluster',
+    only: 'broker',
+    fields: () => ({ includeClusterAuthorizedOperations: true }),
+  },
+  {
+    api: 'DescribeCluster',
+    only: 'controller',
+    fields: () => ({ includeClusterAuthorizedOperations: true, endpointType: 2 }),
+  },
+  { api: 'DescribeProducers', targets: both },
+  { api: 'BrokerRegistration', fields: otherCluster },
+  { api: 'BrokerHeartbeat', fields: noBroker },
+  { api: 'UnregisterBroker', fields: noBroker },
+  { api: 'AllocateProducerIds', fields: noBroker },
+  { api: 'AssignReplicasToDirs', fields: noBroker },
+  { api: 'ListConfigResources', fields: () => ({ resourceTypes: [2] }) },
+  { api: 'DescribeTopicPartitions', targets: both },
+  {
+    api: 'DescribeTopicPartitions',
+    label: 'all',
+    fields: ({ text }) => ({ topics: [], responsePartitionLimit: 1, cursor: { topicName: text } }),
+  },
+  { api: 'RemoveRaftVoter', fields: otherCluster },
+  { api: 'UpdateRaftVoter', fields: otherCluster },
+  // Last, since a registration stays.
+  {
+    api: 'ControllerRegistration',
+    fields: () => ({ controllerId: 99, listeners: [], features: [] }),
+  },
+]

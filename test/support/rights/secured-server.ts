@@ -1,0 +1,101 @@
+import type { Address } from '@samsa/base'
+import type { Json, JsonObject } from '@samsa/protocol/schema'
+import { eventually } from '../eventually.ts'
+import { RawConnection } from '../raw-connection.ts'
+import { type Answered, ask, askOn } from '../schema-client.ts'
+import { filledRequest, type Names } from '../versions/requests.ts'
+import { KNOWN } from './rows.table.ts'
+import { aclsOf, type ListenerName, PASSWORD, TOKEN_OWNER, users } from './users.ts'
+
+export type Role = 'broker' | 'controller'
+
+/** The values of all fields with a matching name, at any depth. */
+export function valuesOf(json: Json, name: RegExp): Json[] {
+  if (typeof json !== 'object' || json === null) return []
+  return Object.entries(json).flatMap(([key, value]) =>
+    name.test(key) ? [value] : valuesOf(value, name),
+  )
+}
+
+export const errorCodesOf = (answer: Answered): number[] =>
+  valuesOf(answer, /errorCode$/i)
+    .map(Number)
+    .filter((code) => code !== 0)
+
+/** Samsa or Apache Kafka, started with `rightsProperties`. */
+export class SecuredServer implements Disposable {
+  readonly #portOf: (listener: ListenerName) => number
+  readonly #connections: Map<string, RawConnection> = new Map()
+
+  constructor(portOf: (listener: ListenerName) => number) {
+    this.#portOf = portOf
+  }
+
+  /** Creates the ACLs of all users, and the topic, group and token named `KNOWN`. */
+  async prepare(): Promise<Names> {
+    await this.asSuperUser('CreateAcls', 3, { creations: users.flatMap(aclsOf) })
+    await this.as(TOKEN_OWNER, 'broker', 'CreateDelegationToken', 2, {})
+    // A broker that has the topic has all that came before it in the metadata log.
+    const known = await this.createTopic(KNOWN)
+    for (const api of ['Produce', 'FindCoordinator', 'OffsetCommit', 'InitProducerId']) {
+      const request = {
+        ...filledRequest(api, 3, known),
+        ...(api === 'InitProducerId' && { transactionalId: null }),
+        ...(api === 'OffsetCommit' && { memberId: '' }),
+      }
+      await eventually(
+        `${api} succeeds`,
+        async () => errorCodesOf(await this.asSuperUser(api, 3, request)).length === 0 || undefined,
+      )
+    }
+    return known
+  }
+
+  async createTopic(name: string): Promise<Names> {
+    const topics = [{ name, numPartitions: 1, replicationFactor: 1 }]
+    const answer = await this.asSuperUser('CreateTopics', 7, { topics })
+    return { text: name, topicId: valuesOf(answer, /^topicId$/)[0] as string }
+  }
+
+  asSuperUser(api: string, version: number, request: JsonObject): Promise<Answered> {
+    return ask(this.#addressOf('PLAINTEXT'), api, version, request)
+  }
+
+  async as(
+    user: string,
+    role: Role,
+    api: string,
+    version: number,
+    request: JsonObject,
+  ): Promise<Answered> {
+    const key = `${role} ${user}`
+    const connection = this.#connections.get(key) ?? (await this.#logIn(user, role))
+    this.#connections.set(key, connection)
+    const answer = await askOn(connection, api, version, request)
+    // It may have begun another login.
+    if (api === 'SaslHandshake') {
+      connection.close()
+      this.#connections.delete(key)
+    }
+    return answer
+  }
+
+  [Symbol.dispose](): void {
+    for (const connection of this.#connections.values()) connection.close()
+  }
+
+  async #logIn(user: string, role: Role): Promise<RawConnection> {
+    const connection = await RawConnection.open(
+      this.#addressOf(role === 'broker' ? 'USERS' : 'CONTROLLER_USERS'),
+    )
+    await askOn(connection, 'SaslHandshake', 1, { mechanism: 'PLAIN' })
+    const authBytes = Buffer.from(`\0${user}\0${PASSWORD}`).toString('base64')
+    const answer = await askOn(connection, 'SaslAuthenticate', 2, { authBytes })
+    if (errorCodesOf(answer).length > 0) throw new Error(`${user} cannot log in`)
+    return connection
+  }
+
+  #addressOf(listener: ListenerName): Address {
+    return { host: '127.0.0.1', port: this.#portOf(listener) }
+  }
+}
