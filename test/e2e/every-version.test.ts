@@ -67,7 +67,9 @@ describe('a request that ends early closes its connection in every version', () 
 })
 
 describe('the largest and the smallest long are numbers like others, in every field that takes one', () => {
-  test.for(served)('%s', async ([name, { versions }]) => {
+  // ACL requests have no longs, and their default codes close the connection.
+  const apis = served.filter(([name]) => !name.endsWith('Acls'))
+  test.for(apis)('%s', async ([name, { versions }]) => {
     const outcomes: string[] = []
     for (const long of [2n ** 63n - 1n, -(2n ** 63n), 2n ** 53n]) {
       for (let version = versions[0]; version <= versions[1]; version++) {

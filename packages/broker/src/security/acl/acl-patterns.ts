@@ -65,10 +65,11 @@ export class AclPatterns {
   findPrefixed(name: string, operation: number): Acl | undefined {
     if (this.#prefixed.size === 0) return undefined
     this.#table ??= new PrefixTable(this.#prefixed, merged)
+    const whole = this.#whole
     const byOperation =
       this.#prefixed.size <= FEW_PREFIXES
         ? this.#table.get(name)
-        : this.#table.getThrough(this.#whole.#currentRanges(), name)
+        : this.#table.getThrough(whole.#currentRanges(), name)
     return byOperation?.[operation]
   }
 
