@@ -75,7 +75,7 @@ test('without a file the error points to --command-config', async () => {
   expect((await run(['topic', 'list', '-b', address])).stderr).toContain('--command-config FILE')
 })
 
-test.for(['topic create other', 'produce greetings', 'consume greetings'])(
+test.for(['status', 'topic create other', 'produce greetings', 'consume greetings'])(
   '%s says that a right is missing',
   async (line) => {
     const ended = await run([...line.split(' '), '--command-config', bob], {}, undefined, [

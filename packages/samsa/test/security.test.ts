@@ -55,6 +55,10 @@ test('every node of a cluster knows the users at once', async () => {
     kafka.brokers.map((broker) => send({ ...kafka.clientConfig().kafkajs, brokers: [broker] })),
   )
   expect(await kafka.read('orders')).toHaveLength(3)
+  expect(kafka.clientConfig()).toMatchObject({
+    java: { 'sasl.mechanism': 'SCRAM-SHA-512' },
+    librdkafka: { 'sasl.mechanism': 'PLAIN', 'security.protocol': 'sasl_ssl' },
+  })
 })
 
 test('certificates are valid although the test fakes the date', async () => {

@@ -24,7 +24,10 @@ export interface KafkaOptions {
   readonly configs?: Configs | undefined
   /** Clients need TLS, with certificates made for the test. With `'mutual'` each user shows one too. */
   readonly tls?: boolean | 'mutual' | undefined
-  /** Users log in. Nodes take all three mechanisms; `clientConfig` gives this one, for `true` SCRAM-SHA-512. */
+  /**
+   * Users log in. Nodes take all three mechanisms, and `clientConfig` gives this one. For `true` it gives
+   * SCRAM-SHA-512, and PLAIN to librdkafka, whose SCRAM fails before 2.6.1.
+   */
   readonly sasl?: boolean | 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512' | undefined
   /** Names, or passwords by name; default `['admin']`. Implies `sasl`, unless they are names with `tls: 'mutual'`. */
   readonly users?: readonly string[] | Readonly<Record<string, string>> | undefined

@@ -58,6 +58,8 @@ export interface Health {
   readonly problems: readonly string[]
 }
 
+const CLUSTER_AUTHORIZATION_FAILED = 31
+
 /** Everything that says how a cluster is, asked for at once. What cannot be told is a problem itself. */
 export async function healthOf(admin: Admin): Promise<Health> {
   const untold: string[] = []
@@ -66,6 +68,8 @@ export async function healthOf(admin: Admin): Promise<Health> {
       return await asked
     } catch (error) {
       if (!(error instanceof BrokerError)) throw error
+      // A missing right says nothing about the cluster's health.
+      if ('errorCode' in error && error.errorCode === CLUSTER_AUTHORIZATION_FAILED) throw error
       untold.push(`${what}: ${reasonOf(error)}`)
       return undefined
     }

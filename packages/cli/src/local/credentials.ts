@@ -9,6 +9,8 @@ export interface Credentials {
   /** The authority's certificate, as PEM. */
   readonly ca?: string | undefined
   readonly identity?: TlsIdentity | undefined
+  /** Whether the user asked for the login's mechanism. */
+  readonly isMechanismChosen?: boolean
   readonly login?:
     | {
         readonly mechanism: PasswordMechanism
@@ -38,15 +40,16 @@ export function javaProperties(
   }
 }
 
+/** PLAIN where there is a choice: Kafka 4 refuses the SCRAM of librdkafka before 2.6.1, which many systems have. */
 export function librdkafkaProperties(
-  { ca, identity, login, protocol }: Credentials,
+  { ca, identity, isMechanismChosen, login, protocol }: Credentials,
   bootstrap: string,
 ): Properties {
   return {
     'bootstrap.servers': bootstrap,
     'security.protocol': protocol.toLowerCase(),
     ...(login && {
-      'sasl.mechanism': login.mechanism,
+      'sasl.mechanism': isMechanismChosen ? login.mechanism : 'PLAIN',
       'sasl.username': login.username,
       'sasl.password': login.password,
     }),

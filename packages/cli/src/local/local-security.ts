@@ -73,6 +73,7 @@ export class LocalSecurity {
         tls === 'mutual'
           ? issueCertificate(authority, { subject: { CN: name }, usages: ['client'], ...validity })
           : undefined,
+      isMechanismChosen: typeof sasl === 'string',
       login: hasSasl ? { mechanism, username: name, password: passwordOf(name) } : undefined,
     })
     const prefix = `listener.name.${protocol.toLowerCase()}.`

@@ -8,7 +8,7 @@ const CHAIN_LENGTH_MAX = 16
 const KEYS_MAX = 64
 const RSA_BITS_MIN = 2048
 
-/** Of several keys, the first usable one that is meant for the role, else the first usable one. */
+/** Of several keys, the first usable one that is meant for the role, else the first one. Throws `StoreError`. */
 export function chooseIdentity(
   { keys }: Store,
   password: string | undefined,

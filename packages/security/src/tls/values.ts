@@ -31,6 +31,7 @@ export function choiceOf<Choice extends string>(
   const text = textOf(properties, key)
   const choice = choices.find((each) => each.toLowerCase() === text?.toLowerCase())
   if (text === undefined || choice !== undefined) return choice
+  if (/^["']/.test(text)) throw invalid(properties, key, 'write the value without quotes')
   throw invalid(
     properties,
     key,
