@@ -1,4 +1,5 @@
 import { type Address, type Doors, parseProperties } from '@samsa/base'
+import { fetchHttps } from '@samsa/base/node'
 import { type ClientSecurity, readClientSecurity, SecurityConfigError } from '@samsa/security'
 import { addressesOf } from './broker-options.ts'
 import { CommandError } from './command-error.ts'
@@ -33,7 +34,11 @@ export async function readCommandConfig(path: string, doors: Doors): Promise<Com
   }
   try {
     return {
-      security: await readClientSecurity(parsed.value, { ...doors, readFile: readSmallFile }),
+      security: await readClientSecurity(parsed.value, {
+        ...doors,
+        readFile: readSmallFile,
+        oauth: { fetchHttps, readFile: readSmallFile },
+      }),
       bootstrap:
         servers === undefined ? undefined : addressesOf(servers, `${path}: bootstrap.servers`),
       clientId,
