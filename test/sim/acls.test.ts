@@ -1,5 +1,6 @@
 import { type Acl, Admin, valueOf } from '@samsa/client'
 import {
+  describeQuorumApi,
   ErrorCode,
   fetchApi,
   fetchRequest,
@@ -13,7 +14,13 @@ import {
   metadataRequestTopic,
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import { CONTROLLERS, inCluster, type RoleCluster, STATIC_VOTERS } from './support/role-cluster.ts'
+import {
+  CONTROLLERS,
+  inCluster,
+  quorumQuestion,
+  type RoleCluster,
+  STATIC_VOTERS,
+} from './support/role-cluster.ts'
 import { connectFrom, formatHost, startSimulatedNode } from './support/simulated-node.ts'
 
 const { NONE, TOPIC_AUTHORIZATION_FAILED } = ErrorCode
@@ -197,5 +204,21 @@ test(
     const settings = `${STATIC_VOTERS}\n${AUTHORIZER}\nsuper.users=User:ANONYMOUS`
     await Promise.all([...CONTROLLERS, 'b4'].map((name) => world.start(name, settings)))
     expect(await world.create('b4', 't')).toBe(NONE)
+  }),
+)
+
+test(
+  'a controller without a quorum serves super users only on the listeners in early.start.listeners',
+  inCluster(async (world) => {
+    const settings = `controller.quorum.voters=1@c1:9093,2@c2:9093,3@c3:9093,4@c4:9093\n${AUTHORIZER}\nsuper.users=User:ANONYMOUS`
+    void world.start('c1', settings)
+    void world.start('c2', `${settings}\nearly.start.listeners=`)
+    await world.pass(1000)
+    const errorAt = async (host: string): Promise<number> =>
+      (await world.ask(host, describeQuorumApi, quorumQuestion)).errorCode
+    expect([await errorAt('c1'), await errorAt('c2')]).toEqual([
+      NONE,
+      ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+    ])
   }),
 )

@@ -160,6 +160,10 @@ const made = 'packages/broker/test/handlers/metadata.test.ts'
 
 /** Keys that are no bounds: the test that sees what they do. */
 const seenElsewhere: Readonly<Record<string, string>> = {
+  'allow.everyone.if.no.acl.found': 'test/sim/acls.test.ts',
+  'authorizer.class.name': 'test/sim/acls.test.ts',
+  'early.start.listeners': 'test/sim/acls.test.ts',
+  'super.users': 'test/sim/acls.test.ts',
   'advertised.listeners': identity,
   'auto.create.topics.enable': made,
   'auto.leader.rebalance.enable': duties,
