@@ -382,6 +382,7 @@ export const effects: readonly Effect[] = [
   },
 ]
 
+const tls = 'test/e2e/tls.test.ts'
 const cleaner = 'packages/log/test/clean/cleaner-config.test.ts'
 const connections = 'test/e2e/connection-limits.test.ts'
 const directories = 'test/e2e/log-directories.test.ts'
@@ -411,5 +412,20 @@ export const seenElsewhere: Readonly<Record<string, string>> = {
   'sasl.jaas.config': sasl,
   'sasl.login.refresh.window.factor': 'packages/security/test/oauth.test.ts',
   'sasl.mechanism.inter.broker.protocol': sasl,
+  'ssl.cipher.suites': tls,
+  'ssl.client.auth': tls,
+  'ssl.enabled.protocols': tls,
+  'ssl.endpoint.identification.algorithm': tls,
+  'ssl.key.password': tls,
+  'ssl.keystore.certificate.chain': tls,
+  'ssl.keystore.key': tls,
+  'ssl.keystore.location': tls,
+  'ssl.keystore.password': tls,
+  'ssl.keystore.type': tls,
+  'ssl.protocol': tls,
+  'ssl.truststore.certificates': tls,
+  'ssl.truststore.location': tls,
+  'ssl.truststore.password': tls,
+  'ssl.truststore.type': tls,
   'unclean.leader.election.enable': elections,
 }

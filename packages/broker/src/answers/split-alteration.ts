@@ -8,13 +8,15 @@ import {
   alterResource,
   refuseToAlter,
 } from '@samsa/metadata'
+import { laterAdmission } from '@samsa/network'
 import { type Api, ErrorCode } from '@samsa/protocol'
 import type { SharedContext } from '../handlers/services.ts'
 import { remoteController } from './remote-controller.ts'
+import { tlsValidation } from './tls-alteration.ts'
 import { askForClient } from '../quorum/ask-for-client.ts'
 
 /*
- * Only a broker itself knows its loggers and the configuration that it was started with. It answers for
+ * Only a broker itself knows its loggers, its keystores and the configuration that it was started with. It answers for
  * the loggers and for invalid values of its own; the active controller decides the other resources.
  */
 
@@ -23,6 +25,7 @@ export function isForwardedWhole(
   context: SharedContext,
   resources: readonly AlteredResource[],
 ): boolean {
+  if (tlsValidation(context.services, resources) !== undefined) return false
   return resources.every((resource) => validated(context, resource).outcome === undefined)
 }
 
@@ -36,6 +39,21 @@ export function admitAlteration<
   request: Request,
   input: AlterConfigsInput<Response>,
 ): Admission<Response> {
+  const validate = tlsValidation(context.services, input.resources)
+  if (validate === undefined) return decide(context, api, request, input, true)
+  return laterAdmission(validate(), (resources) => decide(context, api, request, { ...input, resources }, false))
+}
+
+function decide<
+  Request extends { readonly resources: readonly unknown[] },
+  Response extends { readonly responses: readonly AlterOutcome[] },
+>(
+  context: SharedContext,
+  api: Api<Request, Response>,
+  request: Request,
+  input: AlterConfigsInput<Response>,
+  wasForwardable: boolean,
+): Admission<Response> {
   const channel = remoteController(context.services)
   if (channel === undefined) {
     return context.services.controller.submit(alterConfigs(input), (errorCode) =>
@@ -47,7 +65,7 @@ export function admitAlteration<
   const isOpen = (index: number): boolean => resources[index]!.outcome === undefined
   const open = request.resources.filter((_, index) => isOpen(index))
   // A request that is open as a whole was forwarded already, and no controller has answered.
-  if (open.length === 0 || open.length === resources.length) return answer(local)
+  if (open.length === 0 || (wasForwardable && open.length === resources.length)) return answer(local)
   const effect = new Completion<void>()
   const rest = { ...request, resources: open }
   const response = askForClient(channel, context, api, context.version, rest).map((remote) => {

@@ -187,29 +187,11 @@ share.session.timeout.ms | A member of a share group that is not heard of for so
 socket.connection.setup.timeout.max.ms | Longest time that setting up a connection of a broker may take after failures.
 socket.connection.setup.timeout.ms | How long setting up a connection of a broker may take at first.
 socket.receive.buffer.bytes | Receive buffer of client connections; -1 leaves it to the system.
-ssl.allow.dn.changes | Whether a new certificate may have another distinguished name.
-ssl.allow.san.changes | Whether a new certificate may have other alternative names.
-ssl.cipher.suites | Cipher suites of TLS; empty takes all that there are.
-ssl.client.auth | Whether clients must show a certificate, may show one, or are not asked.
-ssl.enabled.protocols | Versions of TLS.
-ssl.endpoint.identification.algorithm | How the name of a server is checked against its certificate; empty does not check.
 ssl.engine.factory.class | Class that makes TLS engines.
-ssl.key.password | Password of the private key.
 ssl.keymanager.algorithm | Algorithm of Java's key manager.
-ssl.keystore.certificate.chain | Certificates of the node, as PEM.
-ssl.keystore.key | Private key of the node, as PEM.
-ssl.keystore.location | File with key and certificates of the node.
-ssl.keystore.password | Password of that file.
-ssl.keystore.type | Format of that file.
-ssl.principal.mapping.rules | Rules that make names out of the distinguished names of clients.
-ssl.protocol | Version of TLS that is preferred.
 ssl.provider | Security provider of Java for TLS.
 ssl.secure.random.implementation | Java's source of random numbers for TLS.
 ssl.trustmanager.algorithm | Algorithm of Java's trust manager.
-ssl.truststore.certificates | Certificates that are trusted, as PEM.
-ssl.truststore.location | File with the certificates that are trusted.
-ssl.truststore.password | Password of that file.
-ssl.truststore.type | Format of that file.
 streams.assignment.interval.ms | Shortest time between two assignments of a streams group.
 streams.heartbeat.interval.ms | How often members of a streams group send heartbeats.
 streams.initial.rebalance.delay.ms | How long a new streams group waits for more members.

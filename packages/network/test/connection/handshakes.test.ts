@@ -1,0 +1,104 @@
+import { type HandshakeHandlers, type Net, silentLogger, type Socket, type TlsServing, type TlsSettings } from '@samsa/base'
+import { FakeSocket, ManualClock, turn, until } from '@samsa/testkit/by-hand'
+import { expect, test } from 'vitest'
+import { HandshakePace } from '../../src/connection/handshake-pace.ts'
+import { AWAITED_MAX, HANDSHAKE_MS_MAX, QUEUED_MAX } from '../../src/connection/handshakes.ts'
+import { ANONYMOUS, ConnectionQuotas, defaultNetLimits, type FrameMemory, Server, unlimitedConnections } from '../../src/index.ts'
+
+class Peer extends FakeSocket {
+  handshake: HandshakeHandlers | undefined
+  isSecured = false
+}
+
+const door: TlsServing = {
+  check: () => Promise.resolve(),
+  accept(socket, _settings, handlers) {
+    const peer = socket as Peer
+    peer.handshake = handlers
+    const answer = (): void => {
+      peer.isSecured = true
+      handlers.onSecured(peer, undefined)
+    }
+    return { answer, abort: () => peer.destroy() }
+  },
+}
+
+/** Two listeners, on ports 0 and 1. No request is ever sent. */
+async function listening(connectionsMax = unlimitedConnections.connectionsMax) {
+  const clock = new ManualClock()
+  const accept: ((socket: Socket) => void)[] = []
+  const net: Net = {
+    tls: () => door,
+    connect: () => expect.unreachable(),
+    listen(address, onConnection) {
+      accept.push(onConnection)
+      return Promise.resolve({ address, close: () => Promise.resolve() })
+    },
+  }
+  const listenerNames = ['OUTER', 'INNER']
+  const limits = { ...unlimitedConnections, connectionsMax }
+  const quotas = new ConnectionQuotas({ limits, listenerNames, interBrokerListenerName: 'INNER' })
+  const tls = { settings: () => ({}) as TlsSettings, principalOf: () => ANONYMOUS, handshakeShare: 0.2 }
+  const listeners = listenerNames.map((name, port) => ({
+    definition: { name, host: '', port, tls },
+    dispatcher: { orderRule: () => undefined, admit: () => {} },
+    memory: {} as FrameMemory,
+    quotas,
+  }))
+  const server = new Server({ net, clock, logger: silentLogger, limits: defaultNetLimits, listeners })
+  await server.start()
+  const dial = (manner: 'silent' | 'hello', port = 0): Peer => {
+    const peer = new Peer()
+    accept[port]!(peer)
+    if (manner === 'hello') peer.handshake?.onHello()
+    return peer
+  }
+  return { clock, dial, quotas, server }
+}
+
+test('a stalled handshake counts as a connection, and is closed after ten seconds', async () => {
+  const { clock, dial } = await listening(1)
+  const [stalled, next] = [dial('silent'), dial('silent')]
+  await clock.advance(HANDSHAKE_MS_MAX - 1)
+  expect([stalled.isDestroyed, next.handshake]).toEqual([false, undefined])
+  await clock.advance(1)
+  expect([stalled.isDestroyed, next.handshake]).toEqual([true, expect.anything()])
+})
+
+test('silent connections make room for an honest one, and a stop leaves none', async () => {
+  const { clock, dial, quotas, server } = await listening()
+  const silent = Array.from({ length: AWAITED_MAX }, () => dial('silent'))
+  const honest = dial('hello')
+  await until(() => honest.isSecured, 'the honest one is secured')
+  expect(silent.findLastIndex(({ isDestroyed }) => isDestroyed)).toBe(0)
+  await server.stop()
+  expect([silent.every(({ isDestroyed }) => isDestroyed), quotas.count, clock.timerCount]).toEqual([true, 0, 0])
+})
+
+test('the excess of a storm is closed, and another listener does not wait for it', async () => {
+  const { dial, server } = await listening()
+  const storm = Array.from({ length: QUEUED_MAX + 5 }, () => dial('hello'))
+  const broker = dial('hello', 1)
+  await until(() => broker.isSecured, 'the broker is secured')
+  expect(storm.filter(({ isDestroyed }) => isDestroyed)).toHaveLength(5)
+  expect(server.tallies[0]?.handshakes).toEqual({ completedCount: 1, failedCount: 5 })
+  await server.stop()
+})
+
+test.each([
+  ['its share while requests come', 0, 0.2],
+  ['all the time of an idle node', Infinity, 1],
+])('after a first burst a storm gets %s', async (_, requestAgeMs, share) => {
+  const clock = new ManualClock()
+  const costMs = 20
+  const timesMs: number[] = []
+  const answerNext = (): boolean => {
+    clock.standStill(costMs)
+    return timesMs.push(clock.monotonicMs()) <= 300
+  }
+  new HandshakePace({ clock, share: 0.2, lastRequestMs: () => clock.monotonicMs() - requestAgeMs, answerNext }).wake()
+  while (timesMs.length <= 300) await (clock.timerCount > 0 ? clock.advance(100) : turn())
+  const shareFrom = (index: number): number => (100 * costMs) / (timesMs[index + 100]! - timesMs[index]!)
+  expect(shareFrom(0)).toBe(1)
+  expect(shareFrom(200)).toBeCloseTo(share, 1)
+})

@@ -1,0 +1,73 @@
+import { join } from 'node:path'
+import { type Address, entryLogger, type TlsIdentity, type TlsSettings } from '@samsa/base'
+import { createNodeDoors } from '@samsa/base/node'
+import { clusterNodeProperties, loadStaticConfig, type RunningNode, startNode } from '@samsa/broker'
+import { createBatchTools, formatStorage, freePorts, loadNodeAccelerators } from '@samsa/broker/server'
+import { ClientConnection } from '@samsa/client/connection'
+import { type CertificateOptions, createAuthority, issueCertificate } from '@samsa/security/issuing'
+import { PlainClient } from '../../support/plain-client.ts'
+
+const HOST = '127.0.0.1'
+const nowMs = Date.now()
+export const authority: TlsIdentity = createAuthority({ subject: { CN: 'authority' }, nowMs })
+export const foreignAuthority: TlsIdentity = createAuthority({ subject: { CN: 'foreign' }, nowMs })
+
+export function issued(options: Partial<CertificateOptions> = {}, issuer: TlsIdentity = authority): TlsIdentity {
+  return issueCertificate(issuer, { subject: { CN: 'node' }, hosts: [HOST], nowMs, ...options })
+}
+
+export function pemOf({ chain, key }: TlsIdentity): string {
+  return [key, ...chain].join('\n')
+}
+
+/** With a good certificate, unless `changes` say otherwise. */
+export async function tlsClient(address: Address, changes: Partial<TlsSettings> = {}): Promise<PlainClient> {
+  const settings: TlsSettings = {
+    identity: issued(),
+    trusted: authority.chain,
+    versions: ['TLSv1.2', 'TLSv1.3'],
+    cipherSuites: [],
+    clientAuth: 'none',
+    checksHostName: true,
+    ...changes,
+  }
+  const limits = { requestMsMax: 20_000, responseBytesMax: 2 ** 24 }
+  const options = { ...createNodeDoors(), ...limits, clientId: 'tls', security: { tls: () => settings } }
+  return new PlainClient(await ClientConnection.open(address, options))
+}
+
+/** Starts node `id`, also again; its log goes to `lines`. */
+export type StartTlsNode = (id: number, overrides: readonly string[], lines: string[]) => Promise<RunningNode>
+
+/**
+ * Three nodes for this process with listeners SSL, INNER and CONTROLLER, all of which ask for certificates.
+ * Node 1 is the controller. `folder` has `node.pem` and `authority.pem`.
+ */
+export async function planTlsNodes(folder: string): Promise<StartTlsNode> {
+  const [controllerPort = 0] = await freePorts(HOST, 1)
+  const nodes = [1, 2, 3].map((id) => ({ id, logDir: join(folder, `${id}`), host: HOST, port: 0, controllerPort }))
+  const tools = createBatchTools(loadNodeAccelerators())
+  return async (id, overrides, lines) => {
+    const loaded = loadStaticConfig({
+      propertiesText: clusterNodeProperties(nodes[id - 1]!, nodes.slice(0, 1)),
+      overrides: [
+        `process.roles=${id === 1 ? 'broker,controller' : 'broker'}`,
+        `listeners=SSL://${HOST}:0,INNER://${HOST}:0${id === 1 ? `,CONTROLLER://${HOST}:${controllerPort}` : ''}`,
+        'listener.security.protocol.map=SSL:SSL,INNER:SSL,CONTROLLER:SSL',
+        'inter.broker.listener.name=INNER',
+        'ssl.client.auth=required',
+        'ssl.keystore.type=PEM',
+        `ssl.keystore.location=${join(folder, 'node.pem')}`,
+        'ssl.truststore.type=PEM',
+        `ssl.truststore.location=${join(folder, 'authority.pem')}`,
+        ...overrides,
+      ],
+    })
+    if (!loaded.ok) throw loaded.failure[0]!
+    const config = loaded.value
+    await formatStorage({ config, clusterId: 'c2Ftc2EtdGxzLW5vZGVzLg', ignoreFormatted: true })
+    const doors = createNodeDoors()
+    const logger = entryLogger('info', ({ fields, message }) => lines.push(`${message} ${JSON.stringify(fields)}`))
+    return startNode({ config, doors, logger, tools, closeDoors: () => doors.compute.close() })
+  }
+}
