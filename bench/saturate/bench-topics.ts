@@ -1,4 +1,3 @@
-import type { Address } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { ClientConnection } from '@samsa/client/connection'
 import {
@@ -19,6 +18,7 @@ import {
   listOffsetsRequestTopic,
   listOffsetsRequestTopicPartition,
 } from '@samsa/protocol'
+import { securityOf, type Target } from './target.ts'
 
 const REQUEST_MS_MAX = 30_000
 const START_MS_MAX = 120_000
@@ -33,7 +33,7 @@ export class BenchTopics {
   readonly #closeDoors: () => void
 
   /** Tries until the broker is there. */
-  static async openOnceStarted(address: Address): Promise<BenchTopics> {
+  static async openOnceStarted(address: Target): Promise<BenchTopics> {
     const deadline = performance.now() + START_MS_MAX
     for (;;) {
       try {
@@ -45,11 +45,12 @@ export class BenchTopics {
     }
   }
 
-  static async open(address: Address): Promise<BenchTopics> {
+  static async open(address: Target): Promise<BenchTopics> {
     const { net, clock, compute } = createNodeDoors()
     const connection = await ClientConnection.open(address, {
       net,
       clock,
+      security: securityOf(address),
       clientId: 'samsa-saturate',
       requestMsMax: REQUEST_MS_MAX,
       responseBytesMax: RESPONSE_BYTES_MAX,

@@ -4,6 +4,7 @@ import { parseSaturate, SATURATE_USAGE } from './options.ts'
 import type { LoopTime } from './process-stats.ts'
 import { runShape, type ShapeResult } from './run-shape.ts'
 import { STALL_MS_MIN } from './stall-probe.ts'
+import { readTarget } from './target.ts'
 
 const STALLS_SHOWN = 10
 
@@ -14,7 +15,8 @@ const STALLS_SHOWN = 10
 export async function saturate(args: readonly string[]): Promise<void> {
   const command = parseSaturate(args)
   if (command === undefined) return void process.stdout.write(`${SATURATE_USAGE}\n`)
-  const { options, shapes, isJson } = command
+  const { commandConfig, shapes, isJson } = command
+  const options = { ...command.options, address: await readTarget(command.options.address, commandConfig) }
   const topics = await BenchTopics.open(options.address)
   const results: ShapeResult[] = []
   try {

@@ -1,5 +1,4 @@
 import type { Socket } from 'node:net'
-import type { Address } from '@samsa/base'
 import {
   fetchApi,
   fetchRequest,
@@ -10,6 +9,7 @@ import { FetchScanner } from './fetch-scanner.ts'
 import { frameOf } from './frame.ts'
 import { rawSocket } from './raw-socket.ts'
 import type { Tally } from './tally.ts'
+import type { Target } from './target.ts'
 
 /** The newest version of plain layout: every field at a fixed place. */
 const VERSION = 11
@@ -43,7 +43,7 @@ export class FetchLoad {
   #onDrained: (() => void) | undefined
 
   constructor(
-    address: Address,
+    address: Target,
     target: FetchTarget,
     tally: Tally,
     onFailure: (error: Error) => void,

@@ -9,11 +9,13 @@ export const SATURATE_USAGE: string = `usage: pnpm bench saturate --bootstrap HO
   --warm-up N       seconds of load before it (1)
   --connections N   connections (4)
   --in-flight N     Produce requests under way on each (4)
+  --command-config FILE   Kafka's client properties, for an SSL listener
   --json            one JSON line instead of a table`
 
 export interface SaturateCommand {
   readonly options: SaturateOptions
   readonly shapes: readonly Shape[]
+  readonly commandConfig: string | undefined
   readonly isJson: boolean
 }
 
@@ -23,6 +25,7 @@ export function parseSaturate(args: readonly string[]): SaturateCommand | undefi
     args: [...args],
     options: {
       bootstrap: { type: 'string' },
+      'command-config': { type: 'string' },
       pid: { type: 'string' },
       shape: { type: 'string', default: '' },
       seconds: { type: 'string', default: '5' },
@@ -38,6 +41,7 @@ export function parseSaturate(args: readonly string[]): SaturateCommand | undefi
   if (values.bootstrap === undefined || shapes.length === 0) throw new Error(SATURATE_USAGE)
   return {
     shapes,
+    commandConfig: values['command-config'],
     isJson: values.json,
     options: {
       address: addressOf(values.bootstrap),

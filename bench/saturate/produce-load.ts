@@ -1,5 +1,4 @@
 import type { Socket } from 'node:net'
-import type { Address } from '@samsa/base'
 import {
   produceApi,
   produceRequest,
@@ -11,6 +10,7 @@ import {
 import { frameOf } from './frame.ts'
 import { rawSocket } from './raw-socket.ts'
 import type { Tally } from './tally.ts'
+import type { Target } from './target.ts'
 
 /** The newest version that names topics. */
 const VERSION = 12
@@ -49,7 +49,7 @@ export class ProduceLoad {
   #onDrained: (() => void) | undefined
 
   constructor(
-    address: Address,
+    address: Target,
     frame: Buffer,
     payloadBytes: number,
     tally: Tally,

@@ -1,16 +1,18 @@
-import { connect, type Socket } from 'node:net'
-import type { Address } from '@samsa/base'
+import { connect, type Socket, type TcpNetConnectOpts } from 'node:net'
+import { connect as connectTls } from 'node:tls'
+import { tlsClientOptions } from '@samsa/base/node'
+import type { Target } from './target.ts'
 
 const READ_BYTES = 1024 * 1024
 
-/** A TCP connection that reads into one buffer of its own; `onData` must take what it wants at once. */
+/** A connection that reads into one buffer of its own; `onData` must take what it wants at once. */
 export function rawSocket(
-  address: Address,
+  address: Target,
   onData: (bytes: Buffer) => void,
   onEnd: (reason: string) => void,
 ): Socket {
   const buffer = Buffer.allocUnsafeSlow(READ_BYTES)
-  const socket = connect({
+  const options: TcpNetConnectOpts = {
     host: address.host,
     port: address.port,
     noDelay: true,
@@ -21,7 +23,9 @@ export function rawSocket(
         return true
       },
     },
-  })
+  }
+  const { tls } = address
+  const socket = tls === undefined ? connect(options) : connectTls({ ...options, ...tlsClientOptions(tls) })
   socket.on('error', (error) => onEnd(error.message))
   socket.on('close', () => onEnd('the broker closed the connection'))
   return socket

@@ -1,4 +1,3 @@
-import type { Address } from '@samsa/base'
 import type { BenchTopics } from './bench-topics.ts'
 import { FetchLoad } from './fetch-load.ts'
 import { batchOf } from './payload.ts'
@@ -14,9 +13,10 @@ import { produceFrame, ProduceLoad } from './produce-load.ts'
 import type { Shape } from './shapes.ts'
 import { StallProbe, type Waits } from './stall-probe.ts'
 import { Tally } from './tally.ts'
+import type { Target } from './target.ts'
 
 export interface SaturateOptions {
-  readonly address: Address
+  readonly address: Target
   /** Of the broker, for its CPU time; without one that is not reported. */
   readonly pid: number | undefined
   readonly seconds: number

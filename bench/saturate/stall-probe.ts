@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Address } from '@samsa/base'
 import type { ClientConnection } from '@samsa/client'
 import { apiVersionsApi, apiVersionsRequest } from '@samsa/protocol'
 import { connectTo } from '../starts/served-topic.ts'
 import { type LoopTime, loopTimeBetween, loopTimeOf, sleepingPlaceOf } from './process-stats.ts'
+import { securityOf, type Target } from './target.ts'
 
 export const STALL_MS_MIN = 50
 const INTERVAL_MS = 10
@@ -36,8 +36,8 @@ export class StallProbe {
     this.#pid = pid
   }
 
-  static async open({ host, port }: Address, pid?: number): Promise<StallProbe> {
-    return new StallProbe(await connectTo(port, host), pid)
+  static async open(target: Target, pid?: number): Promise<StallProbe> {
+    return new StallProbe(await connectTo(target.port, target.host, securityOf(target)), pid)
   }
 
   /** Asks until `work` is done, and rejects if that does. */

@@ -18,6 +18,7 @@ import {
   produceRequestTopicPartition,
   recordsOf,
 } from '@samsa/protocol'
+import type { ClientSecurity } from '@samsa/security'
 
 const POLL_MS = 10
 const SERVING_MS_MAX = 600_000
@@ -26,11 +27,11 @@ const METADATA_VERSION = 9
 const PRODUCE_VERSION = 9
 const REQUESTS_IN_FLIGHT = 4
 
-export function connectTo(port: number, host = '127.0.0.1'): Promise<ClientConnection> {
+export function connectTo(port: number, host = '127.0.0.1', security?: ClientSecurity): Promise<ClientConnection> {
   const { net, clock } = createNodeDoors()
   return ClientConnection.open(
     { host, port },
-    { net, clock, clientId: 'bench', requestMsMax: 60_000, responseBytesMax: 64 * 1024 * 1024 },
+    { net, clock, security, clientId: 'bench', requestMsMax: 60_000, responseBytesMax: 64 * 1024 * 1024 },
   )
 }
 

@@ -1,4 +1,4 @@
-import type { SecureContext } from 'node:tls'
+import type { ConnectionOptions, SecureContext } from 'node:tls'
 
 import type { TlsSettings, TlsVersion } from './tls.ts'
 
@@ -36,6 +36,16 @@ export function secureContextOf(settings: TlsSettings): SecureContext {
     secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
     sessionIdContext: 'samsa',
   })
+}
+
+/** For `tls.connect`. */
+export function tlsClientOptions(settings: TlsSettings, secureContext: SecureContext = secureContextOf(settings)): ConnectionOptions {
+return {
+secureContext,
+      // Whatever NODE_TLS_REJECT_UNAUTHORIZED says.
+      rejectUnauthorized: true,
+      ...(!settings.checksHostName && { checkServerIdentity: () => undefined }),
+}
 }
 
 function versionOf(cipherSuite: string): TlsVersion {

@@ -7,7 +7,7 @@ import { NetError } from './net.ts'
 import type { Address, HandshakeHandlers, Socket, TlsHandshake, TlsServing } from './net.ts'
 import type { LookUp } from './node-listener.ts'
 import { connectOptions, NodeSocket } from './node-socket.ts'
-import { secureContextOf } from './node-tls-context.ts'
+import { secureContextOf, tlsClientOptions } from './node-tls-context.ts'
 import { tlsReason } from './node-tls-errors.ts'
 import { onTlsError, tlsHandleOf } from './node-tls-handle.ts'
 import { NodeTlsHandshake } from './node-tls-handshake.ts'
@@ -85,10 +85,7 @@ export class NodeTls implements TlsServing {
   #client(settings: TlsSettings, options: ConnectionOptions): TLSSocket {
     return this.#module.connect({
       ...options,
-      secureContext: this.#contextOf(settings),
-      // Whatever NODE_TLS_REJECT_UNAUTHORIZED says.
-      rejectUnauthorized: true,
-      ...(!settings.checksHostName && { checkServerIdentity: () => undefined }),
+...tlsClientOptions(settings, this.#contextOf(settings)),
     })
   }
 
