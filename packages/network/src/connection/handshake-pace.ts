@@ -15,7 +15,7 @@ export interface HandshakePaceOptions {
   readonly share: number
   /** Monotonic time of the latest request. */
   readonly lastRequestMs: () => number
-  /** Answers the hello that has waited longest; false where none waits. */
+  /** Answers one hello; false where none waits. */
   readonly answerNext: () => boolean
 }
 

@@ -12,6 +12,11 @@ export const QUEUED_MAX = 1024
 /** Handshakes that wait for their client; the one that has waited longest makes room for the next. */
 export const AWAITED_MAX = 2048
 
+/**
+ * Behind a longer wait the newest hello is answered first. In order, a lasting storm would have every answer go
+ * to a client that is about to give up.
+ */
+const IN_ORDER_MS_MAX = 1000
 const LOG_INTERVAL_MS = 60_000
 const tooMany: HandshakeFailure = {
   kind: 'failed',
@@ -46,6 +51,7 @@ export interface HandshakesOptions {
 
 interface Pending {
   readonly remote: Address
+  readonly beganMs: number
   readonly handshake: TlsHandshake
   readonly deadline: Timer
 }
@@ -59,7 +65,7 @@ export class Handshakes {
   readonly #options: HandshakesOptions
   /** Both with the longest wait first. */
   readonly #awaited: Set<Pending>
-  readonly #queued: Set<Pending>
+  readonly #queued: Pending[]
   readonly #pace: HandshakePace
   readonly #throttle: LogThrottle
 
@@ -68,7 +74,7 @@ export class Handshakes {
     const answerNext = (): boolean => this.#answerNext()
     this.#options = options
     this.#awaited = new Set()
-    this.#queued = new Set()
+    this.#queued = []
     this.#pace = new HandshakePace({ clock, share: tls.handshakeShare, lastRequestMs, answerNext })
     this.#throttle = new LogThrottle(clock, LOG_INTERVAL_MS)
   }
@@ -76,12 +82,13 @@ export class Handshakes {
   begin(socket: Socket): void {
     const { clock, door, tls } = this.#options
     const { remote } = socket
-    if (this.#queued.size >= QUEUED_MAX) {
+    if (this.#queued.length >= QUEUED_MAX) {
       socket.destroy()
       return this.#report(remote, tooMany)
     }
     const pending: Pending = {
       remote,
+      beganMs: clock.monotonicMs(),
       deadline: clock.setTimer(HANDSHAKE_MS_MAX, () => this.#fail(pending, late)),
       handshake: door.accept(socket, tls.settings(), {
         onHello: () => this.#enqueue(pending),
@@ -106,18 +113,19 @@ export class Handshakes {
   }
 
   #enqueue(pending: Pending): void {
-    if (this.#queued.size >= QUEUED_MAX) return this.#fail(pending, tooMany)
+    if (this.#queued.length >= QUEUED_MAX) return this.#fail(pending, tooMany)
     this.#awaited.delete(pending)
-    this.#queued.add(pending)
+    this.#queued.push(pending)
     this.#pace.wake()
   }
 
   #answerNext(): boolean {
     const [first] = this.#queued
     if (first === undefined) return false
-    this.#queued.delete(first)
-    this.#await(first)
-    first.handshake.answer()
+    const isBehind = this.#options.clock.monotonicMs() - first.beganMs > IN_ORDER_MS_MAX
+    const next = isBehind ? this.#queued.pop()! : this.#queued.shift()!
+    this.#await(next)
+    next.handshake.answer()
     return true
   }
 
@@ -139,7 +147,8 @@ export class Handshakes {
   #forget(pending: Pending): void {
     pending.deadline.cancel()
     this.#awaited.delete(pending)
-    this.#queued.delete(pending)
+    const index = this.#queued.indexOf(pending)
+    if (index >= 0) this.#queued.splice(index, 1)
   }
 
   #report(remote: Address, failure: HandshakeFailure): void {

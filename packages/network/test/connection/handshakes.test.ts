@@ -85,6 +85,18 @@ test('the excess of a storm is closed, and another listener does not wait for it
   await server.stop()
 })
 
+test('behind a long wait the newest hello is answered first, and the others after it', async () => {
+  const { clock, dial } = await listening()
+  const old = Array.from({ length: 10 }, () => dial('hello'))
+  await until(() => old[0]!.isSecured, 'the first is secured')
+  clock.standStill(5000)
+  const newest = dial('hello')
+  let aheadCount = -1
+  newest.start = () => void (aheadCount = old.filter(({ isSecured }) => isSecured).length)
+  await until(() => old.every(({ isSecured }) => isSecured), 'all are secured')
+  expect(aheadCount).toBe(1)
+})
+
 test.each([
   ['its share while requests come', 0, 0.2],
   ['all the time of an idle node', Infinity, 1],

@@ -2,7 +2,7 @@ import type { Section } from '../section.ts'
 import { authorizerSection } from './authorizer.ts'
 import { certificatesSection } from './certificates.ts'
 import { connectionsSection, requestQueueSection, softwareSection } from './connections.ts'
-import { loginsSection } from './logins.ts'
+import { authenticationsSection, loginsSection } from './logins.ts'
 import { controllerSection } from './controller.ts'
 import { fetchersSection, replicationInSection } from './fetchers.ts'
 import { groupsSection } from './groups.ts'
@@ -48,7 +48,7 @@ export const metricsSections: Readonly<Record<string, readonly Section[]>> = {
     waitingSection,
     fetchSessionsSection,
   ],
-  Connections: [connectionsSection, softwareSection, certificatesSection, loginsSection],
+  Connections: [connectionsSection, softwareSection, certificatesSection, authenticationsSection, loginsSection],
   Quotas: quotaSections,
   Replicas: [replicasSection, replicationInSection, fetchersSection, partitionsSection],
   Logs: [
