@@ -16,7 +16,10 @@ export async function saturate(args: readonly string[]): Promise<void> {
   const command = parseSaturate(args)
   if (command === undefined) return void process.stdout.write(`${SATURATE_USAGE}\n`)
   const { commandConfig, shapes, isJson } = command
-  const options = { ...command.options, address: await readTarget(command.options.address, commandConfig) }
+  const options = {
+    ...command.options,
+    address: await readTarget(command.options.address, commandConfig),
+  }
   const topics = await BenchTopics.open(options.address)
   const results: ShapeResult[] = []
   try {

@@ -25,7 +25,8 @@ export function rawSocket(
     },
   }
   const { tls } = address
-  const socket = tls === undefined ? connect(options) : connectTls({ ...options, ...tlsClientOptions(tls) })
+  const socket =
+    tls === undefined ? connect(options) : connectTls({ ...options, ...tlsClientOptions(tls) })
   socket.on('error', (error) => onEnd(error.message))
   socket.on('close', () => onEnd('the broker closed the connection'))
   return socket

@@ -9,12 +9,16 @@ export interface Target extends Address {
 }
 
 /** `commandConfig` is a file of Kafka's client properties. */
-export async function readTarget(address: Address, commandConfig: string | undefined): Promise<Target> {
+export async function readTarget(
+  address: Address,
+  commandConfig: string | undefined,
+): Promise<Target> {
   if (commandConfig === undefined) return address
   const parsed = parseProperties(await readFile(commandConfig, 'utf8'))
   if (!parsed.ok) throw new Error(`${commandConfig}: ${parsed.failure}`)
   const { login, tls } = await readClientSecurity(parsed.value, { ...createNodeDoors(), readFile })
-  if (login !== undefined) throw new Error(`${commandConfig}: the load does not log in; use SSL without SASL`)
+  if (login !== undefined)
+    throw new Error(`${commandConfig}: the load does not log in; use SSL without SASL`)
   return { ...address, tls: tls?.() }
 }
 

@@ -27,11 +27,22 @@ const METADATA_VERSION = 9
 const PRODUCE_VERSION = 9
 const REQUESTS_IN_FLIGHT = 4
 
-export function connectTo(port: number, host = '127.0.0.1', security?: ClientSecurity): Promise<ClientConnection> {
+export function connectTo(
+  port: number,
+  host = '127.0.0.1',
+  security?: ClientSecurity,
+): Promise<ClientConnection> {
   const { net, clock } = createNodeDoors()
   return ClientConnection.open(
     { host, port },
-    { net, clock, security, clientId: 'bench', requestMsMax: 60_000, responseBytesMax: 64 * 1024 * 1024 },
+    {
+      net,
+      clock,
+      security,
+      clientId: 'bench',
+      requestMsMax: 60_000,
+      responseBytesMax: 64 * 1024 * 1024,
+    },
   )
 }
 

@@ -7,12 +7,31 @@ import { join } from 'node:path'
 import tls from 'node:tls'
 import { type Address, nodeId, type TlsIdentity, type TlsSettings } from '@samsa/base'
 import type { RunningNode } from '@samsa/broker'
-import { createTopicsApi, createTopicsRequest, createTopicsRequestTopic, createTopicsRequestTopicAssignment, createTopicsRequestTopicConfig, ErrorCode, RECORDS_OFFSET, incrementalAlterConfigsApi, incrementalAlterConfigsRequest, incrementalAlterConfigsRequestResource, incrementalAlterConfigsRequestResourceConfig } from '@samsa/protocol'
+import {
+  createTopicsApi,
+  createTopicsRequest,
+  createTopicsRequestTopic,
+  createTopicsRequestTopicAssignment,
+  createTopicsRequestTopicConfig,
+  ErrorCode,
+  RECORDS_OFFSET,
+  incrementalAlterConfigsApi,
+  incrementalAlterConfigsRequest,
+  incrementalAlterConfigsRequestResource,
+  incrementalAlterConfigsRequestResourceConfig,
+} from '@samsa/protocol'
 import { issueAuthority } from '@samsa/security/issuing'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { batch } from '../support/inputs/batches.ts'
 import type { PlainClient } from '../support/plain-client.ts'
-import { authority, foreignAuthority, issued, pemOf, planTlsNodes, tlsClient } from './support/tls-nodes.ts'
+import {
+  authority,
+  foreignAuthority,
+  issued,
+  pemOf,
+  planTlsNodes,
+  tlsClient,
+} from './support/tls-nodes.ts'
 
 const PATIENT = { timeout: 20_000, interval: 10 }
 const BROKER = 4
@@ -45,9 +64,18 @@ async function outcome(address: Address, changes?: Partial<TlsSettings>): Promis
   }
 }
 
-async function secured(address: Address, options: tls.ConnectionOptions = {}): Promise<tls.TLSSocket> {
+async function secured(
+  address: Address,
+  options: tls.ConnectionOptions = {},
+): Promise<tls.TLSSocket> {
   const { chain, key } = issued()
-  const socket = tls.connect({ ...address, key, cert: chain[0], ca: [...authority.chain], ...options })
+  const socket = tls.connect({
+    ...address,
+    key,
+    cert: chain[0],
+    ca: [...authority.chain],
+    ...options,
+  })
   await once(socket, 'secureConnect')
   return socket
 }
@@ -60,16 +88,33 @@ async function servedSerial(address: Address): Promise<string> {
 }
 
 function closed(socket: net.Socket): Promise<unknown> {
-  return new Promise((resolve) => socket.on('error', () => {}).on('close', resolve).resume())
+  return new Promise((resolve) =>
+    socket
+      .on('error', () => {})
+      .on('close', resolve)
+      .resume(),
+  )
 }
 
 /** Alters a listener of node 2; null deletes. Returns the refusal. */
-async function alter(listener: string, values: Record<string, string | null>): Promise<string | undefined> {
+async function alter(
+  listener: string,
+  values: Record<string, string | null>,
+): Promise<string | undefined> {
   const configs = Object.entries(values).map(([key, value]) =>
-    incrementalAlterConfigsRequestResourceConfig({ name: `listener.name.${listener}.${key}`, value, configOperation: value === null ? 1 : 0 }),
+    incrementalAlterConfigsRequestResourceConfig({
+      name: `listener.name.${listener}.${key}`,
+      value,
+      configOperation: value === null ? 1 : 0,
+    }),
   )
-  const resources = [incrementalAlterConfigsRequestResource({ resourceType: BROKER, resourceName: '2', configs })]
-  const { responses } = await admin.ask(incrementalAlterConfigsApi, incrementalAlterConfigsRequest({ resources }))
+  const resources = [
+    incrementalAlterConfigsRequestResource({ resourceType: BROKER, resourceName: '2', configs }),
+  ]
+  const { responses } = await admin.ask(
+    incrementalAlterConfigsApi,
+    incrementalAlterConfigsRequest({ resources }),
+  )
   return responses[0]!.errorCode === ErrorCode.NONE ? undefined : `${responses[0]!.errorMessage}`
 }
 
@@ -77,7 +122,10 @@ beforeAll(async () => {
   file('node.pem', pemOf(issued()))
   file('authority.pem', authority.chain.join(''))
   const rules = String.raw`ssl.principal.mapping.rules=RULE:^CN=(node|Doe\\, Jane)$/$1/`
-  const acls = ['authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'super.users=User:node;User:Doe']
+  const acls = [
+    'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users=User:node;User:Doe',
+  ]
   nodes.push(await start(1, [rules, ...acls], lines))
   const requested = 'listener.name.ssl.ssl.client.auth=requested'
   nodes.push(...(await Promise.all([start(2, [rules], lines), start(3, [requested], lines)])))
@@ -93,13 +141,23 @@ afterAll(async () => {
 test('three nodes with TLS on every listener forward requests and replicate records', async () => {
   const assignments = [createTopicsRequestTopicAssignment({ brokerIds: [2, 1, 3].map(nodeId) })]
   const configs = [createTopicsRequestTopicConfig({ name: 'min.insync.replicas', value: '3' })]
-  const topics = [createTopicsRequestTopic({ name: 'copied', numPartitions: -1, replicationFactor: -1, assignments, configs })]
+  const topics = [
+    createTopicsRequestTopic({
+      name: 'copied',
+      numPartitions: -1,
+      replicationFactor: -1,
+      assignments,
+      configs,
+    }),
+  ]
   const topic = (await admin.ask(createTopicsApi, createTopicsRequest({ topics }))).topics[0]!
   await admin.leading(topic, 0)
   const records = batch({}, ['x'.repeat(700_000)])
   expect(await admin.produce(topic, 0, -1, records)).toMatchObject({ errorCode: ErrorCode.NONE })
   const fetched = await admin.fetch(topic, 0, 0)
-  expect(fetched.records.subarray(RECORDS_OFFSET).equals(records.subarray(RECORDS_OFFSET))).toBe(true)
+  expect(fetched.records.subarray(RECORDS_OFFSET).equals(records.subarray(RECORDS_OFFSET))).toBe(
+    true,
+  )
 })
 
 test('a check that connects and hangs up is not logged', async () => {
@@ -128,13 +186,20 @@ test.each([
   ['an expired', expired, /our certificate has expired/, 'certificate has expired'],
   ['a foreign', foreign, /does not trust the authority/, 'not signed by an authority'],
   ["a server's", issued({ usages: ['server'] }), /does not accept our certificate/, 'key usage'],
-])('a client with %s certificate gets an alert, and the log says why', async (_, identity, alert, reason) => {
-  const suites = ['TLS_AES_128_GCM_SHA256', 'TLS_AES_256_GCM_SHA384', 'TLS_CHACHA20_POLY1305_SHA256']
-  for (const suite of [...suites, 'ECDHE-ECDSA-AES128-GCM-SHA256']) {
-    expect(await outcome(at(1), { identity, cipherSuites: [suite] })).toMatch(alert)
-  }
-  expect(logged(reason)).toBe(1)
-})
+])(
+  'a client with %s certificate gets an alert, and the log says why',
+  async (_, identity, alert, reason) => {
+    const suites = [
+      'TLS_AES_128_GCM_SHA256',
+      'TLS_AES_256_GCM_SHA384',
+      'TLS_CHACHA20_POLY1305_SHA256',
+    ]
+    for (const suite of [...suites, 'ECDHE-ECDSA-AES128-GCM-SHA256']) {
+      expect(await outcome(at(1), { identity, cipherSuites: [suite] })).toMatch(alert)
+    }
+    expect(logged(reason)).toBe(1)
+  },
+)
 
 test('a requested certificate may be missing, but not bad', async () => {
   expect(await outcome(at(3), { identity: undefined })).toBe('served')
@@ -155,13 +220,18 @@ test('renegotiation closes the connection, and no session is resumed', async () 
   const first = await secured(at(1))
   const [session] = (await once(first, 'session')) as [Buffer]
   const second = await secured(at(1), { session })
-  expect([second.isSessionReused(), second.getCipher().name]).toEqual([false, 'TLS_AES_128_GCM_SHA256'])
+  expect([second.isSessionReused(), second.getCipher().name]).toEqual([
+    false,
+    'TLS_AES_128_GCM_SHA256',
+  ])
   for (const each of [first, second]) each.destroy()
 })
 
 test('a subject with a comma is one principal, and one that no rule matches is refused', async () => {
   const jane = await tlsClient(at(1), { identity: issued({ subject: { CN: 'Doe, Jane' } }) })
-  await expect(jane.createTopic('janes', 1)).rejects.toThrow(`${ErrorCode.TOPIC_AUTHORIZATION_FAILED}`)
+  await expect(jane.createTopic('janes', 1)).rejects.toThrow(
+    `${ErrorCode.TOPIC_AUTHORIZATION_FAILED}`,
+  )
   jane.close()
   expect(lines.join('\n')).toMatch(/User:Doe\\+, Jane/)
   expect(await outcome(at(1), { identity: issued({ subject: { CN: 'Doe' } }) })).not.toBe('served')
@@ -172,8 +242,16 @@ test.each([
   ['ssl.keystore.location', join(folder, 'absent'), 'does not exist'],
   ['ssl.keystore.location', file('expired.pem', pemOf(expired)), 'expired'],
   ['ssl.keystore.location', file('foreign.pem', pemOf(foreign)), 'no authority in the truststore'],
-  ['ssl.keystore.location', file('dn.pem', pemOf(issued({ subject: { CN: 'b' } }))), 'ssl.allow.dn.changes'],
-  ['ssl.keystore.location', file('san.pem', pemOf(issued({ hosts: ['b'] }))), 'ssl.allow.san.changes'],
+  [
+    'ssl.keystore.location',
+    file('dn.pem', pemOf(issued({ subject: { CN: 'b' } }))),
+    'ssl.allow.dn.changes',
+  ],
+  [
+    'ssl.keystore.location',
+    file('san.pem', pemOf(issued({ hosts: ['b'] }))),
+    'ssl.allow.san.changes',
+  ],
   ['ssl.keystore.type', 'JKS', 'PEM'],
   ['ssl.keystore.password', 'secret', 'remove it'],
   ['ssl.truststore.type', 'JKS', 'PEM'],
@@ -181,18 +259,32 @@ test.each([
   ['ssl.protocol', 'SSLv3', 'TLSv1.3'],
   ['ssl.endpoint.identification.algorithm', 'none', 'https'],
 ])('an unusable %s is refused before it is stored (%#)', async (key, value, reason) => {
-  expect(await alter('inner', { [key]: value })).toMatch(new RegExp(`listener.name.inner.${key}: .*${reason}`))
+  expect(await alter('inner', { [key]: value })).toMatch(
+    new RegExp(`listener.name.inner.${key}: .*${reason}`),
+  )
 })
 
-const intermediate = issueAuthority(authority, { subject: { CN: 'intermediate' }, nowMs: Date.now() })
-const encryption = { type: 'pkcs8', format: 'pem', cipher: 'aes-128-cbc', passphrase: 'secret' } as const
+const intermediate = issueAuthority(authority, {
+  subject: { CN: 'intermediate' },
+  nowMs: Date.now(),
+})
+const encryption = {
+  type: 'pkcs8',
+  format: 'pem',
+  cipher: 'aes-128-cbc',
+  passphrase: 'secret',
+} as const
 
 test.each<[Record<string, string>, served: Partial<TlsSettings>, refused: Partial<TlsSettings>]>([
   [{ 'ssl.enabled.protocols': 'TLSv1.2' }, {}, { versions: ['TLSv1.3'] }],
   [{ 'ssl.cipher.suites': 'TLS_AES_256_GCM_SHA384' }, {}, { versions: ['TLSv1.2'] }],
   [{ 'ssl.client.auth': 'requested' }, { identity: undefined }, { identity: foreign }],
   // An anchor need not be a root, and trust in its root is withdrawn.
-  [{ 'ssl.truststore.location': '', 'ssl.truststore.certificates': intermediate.chain[0]! }, { identity: issued({}, intermediate) }, {}],
+  [
+    { 'ssl.truststore.location': '', 'ssl.truststore.certificates': intermediate.chain[0]! },
+    { identity: issued({}, intermediate) },
+    {},
+  ],
   [
     {
       'ssl.keystore.location': '',
@@ -218,7 +310,9 @@ test.each<[Record<string, string>, served: Partial<TlsSettings>, refused: Partia
 test('an altered keystore is served, also under the same path and after a restart', async () => {
   const renewed = [issued(), issued()]
   for (const identity of renewed) {
-    expect(await alter('inner', { 'ssl.keystore.location': file('renewed.pem', pemOf(identity)) })).toBeUndefined()
+    expect(
+      await alter('inner', { 'ssl.keystore.location': file('renewed.pem', pemOf(identity)) }),
+    ).toBeUndefined()
     await expect.poll(() => servedSerial(at(2, 'INNER')), PATIENT).toBe(serialOf(identity))
   }
   await nodes[1]!.stop()

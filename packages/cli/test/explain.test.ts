@@ -21,7 +21,7 @@ test('a config of topics is explained with what counts where it is not set', () 
 
 test('a key of brokers says whether a change takes a restart, and whether it does anything', () => {
   expect(explained('node.id')).toContain('  changes  at the next start\n')
-  expect(explained('listener.name.inside.ssl.keystore.key')).toContain(
+  expect(explained('listener.name.inside.ssl.provider')).toContain(
     '  in use   no: accepted, and without effect here\n',
   )
   expect(explained('leader.replication.throttled.rate')).toContain(', and in no file\n')

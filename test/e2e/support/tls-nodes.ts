@@ -2,7 +2,12 @@ import { join } from 'node:path'
 import { type Address, entryLogger, type TlsIdentity, type TlsSettings } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { clusterNodeProperties, loadStaticConfig, type RunningNode, startNode } from '@samsa/broker'
-import { createBatchTools, formatStorage, freePorts, loadNodeAccelerators } from '@samsa/broker/server'
+import {
+  createBatchTools,
+  formatStorage,
+  freePorts,
+  loadNodeAccelerators,
+} from '@samsa/broker/server'
 import { ClientConnection } from '@samsa/client/connection'
 import { type CertificateOptions, createAuthority, issueCertificate } from '@samsa/security/issuing'
 import { PlainClient } from '../../support/plain-client.ts'
@@ -12,7 +17,10 @@ const nowMs = Date.now()
 export const authority: TlsIdentity = createAuthority({ subject: { CN: 'authority' }, nowMs })
 export const foreignAuthority: TlsIdentity = createAuthority({ subject: { CN: 'foreign' }, nowMs })
 
-export function issued(options: Partial<CertificateOptions> = {}, issuer: TlsIdentity = authority): TlsIdentity {
+export function issued(
+  options: Partial<CertificateOptions> = {},
+  issuer: TlsIdentity = authority,
+): TlsIdentity {
   return issueCertificate(issuer, { subject: { CN: 'node' }, hosts: [HOST], nowMs, ...options })
 }
 
@@ -21,7 +29,10 @@ export function pemOf({ chain, key }: TlsIdentity): string {
 }
 
 /** With a good certificate, unless `changes` say otherwise. */
-export async function tlsClient(address: Address, changes: Partial<TlsSettings> = {}): Promise<PlainClient> {
+export async function tlsClient(
+  address: Address,
+  changes: Partial<TlsSettings> = {},
+): Promise<PlainClient> {
   const settings: TlsSettings = {
     identity: issued(),
     trusted: authority.chain,
@@ -32,12 +43,21 @@ export async function tlsClient(address: Address, changes: Partial<TlsSettings> 
     ...changes,
   }
   const limits = { requestMsMax: 20_000, responseBytesMax: 2 ** 24 }
-  const options = { ...createNodeDoors(), ...limits, clientId: 'tls', security: { tls: () => settings } }
+  const options = {
+    ...createNodeDoors(),
+    ...limits,
+    clientId: 'tls',
+    security: { tls: () => settings },
+  }
   return new PlainClient(await ClientConnection.open(address, options))
 }
 
 /** Starts node `id`, also again; its log goes to `lines`. */
-export type StartTlsNode = (id: number, overrides: readonly string[], lines: string[]) => Promise<RunningNode>
+export type StartTlsNode = (
+  id: number,
+  overrides: readonly string[],
+  lines: string[],
+) => Promise<RunningNode>
 
 /**
  * Three nodes for this process with listeners SSL, INNER and CONTROLLER, all of which ask for certificates.
@@ -45,7 +65,13 @@ export type StartTlsNode = (id: number, overrides: readonly string[], lines: str
  */
 export async function planTlsNodes(folder: string): Promise<StartTlsNode> {
   const [controllerPort = 0] = await freePorts(HOST, 1)
-  const nodes = [1, 2, 3].map((id) => ({ id, logDir: join(folder, `${id}`), host: HOST, port: 0, controllerPort }))
+  const nodes = [1, 2, 3].map((id) => ({
+    id,
+    logDir: join(folder, `${id}`),
+    host: HOST,
+    port: 0,
+    controllerPort,
+  }))
   const tools = createBatchTools(loadNodeAccelerators())
   return async (id, overrides, lines) => {
     const loaded = loadStaticConfig({
@@ -67,7 +93,9 @@ export async function planTlsNodes(folder: string): Promise<StartTlsNode> {
     const config = loaded.value
     await formatStorage({ config, clusterId: 'c2Ftc2EtdGxzLW5vZGVzLg', ignoreFormatted: true })
     const doors = createNodeDoors()
-    const logger = entryLogger('info', ({ fields, message }) => lines.push(`${message} ${JSON.stringify(fields)}`))
+    const logger = entryLogger('info', ({ fields, message }) =>
+      lines.push(`${message} ${JSON.stringify(fields)}`),
+    )
     return startNode({ config, doors, logger, tools, closeDoors: () => doors.compute.close() })
   }
 }

@@ -39,13 +39,16 @@ export function secureContextOf(settings: TlsSettings): SecureContext {
 }
 
 /** For `tls.connect`. */
-export function tlsClientOptions(settings: TlsSettings, secureContext: SecureContext = secureContextOf(settings)): ConnectionOptions {
-return {
-secureContext,
-      // Whatever NODE_TLS_REJECT_UNAUTHORIZED says.
-      rejectUnauthorized: true,
-      ...(!settings.checksHostName && { checkServerIdentity: () => undefined }),
-}
+export function tlsClientOptions(
+  settings: TlsSettings,
+  secureContext: SecureContext = secureContextOf(settings),
+): ConnectionOptions {
+  return {
+    secureContext,
+    // Whatever NODE_TLS_REJECT_UNAUTHORIZED says.
+    rejectUnauthorized: true,
+    ...(!settings.checksHostName && { checkServerIdentity: () => undefined }),
+  }
 }
 
 function versionOf(cipherSuite: string): TlsVersion {

@@ -85,7 +85,7 @@ export class NodeTls implements TlsServing {
   #client(settings: TlsSettings, options: ConnectionOptions): TLSSocket {
     return this.#module.connect({
       ...options,
-...tlsClientOptions(settings, this.#contextOf(settings)),
+      ...tlsClientOptions(settings, this.#contextOf(settings)),
     })
   }
 

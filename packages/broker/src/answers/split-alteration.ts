@@ -41,7 +41,9 @@ export function admitAlteration<
 ): Admission<Response> {
   const validate = tlsValidation(context.services, input.resources)
   if (validate === undefined) return decide(context, api, request, input, true)
-  return laterAdmission(validate(), (resources) => decide(context, api, request, { ...input, resources }, false))
+  return laterAdmission(validate(), (resources) =>
+    decide(context, api, request, { ...input, resources }, false),
+  )
 }
 
 function decide<
@@ -65,7 +67,8 @@ function decide<
   const isOpen = (index: number): boolean => resources[index]!.outcome === undefined
   const open = request.resources.filter((_, index) => isOpen(index))
   // A request that is open as a whole was forwarded already, and no controller has answered.
-  if (open.length === 0 || (wasForwardable && open.length === resources.length)) return answer(local)
+  if (open.length === 0 || (wasForwardable && open.length === resources.length))
+    return answer(local)
   const effect = new Completion<void>()
   const rest = { ...request, resources: open }
   const response = askForClient(channel, context, api, context.version, rest).map((remote) => {

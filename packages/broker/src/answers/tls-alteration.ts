@@ -30,7 +30,9 @@ export function tlsValidation(
     void certificates.complaintOf(altered, keys).then((complaint) => checked.resolve(complaint))
     return checked.map<readonly AlteredResource[]>((complaint) => {
       if (complaint === undefined) return resources
-      const outcome = invalidRequest(`Validation of dynamic config update of SSLFactory failed: ${complaint}`)
+      const outcome = invalidRequest(
+        `Validation of dynamic config update of SSLFactory failed: ${complaint}`,
+      )
       return resources.with(resources.indexOf(own), { ...own, outcome })
     })
   }

@@ -6,7 +6,7 @@ import { createNodeDoors } from '@samsa/base/node'
 import { loneNodeConfig } from '@samsa/config'
 import { emptyImage } from '@samsa/metadata'
 import { createAuthority, issueCertificate } from '@samsa/security/issuing'
-import { ManualClock, until } from '@samsa/testkit/by-hand'
+import { ManualClock } from '@samsa/testkit/by-hand'
 import { expect, onTestFinished, test } from 'vitest'
 import { NodeCertificates } from '../../src/security/tls/node-certificates.ts'
 
@@ -29,30 +29,45 @@ async function mounted(overrides: readonly string[] = []) {
   }
   swap('keystore', pemOf(issued()))
   swap('truststore', authority.chain[0]!)
-  const stores = ['keystore', 'truststore'].flatMap((store) => [`ssl.${store}.type=PEM`, `ssl.${store}.location=${join(folder, store)}`])
+  const stores = ['keystore', 'truststore'].flatMap((store) => [
+    `ssl.${store}.type=PEM`,
+    `ssl.${store}.location=${join(folder, store)}`,
+  ])
   const listeners = [
     'listeners=INNER://localhost:0,CONTROLLER://localhost:0',
     'inter.broker.listener.name=INNER',
     'listener.security.protocol.map=INNER:SASL_SSL,CONTROLLER:PLAINTEXT',
     'sasl.enabled.mechanisms=PLAIN',
     'sasl.mechanism.inter.broker.protocol=PLAIN',
-'listener.name.inner.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";',
+    'listener.name.inner.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";',
   ]
-  const startup = loneNodeConfig({ logDir: folder, overrides: [...listeners, ...stores, ...overrides] })
+  const startup = loneNodeConfig({
+    logDir: folder,
+    overrides: [...listeners, ...stores, ...overrides],
+  })
   const clock = new ManualClock()
   // OpenSSL goes by the machine's clock.
   clock.standStill(nowMs - clock.wallMs())
   const lines: string[] = []
-  const logger = entryLogger('warn', ({ fields, message }) => lines.push(`${message} ${JSON.stringify(fields)}`))
-  const certificates = new NodeCertificates({ ...createNodeDoors(), clock, logger, config: { startup, number: () => 20 } })
+  const logger = entryLogger('warn', ({ fields, message }) =>
+    lines.push(`${message} ${JSON.stringify(fields)}`),
+  )
+  const certificates = new NodeCertificates({
+    ...createNodeDoors(),
+    clock,
+    logger,
+    config: { startup, number: () => 20 },
+  })
   await certificates.follow({ image: () => emptyImage, subscribe: () => {} })
   const look = async (afterMs = 5000): Promise<void> => {
     clock.standStill(afterMs)
     await clock.advance(0)
-    await until(() => clock.timerCount === 1, 'the files were looked at')
+    await expect.poll(() => clock.timerCount, { interval: 5, timeout: 20_000 }).toBe(1)
   }
   const serves = ({ key }: TlsIdentity): boolean =>
-    [certificates.ofListener('INNER')!.settings(), certificates.toListener('INNER')!()].every(({ identity }) => identity?.key === key)
+    [certificates.ofListener('INNER')!.settings(), certificates.toListener('INNER')!()].every(
+      ({ identity }) => identity?.key === key,
+    )
   return { certificates, lines, look, serves, swap }
 }
 
@@ -72,7 +87,10 @@ test('a swapped keystore is taken up; a half-written one leaves the old certific
 })
 
 test('names may change where that is allowed', async () => {
-  const { look, serves, swap } = await mounted(['ssl.allow.dn.changes=true', 'ssl.allow.san.changes=true'])
+  const { look, serves, swap } = await mounted([
+    'ssl.allow.dn.changes=true',
+    'ssl.allow.san.changes=true',
+  ])
   const renamed = issued('other')
   swap('keystore', pemOf(renamed))
   await look()
@@ -100,7 +118,10 @@ test('the authority between brokers is replaced in three steps, not in one', asy
 test('the log warns before a certificate expires, and says when it has', async () => {
   const { lines, look } = await mounted()
   for (const days of [185, 2, 0.5, 13]) await look(days * DAY_MS)
-  expect(lines).toEqual([expect.stringContaining('expires soon'), expect.stringContaining('has expired')])
+  expect(lines).toEqual([
+    expect.stringContaining('expires soon'),
+    expect.stringContaining('has expired'),
+  ])
 })
 
 test.each([

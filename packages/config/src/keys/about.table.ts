@@ -322,24 +322,31 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'Largest request; a connection that announces a larger one is closed.',
   'socket.send.buffer.bytes':
     'What the system holds of a connection that records are sent to from their files; -1 leaves it to the system, which then takes more processor time.',
-  'ssl.allow.dn.changes': "Whether a certificate that is renewed while the node runs may have another subject.",
-  'ssl.allow.san.changes': "Whether a certificate that is renewed while the node runs may lack alternative names of the old one.",
-  'ssl.cipher.suites': "Cipher suites of TLS, best first; empty takes those with forward secrecy and AES-GCM or ChaCha20.",
-  'ssl.client.auth': "Whether clients must show a certificate, may show one, or are not asked. A SASL_SSL listener takes it only with its prefix.",
-  'ssl.enabled.protocols': "Versions of TLS: TLSv1.2, TLSv1.3 or both.",
-  'ssl.endpoint.identification.algorithm': "With https, the certificate of another node has to name the host that was dialled; empty does not check.",
-  'ssl.key.password': "Password of the private key, where it differs from that of the keystore.",
-  'ssl.keystore.certificate.chain': "Certificates of the node as PEM text, its own first.",
-  'ssl.keystore.key': "Private key of the node as PEM text.",
-  'ssl.keystore.location': "File with the key and certificates of the node; read again when it changes.",
-  'ssl.keystore.password': "Password of a JKS or PKCS12 keystore.",
-  'ssl.keystore.type': "Format of the keystore: JKS, PKCS12 or PEM.",
-  'ssl.principal.mapping.rules': "Rules that make a user's name from the subject of a client's certificate; a client that no rule matches is refused.",
-  'ssl.protocol': "Newest version of TLS for connections to other nodes.",
-  'ssl.truststore.certificates': "Trusted certificates as PEM text.",
-  'ssl.truststore.location': "File with the trusted certificates; read again when it changes.",
-  'ssl.truststore.password': "Password of a JKS or PKCS12 truststore.",
-  'ssl.truststore.type': "Format of the truststore: JKS, PKCS12 or PEM.",
+  'ssl.allow.dn.changes':
+    'Whether a certificate that is renewed while the node runs may have another subject.',
+  'ssl.allow.san.changes':
+    'Whether a certificate that is renewed while the node runs may lack alternative names of the old one.',
+  'ssl.cipher.suites':
+    'Cipher suites of TLS, best first; empty takes those with forward secrecy and AES-GCM or ChaCha20.',
+  'ssl.client.auth':
+    'Whether clients must show a certificate, may show one, or are not asked. A SASL_SSL listener takes it only with its prefix.',
+  'ssl.enabled.protocols': 'Versions of TLS: TLSv1.2, TLSv1.3 or both.',
+  'ssl.endpoint.identification.algorithm':
+    'With https, the certificate of another node has to name the host that was dialled; empty does not check.',
+  'ssl.key.password': 'Password of the private key, where it differs from that of the keystore.',
+  'ssl.keystore.certificate.chain': 'Certificates of the node as PEM text, its own first.',
+  'ssl.keystore.key': 'Private key of the node as PEM text.',
+  'ssl.keystore.location':
+    'File with the key and certificates of the node; read again when it changes.',
+  'ssl.keystore.password': 'Password of a JKS or PKCS12 keystore.',
+  'ssl.keystore.type': 'Format of the keystore: JKS, PKCS12 or PEM.',
+  'ssl.principal.mapping.rules':
+    "Rules that make a user's name from the subject of a client's certificate; a client that no rule matches is refused.",
+  'ssl.protocol': 'Newest version of TLS for connections to other nodes.',
+  'ssl.truststore.certificates': 'Trusted certificates as PEM text.',
+  'ssl.truststore.location': 'File with the trusted certificates; read again when it changes.',
+  'ssl.truststore.password': 'Password of a JKS or PKCS12 truststore.',
+  'ssl.truststore.type': 'Format of the truststore: JKS, PKCS12 or PEM.',
   'unclean.leader.election.interval.ms':
     'How often the controller looks for partitions without a leader that can have one.',
 }

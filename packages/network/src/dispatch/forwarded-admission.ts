@@ -12,6 +12,9 @@ export function forwardedAdmission(
   { api, version }: { readonly api: AnyApi; readonly version: number },
   decideHere: () => Admission<unknown>,
 ): Admission<unknown> {
-  return laterAdmission(answered, (answer) => answer === undefined ? decideHere() : { effect: undefined, response: readResponse(api, version, answer) })
+  return laterAdmission(answered, (answer) =>
+    answer === undefined
+      ? decideHere()
+      : { effect: undefined, response: readResponse(api, version, answer) },
+  )
 }
-

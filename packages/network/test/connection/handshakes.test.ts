@@ -1,9 +1,23 @@
-import { type HandshakeHandlers, type Net, silentLogger, type Socket, type TlsServing, type TlsSettings } from '@samsa/base'
+import {
+  type HandshakeHandlers,
+  type Net,
+  silentLogger,
+  type Socket,
+  type TlsServing,
+  type TlsSettings,
+} from '@samsa/base'
 import { FakeSocket, ManualClock, turn, until } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
 import { HandshakePace } from '../../src/connection/handshake-pace.ts'
 import { AWAITED_MAX, HANDSHAKE_MS_MAX, QUEUED_MAX } from '../../src/connection/handshakes.ts'
-import { ANONYMOUS, ConnectionQuotas, defaultNetLimits, type FrameMemory, Server, unlimitedConnections } from '../../src/index.ts'
+import {
+  ANONYMOUS,
+  ConnectionQuotas,
+  defaultNetLimits,
+  type FrameMemory,
+  Server,
+  unlimitedConnections,
+} from '../../src/index.ts'
 
 class Peer extends FakeSocket {
   handshake: HandshakeHandlers | undefined
@@ -38,14 +52,24 @@ async function listening(connectionsMax = unlimitedConnections.connectionsMax) {
   const listenerNames = ['OUTER', 'INNER']
   const limits = { ...unlimitedConnections, connectionsMax }
   const quotas = new ConnectionQuotas({ limits, listenerNames, interBrokerListenerName: 'INNER' })
-  const tls = { settings: () => ({}) as TlsSettings, principalOf: () => ANONYMOUS, handshakeShare: 0.2 }
+  const tls = {
+    settings: () => ({}) as TlsSettings,
+    principalOf: () => ANONYMOUS,
+    handshakeShare: 0.2,
+  }
   const listeners = listenerNames.map((name, port) => ({
     definition: { name, host: '', port, tls },
     dispatcher: { orderRule: () => undefined, admit: () => {} },
     memory: {} as FrameMemory,
     quotas,
   }))
-  const server = new Server({ net, clock, logger: silentLogger, limits: defaultNetLimits, listeners })
+  const server = new Server({
+    net,
+    clock,
+    logger: silentLogger,
+    limits: defaultNetLimits,
+    listeners,
+  })
   await server.start()
   const dial = (manner: 'silent' | 'hello', port = 0): Peer => {
     const peer = new Peer()
@@ -72,7 +96,11 @@ test('silent connections make room for an honest one, and a stop leaves none', a
   await until(() => honest.isSecured, 'the honest one is secured')
   expect(silent.findLastIndex(({ isDestroyed }) => isDestroyed)).toBe(0)
   await server.stop()
-  expect([silent.every(({ isDestroyed }) => isDestroyed), quotas.count, clock.timerCount]).toEqual([true, 0, 0])
+  expect([silent.every(({ isDestroyed }) => isDestroyed), quotas.count, clock.timerCount]).toEqual([
+    true,
+    0,
+    0,
+  ])
 })
 
 test('the excess of a storm is closed, and another listener does not wait for it', async () => {
@@ -108,9 +136,15 @@ test.each([
     clock.standStill(costMs)
     return timesMs.push(clock.monotonicMs()) <= 300
   }
-  new HandshakePace({ clock, share: 0.2, lastRequestMs: () => clock.monotonicMs() - requestAgeMs, answerNext }).wake()
+  new HandshakePace({
+    clock,
+    share: 0.2,
+    lastRequestMs: () => clock.monotonicMs() - requestAgeMs,
+    answerNext,
+  }).wake()
   while (timesMs.length <= 300) await (clock.timerCount > 0 ? clock.advance(100) : turn())
-  const shareFrom = (index: number): number => (100 * costMs) / (timesMs[index + 100]! - timesMs[index]!)
+  const shareFrom = (index: number): number =>
+    (100 * costMs) / (timesMs[index + 100]! - timesMs[index]!)
   expect(shareFrom(0)).toBe(1)
   expect(shareFrom(200)).toBeCloseTo(share, 1)
 })

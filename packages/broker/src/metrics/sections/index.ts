@@ -48,7 +48,13 @@ export const metricsSections: Readonly<Record<string, readonly Section[]>> = {
     waitingSection,
     fetchSessionsSection,
   ],
-  Connections: [connectionsSection, softwareSection, certificatesSection, authenticationsSection, loginsSection],
+  Connections: [
+    connectionsSection,
+    softwareSection,
+    certificatesSection,
+    authenticationsSection,
+    loginsSection,
+  ],
   Quotas: quotaSections,
   Replicas: [replicasSection, replicationInSection, fetchersSection, partitionsSection],
   Logs: [

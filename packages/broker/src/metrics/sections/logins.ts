@@ -12,15 +12,25 @@ export const authenticationsSection: Section = section<Authentications>({
   labels: ['listener', 'networkProcessor'],
   labelsOf: ({ listenerName }) => [listenerName, '0'],
   rows: ({ node }) =>
-    node.servers.flatMap(({ tallies }) => tallies).flatMap(({ handshakes, listenerName }) => {
-      const logins = node.logins.find((tally) => tally.listenerName === listenerName)
-      const successCount = logins?.successCount ?? handshakes?.completedCount
-      const failureCount = (logins?.failureCount ?? 0) + (handshakes?.failedCount ?? 0)
-      return successCount === undefined ? [] : [{ listenerName, successCount, failureCount }]
-    }),
+    node.servers
+      .flatMap(({ tallies }) => tallies)
+      .flatMap(({ handshakes, listenerName }) => {
+        const logins = node.logins.find((tally) => tally.listenerName === listenerName)
+        const successCount = logins?.successCount ?? handshakes?.completedCount
+        const failureCount = (logins?.failureCount ?? 0) + (handshakes?.failedCount ?? 0)
+        return successCount === undefined ? [] : [{ listenerName, successCount, failureCount }]
+      }),
   families: [
-    family('successful_authentication_total', 'SASL logins; on an SSL listener, TLS handshakes.', (row) => row.successCount),
-    family('failed_authentication_total', 'TLS handshakes and SASL logins that failed.', (row) => row.failureCount),
+    family(
+      'successful_authentication_total',
+      'SASL logins; on an SSL listener, TLS handshakes.',
+      (row) => row.successCount,
+    ),
+    family(
+      'failed_authentication_total',
+      'TLS handshakes and SASL logins that failed.',
+      (row) => row.failureCount,
+    ),
   ],
 })
 
