@@ -153,6 +153,7 @@ test.for(effects)('%s=%s moves %s and nothing else', ([key, value, bound, become
   expect(moved).toEqual([[bound, becomes]])
 })
 
+const certificates = 'packages/broker/test/security/node-certificates.test.ts'
 const identity = 'packages/config/test/static-config.test.ts'
 const topics = 'packages/broker/test/handlers/topics-admin.test.ts'
 const duties = 'packages/metadata/test/controller/duties.test.ts'
@@ -192,7 +193,11 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'samsa.features.tolerate': 'packages/broker/test/metadata/open-metadata.test.ts',
   'samsa.http.address': identity,
   'samsa.lost.log.dirs': 'test/e2e/log-directories.test.ts',
+  'samsa.ssl.handshake.time.percent': certificates,
   'security.inter.broker.protocol': identity,
+  'ssl.allow.dn.changes': certificates,
+  'ssl.allow.san.changes': certificates,
+  'ssl.principal.mapping.rules': 'test/e2e/tls.test.ts',
   'unclean.leader.election.interval.ms': duties,
 }
 

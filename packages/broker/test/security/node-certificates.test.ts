@@ -8,6 +8,7 @@ import { emptyImage } from '@samsa/metadata'
 import { createAuthority, issueCertificate } from '@samsa/security/issuing'
 import { ManualClock } from '@samsa/testkit/by-hand'
 import { expect, onTestFinished, test } from 'vitest'
+import { LayeredNodeConfig } from '../../src/node/layered-node-config.ts'
 import { NodeCertificates } from '../../src/security/tls/node-certificates.ts'
 
 const DAY_MS = 86_400_000
@@ -56,7 +57,7 @@ async function mounted(overrides: readonly string[] = []) {
     ...createNodeDoors(),
     clock,
     logger,
-    config: { startup, number: () => 20 },
+    config: new LayeredNodeConfig(startup, logger),
   })
   await certificates.follow({ image: () => emptyImage, subscribe: () => {} })
   const look = async (afterMs = 5000): Promise<void> => {
@@ -122,6 +123,11 @@ test('the log warns before a certificate expires, and says when it has', async (
     expect.stringContaining('expires soon'),
     expect.stringContaining('has expired'),
   ])
+})
+
+test('the share of time for handshakes reaches the listener', async () => {
+  const { certificates } = await mounted(['samsa.ssl.handshake.time.percent=50'])
+  expect(certificates.ofListener('INNER')!.handshakeShare).toBe(0.5)
 })
 
 test.each([
