@@ -9,6 +9,7 @@ import { embed } from './embed/command.ts'
 import { micro } from './micro/command.ts'
 import { records } from './records/command.ts'
 import { saturate } from './saturate/command.ts'
+import { compareSecurity } from './security/command.ts'
 import { starts } from './starts/command.ts'
 import { threads } from './threads/command.ts'
 
@@ -20,6 +21,7 @@ const USAGE = `usage: pnpm bench COMMAND [--help]
   compare-saturation   the same on Samsa and Apache Kafka, interleaved   (SAMSA_PEERS_KIT)
   compare-tools        Apache Kafka's own tools on both, interleaved     (SAMSA_PEERS_KIT)
   compare-cluster      three nodes of both: load, fail-over, many topics (SAMSA_PEERS_KIT)
+  compare-security     TLS traffic, handshake storms and logins on both  (SAMSA_PEERS_KIT)
   threads              several nodes in one process: start, memory, CPU, independence
   embed                how long a node for a test takes until its first record
   starts               how long both take to start on the same data      (SAMSA_PEERS_KIT)
@@ -35,6 +37,7 @@ const commands: ReadonlyMap<string, (args: readonly string[]) => Promise<void>> 
   ['compare-saturation', compareSaturation],
   ['compare-tools', compareTools],
   ['compare-cluster', compareCluster],
+  ['compare-security', compareSecurity],
   ['threads', threads],
   ['starts', starts],
   ['embed', embed],

@@ -20,7 +20,7 @@ export class Figures {
     const hasRatio = sides.length === 2
     const rows = [...this.#values].map(([figure, bySide]) => {
       const values = sides.map((side) => bySide.get(side) ?? [])
-      const ratio = hasRatio ? [(median(values[1]!) / median(values[0]!)).toFixed(2)] : []
+      const ratio = hasRatio ? [ratioOf(median(values[1]!), median(values[0]!))] : []
       return [figure, ...values.map(cellOf), ...ratio]
     })
     return markdownTable([
@@ -30,11 +30,16 @@ export class Figures {
   }
 }
 
+function ratioOf(value: number, base: number): string {
+  return base === 0 ? '–' : (value / base).toFixed(2)
+}
+
 function cellOf(values: readonly number[]): string {
+  if (values.length === 1) return rounded(values[0]!)
   const range = `${rounded(Math.min(...values))} – ${rounded(Math.max(...values))}`
   return `${rounded(median(values))} (${range}; ${values.length})`
 }
 
 function rounded(value: number): string {
-  return value >= 99.95 ? value.toFixed(0) : value.toPrecision(3)
+  return value >= 99.95 || Number.isInteger(value) ? value.toFixed(0) : value.toPrecision(3)
 }

@@ -90,15 +90,16 @@ async function runRounds(
 }
 
 /** In a process of its own, so that each measurement begins alike. */
-async function runSaturate(
-  side: Side,
+export async function runSaturate(
+  side: Pick<Side, 'bootstrap' | 'pid'>,
   shape: string,
   seconds: string,
   warmUpSeconds: string,
+  more: readonly string[] = [],
 ): Promise<ShapeResult> {
   const where = ['--bootstrap', side.bootstrap, '--pid', String(side.pid)]
   const what = ['--shape', `^${shape}$`, '--seconds', seconds, '--warm-up', warmUpSeconds, '--json']
-  const output = await runTool(process.execPath, [main, 'saturate', ...where, ...what])
+  const output = await runTool(process.execPath, [main, 'saturate', ...where, ...what, ...more])
   return (JSON.parse(output) as ShapeResult[])[0]!
 }
 

@@ -56,7 +56,7 @@ export async function startSides(): Promise<Sides> {
   process.once('SIGINT', interrupted)
   process.once('SIGTERM', interrupted)
   try {
-    const samsa = await startSamsa(join(folder, 'samsa'))
+    const samsa = await startWatchedSamsa(join(folder, 'samsa'))
     started.push(samsa)
     const apache = await startApache(kit, join(folder, 'apache'))
     started.push(apache)
@@ -67,36 +67,59 @@ export async function startSides(): Promise<Sides> {
   }
 }
 
-/** The bundle that `pnpm start` runs. */
-async function startSamsa(folder: string): Promise<SamsaSide> {
+/** Runs a command of the bundle that `pnpm start` runs, until its node is ready. */
+export async function startSamsa(
+  command: readonly string[],
+  readyFile: string,
+  nodeFlags: readonly string[],
+  env: NodeJS.ProcessEnv = process.env,
+): Promise<Side> {
   const entry = fileURLToPath(new URL('../../packages/cli/bin/start.mjs', import.meta.url))
-  const readyFile = `${folder}.ready.json`
-  const args = [entry, 'dev', '--port', '0', '--data', folder, '--ready-file', readyFile]
-  const stallsFile = `${folder}.stalls.json`
-  const child = spawn(process.execPath, [`--import=${stallWatch}`, ...args, '-o', DELETE_AT_ONCE], {
-    stdio: ['ignore', 'ignore', 'inherit'],
-    env: { ...process.env, SAMSA_STALLS_FILE: stallsFile },
-  })
+  const child = spawn(
+    process.execPath,
+    [...nodeFlags, entry, ...command, '--ready-file', readyFile],
+    {
+      stdio: ['ignore', 'ignore', 'inherit'],
+      env,
+    },
+  )
   const deadline = performance.now() + START_MS_MAX
   while (!existsSync(readyFile)) {
-    if (child.exitCode !== null) throw new Error(`samsa dev ended with ${child.exitCode}`)
-    if (performance.now() > deadline) throw new Error('samsa dev does not become ready')
+    if (child.exitCode !== null) throw new Error(`Samsa ended with ${child.exitCode}`)
+    if (performance.now() > deadline) {
+      child.kill('SIGKILL')
+      throw new Error('Samsa does not become ready')
+    }
     await new Promise((resolve) => setTimeout(resolve, 20))
   }
   const ready = JSON.parse(readFileSync(readyFile, 'utf8')) as {
     pid: number
     listeners: Record<string, string>
   }
-  let stalls = 'Samsa has not stopped by itself: nobody knows how its event loop fared.'
   const stop = async (): Promise<void> => {
     if (child.exitCode !== null || child.signalCode !== null) return
     const exited = once(child, 'exit')
     child.kill('SIGTERM')
     await exited
-    if (existsSync(stallsFile)) stalls = stallsTextOf(readFileSync(stallsFile, 'utf8'))
   }
   const bootstrap = ready.listeners['PLAINTEXT']!
-  return { name: 'Samsa', bootstrap, pid: ready.pid, stop, stallsText: () => stalls }
+  return { name: 'Samsa', bootstrap, pid: ready.pid, stop }
+}
+
+async function startWatchedSamsa(folder: string): Promise<SamsaSide> {
+  const stallsFile = `${folder}.stalls.json`
+  const side = await startSamsa(
+    ['dev', '--port', '0', '--data', folder, '-o', DELETE_AT_ONCE],
+    `${folder}.ready.json`,
+    [`--import=${stallWatch}`],
+    { ...process.env, SAMSA_STALLS_FILE: stallsFile },
+  )
+  let stalls = 'Samsa has not stopped by itself, so it has not reported on its event loop.'
+  const stop = async (): Promise<void> => {
+    await side.stop()
+    if (existsSync(stallsFile)) stalls = stallsTextOf(readFileSync(stallsFile, 'utf8'))
+  }
+  return { ...side, stop, stallsText: () => stalls }
 }
 
 function stallsTextOf(json: string): string {
@@ -105,10 +128,15 @@ function stallsTextOf(json: string): string {
   return `Samsa's event loop stood still for more than 50 ms ${stallCount} times in all, warm-up included (${longest}).`
 }
 
-async function startApache(kit: string, folder: string): Promise<Side> {
+/** `more` are further arguments of the kit's `server start`. */
+export async function startApache(
+  kit: string,
+  folder: string,
+  more: readonly string[] = [],
+): Promise<Side> {
   const kafka = join(kit, 'kafka')
   const start = ['server', 'start', '--dir', folder, '--heap', '1g', '--config', DELETE_AT_ONCE]
-  const { bootstrap, pids, version } = JSON.parse(await runTool(kafka, start)) as {
+  const { bootstrap, pids, version } = JSON.parse(await runTool(kafka, [...start, ...more])) as {
     bootstrap: string
     pids: number[]
     version: string

@@ -1,0 +1,89 @@
+import { randomUUID } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
+import { createNodeDoors } from '@samsa/base/node'
+import { ClientConnection } from '@samsa/client'
+import { readClientSecurity } from '@samsa/security'
+import { eventually } from '@samsa/test/eventually'
+import { withAdmin } from '../cluster/clients.ts'
+import type { Figures } from '../cluster/figures.ts'
+import { progress } from '../progress.ts'
+import { cpuSecondsOf } from '../saturate/process-stats.ts'
+import { Tally } from '../saturate/tally.ts'
+import { securityOf, type Target } from '../saturate/target.ts'
+import { type Plan, turnsOf } from './plan.ts'
+import { MECHANISM, SCRAM_MODULE } from './secured-sides.ts'
+
+const USER = 'bench'
+const LISTENERS = [
+  ['SASL_PLAINTEXT', 'saslPlaintext'],
+  ['SASL_SSL', 'saslSsl'],
+] as const
+
+/** Resolves with the milliseconds from connecting to being authenticated. */
+type LogIn = (target: Target) => Promise<number>
+
+/** Logs in again and again, without and with TLS. Resolves with the table's caption. */
+export async function compareLogin(plan: Plan, figures: Figures): Promise<string> {
+  const password = randomUUID()
+  const logIn = await newClient(password)
+  for (const side of plan.sides) {
+    await withAdmin(side.bootstrap, (admin) =>
+      admin.alterScramCredentials([{ user: USER, mechanism: MECHANISM, password }]),
+    )
+    await eventually(`${side.name} lets the new user in`, () =>
+      logIn(side.saslPlaintext).catch(() => undefined),
+    )
+  }
+  for (const [protocol, listener] of LISTENERS) {
+    for (const side of plan.sides) {
+      const { requests } = await repeat(
+        logIn,
+        side[listener],
+        plan.warmSeconds / (side.isJvm ? 4 : 12),
+      )
+      progress(`${side.name}: ${protocol}: warmed up with ${requests} logins`)
+    }
+    for (const side of turnsOf(plan)) {
+      const cpuBefore = cpuSecondsOf(side.pid)
+      const tally = await repeat(logIn, side[listener], plan.roundSeconds / 2)
+      const cpuMs = (cpuSecondsOf(side.pid) - cpuBefore) * 1000
+      figures.add(side.name, `${protocol}: p50 ms`, tally.quantile(0.5))
+      figures.add(side.name, `${protocol}: p99 ms`, tally.quantile(0.99))
+      figures.add(side.name, `${protocol}: server CPU ms a login`, cpuMs / tally.requests)
+    }
+  }
+  return `${MECHANISM} logins, one at a time, from connecting to authenticated; the client salts its password once.`
+}
+
+async function newClient(password: string): Promise<LogIn> {
+  const doors = createNodeDoors()
+  const properties = new Map([
+    ['security.protocol', 'SASL_PLAINTEXT'],
+    ['sasl.mechanism', MECHANISM],
+    ['sasl.jaas.config', `${SCRAM_MODULE} required username="${USER}" password="${password}";`],
+  ])
+  const { login } = await readClientSecurity(properties, { ...doors, readFile })
+  const options = {
+    net: doors.net,
+    clock: doors.clock,
+    clientId: 'bench',
+    requestMsMax: 30_000,
+    responseBytesMax: 65_536,
+  }
+  return async (target) => {
+    const security = { ...securityOf(target), login }
+    const beganMs = performance.now()
+    const connection = await ClientConnection.open(target, { ...options, security })
+    const tookMs = performance.now() - beganMs
+    connection.close()
+    return tookMs
+  }
+}
+
+async function repeat(logIn: LogIn, target: Target, seconds: number): Promise<Tally> {
+  const tally = new Tally()
+  tally.begin()
+  const endMs = performance.now() + seconds * 1000
+  while (performance.now() < endMs) tally.addLatency(await logIn(target))
+  return tally
+}

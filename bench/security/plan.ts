@@ -1,0 +1,17 @@
+import type { SecuredSide } from './secured-sides.ts'
+
+export interface Plan {
+  readonly sides: readonly SecuredSide[]
+  readonly rounds: number
+  readonly roundSeconds: number
+  readonly warmSeconds: number
+  readonly stormSeconds: number
+  readonly stormPerSecond: number
+}
+
+/** The sides round by round, each round in the opposite order of the last. */
+export function turnsOf({ rounds, sides }: Plan): readonly SecuredSide[] {
+  return Array.from({ length: rounds }, (_, round) =>
+    round % 2 === 0 ? sides : sides.toReversed(),
+  ).flat()
+}

@@ -1,0 +1,176 @@
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { Address } from '@samsa/base'
+import { createAuthority, issueCertificate } from '@samsa/security/issuing'
+import { DELETE_AT_ONCE, peersKit, type Side, startApache, startSamsa } from '../compare/sides.ts'
+import { progress } from '../progress.ts'
+import { readTarget, type Target } from '../saturate/target.ts'
+
+export const HOST = '127.0.0.1'
+export const MECHANISM = 'SCRAM-SHA-512'
+export const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule'
+/** On consecutive ports; the kit expects the first two in this order. */
+const LISTENERS = ['PLAINTEXT', 'CONTROLLER', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
+/** Below the ports of outgoing connections, which a storm leaves taken for a minute. */
+const PORTS = { first: 21_000, last: 22_000 }
+
+/** `bootstrap` is its PLAINTEXT listener. */
+export interface SecuredSide extends Side {
+  readonly isJvm: boolean
+  readonly ssl: Target
+  readonly saslPlaintext: Target
+  readonly saslSsl: Target
+  /** File of client properties for `ssl`. */
+  readonly commandConfig: string
+}
+
+export interface SidesOptions {
+  readonly kinds: readonly ('apache' | 'samsa')[]
+  /** `KEY=VALUE`, for every side. */
+  readonly overrides: readonly string[]
+  /** Where Samsa writes CPU profiles when it stops. */
+  readonly profileFolder: string | undefined
+}
+
+/** One node a side, with one certificate. They are removed also when `use` fails or the process is interrupted. */
+export async function withSecuredSides(
+  options: SidesOptions,
+  use: (sides: readonly SecuredSide[]) => Promise<void>,
+): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-compare-'))
+  const starts: Promise<SecuredSide>[] = []
+  let removed: Promise<void> | undefined
+  const remove = (): Promise<void> =>
+    (removed ??= Promise.allSettled(starts.map(async (start) => (await start).stop())).then(() =>
+      rmSync(folder, { recursive: true, force: true }),
+    ))
+  const interrupted = (): void => void remove().finally(() => process.exit(130))
+  process.once('SIGINT', interrupted).once('SIGTERM', interrupted)
+  try {
+    writeCertificates(folder)
+    for (const kind of options.kinds) {
+      progress(`starting ${kind}`)
+      starts.push(startSide(kind, folder, options))
+      await starts.at(-1)
+      if (removed !== undefined) return
+    }
+    await use(await Promise.all(starts))
+  } finally {
+    await remove()
+    process.off('SIGINT', interrupted).off('SIGTERM', interrupted)
+  }
+}
+
+function writeCertificates(folder: string): void {
+  const common = { nowMs: Date.now(), keyType: 'rsa' } as const
+  const authority = createAuthority({ ...common, subject: { CN: 'bench authority' } })
+  const { chain, key } = issueCertificate(authority, {
+    ...common,
+    subject: { CN: 'bench' },
+    hosts: [HOST],
+  })
+  writeFileSync(join(folder, 'node.pem'), key + chain[0]!)
+  writeFileSync(join(folder, 'ca.pem'), authority.chain.join(''))
+  const client = [
+    'security.protocol=SSL',
+    'ssl.truststore.type=PEM',
+    `ssl.truststore.location=${join(folder, 'ca.pem')}`,
+  ]
+  writeFileSync(join(folder, 'client.properties'), client.join('\n'))
+}
+
+async function startSide(
+  kind: 'apache' | 'samsa',
+  folder: string,
+  options: SidesOptions,
+): Promise<SecuredSide> {
+  const port = await firstOfFreePorts()
+  const at = (name: (typeof LISTENERS)[number]): Address => ({
+    host: HOST,
+    port: port + LISTENERS.indexOf(name),
+  })
+  const commandConfig = join(folder, 'client.properties')
+  const ssl = await readTarget(at('SSL'), commandConfig)
+  const properties = [...sharedProperties(folder, port), ...options.overrides]
+  const isJvm = kind === 'apache'
+  const side = isJvm
+    ? await startApache(peersKit(), join(folder, kind), [
+        '--base-port',
+        String(port),
+        ...properties.flatMap((one) => ['--config', one]),
+      ])
+    : await startSamsaBroker(
+        join(folder, kind),
+        at('CONTROLLER').port,
+        properties,
+        options.profileFolder,
+      )
+  return {
+    ...side,
+    isJvm,
+    commandConfig,
+    ssl,
+    saslPlaintext: at('SASL_PLAINTEXT'),
+    saslSsl: { ...ssl, ...at('SASL_SSL') },
+  }
+}
+
+function sharedProperties(folder: string, firstPort: number): readonly string[] {
+  const listeners = LISTENERS.map((name, index) => `${name}://${HOST}:${firstPort + index}`).join(
+    ',',
+  )
+  const protocols = LISTENERS.map((name) => `${name}:${name === 'CONTROLLER' ? 'PLAINTEXT' : name}`)
+  return [
+    `listeners=${listeners}`,
+    `advertised.listeners=${listeners}`,
+    `listener.security.protocol.map=${protocols.join(',')}`,
+    'ssl.keystore.type=PEM',
+    `ssl.keystore.location=${join(folder, 'node.pem')}`,
+    `sasl.enabled.mechanisms=${MECHANISM}`,
+    ...['sasl_plaintext', 'sasl_ssl'].map(
+      (name) =>
+        `listener.name.${name}.${MECHANISM.toLowerCase()}.sasl.jaas.config=${SCRAM_MODULE} required;`,
+    ),
+  ]
+}
+
+function startSamsaBroker(
+  folder: string,
+  controllerPort: number,
+  properties: readonly string[],
+  profileFolder: string | undefined,
+): Promise<Side> {
+  const file = `${folder}.properties`
+  const own = [
+    'process.roles=broker,controller',
+    'node.id=1',
+    'controller.listener.names=CONTROLLER',
+    `controller.quorum.voters=1@${HOST}:${controllerPort}`,
+    `log.dirs=${folder}`,
+    DELETE_AT_ONCE,
+  ]
+  writeFileSync(file, [...own, ...properties].join('\n'))
+  return startSamsa(
+    ['broker', 'start', file, '--format', `--cluster-id=${randomBytes(16).toString('base64url')}`],
+    `${folder}.ready.json`,
+    profileFolder === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileFolder}`],
+  )
+}
+
+async function firstOfFreePorts(): Promise<number> {
+  for (let first = PORTS.first; first < PORTS.last; first += LISTENERS.length) {
+    const free = await Promise.all(LISTENERS.map((_, index) => canListenOn(first + index)))
+    if (!free.includes(false)) return first
+  }
+  throw new Error(`no ${LISTENERS.length} free ports in a row from ${PORTS.first} to ${PORTS.last}`)
+}
+
+function canListenOn(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer().once('error', () => resolve(false))
+    server.listen(port, HOST, () => server.close(() => resolve(true)))
+  })
+}

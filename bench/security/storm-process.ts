@@ -1,0 +1,90 @@
+/** The process that makes a storm: it gets a `StormOrder`, says that it begins, and sends a `StormResult`. */
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import { paced } from '../cluster/paced.ts'
+import { ownCpuSeconds } from '../saturate/process-stats.ts'
+import { LightHandshake } from './light-handshake.ts'
+
+const HOST = '127.0.0.1'
+
+export interface StormOrder {
+  /** On loopback. The sink is a server in this process that hangs up on each hello. */
+  readonly port: number | 'sink'
+  readonly perSecond: number
+  readonly seconds: number
+  /** A handshake is abandoned after this. */
+  readonly patienceMs: number
+}
+
+type Outcome = 'completed' | 'closed' | 'abandoned'
+
+/** Each offered connection has one outcome. */
+export interface StormResult extends Readonly<Record<Outcome, number>> {
+  readonly offered: number
+  /** The most that a connection was opened behind its time. */
+  readonly lateMs: number
+  readonly cores: number
+}
+
+async function openSink(): Promise<number> {
+  const server = createServer((socket) => {
+    const hangUp = (): void => void socket.destroy()
+    socket.on('data', hangUp).on('error', hangUp)
+  })
+  await once(server.listen({ host: HOST, port: 0, backlog: 4096 }), 'listening')
+  return (server.address() as AddressInfo).port
+}
+
+const handshake = new LightHandshake()
+
+function shakeHands(port: number, patienceMs: number): Promise<Outcome> {
+  return new Promise((resolve, reject) => {
+    const socket = connect({ host: HOST, port, noDelay: true })
+    const exchange = handshake.exchange()
+    exchange.next()
+    socket.write(handshake.hello)
+    const timer = setTimeout(() => {
+      resolve('abandoned')
+      socket.destroy()
+    }, patienceMs)
+    socket.on('data', (bytes: Buffer) => {
+      const finished = exchange.next(bytes).value
+      if (finished === undefined) return
+      resolve('completed')
+      socket.end(finished)
+    })
+    socket.on('error', (error: NodeJS.ErrnoException) => {
+      // Running out of ports or descriptors here must not count as the server's doing.
+      if (error.code !== 'ECONNRESET' && error.code !== 'EPIPE') reject(error)
+    })
+    socket.on('close', () => {
+      clearTimeout(timer)
+      resolve('closed')
+    })
+  })
+}
+
+async function storm(
+  port: number,
+  { patienceMs, perSecond, seconds }: StormOrder,
+): Promise<StormResult> {
+  const counts = { completed: 0, closed: 0, abandoned: 0 }
+  const handshakes: Promise<unknown>[] = []
+  const [beganMs, cpuBefore] = [performance.now(), ownCpuSeconds()]
+  let lateMs = 0
+  await paced(perSecond, seconds, () => {
+    const atMs = performance.now() - beganMs
+    if (atMs > seconds * 1000) return
+    lateMs = Math.max(lateMs, atMs - (handshakes.length * 1000) / perSecond)
+    handshakes.push(shakeHands(port, patienceMs).then((outcome) => counts[outcome]++))
+  })
+  const cores = (ownCpuSeconds() - cpuBefore) / seconds
+  await Promise.all(handshakes)
+  return { ...counts, offered: handshakes.length, lateMs, cores }
+}
+
+process.once('disconnect', () => process.exit())
+const [order] = (await once(process, 'message')) as [StormOrder]
+const aim = order.port === 'sink' ? await openSink() : order.port
+process.send!('begins')
+process.send!(await storm(aim, order))

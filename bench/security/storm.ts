@@ -1,0 +1,139 @@
+import { fork } from 'node:child_process'
+import { on } from 'node:events'
+import { eventually } from '@samsa/test/eventually'
+import type { Figures } from '../cluster/figures.ts'
+import { paced } from '../cluster/paced.ts'
+import { progress } from '../progress.ts'
+import { BenchTopics } from '../saturate/bench-topics.ts'
+import { batchOf } from '../saturate/payload.ts'
+import { cpuSecondsOf, residentMegabytesOf } from '../saturate/process-stats.ts'
+import { produceFrame, ProduceLoad } from '../saturate/produce-load.ts'
+import { SHAPES } from '../saturate/shapes.ts'
+import { Tally } from '../saturate/tally.ts'
+import type { Plan } from './plan.ts'
+import type { SecuredSide } from './secured-sides.ts'
+import type { StormOrder, StormResult } from './storm-process.ts'
+
+const TOPIC = 'healthy'
+const REQUESTS_PER_SECOND = 500
+const PATIENCE_MS = 5000
+const ANSWERS_MS_MAX = 120_000
+
+/** Times a healthy client without and during a storm of handshakes. Resolves with the table's caption. */
+export async function compareStorm(plan: Plan, figures: Figures): Promise<string> {
+  for (const side of plan.sides) {
+    const topics = await BenchTopics.open(side.ssl)
+    await topics.create(TOPIC, 1).finally(() => topics.close())
+    await measureSide(side, plan, (figure, value) => figures.add(side.name, figure, value))
+  }
+  return [
+    `A storm of ${plan.stormPerSecond} TLS 1.3 connections (X25519, AES-128-GCM) a second for ${plan.stormSeconds} s; a handshake is abandoned after ${PATIENCE_MS / 1000} s.`,
+    `The times are round trips of a client that sends ${REQUESTS_PER_SECOND} Produce requests of 1 KiB a second to the same listener.`,
+    'In the control the storm goes to a sink that hangs up on each hello.',
+  ].join('\n')
+}
+
+async function measureSide(
+  side: SecuredSide,
+  plan: Plan,
+  add: (figure: string, value: number) => void,
+): Promise<void> {
+  const { stormPerSecond: perSecond, stormSeconds: seconds, warmSeconds } = plan
+  const order = { port: side.ssl.port, perSecond, seconds, patienceMs: PATIENCE_MS }
+  const addTimes = (phase: string, tally: Tally): void => {
+    add(`${phase}: p50 ms`, tally.quantile(0.5))
+    add(`${phase}: p99 ms`, tally.quantile(0.99))
+    add(`${phase}: longest ms`, tally.quantile(1))
+  }
+  if (warmSeconds > 0) {
+    progress(`${side.name}: warming up with a light storm`)
+    // Light, so that the compilers get CPU time and no backlog reaches into the quiet phase.
+    await underStorm(side, {
+      ...order,
+      perSecond: perSecond / 10,
+      seconds: warmSeconds / (side.isJvm ? 3 : 6),
+    })
+  }
+  const quiet = await roundTrips(side, (send) => send(seconds / 6))
+  addTimes('quiet', quiet.tally)
+  const control = await underStorm(side, { ...order, port: 'sink', seconds: seconds / 6 })
+  addTimes('control', control.tally)
+  progress(`${side.name}: ${seconds} s of storm`)
+  const { result, tally } = await underStorm(side, order)
+  addTimes('storm', tally)
+  add('p99: storm ÷ quiet', tally.quantile(0.99) / quiet.tally.quantile(0.99))
+  add('p99: storm ÷ control', tally.quantile(0.99) / control.tally.quantile(0.99))
+  for (const count of ['offered', 'completed', 'closed', 'abandoned'] as const)
+    add(`handshakes ${count}`, result[count])
+  add('server: cores', result.serverCores)
+  add('server: resident MB afterwards', residentMegabytesOf(side.pid))
+  add('generator: offered a second', result.offered / seconds)
+  add('generator: most behind its schedule, ms', result.lateMs)
+  add('generator: cores', result.cores)
+}
+
+interface Timed<Result> {
+  readonly tally: Tally
+  readonly result: Result
+}
+
+function underStorm(
+  side: SecuredSide,
+  order: StormOrder,
+): Promise<Timed<StormResult & { readonly serverCores: number }>> {
+  return roundTrips(side, async (send) => {
+    const child = fork(new URL('storm-process.ts', import.meta.url))
+    const messages = on(child, 'message', { close: ['exit'] })
+    const next = async (): Promise<unknown> => {
+      const message = await messages.next()
+      if (message.done === true) throw new Error("the storm's process has ended early")
+      return message.value[0]
+    }
+    try {
+      child.send(order)
+      await next()
+      const cpuBefore = cpuSecondsOf(side.pid)
+      await send(order.seconds)
+      const serverCores = (cpuSecondsOf(side.pid) - cpuBefore) / order.seconds
+      return { ...((await next()) as StormResult), serverCores }
+    } finally {
+      child.kill()
+    }
+  })
+}
+
+/** Connects the healthy client, and times all that `use` has it send, however late the answers come. */
+async function roundTrips<Result>(
+  side: SecuredSide,
+  use: (send: (seconds: number) => Promise<void>) => Promise<Result>,
+): Promise<Timed<Result>> {
+  const batch = batchOf({ ...SHAPES[0]!, recordBytes: 1024, recordsPerBatch: 1 }, 0)
+  const tally = new Tally()
+  let failure: Error | undefined
+  const load = new ProduceLoad(
+    side.ssl,
+    produceFrame(TOPIC, [[0, batch]], 1),
+    batch.length,
+    tally,
+    (error) => (failure ??= error),
+  )
+  let sent = 0
+  const sendOne = (): void => {
+    sent++
+    load.sendOne()
+  }
+  const isAnswered = (): true | undefined => {
+    if (failure !== undefined) throw failure
+    return load.accepted === sent || undefined
+  }
+  try {
+    sendOne()
+    await eventually(`${side.name} answers a first request`, isAnswered)
+    tally.begin()
+    const result = await use((seconds) => paced(REQUESTS_PER_SECOND, seconds, sendOne))
+    await eventually(`${side.name} answers all requests`, isAnswered, ANSWERS_MS_MAX)
+    return { tally, result }
+  } finally {
+    load.destroy()
+  }
+}

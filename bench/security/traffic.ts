@@ -1,0 +1,51 @@
+import type { Figures } from '../cluster/figures.ts'
+import { runSaturate } from '../compare/saturation.ts'
+import { progress } from '../progress.ts'
+import type { ShapeResult } from '../saturate/run-shape.ts'
+import { type Plan, turnsOf } from './plan.ts'
+import type { SecuredSide } from './secured-sides.ts'
+
+const KINDS = ['produce', 'consume'] as const
+/** Each load has a topic that is deleted after it, so short loads keep the disk from filling. */
+const WARM_LOAD_SECONDS_MAX = 7.5
+
+/** Saturates the SSL listeners. Resolves with the table's caption. */
+export async function compareTraffic(plan: Plan, figures: Figures): Promise<string> {
+  const { roundSeconds, warmSeconds } = plan
+  for (const side of plan.sides) await warmUp(side, side.isJvm ? warmSeconds : warmSeconds / 6)
+  for (const kind of KINDS) {
+    for (const side of turnsOf(plan)) {
+      const result = await load(side, kind, roundSeconds, roundSeconds / 4)
+      // Null also stands for the NaN of a round without answers, which JSON cannot carry.
+      const add = (figure: string, value: number | null): void =>
+        figures.add(side.name, `${kind}: ${figure}`, value ?? Number.NaN)
+      add('MB/s', result.megabytesPerSecond)
+      add('server CPU s/GB', result.serverCpuSecondsPerGigabyte)
+      add('p99 ms', result.latencyP99Ms)
+      add('longest wait of another client, ms', result.longestWaitMs)
+    }
+  }
+  return `TLS traffic at saturation: records of 1 KiB, 12 partitions, interleaved rounds of ${roundSeconds} s.`
+}
+
+async function warmUp(side: SecuredSide, seconds: number): Promise<void> {
+  const count = Math.ceil(seconds / KINDS.length / WARM_LOAD_SECONDS_MAX)
+  for (let turn = 1; turn <= count; turn++) {
+    for (const kind of KINDS) {
+      const result = await load(side, kind, seconds / KINDS.length / count, 0)
+      const cpu = result.serverCpuSecondsPerGigabyte?.toFixed(2)
+      progress(`${side.name}: warming up ${turn}/${count}: ${kind}: ${cpu} CPU s/GB`)
+    }
+  }
+}
+
+function load(
+  { commandConfig, pid, ssl }: SecuredSide,
+  kind: string,
+  seconds: number,
+  leadInSeconds: number,
+): Promise<ShapeResult> {
+  const listener = { bootstrap: `${ssl.host}:${ssl.port}`, pid }
+  const more = ['--command-config', commandConfig]
+  return runSaturate(listener, `${kind} 1KiB p12`, String(seconds), String(leadInSeconds), more)
+}
