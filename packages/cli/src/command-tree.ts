@@ -101,6 +101,40 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/config-explain.ts')).configExplainCommand,
   },
   {
+    words: ['user', 'list'],
+    summary: 'list the users that log in with SCRAM',
+    load: async () => (await import('./commands/user.ts')).userListCommand,
+  },
+  {
+    words: ['user', 'set'],
+    summary: "make a user, or change a user's password",
+    elsewhere: ['user create', 'user add'],
+    load: async () => (await import('./commands/user.ts')).userSetCommand,
+  },
+  {
+    words: ['user', 'delete'],
+    summary: 'delete a user',
+    elsewhere: ['user remove'],
+    load: async () => (await import('./commands/user.ts')).userDeleteCommand,
+  },
+  {
+    words: ['acl', 'list'],
+    summary: 'list who may do what',
+    load: async () => (await import('./commands/acl.ts')).aclListCommand,
+  },
+  {
+    words: ['acl', 'create'],
+    summary: 'allow or deny operations to a user',
+    elsewhere: ['acl add'],
+    load: async () => (await import('./commands/acl.ts')).aclCreateCommand,
+  },
+  {
+    words: ['acl', 'delete'],
+    summary: 'take ACLs back',
+    elsewhere: ['acl remove'],
+    load: async () => (await import('./commands/acl.ts')).aclDeleteCommand,
+  },
+  {
     words: ['cluster', 'info'],
     summary: 'show brokers, controllers and features',
     elsewhere: ['cluster metadata'],

@@ -26,7 +26,13 @@ let environment: Readonly<Record<string, string>>
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'samsa-admin-commands-'))
   process.chdir(folder)
-  const config = loneNodeConfig({ logDir: join(folder, 'data') })
+  const config = loneNodeConfig({
+    logDir: join(folder, 'data'),
+    overrides: [
+      'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users=User:ANONYMOUS',
+    ],
+  })
   await formatStorage({ config })
   node = await startRealNode({ config, logger: silentLogger })
   const address = node.addresses.get('PLAINTEXT')!
@@ -258,9 +264,47 @@ test('the status is one screen, and tells who lags', async () => {
   await samsa('topic delete late')
 })
 
+test('users are set, listed and deleted', async () => {
+  const set = (input: string) =>
+    run(['user', 'set', 'alice'], environment, undefined, [Buffer.from(input)])
+  for (const input of ['', 'two\nlines\n'])
+    expect((await set(input)).stderr).toContain('as one line')
+  expect((await set('secret\r\n')).code).toBe(0)
+  await samsa('user delete alice --dry-run')
+  expect(await json('user list')).toEqual(
+    ['SCRAM-SHA-256', 'SCRAM-SHA-512'].map((mechanism) => ({
+      user: 'alice',
+      mechanism,
+      iterations: 4096,
+    })),
+  )
+  expect((await samsa('user delete alice')).stdout).toBe('Deleted user alice.\n')
+  expect((await samsa('user delete alice')).stderr).toContain('there is no user alice')
+})
+
+test('ACLs are created, listed and deleted by the same words', async () => {
+  const on = '--topic shop. --prefixed --deny --host 10.0.0.7'
+  expect(await json(`acl create carol read,Describe-Configs ${on}`)).toHaveLength(2)
+  expect((await samsa(`acl delete User:carol read ${on}`)).stdout).toBe(
+    'Deleted: User:carol may not read topic shop.… from 10.0.0.7\n',
+  )
+  expect(await json('acl list carol')).toMatchObject([{ operation: 'describeConfigs' }])
+  expect((await samsa(`acl delete carol read ${on}`)).stderr).toContain('there is no ACL')
+})
+
+test.each([
+  ['read', 'Say on what'],
+  ['write --group billing', 'A group has no operation "write"'],
+  ['read --topic shop.*', '--prefixed'],
+  ['read --topic orders --host localhost', '--host wants an address'],
+  ['read --topic orders --host ::1', '0:0:0:0:0:0:0:1'],
+])('an ACL that would decide nothing is refused: %s', async (words, reason) => {
+  expect((await samsa(`acl create carol ${words}`)).stderr).toContain(reason)
+})
+
 /** Examples in which a shell has no part; those of produce and consume are on a page whose commands are run. */
 const examples = (await describedCommands())
-  .filter(({ name }) => /^(topic|group|config|cluster|status)\b/.test(name))
+  .filter(({ name }) => /^(topic|group|config|acl|cluster|status)\b/.test(name))
   .flatMap(({ command }) => command.examples ?? [])
 
 test('every example of help does what it says', async () => {

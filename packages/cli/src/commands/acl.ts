@@ -1,0 +1,113 @@
+import type { Acl } from '@samsa/client'
+import { aclOptions, aclsOf, ensureMatchable, principalOf } from '../admin/acl-options.ts'
+import { Failures } from '../admin/failures.ts'
+import { withAdmin } from '../admin/with-admin.ts'
+import { brokerOptions } from '../broker-options.ts'
+import { command, ExitCode, type Command } from '../frame/command.ts'
+import { optionalWord, word } from '../frame/option.ts'
+import { outputOption } from '../frame/output.ts'
+import { list, object, string } from '../frame/shape.ts'
+import { show } from '../frame/show.ts'
+import { table } from '../frame/table.ts'
+
+const json = list(
+  '',
+  object('', {
+    principal: string('', 'User:alice'),
+    permission: string('allow or deny', 'allow'),
+    operation: string('', 'read'),
+    resourceType: string('', 'topic'),
+    resourceName: string('', 'orders'),
+    patternType: string('literal or prefixed', 'literal'),
+    host: string('', '*'),
+  }),
+)
+
+const words = {
+  principal: word('USER', "alice, User:alice, or '*' for all"),
+  operations: word(
+    'OPERATIONS',
+    'read, write, describe, create, delete, alter, all, …, with commas',
+  ),
+}
+const options = { ...aclOptions, ...outputOption, ...brokerOptions }
+
+export const aclListCommand: Command = command({
+  words: { principal: optionalWord('USER', 'only the ACLs that name this one') },
+  options: { ...outputOption, ...brokerOptions },
+  json,
+
+  async run({ words: { principal }, options: given, terminal }) {
+    const filter = principal === undefined ? {} : { principal: principalOf(principal) }
+    const found = await withAdmin(terminal, given, (admin) => admin.describeAcls(filter))
+    if (found.length === 0)
+      terminal.tell(`There are no ${principal === undefined ? '' : 'such '}ACLs.`)
+    const acls = found.toSorted((one, other) => aclText(one).localeCompare(aclText(other)))
+    const header = ['PRINCIPAL', 'PERMISSION', 'OPERATION', 'RESOURCE', 'NAME', 'PATTERN', 'HOST']
+    await show(terminal, given.output, json, acls, () =>
+      acls.length === 0 ? '' : table(header, acls.map(rowOf)),
+    )
+    return ExitCode.done
+  },
+})
+
+export const aclCreateCommand: Command = command({
+  words,
+  options,
+  examples: [
+    { line: 'samsa acl create alice write --topic orders' },
+    { line: 'samsa acl create bob read --topic shop. --group shop. --prefixed' },
+  ],
+  json,
+
+  async run({ words: { principal, operations }, options: given, terminal }) {
+    const acls = aclsOf(principal, operations, given)
+    for (const acl of acls) ensureMatchable(acl)
+    const outcomes = await withAdmin(terminal, given, (admin) => admin.createAcls(acls))
+    const failures = new Failures()
+    const created = acls.filter(
+      (acl, at) => failures.take(`cannot create "${aclText(acl)}"`, outcomes[at]!) !== undefined,
+    )
+    await show(terminal, given.output, json, created, () => linesOf('Created', created))
+    failures.throwAny()
+    return ExitCode.done
+  },
+})
+
+export const aclDeleteCommand: Command = command({
+  words,
+  options,
+  notes: 'Deletes exactly what samsa acl create makes of the same words.',
+  json,
+
+  async run({ words: { principal, operations }, options: given, terminal }) {
+    const acls = aclsOf(principal, operations, given)
+    const outcomes = await withAdmin(terminal, given, (admin) => admin.deleteAcls(acls))
+    const failures = new Failures()
+    const deleted = acls.flatMap((acl, at) => {
+      const found = failures.take(`cannot delete "${aclText(acl)}"`, outcomes[at]!)?.value
+      if (found?.length === 0)
+        failures.add(`there is no ACL "${aclText(acl)}". samsa acl list shows what there is.`)
+      return found ?? []
+    })
+    await show(terminal, given.output, json, deleted, () => linesOf('Deleted', deleted))
+    failures.throwAny()
+    return ExitCode.done
+  },
+})
+
+function rowOf(acl: Acl): readonly string[] {
+  const { host, operation, patternType, permission, principal, resourceName, resourceType } = acl
+  return [principal, permission, operation, resourceType, resourceName, patternType, host]
+}
+
+function aclText(acl: Acl): string {
+  const may = acl.permission === 'allow' ? 'may' : 'may not'
+  const name = acl.patternType === 'prefixed' ? `${acl.resourceName}…` : acl.resourceName
+  const from = acl.host === '*' ? '' : ` from ${acl.host}`
+  return `${acl.principal} ${may} ${acl.operation} ${acl.resourceType} ${name}${from}`
+}
+
+function linesOf(done: string, acls: readonly Acl[]): string {
+  return acls.map((acl) => `${done}: ${aclText(acl)}\n`).join('')
+}

@@ -1,0 +1,143 @@
+import type { Admin, ScramChange } from '@samsa/client'
+import { careOptions, ensureMeant } from '../admin/confirm.ts'
+import { Failures } from '../admin/failures.ts'
+import { withAdmin } from '../admin/with-admin.ts'
+import { brokerOptions } from '../broker-options.ts'
+import { CommandError } from '../command-error.ts'
+import { command, ExitCode, type Command } from '../frame/command.ts'
+import { integer, oneOf, word } from '../frame/option.ts'
+import { outputOption } from '../frame/output.ts'
+import { list, number, object, string } from '../frame/shape.ts'
+import { show } from '../frame/show.ts'
+import { table } from '../frame/table.ts'
+import type { Terminal } from '../frame/terminal.ts'
+import { UsageError } from '../frame/usage-error.ts'
+
+const json = list(
+  'a credential for each user and mechanism',
+  object('', {
+    user: string('', 'alice'),
+    mechanism: string('', 'SCRAM-SHA-512'),
+    iterations: number('', 4096),
+  }),
+)
+
+const mechanisms: readonly ScramChange['mechanism'][] = ['SCRAM-SHA-256', 'SCRAM-SHA-512']
+const name = word('NAME', 'the user')
+const PASSWORD_BYTES_MAX = 4096
+
+export const userListCommand: Command = command({
+  options: { ...outputOption, ...brokerOptions },
+  json,
+
+  async run({ options, terminal }) {
+    const found = await withAdmin(terminal, options, (admin) => admin.describeScramCredentials())
+    if (found.length === 0) terminal.tell('There are no SCRAM users.')
+    const sorted = found.toSorted((one, other) => one.user.localeCompare(other.user))
+    const rows = sorted.map(({ user, mechanism, iterations }) => [user, mechanism, iterations])
+    await show(terminal, options.output, json, sorted, () =>
+      rows.length === 0 ? '' : table(['USER', 'MECHANISM', 'ITERATIONS'], rows),
+    )
+    return ExitCode.done
+  },
+})
+
+export const userSetCommand: Command = command({
+  words: { name },
+  options: {
+    mechanism: oneOf(mechanisms, {
+      value: 'NAME',
+      about: 'only for this mechanism',
+      without: 'both',
+    }),
+    iterations: integer({ value: 'N', about: 'of the hash', without: '4096' }, 4096, 16_384),
+    ...outputOption,
+    ...brokerOptions,
+  },
+  notes: 'The password comes from stdin, so that no list of processes shows it.',
+  examples: [{ line: 'samsa user set alice < alice.password' }],
+  json,
+
+  async run({ words: { name: user }, options, terminal }) {
+    const password = await passwordFrom(terminal)
+    const { iterations = 4096 } = options
+    const chosen = options.mechanism === undefined ? mechanisms : [options.mechanism]
+    const credentials = chosen.map((mechanism) => ({ user, mechanism, iterations }))
+    await withAdmin(terminal, options, (admin) =>
+      alterEach(
+        admin,
+        `cannot set the password of ${user}`,
+        credentials.map((it) => ({ ...it, password })),
+      ),
+    )
+    await show(
+      terminal,
+      options.output,
+      json,
+      credentials,
+      () => `${user} can log in with ${chosen.join(' and ')}.\n`,
+    )
+    return ExitCode.done
+  },
+})
+
+export const userDeleteCommand: Command = command({
+  words: { name },
+  options: { ...careOptions, ...outputOption, ...brokerOptions },
+  notes: "The user's ACLs, quotas and delegation tokens stay, and so do open connections.",
+  json,
+
+  async run({ words: { name: user }, options, terminal }) {
+    const isDryRun = options['dry-run']
+    const deleted = await withAdmin(terminal, options, async (admin) => {
+      const credentials = (await admin.describeScramCredentials()).filter((it) => it.user === user)
+      if (credentials.length === 0) {
+        throw new CommandError(`there is no user ${user}. samsa user list shows who there is.`)
+      }
+      if (isDryRun) return credentials
+      await ensureMeant(terminal, `Delete user ${user}?`, options.yes)
+      await alterEach(
+        admin,
+        `cannot delete ${user}`,
+        credentials.map((it) => ({ ...it, password: null })),
+      )
+      return credentials
+    })
+    await show(
+      terminal,
+      options.output,
+      json,
+      deleted,
+      () => `${isDryRun ? 'Would delete' : 'Deleted'} user ${user}.\n`,
+    )
+    return ExitCode.done
+  },
+})
+
+/** One request for each: Kafka takes a single change of a user at a time. */
+async function alterEach(
+  admin: Admin,
+  what: string,
+  changes: readonly ScramChange[],
+): Promise<void> {
+  const failures = new Failures()
+  for (const change of changes) {
+    const outcomes = await admin.alterScramCredentials([change])
+    failures.take(`${what} for ${change.mechanism}`, outcomes.get(change.user)!)
+    failures.throwAny()
+  }
+}
+
+async function passwordFrom(terminal: Terminal): Promise<string> {
+  const wanted = 'Pipe the password in, as one line: samsa user set NAME < FILE.'
+  if (terminal.isTyped) throw new UsageError(wanted)
+  let bytes = Buffer.alloc(0)
+  for await (const chunk of terminal.input()) {
+    if (bytes.length + chunk.length > PASSWORD_BYTES_MAX) throw new UsageError(wanted)
+    bytes = Buffer.concat([bytes, chunk])
+  }
+  // The decoder drops a byte order mark.
+  const password = new TextDecoder().decode(bytes).replace(/\r?\n$/, '')
+  if (password === '' || /[\p{Cc}\ufffd]/u.test(password)) throw new UsageError(wanted)
+  return password
+}
