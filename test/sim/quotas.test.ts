@@ -383,3 +383,19 @@ test(
     expect(throttled).toEqual([false, false, true, true])
   }),
 )
+
+test('the burst of mutations is the rate over the configured window', () =>
+  inClientWorld(
+    1,
+    async ({ admin, simulation }) => {
+      await limit(admin, ANY_USER, { controller_mutation_rate: 1 })
+      const connection = await connect(simulation, 'node', 'a')
+      const { throttleTimeMs } = await connection.send(
+        createTopicsApi,
+        5,
+        creationOf({ one: 10 }, true),
+      )
+      expect(throttleTimeMs).toBeCloseTo(4000, -3)
+    },
+    ['controller.quota.window.num=2', 'controller.quota.window.size.seconds=3'],
+  ))

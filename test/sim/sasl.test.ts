@@ -512,3 +512,19 @@ test(
     expect(refusals()).toHaveLength(1)
   }),
 )
+
+test(
+  'a refusal is delayed, and a login bounded, as configured',
+  withSasl(
+    async (world) => {
+      const idle = await world.connect()
+      const fromMs = world.simulation.nowMs
+      await expectRefused(world, world.login(SCRAM, 'alice', 'wrong'), SCRAM_WORDS)
+      expect(world.simulation.nowMs - fromMs).toBeCloseTo(2000, -3)
+      expect(idle.isOpen).toBe(true)
+      await world.pass(4000)
+      expect(idle.isOpen).toBe(false)
+    },
+    ['connection.failed.authentication.delay.ms=2000', 'samsa.login.deadline.ms=5000'],
+  ),
+)

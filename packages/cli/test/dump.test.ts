@@ -38,6 +38,7 @@ function factsIn(dump: string): string[] {
         .replace(/(?<= (Snapshot(Header|Footer)|KRaft(Version|Voters))) \{/, ': {')
         .replace(/ payload: <DELETE>$/, '')
         .replaceAll(/(?<=":\d+)\.0(?=[,}])/g, '')
+        .replaceAll(/(?<="(salt|storedKey|serverKey)":")[^"]*/g, '[hidden]')
         .trimEnd(),
     )
 }

@@ -1,8 +1,10 @@
+import { pbkdf2Sync } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { loneNodeProperties } from '@samsa/broker'
 import { afterAll, expect, test } from 'vitest'
+import { scramUserOf } from '../src/add-scram.ts'
 import { findCommand } from '../src/command-tree.ts'
 import { run } from './support/run.ts'
 import { shapeFaults } from './support/shape-faults.ts'
@@ -83,4 +85,42 @@ test('a --cluster-id that is not that of the folder is named as the other one', 
     'warn',
   ])
   expect(stderr).toContain('The other id is that of --cluster-id.')
+})
+
+test('a new cluster has the users of --add-scram, and a dump hides their keys', async () => {
+  const file = fileWith('localhost:9093')
+  await run(['storage', 'format', '-c', file, '-S', 'SCRAM-SHA-256=[name=alice,password=secret]'])
+  const { stdout } = await run(['dump', join(dirname(file), 'data', 'bootstrap.checkpoint')])
+  expect(stdout).toContain(
+    '{"name":"alice","mechanism":1,"salt":"[hidden]","storedKey":"[hidden]","serverKey":"[hidden]","iterations":4096}',
+  )
+})
+
+test('a password in quotes may have commas, and stands for its salted form', () => {
+  const salted = pbkdf2Sync('a,b=c', 'salt', 8192, 64, 'sha512').toString('base64')
+  const userWith = (field: string) =>
+    scramUserOf(`SCRAM-SHA-512=[${field},name=alice,iterations=8192,salt="c2FsdA=="]`)
+  expect(userWith('password="a,b=c"')).toEqual(userWith(`saltedpassword=${salted}`))
+})
+
+test.each([
+  ['alice:hunter2', 'expected'],
+  ['SCRAM-SHA-1=[name=a,password=hunter2]', 'the mechanism is'],
+  ['SCRAM-SHA-256=[password=hunter2]', 'name is missing'],
+  ['SCRAM-SHA-256=[name=a,password=]', 'give a password'],
+  ['SCRAM-SHA-256=[name=a,saltedpassword=hunter2]', 'with its salt'],
+  ['SCRAM-SHA-256=[name=a,password=x,hunter2]', 'into double quotes'],
+  ['SCRAM-SHA-256=[name=a,password=hunter2,iterations=4095]', 'from 4096 to 16384'],
+  ['SCRAM-SHA-256=[name=a,password=hunter2,salt=?]', 'salt is not base64'],
+])('--add-scram %s is refused without showing the password', async (user, reason) => {
+  const { code, stderr } = await run([
+    'storage',
+    'format',
+    '-c',
+    fileWith('localhost:9093'),
+    '-S',
+    user,
+  ])
+  expect([code, stderr.includes('hunter2')]).toEqual([2, false])
+  expect(stderr).toContain(reason)
 })

@@ -85,11 +85,13 @@ describe('a listener', () => {
   /** What logs in with a token, and gives the user or the reason for the refusal. */
   function listener(
     audience = 'other, kafka',
+    more: Record<string, string> = {},
   ): (token: string, header?: string) => Promise<string> {
     const properties = propertiesWith({
       'sasl.oauthbearer.jwks.endpoint.url': url,
       'sasl.oauthbearer.expected.audience': audience,
       'sasl.oauthbearer.expected.issuer': 'us',
+      ...more,
     })
     const validate = readValidator(readMechanismConfig('OAUTHBEARER', properties))(
       environment,
@@ -133,6 +135,28 @@ describe('a listener', () => {
     expect(asked).toHaveLength(1)
   })
 
+  test('takes the user from another claim, and allows for clocks as configured', async () => {
+    const token = await sign({ email: 'a@example.com', exp: nowMs / 1000 - 60 })
+    const more = {
+      'sasl.oauthbearer.sub.claim.name': 'email',
+      'sasl.oauthbearer.clock.skew.seconds': '90',
+    }
+    expect(await listener()(token)).toContain('has expired')
+    expect(await listener('kafka', more)(token)).toBe('a@example.com')
+  })
+
+  test('drops a withdrawn key as soon as configured', async () => {
+    const logIn = listener('kafka', {
+      'sasl.oauthbearer.jwks.endpoint.refresh.ms': '2000',
+      'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': '1000',
+    })
+    const token = await sign()
+    expect(await logIn(token)).toBe('alice')
+    publish('new')
+    nowMs += 2001
+    await expect.poll(() => logIn(token), { timeout: 30_000 }).toContain('no key')
+  })
+
   test('follows a change of keys, and keeps them while the provider is down', async () => {
     const logIn = listener()
     await logIn(await sign())
@@ -171,6 +195,24 @@ describe('a client', () => {
     expect(asked).toHaveLength(2)
     nowMs += 50_000
     await expect(next()).rejects.toMatchObject({ isRetriable: true })
+  })
+
+  test('prefers the keys for credentials and scope to the options of its login module', async () => {
+    const token = JSON.stringify({ access_token: await sign() })
+    let form = ''
+    serve = (request, response) =>
+      void request
+        .on('data', (bytes) => (form += String(bytes)))
+        .on('end', () => response.end(token))
+    await client({
+      'sasl.oauthbearer.client.credentials.client.id': 'shop',
+      'sasl.oauthbearer.client.credentials.client.secret': 'other',
+      'sasl.oauthbearer.scope': 'orders',
+    })()
+    expect([asked, form]).toEqual([
+      [`Basic ${btoa('shop:other')}`],
+      'grant_type=client_credentials&scope=orders',
+    ])
   })
 
   test('sends a token from a file, and no other content (CVE-2025-27817)', async () => {

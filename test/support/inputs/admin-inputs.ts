@@ -410,4 +410,53 @@ const configs: readonly Input[] = [
   ),
 ]
 
-export const adminInputs: readonly Input[] = [...names, ...topics, ...grown, ...records, ...configs]
+const upsertion = {
+  name: 'refused',
+  mechanism: 1,
+  iterations: 4096,
+  salt: 'c2FsdA==',
+  saltedPassword: 'c2FsdGVk',
+}
+
+const credential = (name: string, sent: string, request: JsonObject, expected: string): Input =>
+  asking(name, sent, 'AlterUserScramCredentials', 0, () => request, expected)
+
+const credentials: readonly Input[] = [
+  ...[{ iterations: 4095 }, { iterations: 16_385 }, { name: '' }].map((change) => {
+    const sent = JSON.stringify(change)
+    const upsertions = [{ ...upsertion, ...change }]
+    return credential(
+      `a credential with ${sent} is not stored`,
+      sent,
+      { upsertions },
+      'UNACCEPTABLE_CREDENTIAL',
+    )
+  }),
+  credential(
+    'a credential has a known mechanism',
+    'mechanism 3',
+    { upsertions: [{ ...upsertion, mechanism: 3 }] },
+    'UNSUPPORTED_SASL_MECHANISM',
+  ),
+  credential(
+    'a request changes a user once',
+    'both mechanisms',
+    { upsertions: [upsertion, { ...upsertion, mechanism: 2 }] },
+    'DUPLICATE_RESOURCE',
+  ),
+  credential(
+    'a credential that is not there is not deleted',
+    'an unknown user',
+    { deletions: [{ name: 'refused', mechanism: 1 }] },
+    'RESOURCE_NOT_FOUND',
+  ),
+]
+
+export const adminInputs: readonly Input[] = [
+  ...names,
+  ...topics,
+  ...grown,
+  ...records,
+  ...configs,
+  ...credentials,
+]

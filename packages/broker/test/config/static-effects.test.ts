@@ -157,6 +157,11 @@ const certificates = 'packages/broker/test/security/node-certificates.test.ts'
 const identity = 'packages/config/test/static-config.test.ts'
 const topics = 'packages/broker/test/handlers/topics-admin.test.ts'
 const duties = 'packages/metadata/test/controller/duties.test.ts'
+const logins = 'test/sim/sasl.test.ts'
+const quotas = 'test/sim/quotas.test.ts'
+const tokens = 'test/sim/credentials.test.ts'
+const saslConfig = 'packages/config/test/sasl-config.test.ts'
+const oauth = 'packages/security/test/oauth.test.ts'
 const made = 'packages/broker/test/handlers/metadata.test.ts'
 
 /** Keys that are no bounds: the test that sees what they do. */
@@ -194,6 +199,33 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'samsa.http.address': identity,
   'samsa.lost.log.dirs': 'test/e2e/log-directories.test.ts',
   'samsa.ssl.handshake.time.percent': certificates,
+  'connection.failed.authentication.delay.ms': logins,
+  'connections.max.reauth.ms': logins,
+  'samsa.login.deadline.ms': logins,
+  'sasl.mechanism.controller.protocol': logins,
+  'sasl.server.max.receive.size': logins,
+  'controller.quota.window.num': quotas,
+  'controller.quota.window.size.seconds': quotas,
+  'delegation.token.expiry.check.interval.ms': tokens,
+  'delegation.token.expiry.time.ms': tokens,
+  'delegation.token.max.lifetime.ms': tokens,
+  'delegation.token.secret.key': tokens,
+  'samsa.jaas.file': saslConfig,
+  'samsa.oauthbearer.allowed.urls': saslConfig,
+  'sasl.server.callback.handler.class': saslConfig,
+  'sasl.login.connect.timeout.ms': oauth,
+  'sasl.login.read.timeout.ms': oauth,
+  'sasl.oauthbearer.client.credentials.client.id': oauth,
+  'sasl.oauthbearer.client.credentials.client.secret': oauth,
+  'sasl.oauthbearer.clock.skew.seconds': oauth,
+  'sasl.oauthbearer.expected.audience': oauth,
+  'sasl.oauthbearer.expected.issuer': oauth,
+  'sasl.oauthbearer.jwks.endpoint.refresh.ms': oauth,
+  'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': oauth,
+  'sasl.oauthbearer.jwks.endpoint.url': oauth,
+  'sasl.oauthbearer.scope': oauth,
+  'sasl.oauthbearer.sub.claim.name': oauth,
+  'sasl.oauthbearer.token.endpoint.url': oauth,
   'security.inter.broker.protocol': identity,
   'ssl.allow.dn.changes': certificates,
   'ssl.allow.san.changes': certificates,
