@@ -40,10 +40,11 @@ const tail = `
 - Metadata: a real \`__cluster_metadata\` log with Kafka's records and snapshots, read back at start.
 - [Clusters](clusters.md): a quorum of controllers; replication with acks=all, \`min.insync.replicas\` and eligible leader
   replicas (KIP-966); fail-over of partitions, groups and the active controller; placement by racks.
+- [Security](security.md): TLS; SASL with PLAIN, SCRAM, OAUTHBEARER and delegation tokens; ACLs; client quotas.
 
 ## What does not, or not yet
 
-- PLAINTEXT. TLS, SASL, ACLs and quotas are planned.
+- Kerberos and Java classes of your own (login modules, authorizers, principal builders) are refused at start.
 - Moves of partitions between brokers are planned: a new replica on a running broker is refused with
   INVALID_REPLICA_ASSIGNMENT. Replicas may be reordered, dropped, or assigned to a broker that is down.
 - The voters are those of the first start: AddRaftVoter is planned, and RemoveRaftVoter is refused with

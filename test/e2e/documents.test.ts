@@ -5,7 +5,10 @@ import { type Command, commandsOf, fencesOf } from '../support/documents/fences.
 import { DocumentReader, missingTool } from '../support/documents/reader.ts'
 
 const root = new URL('../../', import.meta.url)
-const pages = ['README.md', ...globSync('docs/*.md', { cwd: fileURLToPath(root) })]
+/** But for docs/security.md, which is one script with a test of its own. */
+const pages = ['README.md', ...globSync('docs/*.md', { cwd: fileURLToPath(root) })].filter(
+  (page) => page !== 'docs/security.md',
+)
 const commandsByPage = pages.map((page) => {
   const fences = fencesOf(new URL(page, root)).filter(({ language }) => language === 'sh')
   return [page, fences.flatMap(commandsOf)] as const
