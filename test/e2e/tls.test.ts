@@ -7,6 +7,8 @@ import { join } from 'node:path'
 import tls from 'node:tls'
 import { type Address, nodeId, type TlsIdentity, type TlsSettings } from '@samsa/base'
 import type { RunningNode } from '@samsa/broker'
+import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/server'
+import { Producer } from '@samsa/client'
 import {
   createTopicsApi,
   createTopicsRequest,
@@ -31,6 +33,7 @@ import {
   pemOf,
   planTlsNodes,
   tlsClient,
+  tlsOptions,
 } from './support/tls-nodes.ts'
 
 const PATIENT = { timeout: 20_000, interval: 10 }
@@ -158,6 +161,45 @@ test('three nodes with TLS on every listener forward requests and replicate reco
   expect(fetched.records.subarray(RECORDS_OFFSET).equals(records.subarray(RECORDS_OFFSET))).toBe(
     true,
   )
+})
+
+test('a producer with acks=0 loses nothing by closing at once', async () => {
+  const assignments = [createTopicsRequestTopicAssignment({ brokerIds: [nodeId(2)] })]
+  const topics = [
+    createTopicsRequestTopic({
+      name: 'unanswered',
+      numPartitions: -1,
+      replicationFactor: -1,
+      assignments,
+    }),
+  ]
+  const topic = (await admin.ask(createTopicsApi, createTopicsRequest({ topics }))).topics[0]!
+  await admin.leading(topic, 0)
+  const tools = createBatchTools(loadNodeAccelerators())
+  const producer = new Producer({ ...tlsOptions(), bootstrap: [at(2)], tools, acks: 0 })
+  const record = { topic: topic.name, value: Buffer.alloc(100_000) }
+  await Promise.all(Array.from({ length: 100 }, () => producer.send(record)))
+  await producer.close()
+  await expect.poll(() => admin.offsetAt(topic, 0, -1n), PATIENT).toBe(100)
+})
+
+test('a damaged record is a lost connection for the client, not a failed authentication', async () => {
+  const relay = net.createServer()
+  await once(relay.listen(0, at(2).host), 'listening')
+  const opening = tlsClient({ ...at(2), port: (relay.address() as net.AddressInfo).port })
+  const [near] = (await once(relay, 'connection')) as [net.Socket]
+  const far = net.connect(at(2))
+  near.pipe(far).pipe(near)
+  const ended = Promise.all([closed(near), closed(far)])
+  const client = await opening
+  near.write(Buffer.from(`1703030020${'00'.repeat(32)}`, 'hex'))
+  await expect(client.ask(createTopicsApi, createTopicsRequest())).rejects.toMatchObject({
+    code: 'CLIENT_DISCONNECTED',
+    cause: { code: 'NET_TLS' },
+  })
+  relay.close()
+  for (const socket of [near, far]) socket.destroy()
+  await ended
 })
 
 test('a check that connects and hangs up is not logged', async () => {

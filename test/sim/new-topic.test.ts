@@ -47,7 +47,7 @@ async function produceTwice(
   topic: string,
   partitions: readonly number[],
 ): Promise<(number | bigint)[]> {
-  connection.sendOnly(produceApi, 12, produceOf(topic, partitions, 0))
+  void connection.sendOnly(produceApi, 12, produceOf(topic, partitions, 0))
   const { responses } = await connection.send(produceApi, 12, produceOf(topic, partitions, -1))
   return responses[0]!.partitionResponses.map(({ baseOffset }) => baseOffset)
 }

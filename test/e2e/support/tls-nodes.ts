@@ -1,5 +1,11 @@
 import { join } from 'node:path'
-import { type Address, entryLogger, type TlsIdentity, type TlsSettings } from '@samsa/base'
+import {
+  type Address,
+  type Doors,
+  entryLogger,
+  type TlsIdentity,
+  type TlsSettings,
+} from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { clusterNodeProperties, loadStaticConfig, type RunningNode, startNode } from '@samsa/broker'
 import {
@@ -8,7 +14,7 @@ import {
   freePorts,
   loadNodeAccelerators,
 } from '@samsa/broker/server'
-import { ClientConnection } from '@samsa/client/connection'
+import { ClientConnection, type ClientConnectionOptions } from '@samsa/client/connection'
 import { type CertificateOptions, createAuthority, issueCertificate } from '@samsa/security/issuing'
 import { PlainClient } from '../../support/plain-client.ts'
 
@@ -29,10 +35,7 @@ export function pemOf({ chain, key }: TlsIdentity): string {
 }
 
 /** With a good certificate, unless `changes` say otherwise. */
-export async function tlsClient(
-  address: Address,
-  changes: Partial<TlsSettings> = {},
-): Promise<PlainClient> {
+export function tlsOptions(changes: Partial<TlsSettings> = {}): Doors & ClientConnectionOptions {
   const settings: TlsSettings = {
     identity: issued(),
     trusted: authority.chain,
@@ -43,13 +46,19 @@ export async function tlsClient(
     ...changes,
   }
   const limits = { requestMsMax: 20_000, responseBytesMax: 2 ** 24 }
-  const options = {
+  return {
     ...createNodeDoors(),
     ...limits,
     clientId: 'tls',
     security: { tls: () => settings },
   }
-  return new PlainClient(await ClientConnection.open(address, options))
+}
+
+export async function tlsClient(
+  address: Address,
+  changes?: Partial<TlsSettings>,
+): Promise<PlainClient> {
+  return new PlainClient(await ClientConnection.open(address, tlsOptions(changes)))
 }
 
 /** Starts node `id`, also again; its log goes to `lines`. */

@@ -33,17 +33,25 @@ export interface ClientConnectionOptions {
   readonly onThrottle?: (throttleMs: number) => void
 }
 
-interface InFlight {
-  readonly correlationId: number
+interface Pending {
   readonly timer: Timer | undefined
-  answer(reader: Reader): void
   fail(error: ClientError): void
+}
+
+interface InFlight extends Pending {
+  readonly correlationId: number
+  answer(reader: Reader): void
+}
+
+/** A request that gets no answer. */
+interface OneWay extends Pending {
+  written(): void
 }
 
 /** A request that waits for a login to end. */
 interface Held {
   readonly frame: readonly Uint8Array[]
-  readonly request: InFlight | undefined
+  readonly request: InFlight | OneWay
 }
 
 /** Share of a session's lifetime after which the next request renews it (KIP-368). */
@@ -69,6 +77,7 @@ export class ClientConnection {
   readonly #writer: Writer
   readonly #frames: ResponseFrames
   readonly #inFlight: InFlight[]
+  readonly #unwritten: Set<OneWay>
   readonly #ranges: Map<number, readonly [min: number, max: number]>
   /** Undefined unless a login is under way. */
   #held: Held[] | undefined
@@ -88,6 +97,7 @@ export class ClientConnection {
     this.#writer = new Writer()
     this.#frames = new ResponseFrames(options.responseBytesMax, (frame) => this.#onFrame(frame))
     this.#inFlight = []
+    this.#unwritten = new Set()
     this.#ranges = new Map()
     this.#held = undefined
     this.#renewAtMs = Infinity
@@ -167,17 +177,9 @@ export class ClientConnection {
     return new Promise((resolve, reject) => {
       if (this.#closed !== undefined) return reject(this.#closed)
       const frame = this.#encode(api, version, request)
-      const { clock, requestMsMax } = this.#options
-      const limitMs = Math.min(answerMsMax, requestMsMax)
-      const onTimeOut = (): void => {
-        const what = `${api.name} to ${this.#name}: no answer within ${limitMs} ms.`
-        this.#end(new ClientError('CLIENT_TIMED_OUT', what))
-      }
-      const time = answerMsMax === Infinity ? this.#writes.time : clock
-      const timer = limitMs === Infinity ? undefined : time.setTimer(limitMs, onTimeOut)
       this.#submit(api.key, frame, {
         correlationId: this.#lastCorrelationId,
-        timer,
+        timer: this.#deadline(api.name, answerMsMax),
         answer: (reader) => {
           if (api.responseHeaderVersion(version) === 1) reader.unknownTags()
           const response = api.response.decode(reader, version)
@@ -189,10 +191,20 @@ export class ClientConnection {
     })
   }
 
-  /** Sends a request that has no answer: Produce with acks=0. */
-  sendOnly<Request>(api: Api<Request, unknown>, version: number, request: Request): void {
-    if (this.#closed !== undefined) throw this.#closed
-    this.#submit(api.key, this.#encode(api, version, request), undefined)
+  /**
+   * Sends a request that has no answer: Produce with acks=0. Resolves once the system has it, since `close` drops
+   * what still waits for TLS, a login or room in the socket. Rejects with `ClientError`.
+   */
+  sendOnly<Request>(api: Api<Request, unknown>, version: number, request: Request): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (this.#closed !== undefined) return reject(this.#closed)
+      const frame = this.#encode(api, version, request)
+      this.#submit(api.key, frame, {
+        timer: this.#deadline(api.name, Infinity),
+        written: resolve,
+        fail: reject,
+      })
+    })
   }
 
   close(): void {
@@ -261,7 +273,18 @@ export class ClientConnection {
     }
   }
 
-  #submit(apiKey: number, frame: readonly Uint8Array[], request: InFlight | undefined): void {
+  #deadline(apiName: string, answerMsMax: number): Timer | undefined {
+    const { clock, requestMsMax } = this.#options
+    const limitMs = Math.min(answerMsMax, requestMsMax)
+    if (limitMs === Infinity) return undefined
+    const time = answerMsMax === Infinity ? this.#writes.time : clock
+    return time.setTimer(limitMs, () => {
+      const what = `${apiName} to ${this.#name}: no answer within ${limitMs} ms.`
+      this.#end(new ClientError('CLIENT_TIMED_OUT', what))
+    })
+  }
+
+  #submit(apiKey: number, frame: readonly Uint8Array[], request: InFlight | OneWay): void {
     const login = this.#options.security?.login
     if (
       login === undefined ||
@@ -276,9 +299,19 @@ export class ClientConnection {
     else this.#held.push({ frame, request })
   }
 
-  #write(frame: readonly Uint8Array[], request: InFlight | undefined): void {
-    if (request !== undefined) this.#inFlight.push(request)
-    this.#writes.write(frame)
+  #write(frame: readonly Uint8Array[], request: InFlight | OneWay): void {
+    if ('answer' in request) {
+      this.#inFlight.push(request)
+      return this.#writes.write(frame)
+    }
+    this.#unwritten.add(request)
+    this.#writes.write(frame, (error) => {
+      // After an error the socket closes, which fails the request.
+      if (error !== null) return
+      this.#unwritten.delete(request)
+      request.timer?.cancel()
+      request.written()
+    })
   }
 
   #throttle(response: unknown): void {
@@ -343,7 +376,8 @@ export class ClientConnection {
 
   #lost(reason: string, cause: NetError | null): ClientError {
     const options = cause === null ? {} : { cause }
-    const isRefused = cause?.code.startsWith('NET_TLS') === true
+    // After the first answer both ends have accepted each other: a damaged record is worth another try.
+    const isRefused = cause?.code === 'NET_TLS' && this.#ranges.size === 0
     const code = isRefused ? 'CLIENT_AUTHENTICATION_FAILED' : 'CLIENT_DISCONNECTED'
     return new ClientError(code, `${this.#name}: ${reason}.`, 0, options)
   }
@@ -356,8 +390,8 @@ export class ClientConnection {
     this.#onUnconnected(error)
     if (error.code === 'CLIENT_AUTHENTICATION_FAILED')
       this.#options.security?.onFailure?.(error.message)
-    const held = this.#held?.splice(0).flatMap(({ request }) => request ?? []) ?? []
-    for (const request of [...this.#inFlight.splice(0), ...held]) {
+    const held = this.#held?.splice(0).map(({ request }) => request) ?? []
+    for (const request of [...this.#inFlight.splice(0), ...this.#unwritten, ...held]) {
       request.timer?.cancel()
       request.fail(error)
     }

@@ -1,13 +1,16 @@
 import type { Clock, Socket, Timer } from '@samsa/base'
 import { ThrottleTime } from './throttle-time.ts'
 
+/** Called once the system has a frame, or the socket has failed. */
+type OnWritten = Parameters<Socket['write']>[1]
+
 const ignore = (): void => {}
 
 /** Writes a connection's requests in order, and holds them back during the pause that an answer has asked for. */
 export class ThrottledWrites {
   readonly time: ThrottleTime
   readonly #socket: Socket
-  readonly #frames: (readonly Uint8Array[])[]
+  readonly #frames: Parameters<Socket['write']>[]
   /** Runs while frames are held. */
   #timer: Timer | undefined
 
@@ -18,15 +21,15 @@ export class ThrottledWrites {
     this.#timer = undefined
   }
 
-  write(frame: readonly Uint8Array[]): void {
+  write(frame: readonly Uint8Array[], onWritten: OnWritten = ignore): void {
     if (this.#timer === undefined && this.time.leftMs() === 0) {
-      this.#socket.write(frame, ignore)
+      this.#socket.write(frame, onWritten)
       return
     }
-    this.#frames.push(frame)
+    this.#frames.push([frame, onWritten])
     this.#timer ??= this.time.setTimer(0, () => {
       this.#timer = undefined
-      for (const held of this.#frames.splice(0)) this.#socket.write(held, ignore)
+      for (const held of this.#frames.splice(0)) this.#socket.write(...held)
     })
   }
 

@@ -181,8 +181,10 @@ export class Sender {
       const version = connection.versionOf(produceApi, 12)
       const request = produceRequestOf(sendings, acks, requestMsMax)
       if (acks === 0) {
-        connection.sendOnly(produceApi, version, request)
-        for (const sending of sendings) this.#succeed(sending, -1)
+        await connection.sendOnly(produceApi, version, request)
+        for (const sending of sendings) {
+          if (sending.queue.inFlight === sending.batch) this.#succeed(sending, -1)
+        }
         return
       }
       isSent = true
