@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { silentLogger } from '@samsa/base'
 import { fetchHttps, NodeClock, NodeRandom } from '@samsa/base/node'
 import { SignJWT } from 'jose/jwt/sign'
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import {
   clientProperties,
   loginModules,
@@ -238,7 +238,9 @@ describe('a client', () => {
     await expect(hasty()).rejects.toThrow('no response within 100 ms')
   })
 
-  test('gives its secret to no provider that it does not trust', async () => {
+  test('gives its secret to no provider that it does not trust, whatever the environment says', async () => {
+    vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0')
+    onTestFinished(() => void vi.unstubAllEnvs())
     const jaas = `${loginModules.OAUTHBEARER} required clientId=id clientSecret=secret;`
     await expect(client({ 'sasl.jaas.config': jaas })()).rejects.toThrow('certificate')
   })

@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http'
 import { BlockList, isIP, type LookupFunction } from 'node:net'
 import type { HttpsRequest, HttpsResponse } from './https.ts'
 import { NetError } from './net.ts'
+import { tlsClientOptions } from './node-tls-context.ts'
 
 /** Clouds hand out a machine's own credentials at such addresses. */
 export function isLinkLocal(address: string): boolean {
@@ -36,12 +37,7 @@ export async function fetchHttps(request: HttpsRequest): Promise<HttpsResponse> 
     signal,
     agent: false,
     lookup: checkedLookup,
-    ca: tls.trusted?.slice(),
-    key: tls.identity?.key,
-    cert: tls.identity?.chain.join('\n'),
-    minVersion: tls.versions.includes('TLSv1.2') ? 'TLSv1.2' : 'TLSv1.3',
-    maxVersion: tls.versions.includes('TLSv1.3') ? 'TLSv1.3' : 'TLSv1.2',
-    ciphers: tls.cipherSuites.join(':') || undefined,
+    ...tlsClientOptions({ ...tls, checksHostName: true }),
   })
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
