@@ -8,6 +8,7 @@ export {
   describedKeys,
   type KeyDescription,
   type KeyScope,
+  listenerOnlyKeys,
   loadStaticConfig,
   loneNodeConfig,
   type LoneNodeOptions,
@@ -24,4 +25,4 @@ export type { RunningNode } from './node/running-node.ts'
 export { startNode, type StartNodeOptions } from './node/start-node.ts'
 export { formatNode, type FormatNodeOptions } from './node/format-node.ts'
 export { StandardAuthorizer } from './security/acl/standard-authorizer.ts'
-export { checkJaasFile } from './security/sasl/jaas-file.ts'
+export { checkSecurityFiles } from './security/check-files.ts'

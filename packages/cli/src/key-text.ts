@@ -1,4 +1,4 @@
-import type { KeyDescription } from '@samsa/broker'
+import { type KeyDescription, listenerOnlyKeys } from '@samsa/broker'
 
 const SECOND_MS = 1000
 const durations = [
@@ -47,7 +47,8 @@ const options = {
 function changeText({ name, scope, update, isStatic, isUsed }: KeyDescription): string {
   if (update === 'read-only') return 'at the next start'
   const when = isUsed ? 'at once' : 'while the node runs'
-  const how = `${when}: samsa config alter ${options[scope]} ${name}=VALUE`
+  const prefix = listenerOnlyKeys.includes(name) ? 'listener.name.NAME.' : ''
+  const how = `${when}: samsa config alter ${options[scope]} ${prefix}${name}=VALUE`
   if (scope !== 'broker') return how
   const all = update === 'per-broker' ? '' : ', or --broker-defaults for all'
   return `${how}${all}${isStatic ? '' : ', and in no file'}`

@@ -63,3 +63,20 @@ test('what is wrong with an --override is told by that name, since -o is another
     'samsa config check: --override typo: expected key=value, for example --override num.partitions=3.\n',
   )
 })
+
+test("a listener's keystore counts, and is opened", async () => {
+  const key = 'listener.name.controller.ssl.keystore.location'
+  const { told } = await checked([
+    ...lone,
+    'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL',
+    'sasl.enabled.mechanisms=',
+    `${key}=${join(folder, 'absent')}`,
+  ])
+  expect(told).toMatchObject({ isValid: false, errors: [{ key }], unusedKeys: [] })
+})
+
+test("a config provider's placeholder does not become a secret", async () => {
+  const key = 'delegation.token.secret.key'
+  const { told } = await checked([...lone, 'config.providers=file,env', `${key}=\${env:SECRET}`])
+  expect(told).toMatchObject({ isValid: false, errors: [{ key }] })
+})

@@ -54,3 +54,7 @@ test('many keys without effect are told by families', () => {
   expect(toldKeys(['num.io.threads', 'ssl.protocol'])).toBe('num.io.threads, ssl.protocol')
   expect(toldKeys(['background.threads', ...ssl])).toBe('background.threads, ssl.* (12 keys)')
 })
+
+test('a key of a keystore is altered with the prefix of a listener', () => {
+  expect(explained('ssl.keystore.key')).toContain('listener.name.NAME.ssl.keystore.key=VALUE')
+})

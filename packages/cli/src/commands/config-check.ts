@@ -1,4 +1,4 @@
-import { NodeDisk } from '@samsa/base/node'
+import { NodeClock, NodeDisk, NodeNet } from '@samsa/base/node'
 import type { ConfigReport } from '@samsa/broker'
 import { CommandError } from '../command-error.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -58,7 +58,7 @@ file. Exit code 1 when no node would start with it.`,
 
   async run({ words, options, terminal }) {
     // The tables of keys come with the broker.
-    const [{ checkJaasFile, reportConfig }, { noStartText, toldKeys }] = await Promise.all([
+    const [{ checkSecurityFiles, reportConfig }, { noStartText, toldKeys }] = await Promise.all([
       import('@samsa/broker'),
       import('../config-of.ts'),
     ])
@@ -66,7 +66,8 @@ file. Exit code 1 when no node would start with it.`,
     const { environment } = terminal
     const sources = { propertiesText, environment, overrides: options.override }
     const report = reportConfig(sources)
-    const errors = [...report.errors, ...(await checkJaasFile(sources, new NodeDisk()))]
+    const doors = { clock: new NodeClock(), disk: new NodeDisk(), net: new NodeNet() }
+    const errors = [...report.errors, ...(await checkSecurityFiles(sources, doors))]
     const checked = checkedOf({ ...report, errors }, path)
     await show(terminal, options.output, json, checked, (all) => valuesText(all, options.all))
     for (const { message } of report.warnings)

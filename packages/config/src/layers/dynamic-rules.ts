@@ -17,7 +17,7 @@ const clusterListenerKeys: readonly string[] = [
 ]
 
 /** Kafka takes these for one listener only: `listener.name.NAME.ssl.keystore.type`. */
-const listenerOnlyKeys: readonly string[] = [
+export const listenerOnlyKeys: readonly string[] = [
   'ssl.key.password',
   'ssl.keystore.certificate.chain',
   'ssl.keystore.key',
@@ -72,6 +72,9 @@ function valueComplaint([name, text]: readonly [string, string]): string | undef
   const result = parseValue(key, text)
   if (!result.ok) return result.failure
   if (text === key.defaultText) return undefined
+  if (key.type === 'password' && /\$\{[\w.-]+:[^{}]*\}/.test(text)) {
+    return `${name}: it refers to a config provider, and providers are not built: give the value itself.`
+  }
   if (key.type !== 'class') return saslComplaint(key.name, name, text)
   // Kafka looks for the class. Here none is ever loaded by its name: there are its own, and no others.
   return invalidValue({ ...key, name }, text, `Class ${text} could not be found.`)

@@ -10,7 +10,7 @@ import { readListening, type Listening } from './read-listening.ts'
 import { checkSasl } from './read-sasl.ts'
 import { logDirectories, readValues, valueOrDefault, type ReadValues } from './read-values.ts'
 import type { StaticConfig } from './static-config.ts'
-import { unsupportedClasses, unsupportedTiering } from './unsupported.ts'
+import { unsupportedClasses, unsupportedProviders, unsupportedTiering } from './unsupported.ts'
 
 type Parsed = ReadonlyMap<string, ConfigValue>
 
@@ -65,6 +65,7 @@ export function loadStaticConfig(
     ...gathered.errors,
     ...read.errors,
     ...unsupportedTiering(read.parsed),
+    ...unsupportedProviders(read),
     ...unsupportedClasses(read.parsed),
   ]
   if (early.length > 0) return failure(early)

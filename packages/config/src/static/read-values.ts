@@ -32,7 +32,7 @@ function isHeeded(name: string): boolean {
   const base = listenerBaseName(name)
   // As in Kafka, a JAAS value counts only with the prefix of a mechanism.
   if (/^(listener\.name\.[^.]*\.)?sasl\.jaas\.config$/.test(name)) return false
-  if (base?.startsWith('sasl.') === true || base === 'connections.max.reauth.ms') return true
+  if (/^(sasl|ssl)\./.test(base ?? '') || base === 'connections.max.reauth.ms') return true
   return base === undefined || connectionKeys.includes(base)
 }
 

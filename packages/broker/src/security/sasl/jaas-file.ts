@@ -1,13 +1,5 @@
 import { type Disk, DiskError } from '@samsa/base'
-import {
-  checkSasl,
-  ConfigError,
-  type ConfigSources,
-  JAAS_FILE_KEY,
-  loadStaticConfig,
-  type StaticConfig,
-  usesSasl,
-} from '@samsa/config'
+import { JAAS_FILE_KEY, type StaticConfig } from '@samsa/config'
 import { type JaasFile, parseJaasFile, SecurityConfigError } from '@samsa/security'
 
 const FILE_BYTES_MAX = 1_048_576
@@ -27,20 +19,5 @@ export async function readJaasFile(
     throw new SecurityConfigError(key, `the file cannot be read: ${error.message}`, {
       cause: error,
     })
-  }
-}
-
-/** The errors that `reportConfig` cannot see without the JAAS file; none where it finds others. */
-export async function checkJaasFile(
-  sources: ConfigSources,
-  disk: Pick<Disk, 'readFile'>,
-): Promise<ConfigError[]> {
-  const loaded = loadStaticConfig(sources)
-  if (!loaded.ok || !usesSasl(loaded.value)) return []
-  try {
-    return checkSasl(loaded.value, await readJaasFile(loaded.value, disk))
-  } catch (error) {
-    if (!(error instanceof SecurityConfigError)) throw error
-    return [new ConfigError('CONFIG_INVALID', JAAS_FILE_KEY, error.message)]
   }
 }
