@@ -5,7 +5,12 @@ import {
   apiVersionsRequest,
   createDelegationTokenApi,
   createDelegationTokenRequest,
+  createDelegationTokenRequestRenewer,
+  describeDelegationTokenApi,
+  describeDelegationTokenRequest,
   ErrorCode,
+  expireDelegationTokenApi,
+  expireDelegationTokenRequest,
   fetchApi,
   fetchRequest,
   fetchRequestTopic,
@@ -16,6 +21,8 @@ import {
   incrementalAlterConfigsRequestResourceConfig,
   metadataApi,
   metadataRequest,
+  renewDelegationTokenApi,
+  renewDelegationTokenRequest,
   saslAuthenticateApi,
   saslAuthenticateRequest,
   saslHandshakeApi,
@@ -174,6 +181,23 @@ describe('before a login', () => {
   )
 
   test(
+    'unfinished frames take no memory from clients that have logged in (CVE-2022-34917)',
+    withSasl(
+      async (world) => {
+        const loggedIn = await world.connect(world.login('PLAIN'))
+        const beginningOf16KiB = Uint8Array.of(0, 0, 0x40, 0, 0)
+        for (let count = 0; count < 4; count++) await sendRaw(world, beginningOf16KiB)
+        const fromMs = world.simulation.nowMs
+        expect(await isServed(loggedIn)).toBe(true)
+        expect(world.simulation.nowMs - fromMs).toBeLessThan(1000)
+        // A login waits until their deadline has made room.
+        expect(await isServed(await world.connect(world.login('PLAIN')))).toBe(true)
+      },
+      ['samsa.small.request.memory.bytes.max=65536'],
+    ),
+  )
+
+  test(
     'a connection has 30 seconds',
     withSasl(async (world) => {
       const [silent, loggedIn] = [await world.connect(), await world.connect(world.login('PLAIN'))]
@@ -265,6 +289,9 @@ describe('a login', () => {
       await expect(
         set(jaas, 'com.sun.security.auth.module.JndiLoginModule required;'),
       ).rejects.toThrow('not built in')
+      await expect(
+        set('plain.sasl.jaas.config', `${loginModules.PLAIN} required user_a="\${env:A}";`),
+      ).rejects.toThrow('config provider')
       await set('sasl.enabled.mechanisms', 'OAUTHBEARER')
       await expect(world.connect(login)).rejects.toThrow('the listener offers PLAIN')
       expect(world.logged.join()).toContain('SASL keeps its former settings')
@@ -280,6 +307,72 @@ describe('a login', () => {
     }),
   )
 })
+
+test(
+  'a delegation token may have the longest lifetime, but not any number of renewers',
+  withSasl(
+    async (world) => {
+      const connection = await world.connect(world.login('PLAIN'))
+      const renewer = createDelegationTokenRequestRenewer({
+        principalType: 'User',
+        principalName: 'x'.repeat(30_000),
+      })
+      const create = (length: number) =>
+        connection.send(
+          createDelegationTokenApi,
+          2,
+          createDelegationTokenRequest({ renewers: Array.from({ length }, () => renewer) }),
+        )
+      expect((await create(1)).maxTimestampMs).toBeGreaterThan(2n ** 53n)
+      expect((await create(10)).errorCode).toBe(ErrorCode.INVALID_REQUEST)
+    },
+    [`delegation.token.max.lifetime.ms=${2n ** 63n - 1n}`],
+  ),
+)
+
+test(
+  'a delegation token is renewed and removed by its owner, and not by another user',
+  withSasl(
+    async (world) => {
+      const alice = await world.connect(world.login('PLAIN'))
+      const bob = await world.connect(world.login('PLAIN', 'bob', 'bob-secret'))
+      const { tokenId, hmac } = await alice.send(
+        createDelegationTokenApi,
+        2,
+        createDelegationTokenRequest(),
+      )
+      const login = world.login(
+        SCRAM,
+        tokenId,
+        Buffer.from(hmac).toString('base64'),
+        'tokenauth=true',
+      )
+      const renew = (user: ClientConnection) =>
+        user.send(renewDelegationTokenApi, 2, renewDelegationTokenRequest({ hmac }))
+      const remove = (user: ClientConnection) =>
+        user.send(
+          expireDelegationTokenApi,
+          2,
+          expireDelegationTokenRequest({ hmac, expiryTimePeriodMs: -1n }),
+        )
+      for (const change of [renew, remove]) {
+        expect((await change(bob)).errorCode).toBe(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH)
+      }
+      await world.pass(8000)
+      await renew(alice)
+      await world.pass(8000)
+      expect(await isServed(await world.connect(login))).toBe(true)
+      const all = describeDelegationTokenRequest({ owners: null })
+      expect((await alice.send(describeDelegationTokenApi, 2, all)).tokens).toMatchObject([
+        { tokenId },
+      ])
+      await remove(alice)
+      await expectRefused(world, login, SCRAM_WORDS)
+      expect((await renew(alice)).errorCode).toBe(ErrorCode.DELEGATION_TOKEN_NOT_FOUND)
+    },
+    ['delegation.token.expiry.time.ms=10000'],
+  ),
+)
 
 describe('a failed login is answered late, and in the same words', () => {
   test.for([
@@ -307,6 +400,7 @@ describe('a failed login is answered late, and in the same words', () => {
     ["another user's authorization id (CVE-2017-12610)", /^n,,/, 'n,a=bob,', 'malformed first'],
     ['a changed nonce (CVE-2024-56128)', /biws,r=/, '$&x', 'the nonce is not'],
     ['a repeated nonce', /biws,r=(.{36})/, '$&$1', 'librdkafka before 2.6.1'],
+    ['a huge nonce', /alice,r=/, `$&${'x'.repeat(20_000)}`, 'malformed first'],
     ['a short proof', /,p=..../, ',p=', 'malformed final'],
     ['a mandatory extension', /^n,,/, '$&m=x,', 'malformed first'],
     ['channel binding', /^n,,/, 'p=tls-unique,,', 'malformed first'],

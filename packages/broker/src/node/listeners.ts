@@ -89,7 +89,9 @@ export class Listeners {
       interBrokerListenerName,
       admitAddress: (address, nowMs) => parts.quotas.addresses.admit(role, address, nowMs),
     })
-    const newMemory = (): FrameMemory => new BudgetedFrameMemory(memory, frameBudgetOf(nodeConfig))
+    const budget = frameBudgetOf(nodeConfig)
+    const loginBudget = { ...budget, largeFramesBytesMax: budget.smallFramesBytesMax }
+    const newMemory = (limits = budget): FrameMemory => new BudgetedFrameMemory(memory, limits)
     // Whatever clients send, there is room for what brokers have to tell each other.
     const [clientMemory, brokerMemory] = [newMemory(), newMemory()]
     this.server = new Server({
@@ -102,7 +104,7 @@ export class Listeners {
         dispatcher,
         quotas,
         memory: quotas.isProtected(name) ? brokerMemory : clientMemory,
-        sasl: parts.security.sasl?.ofListener(name),
+        sasl: parts.security.sasl?.ofListener(name, newMemory(loginBudget)),
       })),
     })
     this.#stopFollowing = nodeConfig.onChange(connectionKeysOf(listenerNames), () =>

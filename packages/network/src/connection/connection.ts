@@ -180,8 +180,9 @@ export class Connection implements ConnectionInfo, TurnJob {
     return () => this.#closeCallbacks.delete(callback)
   }
 
-  /** For the frames to come; `socket.request.max.bytes` holds in any case. */
-  limitFrames(frameBytesMax: number): void {
+  /** Between two frames, for those to come; `socket.request.max.bytes` holds in any case. */
+  limitFrames(frameBytesMax: number, memory: FrameMemory = this.#host.memory): void {
+    this.#reader.memory = memory
     this.#reader.frameBytesMax = Math.min(frameBytesMax, this.#host.limits.frameBytesMax)
   }
 
@@ -446,7 +447,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     }
     // Stopped although it may read: only memory is lacking.
     if (this.#stash.length > 0 && this.#mayRead()) {
-      this.#host.memory.whenAvailable(this.#reader.sizeBytes, () => this.#pump())
+      this.#reader.memory.whenAvailable(this.#reader.sizeBytes, () => this.#pump())
     }
   }
 

@@ -20,7 +20,8 @@ const PREFIX_BYTES = 4
 export class FrameReader {
   /** Of the frames whose size is still to come. */
   frameBytesMax: number
-  readonly #memory: FrameMemory
+  /** May be replaced between two frames. */
+  memory: FrameMemory
   readonly #prefix: Uint8Array
   #prefixBytes: number
   #sizeBytes: number
@@ -29,7 +30,7 @@ export class FrameReader {
   #fault: FrameFault | undefined
 
   constructor(memory: FrameMemory, frameBytesMax: number) {
-    this.#memory = memory
+    this.memory = memory
     this.frameBytesMax = frameBytesMax
     this.#prefix = new Uint8Array(PREFIX_BYTES)
     this.#prefixBytes = 0
@@ -117,10 +118,10 @@ export class FrameReader {
   #makeRoom(): Lease | undefined {
     const lease = this.#lease
     if (lease === undefined) {
-      this.#lease = this.#memory.first(this.#sizeBytes)
+      this.#lease = this.memory.first(this.#sizeBytes)
       return this.#lease
     }
     if (this.#filledBytes < lease.bytes.length) return lease
-    return this.#memory.grow(lease, this.#sizeBytes) ? lease : undefined
+    return this.memory.grow(lease, this.#sizeBytes) ? lease : undefined
   }
 }

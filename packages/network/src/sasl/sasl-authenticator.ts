@@ -95,7 +95,7 @@ class SaslAuthenticator implements Authenticator {
     this.#renewedMs = -Infinity
     this.#takenMs = 0
     this.#timer = undefined
-    connection.limitFrames(listener.frameBytesMax)
+    connection.limitFrames(listener.frameBytesMax, listener.memory)
     this.#setDeadline()
   }
 

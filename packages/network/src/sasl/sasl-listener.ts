@@ -1,4 +1,5 @@
 import type { SaslServer } from '@samsa/security'
+import type { FrameMemory } from '../connection/frame-memory.ts'
 
 /** A mechanism as a listener offers it. */
 export interface SaslOffer {
@@ -22,6 +23,8 @@ export interface SaslListener {
   offers(): ReadonlyMap<string, SaslOffer>
   /** `sasl.server.max.receive.size`. */
   readonly frameBytesMax: number
+  /** For frames before a first login, which must not take the room of other clients' requests. */
+  readonly memory: FrameMemory
   /** `connection.failed.authentication.delay.ms`. */
   readonly failureDelayMs: number
   /** A login must be complete within this time. */

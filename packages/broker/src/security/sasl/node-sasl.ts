@@ -6,7 +6,7 @@ import {
   readSaslConfig,
   type StaticConfig,
 } from '@samsa/config'
-import type { SaslListener, SaslOffer } from '@samsa/network'
+import type { FrameMemory, SaslListener, SaslOffer } from '@samsa/network'
 import {
   type JaasFile,
   type MechanismConfig,
@@ -69,7 +69,7 @@ export class NodeSasl {
   }
 
   /** Undefined for a listener without SASL. */
-  ofListener(name: string): SaslListener | undefined {
+  ofListener(name: string, memory: FrameMemory): SaslListener | undefined {
     const observer = this.tallies.get(name)
     if (observer === undefined) return undefined
     const { config } = this.#options
@@ -78,6 +78,7 @@ export class NodeSasl {
     return {
       offers: () => this.#current().offers.get(name)!,
       frameBytesMax: number('sasl.server.max.receive.size'),
+      memory,
       failureDelayMs: config.number('connection.failed.authentication.delay.ms'),
       loginMsMax: config.number('samsa.login.deadline.ms'),
       observer,

@@ -28,8 +28,8 @@ export interface TokenChange {
   readonly periodMs: bigint
 }
 
-/** Of a string in a record. */
-const PRINCIPAL_BYTES_MAX = 32_767
+/** Of all principals of a token: each fits a string of a record, and any user may have the cluster store them. */
+const PRINCIPALS_BYTES_MAX = 32_767
 const TURN_REMOVALS_MAX = 1000
 
 export function createToken(
@@ -42,7 +42,7 @@ export function createToken(
       if (!hasDelegationTokens(features.metadataVersion))
         return refused(ErrorCode.UNSUPPORTED_VERSION)
       const principals = [owner, requester, ...renewers]
-      if (principals.some((text) => Buffer.byteLength(text) > PRINCIPAL_BYTES_MAX)) {
+      if (Buffer.byteLength(principals.join('')) > PRINCIPALS_BYTES_MAX) {
         return refused(ErrorCode.INVALID_REQUEST)
       }
       const now = timestampOf(context.nowMs)

@@ -28,6 +28,8 @@ export interface ServerFirst {
 }
 
 const NONCE_BYTES = 18
+/** A server keeps and echoes the first message of a client that has proved nothing yet. */
+const CLIENT_FIRST_LENGTH_MAX = 8192
 const EXTENSIONS = '(?:,[A-Za-z]+=[^,]+){0,32}'
 const NONCE = '[!-+\\--~]+'
 const BASE64 = '[A-Za-z0-9+/]+={0,2}'
@@ -37,6 +39,7 @@ const serverFirst = new RegExp(`^r=(${NONCE}),s=(${BASE64}),i=(\\d+)${EXTENSIONS
 
 /** Undefined also where the client asks to act as another user. */
 export function parseClientFirst(text: string): ClientFirst | undefined {
+  if (text.length > CLIENT_FIRST_LENGTH_MAX) return undefined
   const match = clientFirst.exec(text)
   if (match === null) return undefined
   const [, header = '', actsAs, bare = '', escaped = '', nonce = '', extensions = ''] = match
