@@ -148,7 +148,7 @@ test.each([0, 1])(
         else {
           const request = produceOf(RECORD_BYTES, 0)
           for (let sent = 0; sent < RUN_RECORDS; sent++)
-            connections[sent % 2]!.sendOnly(produceApi, 9, request).catch(() => {})
+            void connections[sent % 2]!.sendOnly(produceApi, 9, request)
         }
         while ((await admin.endOffset(partition)) < RUN_RECORDS) await pass(clock, 2000)
       })

@@ -193,14 +193,15 @@ export class ClientConnection {
 
   /**
    * Sends a request that has no answer: Produce with acks=0. Resolves once the system has it, since `close` drops
-   * what still waits for TLS, a login or room in the socket. Rejects with `ClientError`.
+   * what still waits for TLS, a login or room in the socket. It has no deadline: a broker throttles such
+   * requests without notice. Rejects with `ClientError`.
    */
   sendOnly<Request>(api: Api<Request, unknown>, version: number, request: Request): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#closed !== undefined) return reject(this.#closed)
       const frame = this.#encode(api, version, request)
       this.#submit(api.key, frame, {
-        timer: this.#deadline(api.name, Infinity),
+        timer: undefined,
         written: resolve,
         fail: reject,
       })
@@ -309,7 +310,6 @@ export class ClientConnection {
       // After an error the socket closes, which fails the request.
       if (error !== null) return
       this.#unwritten.delete(request)
-      request.timer?.cancel()
       request.written()
     })
   }
