@@ -64,6 +64,7 @@ for (const [name, shape] of Object.entries(shapes)) {
   const authorizer = new StandardAuthorizer(
     { superUsers: [], allowsWithoutAcl: true, earlyListeners: [] },
     silentLogger,
+    { monotonicMs: () => 0 },
   )
   authorizer.follow(images[0]!)
   const request = {

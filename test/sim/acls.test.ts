@@ -1,5 +1,9 @@
+import { plainLogger } from '@samsa/base'
 import { type Acl, Admin, valueOf } from '@samsa/client'
 import {
+  createTopicsApi,
+  createTopicsRequest,
+  createTopicsRequestTopic,
   describeQuorumApi,
   ErrorCode,
   fetchApi,
@@ -12,8 +16,17 @@ import {
   metadataApi,
   metadataRequest,
   metadataRequestTopic,
+  produceApi,
+  produceRequest,
+  produceRequestTopic,
+  produceRequestTopicPartition,
+  updateFeaturesApi,
+  updateFeaturesRequest,
+  updateFeaturesRequestFeatureUpdate,
+  Writer,
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
+import { getPage } from '../support/http-page.ts'
 import {
   CONTROLLERS,
   inCluster,
@@ -220,5 +233,113 @@ test(
       NONE,
       ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
     ])
+  }),
+)
+
+test(
+  'a denied producer cannot find out which topics exist by naming a partition twice',
+  inCluster(async (world) => {
+    const host = world.simulation.host('node')
+    await formatHost(host.doors)
+    await startSimulatedNode(host, OPEN)
+    await world.create('node', 'secret')
+    await adminOf(world, 'node').createAcls([acl({ principal: 'User:other' })])
+    const connection = await connectFrom(world.simulation.host('client'), host)
+    const errorsOf = async (name: string): Promise<number[]> => {
+      const partitionData = [produceRequestTopicPartition(), produceRequestTopicPartition()]
+      const topicData = [produceRequestTopic({ name, partitionData })]
+      const { responses } = await connection.send(
+        produceApi,
+        9,
+        produceRequest({ acks: 1, topicData }),
+      )
+      return responses[0]!.partitionResponses.map(({ errorCode }) => errorCode)
+    }
+    expect(await errorsOf('secret')).toEqual(await errorsOf('absent'))
+  }),
+)
+
+test(
+  'a flood of denials is counted in full and logged in part',
+  inCluster(async (world) => {
+    const host = world.simulation.host('node')
+    const lines: string[] = []
+    const logger = plainLogger({
+      clock: host.doors.clock,
+      writeLine: (line) => void lines.push(line),
+    })
+    await formatHost(host.doors)
+    await startSimulatedNode(host, [AUTHORIZER, 'samsa.http.address=9404'], logger)
+    const askFrom = async (client: string, length: number): Promise<string[]> => {
+      const connection = await connectFrom(world.simulation.host(client), host)
+      const topics = Array.from({ length }, (_, at) => metadataRequestTopic({ name: `t${at}` }))
+      await connection.send(metadataApi, 9, metadataRequest({ topics }))
+      return lines.splice(0).filter((line) => line.includes('access denied'))
+    }
+    expect((await askFrom('client', 2000)).length).toBe(100)
+    expect(await askFrom('other', 1)).toEqual([expect.stringContaining('omittedBefore=1900')])
+    await world.pass(1000)
+    expect(await askFrom('client', 1)).toEqual([expect.not.stringContaining('omitted')])
+    const { net } = world.simulation.host('client').doors
+    const { text } = await getPage(net, { host: 'node', port: 9404 }, '/metrics')
+    expect(text.match(/^samsa_authorizer.*/gm)).toEqual([
+      'samsa_authorizer_acls 0',
+      'samsa_authorizer_allowed_total 0',
+      'samsa_authorizer_denied_total 2002',
+    ])
+  }),
+)
+
+test(
+  'a node without an authorizer warns once that it does not enforce the ACLs',
+  inCluster(async (world) => {
+    await world.start('c1', [VOTER, ...OPEN].join('\n'))
+    await world.start('b4', VOTER)
+    const warnings = (): string[] =>
+      world.logged.filter((line) => line.includes('authorizer.class.name'))
+    expect(warnings()).toEqual([])
+    const admin = adminOf(world, 'b4')
+    for (const resourceName of ['a', 'b']) await admin.createAcls([acl({ resourceName })])
+    await world.pass(1000)
+    expect(warnings()).toEqual([expect.stringMatching(/^b4: /)])
+  }),
+)
+
+test(
+  "a long name that is not UTF-8 leaves the broker's connection to the controller open",
+  inCluster(async (world) => {
+    await world.start('c1', VOTER)
+    await world.start('b4', VOTER)
+    // Each byte that is not UTF-8 takes three in the answer, which repeats the name.
+    const name = 'x'.repeat(20_000)
+    const encode: typeof createTopicsApi.request.encode = (writer, request, version) => {
+      const valid = new Writer()
+      createTopicsApi.request.encode(valid, request, version)
+      const bytes = Buffer.from(valid.finishBytes())
+      const at = bytes.indexOf(name)
+      writer.encoded(bytes.fill(0xff, at, at + name.length))
+    }
+    const api = Object.create(createTopicsApi, {
+      request: { value: { encode } },
+    }) as typeof createTopicsApi
+    const request = createTopicsRequest({ topics: [createTopicsRequestTopic({ name })] })
+    const ended = world.ask('b4', api, request).catch(() => 'closed')
+    await world.pass(1000)
+    expect(world.logged.filter((line) => line.includes('failed'))).toEqual([])
+    expect(await ended).toBe('closed')
+  }),
+)
+
+test(
+  'a forwarded request whose error message is too long to write is not sent again and again',
+  inCluster(async (world) => {
+    await world.start('c1', VOTER)
+    await world.start('b4', VOTER)
+    const featureUpdates = [
+      updateFeaturesRequestFeatureUpdate({ feature: 'x'.repeat(32_767), maxVersionLevel: 1 }),
+    ]
+    const asked = world.ask('b4', updateFeaturesApi, updateFeaturesRequest({ featureUpdates }))
+    expect(await world.timeOf(asked)).toBeLessThan(1000)
+    expect((await asked).errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT)
   }),
 )

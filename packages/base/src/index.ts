@@ -1,4 +1,5 @@
 export * from './ids.ts'
+export * from './canonical-ip.ts'
 export * from './errors.ts'
 export * from './result.ts'
 export * from './completion.ts'

@@ -1,19 +1,12 @@
 import { type Admission, answer, Completion, failure } from '@samsa/base'
 import type { ControllerOperation, TokenIssuer, TokenResult } from '@samsa/metadata'
-import { ANONYMOUS, type Principal } from '@samsa/network'
+import { ANONYMOUS } from '@samsa/network'
 import { ErrorCode } from '@samsa/protocol'
 import type { SharedContext } from '../handlers/services.ts'
+import { principalText } from '../security/principal-text.ts'
 
 /** What Kafka answers for the times of a token that it does not hand out. */
 export const NO_TIMESTAMP: bigint = -1n
-
-/** As records and ACLs name it. */
-export const principalText = ({ type, name }: Principal): string => `${type}:${name}`
-
-export function principalOfText(text: string): Principal {
-  const colon = text.indexOf(':')
-  return { type: text.slice(0, colon), name: text.slice(colon + 1) }
-}
 
 /** Tokens are for clients that have proved who they are, and not with a token: that would last for ever. */
 export function mayAskForTokens({ principal }: SharedContext): boolean {

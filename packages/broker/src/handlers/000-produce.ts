@@ -22,6 +22,7 @@ import {
   ProduceOperation,
   refusalOf,
   type RequestRefusal,
+  type TopicResource,
 } from '@samsa/replica'
 
 /** Topics are named by id from here on (KIP-516). */
@@ -85,7 +86,8 @@ function topicsOf(request: ProduceRequest, context: NodeContext): ProduceRequest
   if (topicData.length === 1 && topicData[0]!.partitionData.length === 1) return topicData
   const { replicas } = context.services
   const usesIds = context.version >= TOPIC_ID_VERSION
-  return hasDuplicates(topicData, replicas, usesIds, replicas.appends.nextTicket())
+  const mayWrite = (topic: TopicResource): boolean => context.may('write', topic, 'never')
+  return hasDuplicates(topicData, replicas, usesIds, replicas.appends.nextTicket(), mayWrite)
     ? lastOfEach(topicData)
     : topicData
 }

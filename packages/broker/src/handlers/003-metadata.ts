@@ -128,8 +128,7 @@ function topicsOf(
     } else if (topic === undefined) missing.push(name)
     else answers.push(told(topic))
   }
-  answers.push(...missingTopics(missing, request, context))
-  return answers
+  return [...answers, ...missingTopics(missing, request, context)]
 }
 
 function missingTopics(

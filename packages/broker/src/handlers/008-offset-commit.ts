@@ -83,13 +83,14 @@ function merged(
   refused: readonly OffsetCommitResponseTopic[],
   response: OffsetCommitResponse,
 ): OffsetCommitResponse {
-  const topics = new Map<string, OffsetCommitResponseTopic>()
-  for (const topic of [...refused, ...response.topics]) {
-    // A topic that nobody knows has either an id or a name.
-    const key = `${topic.topicId} ${topic.name}`
-    const earlier = topics.get(key)
-    const partitions = [...(earlier?.partitions ?? []), ...topic.partitions]
-    topics.set(key, { ...topic, partitions })
-  }
-  return { ...response, topics: [...topics.values()] }
+  // An unknown topic has either an id or a name.
+  const byTopic = Map.groupBy(
+    [...refused, ...response.topics],
+    ({ name, topicId }) => `${topicId} ${name}`,
+  )
+  const topics = Array.from(byTopic.values(), (entries) => ({
+    ...entries[0]!,
+    partitions: entries.flatMap(({ partitions }) => partitions),
+  }))
+  return { ...response, topics }
 }

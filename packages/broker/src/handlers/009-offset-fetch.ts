@@ -111,7 +111,7 @@ function visible(
   topic: OffsetFetchResponseGroupTopic,
   context: NodeContext,
 ): OffsetFetchResponseGroupTopic[] {
-  if (!context.may('describe', topicResource(topic.name))) return []
+  if (!context.may('describe', topicResource(topic.name), 'ifAllowed')) return []
   if (context.version < TOPIC_ID_VERSION) return [topic]
   const known = context.services.metadata.image().topics.byName(topic.name)
   return known === undefined ? [] : [{ ...topic, topicId: known.id }]

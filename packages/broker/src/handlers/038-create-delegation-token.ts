@@ -8,12 +8,8 @@ import {
   createDelegationTokenResponse,
   ErrorCode,
 } from '@samsa/protocol'
-import {
-  mayAskForTokens,
-  NO_TIMESTAMP,
-  principalText,
-  submitToken,
-} from '../answers/token-requests.ts'
+import { mayAskForTokens, NO_TIMESTAMP, submitToken } from '../answers/token-requests.ts'
+import { principalText } from '../security/principal-text.ts'
 import type { SharedContext, SharedHandler } from './services.ts'
 
 /**

@@ -7,12 +7,8 @@ import {
   type RenewDelegationTokenResponse as Response,
   renewDelegationTokenResponse as response,
 } from '@samsa/protocol'
-import {
-  mayAskForTokens,
-  NO_TIMESTAMP,
-  principalText,
-  submitToken,
-} from '../answers/token-requests.ts'
+import { mayAskForTokens, NO_TIMESTAMP, submitToken } from '../answers/token-requests.ts'
+import { principalText } from '../security/principal-text.ts'
 import type { SharedHandler } from './services.ts'
 
 /** RenewDelegationToken, v1–2 (KIP-48): for the token's owner and renewers. Decided by the controller. */

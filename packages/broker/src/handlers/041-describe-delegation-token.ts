@@ -10,7 +10,8 @@ import {
   describeDelegationTokenResponseTokenRenewer,
   ErrorCode,
 } from '@samsa/protocol'
-import { mayAskForTokens, principalOfText, principalText } from '../answers/token-requests.ts'
+import { mayAskForTokens } from '../answers/token-requests.ts'
+import { principalOfText, principalText } from '../security/principal-text.ts'
 import type { SharedContext, SharedHandler } from './services.ts'
 
 /**
@@ -47,8 +48,8 @@ function holdersOf({ owner, renewers, requester }: DelegationTokenRecord): reado
 function maySee(token: DelegationTokenRecord, context: SharedContext): boolean {
   return (
     holdersOf(token).includes(principalText(context.principal)) ||
-    context.may('describe', { type: 'delegationToken', name: token.tokenId }) ||
-    context.may('describeTokens', { type: 'user', name: token.owner })
+    context.may('describe', { type: 'delegationToken', name: token.tokenId }, 'ifAllowed') ||
+    context.may('describeTokens', { type: 'user', name: token.owner }, 'ifAllowed')
   )
 }
 

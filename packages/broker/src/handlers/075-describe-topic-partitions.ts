@@ -82,7 +82,7 @@ class Page {
 
   /** False when the page is full. Of all topics only those that are there and allowed are told. */
   add(name: string, start: number, isAll: boolean): boolean {
-    if (!this.#context.may('describe', topicResource(name))) {
+    if (!this.#context.may('describe', topicResource(name), isAll ? 'ifAllowed' : 'always')) {
       const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED
       if (!isAll) this.#unauthorized.push(describeTopicPartitionsResponseTopic({ name, errorCode }))
       return true

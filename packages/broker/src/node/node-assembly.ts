@@ -34,6 +34,7 @@ import { NetRaftTransport } from '../quorum/raft-transport.ts'
 import { NodeQuotas } from '../quotas/node-quotas.ts'
 import { ControllerRegistrar } from '../registration/controller-registrar.ts'
 import { VotersCheck } from '../registration/voters-check.ts'
+import { aclPublisher } from '../security/acl/acl-publisher.ts'
 import { StandardAuthorizer } from '../security/acl/standard-authorizer.ts'
 import { allowEverything } from '../security/authorizer.ts'
 import { BrokerPart } from './broker-part.ts'
@@ -110,7 +111,12 @@ export class NodeAssembly implements RunningNode {
     this.#watched = new WatchedNode(options.config, options.metrics)
     const settings = authorizerSettingsOf(options.config)
     this.#authorizer =
-      settings && new StandardAuthorizer(settings, this.#loggers.get('kafka.authorizer.logger'))
+      settings &&
+      new StandardAuthorizer(
+        settings,
+        this.#loggers.get('kafka.authorizer.logger'),
+        options.doors.clock,
+      )
     this.#watched.authorizer = this.#authorizer
     this.#fail = (error) => {
       this.#watched.failure ??= error
@@ -189,10 +195,7 @@ export class NodeAssembly implements RunningNode {
     ensureWanted()
     metadata.reader.subscribe(this.#config)
     metadata.reader.subscribe(parts.quotas)
-    metadata.reader.subscribe({
-      name: 'authorizer',
-      publish: (_delta, { acls }) => this.#authorizer?.follow(acls),
-    })
+    metadata.reader.subscribe(aclPublisher(this.#authorizer, this.#loggers.get('kafka.server')))
     const incarnationId = doors.random.uuid()
     if (config.isController) this.#registerController(parts, controller, incarnationId)
     if (config.isBroker) {

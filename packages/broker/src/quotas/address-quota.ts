@@ -1,5 +1,5 @@
-import type { Logger } from '@samsa/base'
-import { canonicalIp, entityNameOf } from '@samsa/metadata'
+import { canonicalIp, type Logger } from '@samsa/base'
+import { entityNameOf } from '@samsa/metadata'
 import { type RateWindow, SampledRate } from '@samsa/network'
 import type { ClientQuotaRecord } from '@samsa/protocol'
 import { meterIdleMsMax } from './meter.ts'

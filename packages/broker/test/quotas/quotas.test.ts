@@ -1,4 +1,5 @@
-import { alterClientQuotas, canonicalIp, describeClientQuotas, emptyImage } from '@samsa/metadata'
+import { canonicalIp } from '@samsa/base'
+import { alterClientQuotas, describeClientQuotas, emptyImage } from '@samsa/metadata'
 import { ANONYMOUS, type ConnectionInfo, RequestContext } from '@samsa/network'
 import {
   alterClientQuotasRequest,

@@ -20,7 +20,7 @@ import {
 } from '@samsa/protocol'
 import { type MetadataRecord, metadataRecord } from '@samsa/raft'
 import { Prng } from '@samsa/testkit'
-import { CountingRandom } from '@samsa/testkit/by-hand'
+import { CountingRandom, ManualClock } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
 import { InnerConnection } from '../../src/quorum/inner-connection.ts'
 import type { Acl } from '../../src/security/acl/acl.ts'
@@ -52,7 +52,11 @@ class Store {
   #image: MetadataImage = emptyImage
 
   constructor(allowsWithoutAcl = false, audit: Logger = silentLogger) {
-    this.authorizer = new StandardAuthorizer({ ...settings, allowsWithoutAcl }, audit)
+    this.authorizer = new StandardAuthorizer(
+      { ...settings, allowsWithoutAcl },
+      audit,
+      new ManualClock(),
+    )
     this.snapshot()
   }
 
@@ -209,7 +213,11 @@ test.for([
 })
 
 test('until the ACLs are loaded only super users on early listeners are allowed', () => {
-  const authorizer = new StandardAuthorizer({ ...settings, allowsWithoutAcl: true }, silentLogger)
+  const authorizer = new StandardAuthorizer(
+    { ...settings, allowsWithoutAcl: true },
+    silentLogger,
+    new ManualClock(),
+  )
   const clients = [from('root'), from('root', '::1', 'LATE'), from('bob')]
   const decisions = (): boolean[] =>
     clients.map((client) => authorizer.allows(client, 'alter', CLUSTER, 'always'))
@@ -262,4 +270,15 @@ test('denials are audited at info, grants at debug, and checks that only filter 
       rule: 'deny read on prefixed se to User:bob from *',
     },
   ])
+})
+
+test('many clients together get a thousand denials logged in a second', () => {
+  let lines = 0
+  const store = new Store(false, {
+    ...silentLogger,
+    isEnabled: (level) => level === 'info',
+    log: () => void lines++,
+  })
+  for (let at = 0; at < 1500; at++) store.reads('t', from(`user${at}`))
+  expect(lines).toBe(1000)
 })

@@ -10,6 +10,7 @@ import {
 import {
   type Api,
   DecodeError,
+  EncodeError,
   ErrorCode,
   negotiate,
   type RequestHeader,
@@ -97,7 +98,20 @@ export class InnerRequests<Services> {
       }
       const writer = new Writer()
       const { charge } = context
-      writeResponse(writer, api, version, correlationId, charge?.withThrottleTime(answer) ?? answer)
+      try {
+        writeResponse(
+          writer,
+          api,
+          version,
+          correlationId,
+          charge?.withThrottleTime(answer) ?? answer,
+        )
+      } catch (error) {
+        if (!(error instanceof EncodeError)) throw error
+        // Throwing would close the broker's connection, which carries the requests of its other clients.
+        context.sent()
+        return failure(ErrorCode.UNKNOWN_SERVER_ERROR)
+      }
       charge?.encoded(writer.sizeBytes)
       const bytes = writer.finishBytes()
       context.sent()

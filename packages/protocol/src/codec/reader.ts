@@ -354,7 +354,14 @@ export class Reader {
     if (length > STRING_BYTES_MAX) this.#throwLong(length)
     const at = this.#take(length)
     const text = length <= SHORT_TEXT_BYTES ? shortText(this.#bytes, at, length) : null
-    return text ?? this.#bytes.toString('utf8', at, at + length)
+    if (text !== null) return text
+    const decoded = this.#bytes.toString('utf8', at, at + length)
+    // A byte that is not UTF-8 becomes three, and answers and records have to hold the string again.
+    if (3 * length > STRING_BYTES_MAX) {
+      const sizeBytes = Buffer.byteLength(decoded)
+      if (sizeBytes > STRING_BYTES_MAX) this.#throwLong(sizeBytes)
+    }
+    return decoded
   }
 
   #copy(length: number): Uint8Array {

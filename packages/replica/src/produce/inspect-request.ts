@@ -1,5 +1,4 @@
 import { TRANSACTIONS_UNSERVED } from './transactions-unserved.ts'
-import type { Uuid } from '@samsa/base'
 import {
   BAD_BATCH_LENGTH,
   batchSizeAt,
@@ -13,6 +12,7 @@ import {
 } from '@samsa/protocol'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
+import type { TopicResource } from '../requester.ts'
 
 /** Smallest batch whose attributes can be looked at. */
 const ATTRIBUTES_END = 23
@@ -60,13 +60,14 @@ function reason(why: number): string {
 
 /**
  * True when a partition that is served here is named twice. Stamps the partitions with `ticket`, a
- * number that no request had before.
+ * number that no request had before. Denied topics do not count: a merged answer would reveal that they exist.
  */
 export function hasDuplicates(
   topics: readonly ProduceRequestTopic[],
   replicas: ReplicaManager,
   usesIds: boolean,
   ticket: number,
+  mayWrite: (topic: TopicResource) => boolean,
 ): boolean {
   for (const { name, topicId, partitionData } of topics) {
     const hosted = usesIds ? replicas.topicById(topicId) : replicas.topic(name)
@@ -74,7 +75,7 @@ export function hasDuplicates(
     for (const { index } of partitionData) {
       const partition: LocalPartition | undefined = hosted.partitions[index]
       if (partition === undefined) continue
-      if (partition.produceTicket === ticket) return true
+      if (partition.produceTicket === ticket && mayWrite(hosted.resource)) return true
       partition.produceTicket = ticket
     }
   }
@@ -83,13 +84,10 @@ export function hasDuplicates(
 
 /** Each partition once, in the place where it is first named, with the batch that is named last. */
 export function lastOfEach(topics: readonly ProduceRequestTopic[]): ProduceRequestTopic[] {
-  const merged = new Map<string, ProduceRequestTopic>()
-  for (const topic of topics) {
-    const key: string | Uuid = topic.name === '' ? topic.topicId : topic.name
-    const before = merged.get(key)?.partitionData ?? []
-    const byIndex = new Map(before.map((partition) => [partition.index, partition]))
-    for (const partition of topic.partitionData) byIndex.set(partition.index, partition)
-    merged.set(key, { ...topic, partitionData: [...byIndex.values()] })
-  }
-  return [...merged.values()]
+  const byTopic = Map.groupBy(topics, ({ name, topicId }) => (name === '' ? topicId : name))
+  return Array.from(byTopic.values(), (entries) => {
+    const partitions = entries.flatMap(({ partitionData }) => partitionData)
+    const byIndex = new Map(partitions.map((partition) => [partition.index, partition]))
+    return { ...entries[0]!, partitionData: [...byIndex.values()] }
+  })
 }

@@ -1,5 +1,6 @@
+import { canonicalIp } from '@samsa/base'
 import type { ConnectionInfo, Principal } from '@samsa/network'
-import { aclHost } from '../host-bytes.ts'
+import { principalText } from '../principal-text.ts'
 import { type Acl, isAllow, namesOperation, prefixOf, stronger } from './acl.ts'
 import type { AclIndex } from './acl-index.ts'
 import type { AclPatterns } from './acl-patterns.ts'
@@ -20,8 +21,8 @@ export class ClientRights {
     superUsers: readonly string[],
   ) {
     this.principal = principal
-    this.principalText = `${principal.type}:${principal.name}`
-    this.host = aclHost(remote.host)
+    this.principalText = principalText(principal)
+    this.host = canonicalIp(remote.host) ?? remote.host
     this.isSuperUser = superUsers.includes(this.principalText)
     this.#index = index
     this.#byResourceType = []

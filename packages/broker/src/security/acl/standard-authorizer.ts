@@ -1,4 +1,4 @@
-import type { Logger, LogLevel } from '@samsa/base'
+import type { Clock, Logger, LogLevel } from '@samsa/base'
 import type { AuthorizerSettings } from '@samsa/config'
 import type { MetadataImage } from '@samsa/metadata'
 import type {
@@ -20,6 +20,7 @@ import {
 import { THIS_NODE } from '../authorizer.ts'
 import { type Acl, isAllow } from './acl.ts'
 import { AclIndex } from './acl-index.ts'
+import { AuditLimit } from './audit-limit.ts'
 import { ClientRights } from './client-rights.ts'
 
 /** What has decided. */
@@ -40,12 +41,14 @@ export class StandardAuthorizer implements Authorizer {
   deniedCount = 0
   readonly #settings: AuthorizerSettings
   readonly #audit: Logger
+  readonly #auditLimit: AuditLimit
   readonly #index: AclIndex = new AclIndex()
   #rights: WeakMap<ConnectionInfo, ClientRights> = new WeakMap()
 
-  constructor(settings: AuthorizerSettings, audit: Logger) {
+  constructor(settings: AuthorizerSettings, audit: Logger, clock: Pick<Clock, 'monotonicMs'>) {
     this.#settings = settings
     this.#audit = audit
+    this.#auditLimit = new AuditLimit(clock)
   }
 
   get aclCount(): number {
@@ -116,6 +119,10 @@ export class StandardAuthorizer implements Authorizer {
     const level = auditLevel(isAllowed, audited)
     if (!this.#audit.isEnabled(level)) return isAllowed
     const { host, principalText: principal } = this.rightsOf(request.connection)
+    const omittedBefore = this.#audit.isEnabled('debug')
+      ? 0
+      : this.#auditLimit.take(`${host} ${principal}`)
+    if (omittedBefore === undefined) return isAllowed
     this.#audit.log(level, isAllowed ? 'access allowed' : 'access denied', {
       principal,
       host,
@@ -123,6 +130,7 @@ export class StandardAuthorizer implements Authorizer {
       resource: `${resource.type}:${resource.name}`,
       request: apiName(request.apiKey),
       rule: typeof rule === 'string' ? rule : aclText(rule),
+      ...(omittedBefore > 0 && { omittedBefore }),
     })
     return isAllowed
   }

@@ -1,3 +1,4 @@
+import { canonicalIp } from '@samsa/base'
 import { quotaKeys } from '@samsa/config'
 import {
   type AlterClientQuotasRequest,
@@ -10,7 +11,6 @@ import {
 import { metadataRecord } from '@samsa/raft'
 import type { MetadataImage } from '../../image/image.ts'
 import { quotaKey } from '../../image/record-keys.ts'
-import { canonicalIp } from '../../quotas/canonical-ip.ts'
 import {
   entityKey,
   entityNameOf,
