@@ -143,7 +143,9 @@ test(
     const answers = [
       await tokenRequests(await world.connect(undefined, 9092)).create(),
       await alice.create({ renewers: [principal('staff', 'Group')] }),
-      await alice.create({ renewers: [principal('x'.repeat(32_767))] }),
+      await alice.create({
+        renewers: ['x', 'y'].map((letter) => principal(letter.repeat(20_000))),
+      }),
     ]
     expect(answers.map(({ errorCode }) => errorCode)).toEqual([
       ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,

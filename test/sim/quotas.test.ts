@@ -185,6 +185,10 @@ test('quotas hold after a restart, and a throttled connection that closes is fre
       1000,
       -2,
     )
+    expect(await metric(world, 'kafka_server_produce_throttle_time{user="ANONYMOUS"}')).toBeCloseTo(
+      91_000,
+      -4,
+    )
     connection.close()
     await pass(clock, 100)
     expect(await metric(world, 'kafka_server_produce_queue_size')).toBe(0)
@@ -262,7 +266,8 @@ test("a client gets its percentage of the node's time, and others are not slowed
   }))
 
 test('an address over its connection rate is closed after a pause, and others come in', () =>
-  withTopic(async ({ admin, clock, simulation }) => {
+  withTopic(async (world) => {
+    const { admin, clock, simulation } = world
     await limit(admin, { ip: null }, { connection_creation_rate: 2 })
     await limit(
       admin,
@@ -279,7 +284,8 @@ test('an address over its connection rate is closed after a pause, and others co
     expect(await admitted('other')).toBe(20)
     await pass(clock, 11_000)
     expect(await admitted('eager')).toBe(10)
-  }))
+    expect(await metric(world, 'samsa_quota_connections_rejected_total')).toBe(50)
+  }, WITH_METRICS))
 
 function creationOf(counts: Record<string, number>, validateOnly = false): CreateTopicsRequest {
   const topics = Object.entries(counts).map(([name, numPartitions]) =>

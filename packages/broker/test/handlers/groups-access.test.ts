@@ -173,7 +173,7 @@ test('what a client may do in a group is told as it is', async () => {
 })
 
 test('a coordinator of a type that nobody knows is refused with the words of Apache Kafka', async () => {
-  const { node, client } = await nodeAllowing()
+  const { node, client } = await nodeAllowing('clusterAction cluster kafka-cluster')
   using _node = node
   const words = /^This most likely occurs because of a request being malformed by the client/
   for (const keyType of [-1, 2, 3]) {

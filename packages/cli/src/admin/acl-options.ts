@@ -1,4 +1,4 @@
-import { isIP } from 'node:net'
+import { canonicalIp } from '@samsa/base'
 import type { Acl } from '@samsa/client'
 import { flag, type Option, text, texts, type ValuesOf } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
@@ -86,8 +86,7 @@ export function aclsOf(principal: string, operations: string, given: ValuesOf<Ac
 
 /** Brokers store an ACL that can never match; a denial of that kind would protect nothing. Throws `UsageError`. */
 export function ensureMatchable({ host, patternType, resourceName }: Acl): void {
-  const isJavaIpv6 = /^((0|[1-9a-f][\da-f]{0,3})(:(?!$)|$)){8}$/.test(host)
-  if (host !== '*' && isIP(host) !== 4 && !isJavaIpv6) {
+  if (host !== '*' && canonicalIp(host) !== host) {
     throw new UsageError(`--host wants an address like 10.0.0.7 or 0:0:0:0:0:0:0:1, got "${host}".`)
   }
   if (resourceName.endsWith('*') && (resourceName !== '*' || patternType === 'prefixed')) {

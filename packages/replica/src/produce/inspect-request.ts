@@ -12,7 +12,7 @@ import {
 } from '@samsa/protocol'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
-import type { TopicResource } from '../requester.ts'
+import type { TopicResource } from '../partition/hosted-topic.ts'
 
 /** Smallest batch whose attributes can be looked at. */
 const ATTRIBUTES_END = 23
