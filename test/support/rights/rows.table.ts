@@ -138,7 +138,7 @@ export const rows: readonly Row[] = [
   { api: 'LeaveGroup' },
   { api: 'SyncGroup', fields: () => ({ protocolType: 'consumer', protocolName: 'range' }) },
   { api: 'DescribeGroups', targets: both, fields: () => ({ includeAuthorizedOperations: true }) },
-  { api: 'ListGroups' },
+  { api: 'ListGroups', fields: () => ({ statesFilter: [], typesFilter: [] }) },
   { api: 'SaslHandshake', fields: () => ({ mechanism: 'PLAIN' }) },
   { api: 'ApiVersions' },
   {
