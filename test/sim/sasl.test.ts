@@ -269,6 +269,7 @@ describe('a login', () => {
           world.login(SCRAM, 'unknown', password, 'tokenauth=true'),
           SCRAM_WORDS,
         )
+        expect(world.logged.join()).toContain("delegation.token.secret.key is not the controller's")
         const connection = await world.connect(login)
         await world.pass(10_000)
         expect(await isServed(connection)).toBe(false)

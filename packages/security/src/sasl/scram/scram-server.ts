@@ -84,7 +84,17 @@ export class ScramServer implements SaslServer {
     const proved = createHash(mechanism.hash).update(clientKey).digest()
     const isProved = proved.length === storedKey.length && timingSafeEqual(proved, storedKey)
     const { identity } = account
-    if (identity === undefined) return failed(first.isToken ? 'unknown token' : 'unknown user')
+    if (identity === undefined)
+      return failed(
+        first.isToken
+          ? 'unknown token, or this node has no delegation.token.secret.key'
+          : 'unknown user',
+      )
+    if (!isProved && first.isToken) {
+      return failed(
+        `wrong HMAC for token ${first.name}, or this node's delegation.token.secret.key is not the controller's`,
+      )
+    }
     if (!isProved) return failed(`wrong password for ${first.name}`)
     if (account.iterations < SCRAM_ITERATIONS_MIN) {
       return failed(`the credential of ${first.name} has too few iterations: set it again`)
