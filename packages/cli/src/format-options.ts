@@ -41,7 +41,8 @@ export const formatOptions: FormatOptions = {
   'add-scram': texts({
     short: 'S',
     value: 'USER',
-    about: "a user of a new cluster: 'SCRAM-SHA-512=[name=alice,password=secret]'",
+    about: "a user of a new cluster: 'SCRAM-SHA-512=[name=alice,password=secret]', one a line",
+    environment: ['SAMSA_ADD_SCRAM'],
   }),
 }
 
@@ -67,7 +68,9 @@ export function formattingOf(given: ValuesOf<FormatOptions>): Formatting {
     features,
     initialQuorum: quorumOf(given),
     metadataVersion: level?.value ?? named,
-    scramUsers: given['add-scram'].map(scramUserOf),
+    scramUsers: given['add-scram']
+      .flatMap((lines) => lines.split(/(?<=\])\s*\n(?=\s*SCRAM-)/))
+      .map(scramUserOf),
   }
 }
 

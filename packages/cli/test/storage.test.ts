@@ -124,3 +124,11 @@ test.each([
   expect([code, stderr.includes('hunter2')]).toEqual([2, false])
   expect(stderr).toContain(reason)
 })
+
+test('SAMSA_ADD_SCRAM names the first users, one a line', async () => {
+  const file = fileWith('localhost:9093')
+  const users = ['alice', 'bob'].map((name) => `SCRAM-SHA-512=[name=${name},password=secret]\n`)
+  await run(['storage', 'format', '-c', file], { SAMSA_ADD_SCRAM: users.join('') })
+  const { stdout } = await run(['dump', join(dirname(file), 'data', 'bootstrap.checkpoint')])
+  expect(stdout).toMatch(/"alice".*"bob"/s)
+})
