@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { mkdir, mkdtemp, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type ClusterNode, clusterNodeProperties } from '@samsa/broker'
@@ -8,24 +8,41 @@ import { SamsaServer } from './samsa-server.ts'
 
 const HOST = 'localhost'
 
+export interface ClusterSetup {
+  /** More lines of a node's `server.properties`, asked for at each of its starts. */
+  readonly propertiesOf?: (node: ClusterNode) => readonly string[]
+  /** More words behind `samsa broker start FILE --format`. */
+  readonly words?: readonly string[]
+}
+
 /** Three nodes, each broker and controller in a process of its own, on free ports and in one folder. */
 export class ClusterProcesses {
   readonly folder: string
-  readonly #nodes: readonly ClusterNode[]
+  readonly nodes: readonly ClusterNode[]
   readonly #extra: readonly string[]
+  readonly #setup: ClusterSetup
   readonly #clusterId: string
   readonly #running: Map<number, SamsaServer>
 
-  private constructor(folder: string, nodes: readonly ClusterNode[], extra: readonly string[]) {
+  private constructor(
+    folder: string,
+    nodes: readonly ClusterNode[],
+    extra: readonly string[],
+    setup: ClusterSetup,
+  ) {
     this.folder = folder
-    this.#nodes = nodes
+    this.nodes = nodes
     this.#extra = extra
+    this.#setup = setup
     this.#clusterId = randomBytes(16).toString('base64url')
     this.#running = new Map()
   }
 
   /** Each node has these lines in its `server.properties`, too. */
-  static async start(extra: readonly string[] = []): Promise<ClusterProcesses> {
+  static async start(
+    extra: readonly string[] = [],
+    setup: ClusterSetup = {},
+  ): Promise<ClusterProcesses> {
     const folder = await mkdtemp(join(tmpdir(), 'samsa-cluster-'))
     const ports = await freePorts(HOST, 6)
     const nodes = [1, 2, 3].map((id) => ({
@@ -35,17 +52,21 @@ export class ClusterProcesses {
       port: ports[id - 1]!,
       controllerPort: ports[id + 2]!,
     }))
-    const cluster = new ClusterProcesses(folder, nodes, extra)
-    await Promise.all(cluster.ids.map((id) => cluster.start(id)))
-    return cluster
+    const cluster = new ClusterProcesses(folder, nodes, extra, setup)
+    const starts = await Promise.allSettled(cluster.ids.map((id) => cluster.start(id)))
+    const failed = starts.find((each) => each.status === 'rejected')
+    if (failed === undefined) return cluster
+    await cluster.stop()
+    await cluster.remove()
+    throw failed.reason
   }
 
   get ids(): readonly number[] {
-    return this.#nodes.map(({ id }) => id)
+    return this.nodes.map(({ id }) => id)
   }
 
   get bootstrap(): string {
-    return this.#nodes.map(({ host, port }) => `${host}:${port}`).join(',')
+    return this.nodes.map(({ host, port }) => `${host}:${port}`).join(',')
   }
 
   /** Of the nodes that run, by their ids. */
@@ -55,16 +76,28 @@ export class ClusterProcesses {
 
   /** Resolves once the node serves clients. */
   async start(id: number): Promise<void> {
-    const node = this.#nodes.find((one) => one.id === id)!
+    const node = this.nodes.find((one) => one.id === id)!
     const folder = join(this.folder, `node-${id}`)
     await mkdir(folder, { recursive: true })
+    const { propertiesOf = () => [], words = [] } = this.#setup
     const server = await SamsaServer.start({
       folder,
       program: 'bundle',
-      properties: [clusterNodeProperties(node, this.#nodes), ...this.#extra],
-      words: ['--format', `--cluster-id=${this.#clusterId}`],
+      properties: [clusterNodeProperties(node, this.nodes), ...this.#extra, ...propertiesOf(node)],
+      words: ['--format', `--cluster-id=${this.#clusterId}`, ...words],
     })
     this.#running.set(id, server)
+  }
+
+  /** With a controlled shutdown. */
+  async restart(id: number): Promise<void> {
+    await this.#running.get(id)?.stop()
+    await this.start(id)
+  }
+
+  /** Of all its runs. */
+  logOf(id: number): Promise<string> {
+    return readFile(join(this.folder, `node-${id}`, 'samsa.log'), 'utf8')
   }
 
   async kill(id: number): Promise<void> {
