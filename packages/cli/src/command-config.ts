@@ -1,6 +1,11 @@
 import { type Address, type Doors, parseProperties } from '@samsa/base'
-import { fetchHttps } from '@samsa/base/node'
-import { type ClientSecurity, readClientSecurity, SecurityConfigError } from '@samsa/security'
+import { fetchHttps, readSmallFileSync } from '@samsa/base/node'
+import {
+  type ClientSecurity,
+  readClientSecurity,
+  resolvePlaceholders,
+  SecurityConfigError,
+} from '@samsa/security'
 import { addressesOf } from './broker-options.ts'
 import { CommandError } from './command-error.ts'
 import { propertiesFileOf } from './properties-file.ts'
@@ -14,6 +19,8 @@ export interface CommandConfig {
 }
 
 const CLIENT_ID_BYTES_MAX = 32_767
+/** Other keys of an application's file may need providers that only the application has. */
+const USED_KEY = /^(ssl\.|sasl\.|security\.protocol$|bootstrap\.servers$|client\.id$)/
 
 /** Rejects with `UsageError` or `CommandError`. */
 export async function readCommandConfig(path: string, doors: Doors): Promise<CommandConfig> {
@@ -25,26 +32,44 @@ export async function readCommandConfig(path: string, doors: Doors): Promise<Com
       `${path} is no properties file: --command-config takes lines like security.protocol=SSL.`,
     )
   }
-  const textOf = (key: string): string | undefined => parsed.value.get(key)?.trim() || undefined
+  try {
+    return await commandConfigOf(resolved(parsed.value), path, doors)
+  } catch (error) {
+    if (!(error instanceof SecurityConfigError)) throw error
+    throw new CommandError(`${path}: ${error.message}`, { cause: error })
+  }
+}
+
+function resolved(written: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  const secrets = { environment: process.env, readFile: readSmallFileSync }
+  return new Map(
+    [...written].map(([key, value]) => [
+      key,
+      USED_KEY.test(key) ? resolvePlaceholders(key, written, secrets) : value,
+    ]),
+  )
+}
+
+async function commandConfigOf(
+  given: ReadonlyMap<string, string>,
+  path: string,
+  doors: Doors,
+): Promise<CommandConfig> {
+  const textOf = (key: string): string | undefined => given.get(key)?.trim() || undefined
   // Java's client skips a protocol before an address.
   const servers = textOf('bootstrap.servers')?.replace(/\b\w+:\/\//g, '')
   const clientId = textOf('client.id')
   if (Buffer.byteLength(clientId ?? '') > CLIENT_ID_BYTES_MAX) {
     throw new CommandError(`${path}: client.id is longer than ${CLIENT_ID_BYTES_MAX} bytes.`)
   }
-  try {
-    return {
-      security: await readClientSecurity(parsed.value, {
-        ...doors,
-        readFile: readSmallFile,
-        oauth: { fetchHttps, readFile: readSmallFile },
-      }),
-      bootstrap:
-        servers === undefined ? undefined : addressesOf(servers, `${path}: bootstrap.servers`),
-      clientId,
-    }
-  } catch (error) {
-    if (!(error instanceof SecurityConfigError)) throw error
-    throw new CommandError(`${path}: ${error.message}`, { cause: error })
+  return {
+    security: await readClientSecurity(given, {
+      ...doors,
+      readFile: readSmallFile,
+      oauth: { fetchHttps, readFile: readSmallFile },
+    }),
+    bootstrap:
+      servers === undefined ? undefined : addressesOf(servers, `${path}: bootstrap.servers`),
+    clientId,
   }
 }

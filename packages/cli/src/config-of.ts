@@ -1,4 +1,5 @@
 import type { Logger } from '@samsa/base'
+import { readSmallFileSync } from '@samsa/base/node'
 import { loadStaticConfig, type ConfigSources, type StaticConfig } from '@samsa/broker'
 import { CommandError } from './command-error.ts'
 
@@ -7,7 +8,8 @@ import { CommandError } from './command-error.ts'
  * is what `-c` named, for the last line.
  */
 export function checkedConfig(sources: ConfigSources, file: string | undefined): StaticConfig {
-  const loaded = loadStaticConfig(sources)
+  const secrets = { environment: process.env, readFile: readSmallFileSync }
+  const loaded = loadStaticConfig({ ...sources, secrets })
   if (loaded.ok) return loaded.value
   const lines = loaded.failure.map(({ message }) => message)
   if (file !== undefined) {

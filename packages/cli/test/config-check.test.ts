@@ -75,8 +75,18 @@ test("a listener's keystore counts, and is opened", async () => {
   expect(told).toMatchObject({ isValid: false, errors: [{ key }], unusedKeys: [] })
 })
 
-test("a config provider's placeholder does not become a secret", async () => {
-  const key = 'delegation.token.secret.key'
-  const { told } = await checked([...lone, 'config.providers=file,env', `${key}=\${env:SECRET}`])
-  expect(told).toMatchObject({ isValid: false, errors: [{ key }] })
+test('a keystore that would stop the start is found, also behind a placeholder', async () => {
+  writeFileSync(join(folder, 'where'), join(folder, 'gone.jks'))
+  const { code, told } = await checked([
+    ...lone,
+    'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL',
+    'config.providers=dir',
+    'config.providers.dir.class=org.apache.kafka.common.config.provider.DirectoryConfigProvider',
+    `ssl.keystore.location=\${dir:${folder}:where}`,
+    'ssl.keystore.password=secret',
+  ])
+  expect(code).toBe(1)
+  expect(told).toMatchObject({
+    errors: [{ key: 'ssl.keystore.location', message: expect.stringContaining('gone.jks') }],
+  })
 })

@@ -57,6 +57,7 @@ test('the greeting names a private file, with which commands and completion work
 
 test.for([
   ['a wrong password', /top-secret/, 'bad-secret', /cannot log in with SCRAM-SHA-512.* Check sasl/],
+  ['an unfilled placeholder', /top-secret/, '${env:PASSWORD}', /not listed in config.providers/],
   ['no truststore', /^ssl.truststore.*/gm, '', /not signed by an authority.* Check ssl/],
   ['no login', /SASL_SSL/, 'SSL', /wants a login with SASL_SSL \(.*PLAIN/],
   ['no TLS', /SASL_SSL/, 'SASL_PLAINTEXT', /listeners with TLS do. Check security.protocol/],
@@ -68,6 +69,18 @@ test.for([
   const { code, stderr } = await run(['topic', 'list', '--command-config', path])
   expect([code, stderr.trim().split('\n')]).toEqual([1, [expect.stringMatching(message)]])
   expect(stderr).not.toContain('-secret')
+})
+
+test('a config provider fills in the password', async () => {
+  const path = join(folder, 'provided.properties')
+  writeFileSync(join(folder, 'passwords'), 'alice=top-secret')
+  const lines = [
+    readFileSync(alice, 'utf8').replace('top-secret', `\${file:${folder}/passwords:alice}`),
+    'config.providers=file',
+    'config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider',
+  ]
+  writeFileSync(path, lines.join('\n'))
+  expect(await run(['topic', 'list', '--command-config', path])).toMatchObject({ code: 0 })
 })
 
 test('without a file the error points to --command-config', async () => {

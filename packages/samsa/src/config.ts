@@ -1,4 +1,5 @@
 import { BrokerError } from '@samsa/base'
+import { readSmallFileSync } from '@samsa/base/node'
 import { ConfigError, loadStaticConfig, type StaticConfig } from '@samsa/broker'
 import type { Configs } from '../types/index.d.ts'
 
@@ -12,7 +13,8 @@ export function overridesOf(configs: Configs): readonly string[] {
  * wrong, too: whoever writes a program can correct it.
  */
 export function checkedConfig(propertiesText: string, configs: Configs): StaticConfig {
-  const loaded = loadStaticConfig({ propertiesText, overrides: overridesOf(configs) })
+  const secrets = { environment: process.env, readFile: readSmallFileSync }
+  const loaded = loadStaticConfig({ propertiesText, overrides: overridesOf(configs), secrets })
   if (!loaded.ok) throw oneOf(loaded.failure)
   const unknown = loaded.value.warnings.filter(({ key }) => Object.hasOwn(configs, key))
   if (unknown.length > 0) {

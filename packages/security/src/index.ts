@@ -42,3 +42,9 @@ export type { SaslEnvironment } from './sasl/sasl-environment.ts'
 export type { SaslIdentity, SaslServer, SaslStep } from './sasl/sasl-server.ts'
 export type { ScramAccount, ScramAccounts } from './sasl/scram/scram-server.ts'
 export { readClientSecurity } from './read-client-security.ts'
+export {
+  hasSecurityPlaceholder,
+  isProviderKey,
+  resolvePlaceholders,
+} from './providers/placeholders.ts'
+export { readSecretFile, type SecretSources } from './providers/secret-sources.ts'

@@ -393,6 +393,8 @@ const followers = 'packages/replica/test/follower/followers.test.ts'
 
 /** Those that take more than a client and one node to be seen: the test that sees them. */
 export const seenElsewhere: Readonly<Record<string, string>> = {
+  // Its dynamic value must have no effect.
+  'config.providers': 'packages/config/test/secrets.test.ts',
   'log.cleaner.dedupe.buffer.size': cleaner,
   'log.cleaner.io.buffer.load.factor': cleaner,
   'log.cleaner.io.buffer.size': cleaner,

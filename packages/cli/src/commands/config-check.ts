@@ -1,4 +1,4 @@
-import { NodeClock, NodeDisk, NodeNet } from '@samsa/base/node'
+import { NodeClock, NodeDisk, NodeNet, readSmallFileSync } from '@samsa/base/node'
 import type { ConfigReport } from '@samsa/broker'
 import { CommandError } from '../command-error.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
@@ -64,7 +64,8 @@ file. Exit code 1 when no node would start with it.`,
     ])
     const { path, text: propertiesText } = await propertiesFileOf(words.file)
     const { environment } = terminal
-    const sources = { propertiesText, environment, overrides: options.override }
+    const secrets = { environment, readFile: readSmallFileSync }
+    const sources = { secrets, propertiesText, environment, overrides: options.override }
     const report = reportConfig(sources)
     const doors = { clock: new NodeClock(), disk: new NodeDisk(), net: new NodeNet() }
     const errors = [...report.errors, ...(await checkSecurityFiles(sources, doors))]

@@ -100,6 +100,8 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'broker.rack': 'Place of the node, for spreading replicas and for reading from near ones.',
   'broker.session.timeout.ms':
     'A broker that the controller has not heard of for so long is fenced: others lead in its place.',
+  'config.providers':
+    'Names of the file, directory and environment providers that fill placeholders in other values. Only the static value counts.',
   'connection.failed.authentication.delay.ms':
     'Pause before a connection that failed to authenticate is closed.',
   'connections.max.idle.ms':

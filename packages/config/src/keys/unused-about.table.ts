@@ -10,7 +10,6 @@ alter.log.dirs.replication.quota.window.num | Samples that the rate of copying b
 alter.log.dirs.replication.quota.window.size.seconds | Length of one of these samples.
 background.threads | Threads for periodic work.
 client.quota.callback.class | Class that says which quota a client has.
-config.providers | Names of providers from which values of other keys are read.
 consumer.assignment.interval.ms | Shortest time between two assignments of a consumer group.
 consumer.heartbeat.interval.ms | How often members of a consumer group send heartbeats.
 consumer.session.timeout.ms | A member of a consumer group that is not heard of for so long is removed.

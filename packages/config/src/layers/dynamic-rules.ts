@@ -1,5 +1,6 @@
 import {
   checkLoginModule,
+  hasSecurityPlaceholder,
   mechanismNamed,
   parseJaasValue,
   SecurityConfigError,
@@ -69,12 +70,13 @@ function saslComplaint(key: string, name: string, text: string): string | undefi
 function valueComplaint([name, text]: readonly [string, string]): string | undefined {
   const key = findBrokerKey(name)
   if (key === undefined) return undefined
+  // Resolving it would let an admin client read the node's files and variables (CVE-2024-31141).
+  if (hasSecurityPlaceholder(name, text)) {
+    return `${name}: placeholders of config providers work only in server.properties: give the value itself`
+  }
   const result = parseValue(key, text)
   if (!result.ok) return result.failure
   if (text === key.defaultText) return undefined
-  if (key.type === 'password' && /\$\{[\w.-]+:[^{}]*\}/.test(text)) {
-    return `${name}: it refers to a config provider, and providers are not built: give the value itself.`
-  }
   if (key.type !== 'class') return saslComplaint(key.name, name, text)
   // Kafka looks for the class. Here none is ever loaded by its name: there are its own, and no others.
   return invalidValue({ ...key, name }, text, `Class ${text} could not be found.`)

@@ -1,3 +1,5 @@
+import { secretVariables } from './image-secrets.ts'
+
 /** Variables of Kafka's images that are settings of the JVM or of logging, not of the broker. */
 const notProperties: ReadonlySet<string> = new Set([
   'KAFKA_VERSION',
@@ -62,7 +64,8 @@ export function readEnvironment(
       const value = environment[variable]
       if (value === undefined || !variable.startsWith(PREFIX)) return []
       if (variable === 'KAFKA_OPTS') return readJavaOptions(variable, value)
-      if (variable === PREFIX || notProperties.has(variable)) return []
+      if (variable === PREFIX || notProperties.has(variable) || secretVariables.has(variable))
+        return []
       return [{ variable, key: keyOfVariable(variable), value }]
     })
 }

@@ -1,6 +1,8 @@
 import { parseProperties } from '@samsa/base'
+import { resolvePlaceholders, type SecretSources, SecurityConfigError } from '@samsa/security'
 import { ConfigError } from './config-error.ts'
 import { readEnvironment } from './environment.ts'
+import { imageSecret, secretVariables } from './image-secrets.ts'
 
 /** Where a node's configuration comes from; a later one wins over an earlier one. */
 export interface ConfigSources {
@@ -10,6 +12,8 @@ export interface ConfigSources {
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined
   /** `key=value` each, as given with `-o`. */
   readonly overrides?: readonly string[] | undefined
+  /** What config providers and `KAFKA_SSL_*_CREDENTIALS` read. Without it, using them is an error. */
+  readonly secrets?: SecretSources | undefined
 }
 
 export interface GivenValue {
@@ -48,10 +52,27 @@ function forgetAddresses(values: Map<string, GivenValue>): void {
   if (!isMeant) values.delete('advertised.listeners')
 }
 
-/** All sources in one map: file, then environment, then overrides. */
+const noSecrets: SecretSources = {
+  environment: {},
+  readFile() {
+    throw new Error('this configuration is loaded without access to files')
+  },
+}
+
+/** All sources in one map: file, then environment, then overrides. Placeholders are resolved. */
 export function gatherValues(sources: ConfigSources): GivenValues {
   const values = new Map<string, GivenValue>()
   const errors: ConfigError[] = []
+  const { environment = {}, secrets = noSecrets } = sources
+  const setSecret = (key: string, source: string, read: () => string): void => {
+    try {
+      values.set(key, { value: read(), source })
+    } catch (error) {
+      if (!(error instanceof SecurityConfigError)) throw error
+      if (errors.some(({ message }) => message === error.message)) return
+      errors.push(new ConfigError('CONFIG_INVALID', error.key, error.message))
+    }
+  }
 
   const properties = parseProperties(sources.propertiesText ?? '')
   if (properties.ok) {
@@ -62,8 +83,13 @@ export function gatherValues(sources: ConfigSources): GivenValues {
     errors.push(new ConfigError('CONFIG_SYNTAX', '', `server.properties, ${properties.failure}.`))
   }
 
-  for (const { variable, key, value } of readEnvironment(sources.environment ?? {})) {
+  for (const { variable, key, value } of readEnvironment(environment)) {
     values.set(key, { value, source: `environment variable ${variable}` })
+  }
+  for (const [variable, key] of secretVariables) {
+    const name = environment[variable]
+    if (name)
+      setSecret(key, `environment variable ${variable}`, () => imageSecret(variable, name, secrets))
   }
   forgetAddresses(values)
 
@@ -78,6 +104,10 @@ export function gatherValues(sources: ConfigSources): GivenValues {
     }
   }
 
+  const written = new Map([...values].map(([key, { value }]) => [key, value]))
+  for (const [key, { source }] of values) {
+    setSecret(key, source, () => resolvePlaceholders(key, written, secrets))
+  }
   fillIds(values)
   return { values, errors }
 }

@@ -10,7 +10,7 @@ import { readListening, type Listening } from './read-listening.ts'
 import { checkSasl } from './read-sasl.ts'
 import { logDirectories, readValues, valueOrDefault, type ReadValues } from './read-values.ts'
 import type { StaticConfig } from './static-config.ts'
-import { unsupportedClasses, unsupportedProviders, unsupportedTiering } from './unsupported.ts'
+import { unsupportedClasses, unsupportedTiering } from './unsupported.ts'
 
 type Parsed = ReadonlyMap<string, ConfigValue>
 
@@ -52,7 +52,7 @@ function build(
 }
 
 /**
- * What a node is started with, from file, environment and overrides (a later one wins). Pure. Fails
+ * What a node is started with, from file, environment and overrides (a later one wins). Fails
  * with everything that is wrong at once, each error naming its key, the value and what is allowed;
  * keys that nobody knows are warnings, and keys without use here are listed.
  */
@@ -65,7 +65,6 @@ export function loadStaticConfig(
     ...gathered.errors,
     ...read.errors,
     ...unsupportedTiering(read.parsed),
-    ...unsupportedProviders(read),
     ...unsupportedClasses(read.parsed),
   ]
   if (early.length > 0) return failure(early)

@@ -1,4 +1,5 @@
 import { assert } from '@samsa/base'
+import { isProviderKey } from '@samsa/security'
 import { findBrokerKey, listenerBaseName, staticKeys, synonymsOf } from '../keys/key-tables.ts'
 import { allowedNumbers } from '../values/allowed-numbers.ts'
 import type { ConfigValue } from '../values/config-value.ts'
@@ -6,6 +7,7 @@ import { defaultValue } from '../values/default-value.ts'
 import { parseValue } from '../values/parse-value.ts'
 import { ConfigError } from './config-error.ts'
 import type { GivenValue } from './given-values.ts'
+import { prefixWarning } from './listener-prefixes.ts'
 import type { ConfigWarning } from './static-config.ts'
 import { unknownKeyHint } from './unknown-key.ts'
 
@@ -55,6 +57,12 @@ export function readValues(given: ReadonlyMap<string, GivenValue>): ReadValues {
   const warnings: ConfigWarning[] = []
   const unusedKeys: string[] = []
   for (const [name, { value, source }] of given) {
+    if (isProviderKey(name)) continue
+    const mistyped = prefixWarning(name, source, given)
+    if (mistyped !== undefined) {
+      warnings.push(mistyped)
+      continue
+    }
     const key = findBrokerKey(name)
     if (key === undefined) {
       const message = `Unknown key ${name} (${source}) is ignored.${unknownKeyHint(name)}`

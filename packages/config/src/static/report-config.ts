@@ -26,7 +26,7 @@ export interface ConfigReport {
   readonly unusedKeys: readonly string[]
 }
 
-/** Pure. As `loadStaticConfig`, with all that can be told also of what starts no node. */
+/** As `loadStaticConfig`, with all that can be told also of what starts no node. */
 export function reportConfig(sources: ConfigSources): ConfigReport {
   const { values: given } = gatherValues(sources)
   const { warnings, unusedKeys } = readValues(given)
@@ -37,7 +37,8 @@ export function reportConfig(sources: ConfigSources): ConfigReport {
     // The older name of node.id, which stands in for it.
     const isStandIn = key === 'broker.id' && given.get('node.id') === given.get(key)
     if (unknown.has(key) || isStandIn) continue
-    const isSecret = findBrokerKey(key)?.type === 'password'
+    // A provider's parameter may be its own login.
+    const isSecret = findBrokerKey(key)?.type === 'password' || key.includes('.param.')
     reported.push({ key, value: isSecret ? null : value, source, isSecret })
   }
   for (const { name: key, about, defaultText: value } of staticKeys.values()) {

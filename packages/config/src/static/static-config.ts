@@ -22,7 +22,7 @@ export interface ConfigWarning {
 
 /** What a node was started with: checked, and the same until it stops. */
 export interface StaticConfig {
-  /** Every key that was given, unknown ones too, as it was written. */
+  /** Every key that was given, unknown ones too, with its placeholders resolved. */
   readonly given: ReadonlyMap<string, string>
   /** The known ones among them, read as their key says. */
   readonly parsed: ReadonlyMap<string, ConfigValue>

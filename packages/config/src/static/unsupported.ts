@@ -1,7 +1,6 @@
 import { findBrokerKey } from '../keys/key-tables.ts'
 import type { ConfigValue } from '../values/config-value.ts'
 import { ConfigError } from './config-error.ts'
-import type { ReadValues } from './read-values.ts'
 
 /** Who switches it on relies on old segments being kept elsewhere. */
 export function unsupportedTiering(parsed: ReadonlyMap<string, ConfigValue>): ConfigError[] {
@@ -11,19 +10,6 @@ export function unsupportedTiering(parsed: ReadonlyMap<string, ConfigValue>): Co
     `${key}=true: tiered storage is not built, and old segments would be kept nowhere else: remove ` +
     `the key to start all the same.`
   return [new ConfigError('CONFIG_UNSUPPORTED', key, message)]
-}
-
-/** Taken as it stands, `${env:PASSWORD}` would be the password. */
-export function unsupportedProviders({ parsed, unusedKeys }: ReadValues): ConfigError[] {
-  const providers = parsed.get('config.providers')?.list ?? []
-  return [...parsed].flatMap(([key, { text }]) => {
-    const provider = providers.find((name) => text.includes(`\${${name}:`))
-    if (provider === undefined || unusedKeys.includes(key)) return []
-    const message =
-      `${key}: it refers to the config provider ${provider}, and providers are not built: write ` +
-      `the value itself, or set the key in a KAFKA_ variable of the environment.`
-    return [new ConfigError('CONFIG_UNSUPPORTED', key, message)]
-  })
 }
 
 const KAFKA_OWN = 'org.apache.kafka.'

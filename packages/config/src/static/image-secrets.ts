@@ -1,0 +1,27 @@
+import { readSecretFile, type SecretSources, SecurityConfigError } from '@samsa/security'
+
+const FOLDER = '/etc/kafka/secrets'
+
+/** Variables of Apache Kafka's image that name a file in its folder of secrets, and the keys that they set. */
+export const secretVariables: ReadonlyMap<string, string> = new Map([
+  ['KAFKA_SSL_KEYSTORE_FILENAME', 'ssl.keystore.location'],
+  ['KAFKA_SSL_KEYSTORE_CREDENTIALS', 'ssl.keystore.password'],
+  ['KAFKA_SSL_KEY_CREDENTIALS', 'ssl.key.password'],
+  ['KAFKA_SSL_TRUSTSTORE_FILENAME', 'ssl.truststore.location'],
+  ['KAFKA_SSL_TRUSTSTORE_CREDENTIALS', 'ssl.truststore.password'],
+])
+
+/** The path of a store, or the password in a file. Throws `SecurityConfigError`. */
+export function imageSecret(variable: string, fileName: string, sources: SecretSources): string {
+  const path = `${FOLDER}/${fileName}`
+  if (variable.endsWith('_FILENAME')) return path
+  try {
+    return readSecretFile(sources, path, variable).trimEnd()
+  } catch {
+    // Without the name: people put the password itself there.
+    throw new SecurityConfigError(
+      variable,
+      `it must name a readable file in ${FOLDER} that holds the password`,
+    )
+  }
+}

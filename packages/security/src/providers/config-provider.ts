@@ -1,0 +1,120 @@
+import { escapeUnprintable, parseProperties } from '@samsa/base'
+import { SecurityConfigError } from '../security-config-error.ts'
+import { translateJavaRegExp } from '../tls/principal/java-regexp.ts'
+import { readSecretFile, type SecretSources } from './secret-sources.ts'
+
+/** `${provider:path:name}` in the value of `key`. */
+export interface Placeholder {
+  readonly key: string
+  readonly provider: string
+  readonly path: string
+  readonly name: string
+}
+
+/** The one parameter that each provider has. */
+interface AllowList {
+  readonly key: string
+  readonly value: string | undefined
+}
+
+interface ProviderClass {
+  readonly parameter: string
+  readonly read: (placeholder: Placeholder, allowed: AllowList, sources: SecretSources) => string
+}
+
+const PACKAGE = 'org.apache.kafka.common.config.provider'
+const classes: ReadonlyMap<string, ProviderClass> = new Map([
+  [`${PACKAGE}.FileConfigProvider`, { parameter: 'allowed.paths', read: readProperty }],
+  [`${PACKAGE}.DirectoryConfigProvider`, { parameter: 'allowed.paths', read: readWholeFile }],
+  [`${PACKAGE}.EnvVarConfigProvider`, { parameter: 'allowlist.pattern', read: readVariable }],
+])
+
+/** What Kafka's own providers (KIP-297, 632, 887, 993) have for it. Throws `SecurityConfigError`. */
+export function providedValue(
+  placeholder: Placeholder,
+  given: ReadonlyMap<string, string>,
+  sources: SecretSources,
+): string {
+  const prefix = `config.providers.${placeholder.provider}.`
+  const found = classes.get(given.get(`${prefix}class`)?.trim() ?? '')
+  if (found === undefined) {
+    refuse(
+      `${prefix}class`,
+      `set it to ${PACKAGE}.FileConfigProvider, .DirectoryConfigProvider or .EnvVarConfigProvider; no other Java class is loaded`,
+    )
+  }
+  const key = `${prefix}param.${found.parameter}`
+  // A mistyped allow-list would allow everything.
+  const stray = given.keys().find((each) => each.startsWith(`${prefix}param.`) && each !== key)
+  if (stray !== undefined) refuse(stray, `this provider's only parameter is ${found.parameter}`)
+  return found.read(placeholder, { key, value: given.get(key)?.trim() }, sources)
+}
+
+function readProperty(
+  placeholder: Placeholder,
+  allowed: AllowList,
+  sources: SecretSources,
+): string {
+  const { key, name } = placeholder
+  const path = allowedPath(placeholder, allowed)
+  const parsed = parseProperties(readSecretFile(sources, path, key))
+  // The parser's complaint may quote a secret.
+  if (!parsed.ok) refuse(key, `${path} is no properties file: write each backslash twice`)
+  return parsed.value.get(name) ?? refuse(key, `${path} has no property ${name}`)
+}
+
+function readWholeFile(
+  placeholder: Placeholder,
+  allowed: AllowList,
+  sources: SecretSources,
+): string {
+  const { key, name } = placeholder
+  const path = allowedPath(placeholder, allowed)
+  if (/[/\\]/.test(name)) refuse(key, `${name} is a path: name a file directly in ${path}`)
+  return readSecretFile(sources, `${path}/${name}`, key)
+}
+
+function readVariable(
+  { key, name, path, provider }: Placeholder,
+  allowed: AllowList,
+  { environment }: SecretSources,
+): string {
+  if (path !== '') refuse(key, `write \${${provider}:VARIABLE}, without a path or a default`)
+  if (!patternOf(allowed).test(name)) refuse(key, `${name} does not match ${allowed.key}`)
+  const value = Object.hasOwn(environment, name) ? environment[name] : undefined
+  return value ?? refuse(key, `the environment variable ${name} is not set`)
+}
+
+function patternOf({ key, value = '.*' }: AllowList): RegExp {
+  try {
+    return new RegExp(`^(?:${translateJavaRegExp(value)})$`, 'u')
+  } catch (error) {
+    return refuse(key, `the pattern cannot be used (${(error as Error).message})`)
+  }
+}
+
+/** Goes by names, as Kafka does: the files of a mounted Kubernetes secret are symbolic links. */
+function allowedPath({ key, path, provider }: Placeholder, allowed: AllowList): string {
+  if (path === '') refuse(key, `the path is missing: write \${${provider}:PATH:NAME}`)
+  if (!allowed.value) return path
+  const roots = allowed.value.split(',').map((root) => root.trim())
+  if (roots.some((root) => !root.startsWith('/'))) refuse(allowed.key, 'list absolute paths only')
+  const normal = normalized(path)
+  const isWithin = (root: string): boolean => `${normal}/`.startsWith(`${normalized(root)}/`)
+  if (!path.startsWith('/') || !roots.some(isWithin))
+    refuse(key, `${path} is outside ${allowed.key}`)
+  return normal
+}
+
+function normalized(path: string): string {
+  const names: string[] = []
+  for (const name of path.split(/[/\\]/)) {
+    if (name === '..') names.pop()
+    else if (name !== '' && name !== '.') names.push(`/${name}`)
+  }
+  return names.join('')
+}
+
+function refuse(key: string, complaint: string): never {
+  throw new SecurityConfigError(escapeUnprintable(key), escapeUnprintable(complaint))
+}
