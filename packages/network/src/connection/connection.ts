@@ -83,6 +83,7 @@ export class Connection implements ConnectionInfo, TurnJob {
   /** Bytes that arrived after the connection stopped being read. */
   #stash: Uint8Array[]
   #holdsCount: number
+  #awaitsHangUp: boolean
   #isThrottled: boolean
   /** The held frame, or what has not been read, waits for its turn among the connections. */
   #awaitsTurn: boolean
@@ -122,6 +123,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#isBehind = false
     this.#stash = []
     this.#holdsCount = 0
+    this.#awaitsHangUp = false
     this.#isThrottled = false
     this.#awaitsTurn = false
     this.#isPaused = false
@@ -245,6 +247,14 @@ export class Connection implements ConnectionInfo, TurnJob {
   releaseReading(): void {
     this.#holdsCount--
     if (this.#holdsCount === 0) this.#pump()
+  }
+
+  /** While reading is held: the socket is read until bytes come, so that a peer that hangs up is noticed. */
+  awaitHangUp(): void {
+    this.#awaitsHangUp = true
+    if (this.#state !== 'open' || !this.#isPaused || this.#stash.length > 0) return
+    this.#isPaused = false
+    this.#socket.resume()
   }
 
   get isThrottled(): boolean {
@@ -437,7 +447,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     const isPartial = this.#reader.hasPartialFrame
     if (!isPartial) this.#partialSinceMs = -1
     else if (this.#partialSinceMs < 0) this.#partialSinceMs = this.#lastActiveMs
-    if (this.#stash.length > 0 || !this.#hasRoom()) this.#pause()
+    if (this.#stash.length > 0 || !(this.#hasRoom() || this.#awaitsHangUp)) this.#pause()
   }
 
   #pause(): void {

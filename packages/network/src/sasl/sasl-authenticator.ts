@@ -43,6 +43,11 @@ interface Round {
 
 /** Kafka's: a handshake that follows sooner is answered with ILLEGAL_SASL_STATE. */
 const REAUTHENTICATION_INTERVAL_MS_MIN = 1000
+/**
+ * Time for a refused client to hang up first. Closing on its unread TLS goodbye resets the connection, and
+ * some clients then report the reset in place of the refusal.
+ */
+const HANG_UP_MS = 1000
 
 /** What makes the authenticators of one listener. */
 export function saslAuthenticators(
@@ -254,8 +259,10 @@ class SaslAuthenticator implements Authenticator {
     this.#connection.holdReading()
     const leftMs = this.#takenMs + this.#listener.failureDelayMs - this.#host.clock.monotonicMs()
     this.#setTimer(Math.max(0, Math.ceil(leftMs)), () => {
-      if (reply !== undefined) this.#send(slot, reply)
-      this.#connection.closeInOrder('a failed login', reply === undefined ? slot : undefined)
+      if (reply === undefined) return this.#connection.closeInOrder('a failed login', slot)
+      this.#send(slot, reply)
+      this.#connection.awaitHangUp()
+      this.#setTimer(HANG_UP_MS, () => this.#connection.closeInOrder('a failed login', undefined))
     })
   }
 
