@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ErrorCode } from '@samsa/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.ts'
+import type { BrokerProcess } from '../support/broker-process.ts'
 import { batch } from '../support/inputs/batches.ts'
 import { PlainClient } from '../support/plain-client.ts'
 import { ApacheServer, combinedNode } from './support/apache-server.ts'
@@ -21,6 +21,7 @@ import { lookAt, type View } from './support/directory-view.ts'
 import { type Dump, dumpBy, filesIn } from './support/dump-log.ts'
 import { freePortPair } from './support/free-port.ts'
 import { ToolShell } from './support/tool-shell.ts'
+import { startBundled } from './support/bundled-node.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set'
@@ -57,7 +58,7 @@ async function onSamsa(
   port: number,
   use: (broker: BrokerProcess) => Promise<void>,
 ): Promise<number | null> {
-  const broker = await BrokerProcess.start({ data, overrides: [listenersAt(port), ...snapshots] })
+  const broker = await startBundled({ data, overrides: [listenersAt(port), ...snapshots] })
   try {
     await use(broker)
     return await broker.stop()
@@ -308,7 +309,7 @@ test(
   async ({ skip }) => {
     skip(kit === undefined, reason)
     const folder = await mkdtemp(join(tmpdir(), 'samsa-dev-directory-'))
-    const broker = await BrokerProcess.start()
+    const broker = await startBundled()
     const run = async (tool: string, bootstrap: string, ...rest: string[]): Promise<string> => {
       const step = { tool, arguments: ['--bootstrap-server', bootstrap, ...rest] }
       const side = { bootstrap, controller: '', folder }

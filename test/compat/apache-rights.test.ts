@@ -1,34 +1,127 @@
+import { execFile } from 'node:child_process'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { promisify } from 'node:util'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { recordedRights, rightsAnswers } from '../support/rights/answers.ts'
-import { type ListenerName, rightsProperties } from '../support/rights/users.ts'
+import { programs } from '../support/samsa-server.ts'
+import type { Access } from './judges/support/line-protocol.ts'
 import { ApacheKafka } from './support/apache-tools.ts'
+import { addressOf } from './support/both-brokers.ts'
+import {
+  CERTIFIED_USER,
+  type CertificateFiles,
+  writeCertificates,
+} from './support/certificate-files.ts'
+import { javaSettings } from './support/client-settings.ts'
 import { freePortPair } from './support/free-port.ts'
+import {
+  type PortOf,
+  securedListeners,
+  securedProperties,
+  SecuredSide,
+} from './support/secured-side.ts'
+import { securitySteps } from './support/security-steps.table.ts'
+import { ToolShell } from './support/tool-shell.ts'
+import { startBundled } from './support/bundled-node.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
+const started = new AsyncDisposableStack()
+let folder: string
+let files: CertificateFiles
+let apache: SecuredSide
+let samsa: SecuredSide
 
-test('the recorded matrix of rights is Apache Kafka’s', async ({ skip }) => {
-  skip(kit === undefined, 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set')
-  const folder = await mkdtemp(join(tmpdir(), 'samsa-rights-'))
-  onTestFinished(() => rm(folder, { recursive: true, force: true }))
-  const [port, loginPort] = [await freePortPair(), await freePortPair()]
-  const ports = {
-    PLAINTEXT: port,
-    CONTROLLER: port + 1,
-    USERS: loginPort,
-    CONTROLLER_USERS: loginPort + 1,
+async function startApache(): Promise<PortOf> {
+  const ports: number[] = []
+  while (ports.length < securedListeners.length) {
+    const port = await freePortPair()
+    ports.push(port, port + 1)
   }
-  const portOf = (listener: ListenerName): number => ports[listener]
-  const kafka = await ApacheKafka.start(
-    kit ?? '',
-    join(folder, 'apache'),
-    port,
-    rightsProperties(portOf),
-  )
-  onTestFinished(() => kafka.stop())
-  const answers = await rightsAnswers(portOf)
+  const portOf: PortOf = (listener) => ports[securedListeners.indexOf(listener)]!
+  const properties = [...securedProperties(portOf), ...files.serverProperties]
+  const kafka = await ApacheKafka.start(kit!, join(folder, 'apache'), ports[0]!, properties)
+  started.defer(() => kafka.stop())
+  return portOf
+}
+
+async function startSamsa(): Promise<PortOf> {
+  const broker = await startBundled({
+    overrides: [...securedProperties(() => 0), ...files.serverProperties],
+  })
+  started.defer(() => broker.dispose())
+  return (listener) => addressOf(broker.ready.listeners[listener]!).port
+}
+
+beforeAll(async () => {
+  if (kit === undefined) return
+  folder = await mkdtemp(join(tmpdir(), 'samsa-rights-'))
+  started.defer(() => rm(folder, { recursive: true, force: true }))
+  files = await writeCertificates(folder)
+  const shell = await ToolShell.start(kit)
+  started.defer(() => shell.close())
+  samsa = new SecuredSide(shell, join(folder, 'ours'), await startSamsa())
+  apache = new SecuredSide(shell, join(folder, 'theirs'), await startApache())
+})
+
+afterAll(() => started.disposeAsync())
+
+beforeEach(({ skip }) => {
+  skip(kit === undefined, 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set')
+})
+
+test('the recorded matrix of rights is Apache Kafka’s', async () => {
+  // Samsa gets the same requests, so that the tools find the same on both afterwards.
+  const [answers] = await Promise.all([rightsAnswers(apache.portOf), rightsAnswers(samsa.portOf)])
   if (process.env['UPDATE_GOLDEN'] !== undefined) await writeFile(recordedRights, answers)
   expect(answers).toBe(await readFile(recordedRights, 'utf8'))
+})
+
+describe('Apache’s tools print the same against Samsa as against Apache Kafka', () => {
+  test.for(securitySteps)('%s', async ([command, prints]) => {
+    const [theirs, ours] = await Promise.all([apache.run(command), samsa.run(command)])
+    expect(ours).toEqual(theirs)
+    expect(theirs.output).toContain(prints)
+  })
+})
+
+/** What the command prints; rejects with its complaint. */
+async function runSamsa(
+  command: string,
+  login: Omit<Access, 'authority'>,
+  input: string = '',
+): Promise<string> {
+  const file = join(folder, 'client.properties')
+  await writeFile(file, javaSettings({ authority: files.authority, ...login }).join('\n'))
+  const port = apache.portOf(login.username === undefined ? 'SSL' : 'SASL_SSL')
+  const words = [
+    ...command.split(' '),
+    '--bootstrap-server',
+    `127.0.0.1:${port}`,
+    '--command-config',
+    file,
+  ]
+  const running = promisify(execFile)(process.execPath, [programs.bundle, ...words], {
+    timeout: 90_000,
+  })
+  running.child.stdin?.end(input)
+  return (await running).stdout
+}
+
+test('samsa commands reach Apache Kafka with SCRAM and with a certificate, and explain its refusals', async () => {
+  await apache.runAll(
+    'kafka-configs --alter --user writer --add-config SCRAM-SHA-512=[password=secret]',
+    'kafka-acls --add --allow-principal User:writer --producer --topic notes',
+    `kafka-acls --add --allow-principal User:${CERTIFIED_USER} --operation Read --topic notes`,
+  )
+  const writer = { username: 'writer', password: 'secret' }
+  const reader = { identity: files.identity }
+  await runSamsa('topic create notes', writer)
+  await runSamsa('produce notes', writer, 'hello\n')
+  expect(await runSamsa('consume notes --exit', reader)).toBe('hello\n')
+  await expect(runSamsa('topic create other', reader)).rejects.toThrow(/authoriz|ACL/i)
+  await expect(runSamsa('topic list', { ...writer, password: 'wrong' })).rejects.toThrow(
+    'invalid credentials',
+  )
 })

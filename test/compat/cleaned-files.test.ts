@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs'
 import { RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.ts'
 import { cleanedAtOnce, EMPTIED, writeEmptied } from '../support/emptied-batches.ts'
 import { PlainClient } from '../support/plain-client.ts'
 import { dumpBy, filesIn } from './support/dump-log.ts'
 import { ToolShell } from './support/tool-shell.ts'
+import { startBundled } from './support/bundled-node.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
 const RECORDS = 3000
@@ -30,7 +30,7 @@ function hasRecords(index: string): boolean {
 for (const codec of ['uncompressed', 'zstd']) {
   test(`kafka-dump-log finds nothing wrong in a cleaned log, ${codec}`, async ({ skip }) => {
     skip(kit === undefined, 'kafka-dump-log is not here: SAMSA_PEERS_KIT is not set')
-    const broker = await BrokerProcess.start({ overrides: ['log.cleaner.backoff.ms=100'] })
+    const broker = await startBundled({ overrides: ['log.cleaner.backoff.ms=100'] })
     try {
       const [host = '', port] = broker.bootstrap.split(':')
       const client = await PlainClient.open({ host, port: Number(port) })

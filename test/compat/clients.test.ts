@@ -8,14 +8,16 @@ import { startCluster, type ClusterUnderTest } from './support/cluster-under-tes
 import {
   codecs,
   Member,
-  produce,
+  complete,
+  type Command,
   type Codec,
   type Judge,
   type ToldRecord,
 } from './support/judge.ts'
-import { judges, removeBuiltJudges } from './support/judges.ts'
+import { judges, closeJudges } from './support/judges.ts'
 import { Matrix } from './support/matrix.ts'
-import { headerOf, keyOf, valueOf } from './judges/support/line-protocol.ts'
+import { FORBIDDEN_TOPIC, GRANTED, SecuredNode } from './support/secured-node.ts'
+import { type Access, headerOf, keyOf, valueOf } from './judges/support/line-protocol.ts'
 
 const RECORDS = 100
 /** Some clients look again for what they could not find only after half a minute. */
@@ -31,7 +33,7 @@ beforeAll(async () => {
 afterAll(async () => {
   for (const member of members) member.kill()
   await cluster.dispose()
-  await removeBuiltJudges()
+  await closeJudges()
   process.stdout.write(`\n${matrix.toString()}\n`)
 })
 
@@ -42,7 +44,7 @@ function join(judge: Judge, topic: string, group: string): Member {
 }
 
 async function send(judge: Judge, topic: string, codec: Codec, from: number, count: number) {
-  await produce(judge, judge.produceCommand(cluster.bootstrap, topic, codec, from, count))
+  await complete(judge, judge.produceCommand(cluster.bootstrap, topic, codec, from, count))
 }
 
 /** Records by kafkajs, gzip on the wire, for a topic that has a codec of its own. */
@@ -97,8 +99,9 @@ async function step(
   cells: readonly string[],
   skip: (condition: boolean, reason: string) => void,
   run: () => Promise<void>,
+  access?: Access,
 ): Promise<void> {
-  const missing = await judge.missing()
+  const missing = await judge.missing(access)
   if (missing !== undefined) {
     for (const cell of cells) matrix.set(judge.name, cell, 'not here')
     skip(true, missing)
@@ -109,9 +112,11 @@ async function step(
   for (const cell of cells) matrix.set(judge.name, cell, 'ok')
 }
 
-describe.each(judges.map((judge) => [judge.name, judge] as const))('%s', (_name, judge) => {
-  const unique = randomUUID().slice(0, 8)
+const named = judges.map((judge) => [judge.name, judge] as const)
+const unique = randomUUID().slice(0, 8)
 
+// Clients spend most of their time waiting for heartbeats and fetches, so they run side by side.
+describe.concurrent.each(named)('%s', (_name, judge) => {
   for (const codec of codecs) {
     if (!judge.codecs.includes(codec)) matrix.set(judge.name, codec, 'no codec')
   }
@@ -179,23 +184,113 @@ describe.each(judges.map((judge) => [judge.name, judge] as const))('%s', (_name,
       await first.leave()
       expect(first.records.length + second.records.length).toBe(RECORDS)
     }))
+})
 
-  test('commits, and goes on behind its commits after a restart of the broker', ({ skip }) =>
+describe('after a restart of the broker', () => {
+  const topicOf = (judge: Judge): string => `${judge.name}-continued-${unique}`
+  const committed = new Map<Judge, Promise<void>>()
+
+  async function sendAndRead(judge: Judge, from: number): Promise<readonly ToldRecord[]> {
+    const topic = topicOf(judge)
+    await send(judge, topic, 'none', from, RECORDS)
+    const member = join(judge, topic, `${topic}-group`)
+    await expectRecords(judge, [member], from, from + RECORDS)
+    await member.leave()
+    return member.records
+  }
+
+  async function commit(judge: Judge): Promise<void> {
+    if ((await judge.missing()) !== undefined) return
+    await createTopic(topicOf(judge))
+    await sendAndRead(judge, 0)
+  }
+
+  beforeAll(async () => {
+    for (const judge of judges) committed.set(judge, commit(judge))
+    // A failure belongs to the test of its client.
+    await Promise.allSettled(committed.values())
+    await cluster.restart()
+  })
+
+  test.concurrent.for(named)('%s goes on behind its commits', ([, judge], { skip }) =>
     step(judge, ['restart'], skip, async () => {
-      const topic = `${judge.name}-continued-${unique}`
-      await createTopic(topic)
-      const group = `${topic}-group`
-      const first = join(judge, topic, group)
-      await send(judge, topic, 'none', 0, RECORDS)
-      await expectRecords(judge, [first], 0, RECORDS)
-      await first.leave()
-      await cluster.restart()
-      await send(judge, topic, 'none', RECORDS, RECORDS)
-      const second = join(judge, topic, group)
-      await expectRecords(judge, [second], RECORDS, 2 * RECORDS)
-      await second.leave()
-      expect(second.records.length).toBe(RECORDS)
-    }))
+      await committed.get(judge)
+      expect(await sendAndRead(judge, RECORDS)).toHaveLength(RECORDS)
+    }),
+  )
+})
+
+/** Each client's own words for a topic that it may not write to, and for a wrong password. */
+const refusals: Readonly<Record<string, readonly [topic: string, password?: string]>> = {
+  kafkajs: ['TOPIC_AUTHORIZATION_FAILED', 'KafkaJSSASLAuthenticationError'],
+  platformatic: ['TOPIC_AUTHORIZATION_FAILED', 'AuthenticationError'],
+  kcat: ['Topic authorization failed', 'SASL authentication error'],
+  'confluent-kafka': ['TOPIC_AUTHORIZATION_FAILED', 'code=_AUTHENTICATION'],
+  // It tries its first connection again until its time is over, whatever the answer was.
+  'kafka-python': ['TopicAuthorizationFailedError'],
+  java: ['TopicAuthorizationException', 'SaslAuthenticationException'],
+  'franz-go': ['TOPIC_AUTHORIZATION_FAILED', 'SASL_AUTHENTICATION_FAILED'],
+}
+
+describe('on a node with TLS, logins and ACLs', () => {
+  let node: SecuredNode
+
+  beforeAll(async () => {
+    node = await SecuredNode.start()
+    return () => node.dispose()
+  })
+
+  describe.concurrent.each(named)('%s', (name, judge) => {
+    const [denied, wrongPassword] = refusals[name]!
+
+    test.for(['SCRAM', 'mTLS'] as const)(
+      'creates, produces and consumes with %s, and says why it may not write elsewhere',
+      (way, { skip }) => {
+        const { bootstrap, access } = node.entrance(way)
+        const run = (command: Command) => complete(judge, judge.secured(command, access))
+        const work = async (): Promise<void> => {
+          const topic = `${GRANTED[way]}-${name}`
+          await run(judge.createCommand(bootstrap, topic))
+          await eventually(
+            `${topic} exists`,
+            async () => (await node.topics()).includes(topic) || undefined,
+          )
+          await run(judge.produceCommand(bootstrap, topic, 'none', 0, RECORDS))
+          const member = new Member(
+            judge,
+            judge.secured(judge.memberCommand(bootstrap, topic, topic), access),
+          )
+          members.push(member)
+          await expectRecords(judge, [member], 0, RECORDS)
+          await member.leave()
+          const forbidden = judge.produceCommand(bootstrap, FORBIDDEN_TOPIC, 'none', 0, 1)
+          expect(await run(forbidden).catch(String)).toContain(denied)
+        }
+        return step(judge, [way], skip, work, access)
+      },
+    )
+
+    if (wrongPassword === undefined) return
+
+    test('ends with its own authentication error when its password is wrong', ({ skip }) => {
+      const { bootstrap, access } = node.entrance('SCRAM')
+      const work = async (): Promise<void> => {
+        // Some producers try for ever, and `kcat -L` always waits out its time.
+        const command =
+          name === 'kcat'
+            ? judge.produceCommand(bootstrap, GRANTED.SCRAM, 'none', 0, 1)
+            : judge.createCommand(bootstrap, GRANTED.SCRAM)
+        const said = await complete(
+          judge,
+          judge.secured(command, { ...access, password: 'wrong' }),
+        ).catch(String)
+        expect(said).toContain(wrongPassword)
+        expect(said).toContain(`${name} ends with 1:`)
+        expect(said).not.toMatch(/timed out|Timeout(Error|Exception)/i)
+      }
+      return step(judge, ['wrong password'], skip, work, access)
+    })
+  })
 })
 
 /** True, or undefined to go on waiting, when the member's last assignment has so many partitions. */

@@ -21,13 +21,14 @@ import {
   metadataRequestTopic,
 } from '@samsa/protocol'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.ts'
+import type { BrokerProcess } from '../support/broker-process.ts'
 import { eventually } from '../support/eventually.ts'
 import { batch } from '../support/inputs/batches.ts'
 import { PlainClient, type TopicName } from '../support/plain-client.ts'
 import { ApacheServer } from './support/apache-server.ts'
 import { addressOf } from './support/both-brokers.ts'
 import { freePortPair } from './support/free-port.ts'
+import { startBundled } from './support/bundled-node.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set'
@@ -52,7 +53,7 @@ async function started(kitPath: string): Promise<Cluster> {
   const folder = await mkdtemp(join(tmpdir(), 'samsa-joining-'))
   const port = await freePortPair()
   const listeners = `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 1}`
-  const samsa = await BrokerProcess.start({ overrides: [listeners] })
+  const samsa = await startBundled({ overrides: [listeners] })
   const directories = directoryIds.map((id) => join(folder, id))
   for (const [index, directory] of directories.entries()) {
     await mkdir(directory)

@@ -3,9 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { ApacheServer, combinedNode } from './support/apache-server.ts'
+import { SCRAM_MODULE } from './support/client-settings.ts'
 import { CLEANED_GAP, type Dump, dumpBy, filesIn } from './support/dump-log.ts'
 import { freePortPair } from './support/free-port.ts'
 import { type Ending, samsaTurn, type Turn } from './support/samsa-turn.ts'
+import { createTenant, type Treatment, treatmentOf } from './support/tenants.ts'
 import {
   type Asked,
   createToken,
@@ -26,20 +28,26 @@ interface Stay {
   /** What kafka-dump-log says of all the files that Samsa left. */
   readonly dumps: readonly Dump[]
   readonly after: ToldState
+  /** How Apache Kafka then treats its own tenant and Samsa's. */
+  readonly treatments: readonly Treatment[]
 }
+
+/** The same for both servers. */
+const securityProperties: readonly string[] = [
+  'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:SASL_PLAINTEXT',
+  'sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512',
+  `listener.name.sasl.scram-sha-256.sasl.jaas.config=${SCRAM_MODULE} required;`,
+  `listener.name.sasl.scram-sha-512.sasl.jaas.config=${SCRAM_MODULE} required;`,
+  'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users=User:ANONYMOUS',
+  'delegation.token.secret.key=sample-secret',
+]
 
 /** With security, and with patience for what is as old as the samples. */
 function properties(data: string, { port, saslPort }: Asked): readonly string[] {
-  const login = 'org.apache.kafka.common.security.scram.ScramLoginModule required;'
   return [
     ...combinedNode(port, data, `SASL://127.0.0.1:${saslPort}`),
-    'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:SASL_PLAINTEXT',
-    'sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512',
-    `listener.name.sasl.scram-sha-256.sasl.jaas.config=${login}`,
-    `listener.name.sasl.scram-sha-512.sasl.jaas.config=${login}`,
-    'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'super.users=User:ANONYMOUS',
-    'delegation.token.secret.key=sample-secret',
+    ...securityProperties,
     'log.retention.ms=-1',
     'offsets.retention.minutes=100000000',
     'transaction.abort.timed.out.transaction.cleanup.interval.ms=100000000',
@@ -75,15 +83,21 @@ async function stay(sample: string, ending: Ending, shell: ToolShell): Promise<S
     await cp(join(kit ?? '', 'data-samples', sample, 'data', 'node1'), data, { recursive: true })
     server = await start()
     await createToken(asked)
+    const tenant = await createTenant(asked, 'by-apache')
     const before = await toldState(asked)
     await (ending === 'stop' ? server.stop() : server.kill())
     if (ending === 'kill') await loseIndexes(data)
-    const samsa = await samsaTurn(data, Object.keys(before.offsets), ending)
+    const groupIds = Object.keys(before.offsets)
+    const samsa = await samsaTurn(
+      { data, groupIds, tenant, securityProperties, tools: asked },
+      ending,
+    )
     const dumps = await dumpsOf(data, shell)
     server = await start()
     const after = await toldState(asked)
     await endTransaction(asked)
-    return { before, samsa, dumps, after }
+    const treatments = [await treatmentOf(asked, tenant), await treatmentOf(asked, samsa.tenant)]
+    return { before, samsa, dumps, after, treatments }
   } finally {
     await server?.kill()
     await rm(folder, { recursive: true, force: true })
@@ -117,12 +131,23 @@ describe.each(Object.keys(samples))('%s, after Samsa had it', (sample) => {
 
   test('has the rights, credentials, tokens and quotas that it had', ({ skip }) => {
     skip(kit === undefined, reason)
-    const { before, after } = stayed()
+    const { before, samsa, after } = stayed()
     const lines = Object.values(before.security).flat().join('\n')
     for (const known of ['User:mallory', 'SCRAM-SHA-512=iterations=8192', '[User:bob]', 'app-1']) {
       expect(lines).toContain(known)
     }
+    expect(samsa.security).toEqual(before.security)
     expect(after.security).toEqual(before.security)
+  })
+
+  test('has passwords, tokens, ACLs and quotas of either server in force on both', ({ skip }) => {
+    skip(kit === undefined, reason)
+    const { samsa, treatments } = stayed()
+    const admitted = 'closed: TOPIC_AUTHORIZATION_FAILED, open: NONE, throttled'
+    const wrongPassword: unknown = expect.stringContaining('invalid credentials')
+    const inForce = { password: admitted, token: admitted, wrongPassword }
+    expect(samsa.treatments).toEqual([inForce, inForce])
+    expect(treatments).toEqual([inForce, inForce])
   })
 
   test('has the groups of every kind, their members, configs and offsets', ({ skip }) => {

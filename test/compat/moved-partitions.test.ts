@@ -2,11 +2,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.ts'
 import { eventually } from '../support/eventually.ts'
 import { batch } from '../support/inputs/batches.ts'
 import { PlainClient } from '../support/plain-client.ts'
 import { ToolShell } from './support/tool-shell.ts'
+import { startBundled } from './support/bundled-node.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
 const reason = "Apache Kafka's tools are not here: SAMSA_PEERS_KIT is not set"
@@ -29,7 +29,7 @@ test('kafka-reassign-partitions moves a partition to another log directory, and 
   const [first, second] = ['first', 'second'].map((name) => join(folder, name))
   const overrides = [`log.dirs=${first},${second}`]
   const shell = await ToolShell.start(kit!)
-  const broker = await BrokerProcess.start({ data: first!, overrides })
+  const broker = await startBundled({ data: first!, overrides })
   try {
     const { bootstrap } = broker
     const [host = '', port] = bootstrap.split(':')

@@ -10,12 +10,13 @@ import {
   type DescribeQuorumResponseTopicPartition,
 } from '@samsa/protocol'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.ts'
+import type { BrokerProcess } from '../support/broker-process.ts'
 import { eventually } from '../support/eventually.ts'
 import { PlainClient } from '../support/plain-client.ts'
 import { ApacheServer } from './support/apache-server.ts'
 import { addressOf } from './support/both-brokers.ts'
 import { freePortPair } from './support/free-port.ts'
+import { startBundled } from './support/bundled-node.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set'
@@ -41,7 +42,7 @@ async function started(kitPath: string): Promise<Followed> {
   const folder = await mkdtemp(join(tmpdir(), 'samsa-observer-'))
   const port = await freePortPair()
   const listeners = `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 1}`
-  const samsa = await BrokerProcess.start({ overrides: [listeners, ...snapshots] })
+  const samsa = await startBundled({ overrides: [listeners, ...snapshots] })
   const client = await PlainClient.open(addressOf(samsa.bootstrap))
   for (let n = 0; n < 30; n++) await client.createTopic(`topic-${n}`, 3)
   client.close()

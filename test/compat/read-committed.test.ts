@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import { expect, test } from 'vitest'
-import { BrokerProcess } from '../support/broker-process.ts'
 import { eventually } from '../support/eventually.ts'
 import { committedOffsets, transactionalPartitions } from './support/committed-offsets.ts'
+import { startBundled } from './support/bundled-node.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'data directories of Apache Kafka are not here: SAMSA_PEERS_KIT is not set'
@@ -93,7 +93,7 @@ for (const [name, expectation] of [
     skip(kit === undefined, reason)
     const sample = join(kit ?? '', 'data-samples', name)
     await using copy = await copyOf(sample)
-    const broker = await BrokerProcess.start({ data: copy.data, overrides })
+    const broker = await startBundled({ data: copy.data, overrides })
     try {
       const told = await toldOf(sample, expectation)
       const expected = expectedIn(told)

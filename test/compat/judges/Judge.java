@@ -9,6 +9,8 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -22,17 +24,25 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /** Apache's own Java clients as a judge; see support/line-protocol.ts. */
 public class Judge {
     public static void main(String[] arguments) throws Exception {
-        if (arguments[0].equals("produce")) {
-            produce(arguments[1], arguments[2], arguments[3],
+        Properties properties = new Properties();
+        properties.put("bootstrap.servers", arguments[1]);
+        for (String word : arguments) {
+            String[] setting = word.split("=", 2);
+            if (setting.length == 2) properties.put(setting[0], setting[1]);
+        }
+        if (arguments[0].equals("create")) {
+            try (var admin = Admin.create(properties)) {
+                admin.createTopics(List.of(new NewTopic(arguments[2], 2, (short) 1))).all().get();
+            }
+        } else if (arguments[0].equals("produce")) {
+            produce(properties, arguments[2], arguments[3],
                 Integer.parseInt(arguments[4]), Integer.parseInt(arguments[5]));
         } else {
-            member(arguments[1], arguments[2], arguments[3]);
+            member(properties, arguments[2], arguments[3]);
         }
     }
 
-    static void produce(String bootstrap, String topic, String codec, int first, int count) throws Exception {
-        Properties properties = new Properties();
-        properties.put("bootstrap.servers", bootstrap);
+    static void produce(Properties properties, String topic, String codec, int first, int count) throws Exception {
         properties.put("compression.type", codec);
         properties.put("linger.ms", "50");
         try (var producer = new KafkaProducer<>(properties, new StringSerializer(), new StringSerializer())) {
@@ -47,9 +57,7 @@ public class Judge {
         emit("{\"done\":true}");
     }
 
-    static void member(String bootstrap, String topic, String group) {
-        Properties properties = new Properties();
-        properties.put("bootstrap.servers", bootstrap);
+    static void member(Properties properties, String topic, String group) {
         properties.put("group.id", group);
         properties.put("group.protocol", "classic");
         properties.put("auto.offset.reset", "earliest");

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.utils.Exit;
+import org.slf4j.LoggerFactory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -44,6 +45,8 @@ public class ToolShell {
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         PrintStream answers = System.out;
         PrintStream errors = System.err;
+        // Binds the log to the real stderr, so that the first tool's output is like that of the others.
+        LoggerFactory.getLogger(ToolShell.class);
         Exit.setExitProcedure((code, message) -> end(code));
         Exit.setHaltProcedure((code, message) -> end(code));
         for (String line = commands.readLine(); line != null; line = commands.readLine()) {
@@ -55,7 +58,7 @@ public class ToolShell {
             System.setOut(stream);
             System.setErr(stream);
             int returned = run(command);
-            System.setOut(answers);
+            System.setOut(errors);
             System.setErr(errors);
             int length = exitCode == null ? said.size() : saidAtExit;
             Map<String, Object> answer = new LinkedHashMap<>();
@@ -63,6 +66,8 @@ public class ToolShell {
             answer.put("output", new String(said.toByteArray(), 0, length, UTF_8));
             answers.println(json.writeValueAsString(answer));
         }
+        // Threads and shutdown hooks that tools have left must not keep it alive.
+        Runtime.getRuntime().halt(0);
     }
 
     private static int run(JsonNode command) throws Exception {

@@ -4,9 +4,12 @@ import json
 import sys
 import threading
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
+from confluent_kafka.admin import AdminClient, NewTopic
 
-command, bootstrap, topic, third = sys.argv[1:5]
+command, bootstrap, topic = sys.argv[1:4]
+settings = dict(word.split("=", 1) for word in sys.argv[4:] if "=" in word)
+connection = {"bootstrap.servers": bootstrap, **settings}
 
 
 def emit(line):
@@ -17,10 +20,24 @@ def value_of(index):
     return f"v{index}-" + "samsa " * 30
 
 
+def raise_failed_login(error):
+    """librdkafka reports it, and would try again."""
+    if error.code() == KafkaError._AUTHENTICATION:
+        raise KafkaException(error)
+
+
+def create():
+    admin = AdminClient({**connection, "error_cb": raise_failed_login})
+    created = admin.create_topics([NewTopic(topic, 2)])[topic]
+    while not created.done():
+        admin.poll(0.02)
+    created.result()
+
+
 def produce(codec, first, count):
     failures = []
     producer = Producer(
-        {"bootstrap.servers": bootstrap, "compression.type": codec, "enable.idempotence": True, "linger.ms": 50}
+        {**connection, "compression.type": codec, "enable.idempotence": True, "linger.ms": 50}
     )
     for index in range(first, first + count):
         producer.produce(
@@ -41,7 +58,7 @@ def member(group):
     threading.Thread(target=lambda: (sys.stdin.readline(), stop.set()), daemon=True).start()
     consumer = Consumer(
         {
-            "bootstrap.servers": bootstrap,
+            **connection,
             "group.id": group,
             "auto.offset.reset": "earliest",
             "enable.auto.commit": False,
@@ -75,7 +92,9 @@ def member(group):
     emit({"stopped": True})
 
 
-if command == "produce":
-    produce(third, int(sys.argv[5]), int(sys.argv[6]))
+if command == "create":
+    create()
+elif command == "produce":
+    produce(sys.argv[4], int(sys.argv[5]), int(sys.argv[6]))
 else:
-    member(third)
+    member(sys.argv[4])

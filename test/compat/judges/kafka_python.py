@@ -6,9 +6,23 @@ import sys
 import threading
 
 from kafka import ConsumerRebalanceListener, KafkaConsumer, KafkaProducer
+from kafka.admin import KafkaAdminClient, NewTopic
 from kafka.structs import OffsetAndMetadata, TopicPartition
 
-command, bootstrap, topic, third = sys.argv[1:5]
+command, bootstrap, topic = sys.argv[1:4]
+settings = dict(word.split("=", 1) for word in sys.argv[4:] if "=" in word)
+connection = {"bootstrap_servers": bootstrap}
+if "authority" in settings:
+    connection.update(security_protocol="SSL", ssl_cafile=settings["authority"])
+if "identity" in settings:
+    connection.update(ssl_certfile=settings["identity"], ssl_keyfile=settings["identity"])
+if "username" in settings:
+    connection.update(
+        security_protocol="SASL_SSL",
+        sasl_mechanism="SCRAM-SHA-512",
+        sasl_plain_username=settings["username"],
+        sasl_plain_password=settings["password"],
+    )
 
 
 def emit(line):
@@ -19,9 +33,15 @@ def value_of(index):
     return f"v{index}-" + "samsa " * 30
 
 
+def create():
+    admin = KafkaAdminClient(**connection)
+    admin.create_topics([NewTopic(topic, 2, 1)])
+    admin.close()
+
+
 def produce(codec, first, count):
     producer = KafkaProducer(
-        bootstrap_servers=bootstrap, compression_type=None if codec == "none" else codec, linger_ms=50
+        **connection, compression_type=None if codec == "none" else codec, linger_ms=50
     )
     sent = [
         producer.send(
@@ -66,7 +86,7 @@ def member(group):
     stop = threading.Event()
     threading.Thread(target=lambda: (sys.stdin.readline(), stop.set()), daemon=True).start()
     consumer = KafkaConsumer(
-        bootstrap_servers=bootstrap,
+        **connection,
         group_id=group,
         auto_offset_reset="earliest",
         enable_auto_commit=False,
@@ -92,7 +112,9 @@ def member(group):
     emit({"stopped": True})
 
 
-if command == "produce":
-    produce(third, int(sys.argv[5]), int(sys.argv[6]))
+if command == "create":
+    create()
+elif command == "produce":
+    produce(sys.argv[4], int(sys.argv[5]), int(sys.argv[6]))
 else:
-    member(third)
+    member(sys.argv[4])

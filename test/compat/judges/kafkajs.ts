@@ -1,11 +1,32 @@
 import { CompressionTypes, Kafka, logLevel } from 'kafkajs'
-import { emit, headerOf, judgeArguments, keyOf, onStop, valueOf } from './support/line-protocol.ts'
+import {
+  emit,
+  headerOf,
+  judgeArguments,
+  keyOf,
+  loginOptions,
+  onStop,
+  tlsOptions,
+  valueOf,
+} from './support/line-protocol.ts'
 
 // kafkajs 2.2.4 as a judge: it brings gzip only; other codecs are plug-ins of other people.
 const { command, bootstrap, topic, codec, from, count, group } = judgeArguments()
-const kafka = new Kafka({ clientId: 'judge', brokers: [bootstrap], logLevel: logLevel.NOTHING })
+const [ssl, login] = [tlsOptions(), loginOptions()]
+const kafka = new Kafka({
+  clientId: 'judge',
+  brokers: [bootstrap],
+  logLevel: logLevel.NOTHING,
+  ...(ssl && { ssl }),
+  ...(login && { sasl: { mechanism: 'scram-sha-512', ...login } }),
+})
 
-if (command === 'produce') {
+if (command === 'create') {
+  const admin = kafka.admin()
+  await admin.connect()
+  await admin.createTopics({ topics: [{ topic, numPartitions: 2 }] })
+  await admin.disconnect()
+} else if (command === 'produce') {
   const producer = kafka.producer({ allowAutoTopicCreation: true })
   await producer.connect()
   await producer.send({

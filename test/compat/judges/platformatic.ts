@@ -1,15 +1,42 @@
-import { Consumer, Producer, stringDeserializers, stringSerializers } from '@platformatic/kafka'
-import { emit, headerOf, judgeArguments, keyOf, onStop, valueOf } from './support/line-protocol.ts'
+import { inspect } from 'node:util'
+import {
+  Admin,
+  Consumer,
+  Producer,
+  stringDeserializers,
+  stringSerializers,
+} from '@platformatic/kafka'
+import {
+  emit,
+  headerOf,
+  judgeArguments,
+  keyOf,
+  loginOptions,
+  onStop,
+  tlsOptions,
+  valueOf,
+} from './support/line-protocol.ts'
 
 // @platformatic/kafka as a judge: every codec, classic groups.
 const { command, bootstrap, topic, codec, from, count, group } = judgeArguments()
-const clientId = 'judge'
-const bootstrapBrokers = [bootstrap]
+const [tls, login] = [tlsOptions(), loginOptions()]
+const connection = {
+  clientId: 'judge',
+  bootstrapBrokers: [bootstrap],
+  ...(tls && { tls }),
+  ...(login && { sasl: { mechanism: 'SCRAM-SHA-512' as const, ...login } }),
+}
 
-if (command === 'produce') {
+// The broker's words lie deep in the causes of its errors.
+inspect.defaultOptions.depth = 20
+
+if (command === 'create') {
+  const admin = new Admin({ ...connection, retries: 0 })
+  await admin.createTopics({ topics: [topic], partitions: 2, replicas: 1 })
+  await admin.close()
+} else if (command === 'produce') {
   const producer = new Producer({
-    clientId,
-    bootstrapBrokers,
+    ...connection,
     serializers: stringSerializers,
     autocreateTopics: true,
     compression: codec as 'none',
@@ -27,8 +54,7 @@ if (command === 'produce') {
 } else {
   const consumer = new Consumer({
     groupId: group,
-    clientId,
-    bootstrapBrokers,
+    ...connection,
     deserializers: stringDeserializers,
     sessionTimeout: 10_000,
     rebalanceTimeout: 10_000,

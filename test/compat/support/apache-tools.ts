@@ -120,7 +120,11 @@ export class ApacheKafka {
       ].concat(config.flatMap((entry) => ['--config', entry])),
       {
         timeout: 120_000,
-        env: { ...process.env, KAFKA_JVM_PERFORMANCE_OPTS: classes.serverOptions.join(' ') },
+        env: {
+          ...process.env,
+          KIT_LOG_LEVEL: 'WARN',
+          KAFKA_JVM_PERFORMANCE_OPTS: classes.serverOptions.join(' '),
+        },
       },
     )
     const { bootstrap, nodes } = JSON.parse(stdout.trim().split('\n').at(-1) ?? '') as {
@@ -131,8 +135,10 @@ export class ApacheKafka {
     return new ApacheKafka({ kit, folder, classes }, { bootstrap, controller })
   }
 
+  /** Its data go with it, so an orderly end only serves the archive of classes. */
   async stop(): Promise<void> {
-    await run(join(this.#kit, 'kafka'), ['server', 'stop', '--dir', this.#folder, '--remove'], {
+    const verb = this.#classes.isBeingMade ? 'stop' : 'kill'
+    await run(join(this.#kit, 'kafka'), ['server', verb, '--dir', this.#folder, '--remove'], {
       timeout: 60_000,
     })
     await this.#classes.keep(true)

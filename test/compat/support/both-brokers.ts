@@ -2,10 +2,11 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Address } from '@samsa/base'
-import { BrokerProcess } from '../../support/broker-process.ts'
+import type { BrokerProcess } from '../../support/broker-process.ts'
 import { ApacheKafka, type ToolOutcome, type ToolStep } from './apache-tools.ts'
 import { freePortPair } from './free-port.ts'
 import { ToolShell } from './tool-shell.ts'
+import { startBundled } from './bundled-node.ts'
 
 export interface Side {
   readonly bootstrap: string
@@ -49,7 +50,7 @@ export class BothBrokers {
     const apache = await ApacheKafka.start(kit, join(folder, 'apache'), ports, [
       'group.initial.rebalance.delay.ms=0',
     ])
-    return new BothBrokers(folder, apache, await BrokerProcess.start(), await ToolShell.start(kit))
+    return new BothBrokers(folder, apache, await startBundled(), await ToolShell.start(kit))
   }
 
   /** Does the same to both, one after the other. */

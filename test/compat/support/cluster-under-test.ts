@@ -1,4 +1,4 @@
-import { BrokerProcess } from '../../support/broker-process.ts'
+import { startBundled } from './bundled-node.ts'
 
 /** The broker that the judges judge: Samsa, or whatever `SAMSA_COMPAT_BOOTSTRAP` names. */
 export interface ClusterUnderTest {
@@ -13,7 +13,7 @@ export async function startCluster(): Promise<ClusterUnderTest> {
   if (bootstrap !== undefined) {
     return { bootstrap, restart: () => Promise.resolve(false), dispose: () => Promise.resolve() }
   }
-  const broker = await BrokerProcess.start({
+  const broker = await startBundled({
     overrides: ['num.partitions=2', 'log.cleaner.backoff.ms=100'],
   })
   return {

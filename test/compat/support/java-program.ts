@@ -11,33 +11,40 @@ const run = promisify(execFile)
 const cache = fileURLToPath(new URL('../../../node_modules/.cache/java', import.meta.url))
 const COMPILE_MS_MAX = 60_000
 
+const names = ['Judge', 'ToolShell'] as const
+
 /** Of this process, where two may ask at once. */
-const programs = new Map<string, Promise<readonly string[]>>()
+let words: Promise<readonly string[]> | undefined
 
 /**
  * The kit's words for `java … NAME`, a program of `judges/` with the jars of Apache Kafka. It is compiled when
  * its text is new, as Java would do at every start otherwise.
  */
-export function javaProgram(kit: string, name: string): Promise<readonly string[]> {
-  const program = programs.get(name) ?? compiled(kit, name)
-  programs.set(name, program)
-  return program
+export async function javaProgram(
+  kit: string,
+  name: (typeof names)[number],
+): Promise<readonly string[]> {
+  words ??= compiled(kit)
+  return [...(await words), name]
 }
 
-async function compiled(kit: string, name: string): Promise<readonly string[]> {
+async function compiled(kit: string): Promise<readonly string[]> {
   const kafka = join(kit, 'kafka')
-  const source = fileURLToPath(new URL(`../judges/${name}.java`, import.meta.url))
+  const sources = names.map((name) =>
+    fileURLToPath(new URL(`../judges/${name}.java`, import.meta.url)),
+  )
   const classPath = (await run(kafka, ['classpath'])).stdout.trim()
-  const text = `${classPath}\n${await readFile(source, 'utf8')}`
+  const texts = await Promise.all(sources.map((source) => readFile(source, 'utf8')))
+  const text = [classPath, ...texts].join('\n')
   const classes = join(cache, createHash('sha256').update(text).digest('hex'))
   if (!existsSync(classes)) {
     const made = `${classes}.${randomUUID()}`
     const compiler = ['-m', 'jdk.compiler/com.sun.tools.javac.Main', '-cp', classPath, '-d', made]
-    await run(kafka, ['java', ...compiler, source], { timeout: COMPILE_MS_MAX })
+    await run(kafka, ['java', ...compiler, ...sources], { timeout: COMPILE_MS_MAX })
     // Another run may have been faster.
     await rename(made, classes).catch(() => rm(made, { recursive: true }))
   }
   const { options } = await ServerClasses.of(kit)
   // The archive wants the jars first.
-  return ['java', ...options, '-cp', `${classPath}:${classes}`, name]
+  return ['java', ...options, '-cp', `${classPath}:${classes}`]
 }

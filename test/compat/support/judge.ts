@@ -1,6 +1,8 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
+import type { Access } from '../judges/support/line-protocol.ts'
+import type { ToolOutcome } from './apache-tools.ts'
 
 export type Codec = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
 export const codecs: readonly Codec[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
@@ -19,9 +21,11 @@ export interface Judge {
   /** Name and version, for the table. */
   readonly name: string
   /** Why it cannot judge here; undefined when it can. */
-  missing(): Promise<string | undefined>
+  missing(access?: Access): Promise<string | undefined>
   /** Codecs that the client brings along. */
   readonly codecs: readonly Codec[]
+  /** Has its admin client create a topic of two partitions. */
+  createCommand(bootstrap: string, topic: string): Command
   produceCommand(
     bootstrap: string,
     topic: string,
@@ -30,6 +34,10 @@ export interface Judge {
     count: number,
   ): Command
   memberCommand(bootstrap: string, topic: string, group: string): Command
+  /** The command for a listener with TLS. */
+  secured(command: Command, access: Access): Command
+  /** Runs a command to its end, where there is a cheaper way than a process for each. */
+  run?(command: Command): Promise<ToolOutcome>
   /** Turns what a member prints into the protocol's lines, where the client cannot itself. */
   readLine?(line: string, stream: 'stdout' | 'stderr'): unknown
   /** How a member is asked to leave: by a line on stdin, or by SIGTERM. */
@@ -40,21 +48,27 @@ export interface Command {
   readonly file: string
   readonly arguments: readonly string[]
   readonly input?: string
+  readonly environment?: Readonly<Record<string, string>>
 }
 
-const PRODUCE_MS_MAX = 60_000
+const COMMAND_MS_MAX = 60_000
 
-/** Runs a produce command to its end; rejects with what it said when it failed. */
-export async function produce(judge: Judge, command: Command): Promise<void> {
+/** Runs a command to its end; rejects with what it said when it failed. */
+export async function complete(judge: Judge, command: Command): Promise<void> {
+  const { exitCode, output } = await (judge.run?.(command) ?? run(command))
+  if (exitCode !== 0) throw new Error(`${judge.name} ends with ${exitCode}: ${output}`)
+}
+
+async function run(command: Command): Promise<ToolOutcome> {
   const child = start(command)
   const said: string[] = []
   child.stderr?.setEncoding('utf8').on('data', (text: string) => said.push(text))
   child.stdout?.resume()
   child.stdin?.end(command.input ?? '')
-  const timer = setTimeout(() => child.kill('SIGKILL'), PRODUCE_MS_MAX)
+  const timer = setTimeout(() => child.kill('SIGKILL'), COMMAND_MS_MAX)
   const [code, signal] = (await once(child, 'close')) as [number | null, string | null]
   clearTimeout(timer)
-  if (code !== 0) throw new Error(`${judge.name} produce: ${code ?? signal}: ${said.join('')}`)
+  return { exitCode: code ?? -1, output: said.join('') + (signal ?? '') }
 }
 
 /** A running member of a group. */
@@ -117,7 +131,9 @@ function parse(line: string): unknown {
 }
 
 function start(command: Command): ChildProcess {
-  const child = spawn(command.file, command.arguments, { stdio: ['pipe', 'pipe', 'pipe'] })
+  const child = spawn(command.file, command.arguments, {
+    env: { ...process.env, ...command.environment },
+  })
   child.stdin.on('error', () => {})
   return child
 }

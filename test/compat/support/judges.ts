@@ -1,13 +1,13 @@
 import { execFile } from 'node:child_process'
-import { randomUUID } from 'node:crypto'
-import { rm } from 'node:fs/promises'
-import { homedir, tmpdir } from 'node:os'
+import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { headerOf, keyOf, valueOf } from '../judges/support/line-protocol.ts'
+import { type Access, headerOf, keyOf, valueOf } from '../judges/support/line-protocol.ts'
 import { codecs, type Judge, type ToldRecord } from './judge.ts'
 import { javaProgram } from './java-program.ts'
+import { javaSettings, librdkafkaSettings, settingsOf } from './client-settings.ts'
+import { ToolShell } from './tool-shell.ts'
 
 const run = promisify(execFile)
 const program = (name: string): string =>
@@ -24,7 +24,20 @@ async function works(what: string, file: string, ...argv: string[]): Promise<str
   }
 }
 
-/** A client with a program of its own, started as `file … produce|member …`. */
+/** Done for the first test that wants it. */
+function once<Value>(work: () => Promise<Value>): () => Promise<Value> {
+  let done: Promise<Value> | undefined
+  return () => (done ??= work())
+}
+
+function appending(settings: (access: Access) => readonly string[]): Judge['secured'] {
+  return (command, access) => ({
+    ...command,
+    arguments: [...command.arguments, ...settings(access)],
+  })
+}
+
+/** A client with a program of its own, started as `file … create|produce|member …`. */
 function judgeOf(
   name: string,
   file: string,
@@ -35,7 +48,12 @@ function judgeOf(
   return {
     name,
     codecs: own,
-    missing,
+    missing: once(missing),
+    secured: appending(settingsOf),
+    createCommand: (bootstrap, topic) => ({
+      file,
+      arguments: [...argv, 'create', bootstrap, topic],
+    }),
     produceCommand: (bootstrap, topic, codec, from, count) => ({
       file,
       arguments: [...argv, 'produce', bootstrap, topic, codec, String(from), String(count)],
@@ -56,9 +74,12 @@ const kafkajs = judgeOf('kafkajs', process.execPath, [program('kafkajs.ts')], he
 ])
 const platformatic = judgeOf('platformatic', process.execPath, [program('platformatic.ts')], here)
 
-const confluent = judgeOf('confluent-kafka', python, [program('confluent.py')], () =>
-  works('Python with confluent-kafka', python, '-c', 'import confluent_kafka'),
-)
+const confluent: Judge = {
+  ...judgeOf('confluent-kafka', python, [program('confluent.py')], () =>
+    works('Python with confluent-kafka', python, '-c', 'import confluent_kafka'),
+  ),
+  secured: appending(librdkafkaSettings),
+}
 /** lz4, snappy and zstd of kafka-python are packages that it does not bring. */
 const kafkaPython = judgeOf(
   'kafka-python',
@@ -67,9 +88,6 @@ const kafkaPython = judgeOf(
   () => works('Python with kafka-python', python, '-c', 'import kafka'),
   ['none', 'gzip'],
 )
-
-/** What is built for the judges, once in a run. */
-const built = join(tmpdir(), `samsa-judges-${randomUUID()}`)
 
 /** Known once `buildJava` is done. */
 const javaWords: string[] = []
@@ -87,15 +105,19 @@ async function buildJava(): Promise<string | undefined> {
   }
 }
 
-let javaBuilt: Promise<string | undefined> | undefined
-const java: Judge = judgeOf(
-  'java',
-  join(kit ?? '', 'kafka'),
-  javaWords,
-  () => (javaBuilt ??= buildJava()),
-)
+let javaShell: Promise<ToolShell> | undefined
+const java: Judge = {
+  ...judgeOf('java', join(kit ?? '', 'kafka'), javaWords, buildJava),
+  secured: appending(javaSettings),
+  run: async (command) => {
+    javaShell ??= ToolShell.start(kit ?? '')
+    const step = { tool: 'Judge', arguments: command.arguments.slice(javaWords.length) }
+    return (await javaShell).run(step, { bootstrap: '', controller: '', folder: '' })
+  },
+}
 
-const goProgram = join(built, 'judge')
+/** Go links it again only when it is stale. */
+const goProgram = fileURLToPath(new URL('../../../node_modules/.cache/go/judge', import.meta.url))
 
 /** Builds franz-go's program; undefined once it is there, else why it is not. */
 async function buildGo(): Promise<string | undefined> {
@@ -109,14 +131,35 @@ async function buildGo(): Promise<string | undefined> {
   }
 }
 
-/** Built by the first test that wants it. */
-let goBuilt: Promise<string | undefined> | undefined
-const franzGo = judgeOf('franz-go', goProgram, [], () => (goBuilt ??= buildGo()))
+const franzGo = judgeOf('franz-go', goProgram, [], buildGo)
 
-/** What was built for the judges goes. */
-export async function removeBuiltJudges(): Promise<void> {
-  await rm(built, { recursive: true, force: true })
+/** Releases what the judges keep between commands. */
+export async function closeJudges(): Promise<void> {
+  await (await javaShell)?.close()
+  javaShell = undefined
 }
+
+const kcatMissing = once(() => works('kcat', 'kcat', '-V'))
+/** Known once `kcatScramMissing` is done. */
+const kcatScramEnvironment: Record<string, string> = {}
+
+async function kcatHasScram(): Promise<boolean> {
+  const { stdout } = await run('kcat', ['-V'], { env: { ...process.env, ...kcatScramEnvironment } })
+  const version = /librdkafka (\d[\d.]+)/.exec(stdout)?.[1] ?? '0'
+  return version.localeCompare('2.6.1', 'en', { numeric: true }) >= 0
+}
+
+/** Kafka 4 refuses the SCRAM of librdkafka before 2.6.1. An older kcat runs on the library of confluent-kafka. */
+const kcatScramMissing = once(async () => {
+  if (await kcatHasScram()) return undefined
+  const find =
+    'import confluent_kafka as c, glob; print(*glob.glob(c.__path__[0] + ".libs/librdkafka*"))'
+  const found = await run(python, ['-c', find]).catch(() => undefined)
+  kcatScramEnvironment['LD_PRELOAD'] = found?.stdout.trim() ?? ''
+  return (await kcatHasScram())
+    ? undefined
+    : 'librdkafka 2.6.1 or later, which kcat needs for SCRAM, is not here'
+})
 
 const kcatFormat = '%p|%o|%k|%s|%h\\n'
 
@@ -124,7 +167,21 @@ const kcat: Judge = {
   name: 'kcat',
   codecs,
   leavesBy: 'SIGTERM',
-  missing: () => works('kcat', 'kcat', '-V'),
+  missing: async (access) =>
+    (await kcatMissing()) ?? (access?.username === undefined ? undefined : kcatScramMissing()),
+  secured: (command, access) => ({
+    ...command,
+    arguments: [
+      ...librdkafkaSettings(access).flatMap((setting) => ['-X', setting]),
+      ...command.arguments,
+    ],
+    environment: access.username === undefined ? {} : kcatScramEnvironment,
+  }),
+  // It has no admin client: its request for metadata creates the topic.
+  createCommand: (bootstrap, topic) => ({
+    file: 'kcat',
+    arguments: ['-L', '-b', bootstrap, '-t', topic],
+  }),
   // One header serves all records of a run: the first record's.
   produceCommand: (bootstrap, topic, codec, from, count) => ({
     file: 'kcat',

@@ -11,13 +11,21 @@ import {
   offsetCommitRequestTopic,
   offsetCommitRequestTopicPartition,
 } from '@samsa/protocol'
-import { BrokerProcess } from '../../support/broker-process.ts'
 import { eventually } from '../../support/eventually.ts'
 import { batch } from '../../support/inputs/batches.ts'
 import { PlainClient, type TopicName } from '../../support/plain-client.ts'
 import { addressOf } from './both-brokers.ts'
 import { allTopics, type LogView, viewLogs } from './log-views.ts'
-import { ADDED, addedGroups, type Answers, offsetsOf } from './told-state.ts'
+import { createTenant, type Tenant, type Treatment, treatmentOf } from './tenants.ts'
+import {
+  ADDED,
+  addedGroups,
+  type Answers,
+  type Asked,
+  offsetsOf,
+  securityOf,
+} from './told-state.ts'
+import { startBundled } from './bundled-node.ts'
 
 export type Ending = 'stop' | 'kill'
 type Logs = Readonly<Record<string, LogView>>
@@ -28,12 +36,27 @@ export interface Turn {
   readonly offsets: Answers
   /** As Samsa left them. */
   readonly last: Logs
+  /** Made on Samsa. */
+  readonly tenant: Tenant
+  /** After a restart: what the tools list, and how it treats Apache Kafka's tenant and its own. */
+  readonly security: Answers
+  readonly treatments: readonly Treatment[]
+}
+
+/** What Samsa takes over from Apache Kafka. */
+export interface Handover {
+  readonly data: string
+  readonly groupIds: readonly string[]
+  readonly tenant: Tenant
+  readonly securityProperties: readonly string[]
+  readonly tools: Pick<Asked, 'shell' | 'folder'>
 }
 
 const BATCHES = 10
 const TOPICS_MAX = 100
 
 const overrides: readonly string[] = [
+  'listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0,SASL://127.0.0.1:0',
   'samsa.features.tolerate=true',
   // Records and commits are as old as the samples.
   'log.retention.ms=-1',
@@ -55,16 +78,21 @@ const overrides: readonly string[] = [
  * `__consumer_offsets` is cleaned.
  */
 export async function samsaTurn(
-  data: string,
-  groupIds: readonly string[],
+  { data, groupIds, tenant: theirs, securityProperties, tools }: Handover,
   last: Ending,
 ): Promise<Turn> {
-  const broker = await BrokerProcess.start({ data, overrides })
+  const broker = await startBundled({ data, overrides: [...overrides, ...securityProperties] })
+  const asked = (): Asked => ({
+    ...tools,
+    port: addressOf(broker.bootstrap).port,
+    saslPort: addressOf(broker.ready.listeners['SASL']!).port,
+  })
   try {
     const client = await PlainClient.open(addressOf(broker.bootstrap))
     const topics = await allTopics(client)
     const first = await viewLogs(client, topics)
     const offsets = await offsetsOf(client, groupIds)
+    const tenant = await createTenant(asked(), `${ADDED}-tenant`)
     const metadataEnd = await metadataEndOf(client)
     await write(client, topics.find(({ topic }) => topic.name === 'epochs')!.topic)
     await eventually('retention leaves the active segment alone', async () => {
@@ -77,10 +105,12 @@ export async function samsaTurn(
     const again = await PlainClient.open(addressOf(broker.bootstrap))
     await cutMetadata(again, data, metadataEnd)
     await cleaned(data)
+    const security = await securityOf(asked())
+    const treatments = [await treatmentOf(asked(), theirs), await treatmentOf(asked(), tenant)]
     const left = await viewLogs(again, await allTopics(again))
     again.close()
     await (last === 'kill' ? broker.kill() : broker.stop())
-    return { first, offsets, last: left }
+    return { first, offsets, last: left, tenant, security, treatments }
   } finally {
     await broker.dispose()
   }

@@ -30,6 +30,11 @@ export class ServerClasses {
     return new ServerClasses(stdout.trim())
   }
 
+  /** Whether the server has to end in order, to leave the archive. */
+  get isBeingMade(): boolean {
+    return this.#made !== undefined
+  }
+
   /** Of a JVM that uses the archive, where there is one. */
   get options(): readonly string[] {
     return [...quickly, ...quietly, `-XX:SharedArchiveFile=${this.#path}`]

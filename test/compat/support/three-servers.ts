@@ -2,6 +2,7 @@ import { cp, mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { SamsaServer } from '../../support/samsa-server.ts'
 import { ApacheServer } from './apache-server.ts'
+import { refreshBundle } from './bundled-node.ts'
 
 /** Nodes 1, 2 and 3, each broker and controller, whoever runs them. */
 export interface Seats {
@@ -87,11 +88,12 @@ export class ThreeServers {
   }
 
   /** `words` go behind `samsa broker start`. */
-  static samsa(seats: Seats, words: readonly string[] = []): Promise<ThreeServers> {
+  static async samsa(seats: Seats, words: readonly string[] = []): Promise<ThreeServers> {
+    await refreshBundle()
     return ThreeServers.#startAll(async (id) =>
       SamsaServer.start({
         folder: await folderOf(seats, id),
-        program: 'sources',
+        program: 'bundle',
         properties: propertiesOf(seats, id),
         words,
       }),

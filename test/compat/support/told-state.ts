@@ -10,11 +10,12 @@ import {
 } from '@samsa/protocol'
 import { eventually } from '../../support/eventually.ts'
 import { PlainClient } from '../../support/plain-client.ts'
+import { loginFile } from './client-settings.ts'
 import { committedOffsets } from './committed-offsets.ts'
 import { allTopics, type LogView, viewLogs } from './log-views.ts'
 import type { ToolShell } from './tool-shell.ts'
 
-/** Apache Kafka on one of its own data samples, and the tools to ask it. */
+/** A server on one of Apache Kafka's data samples, and the tools to ask it. */
 export interface Asked {
   readonly shell: ToolShell
   /** Where the tools find their files. */
@@ -83,13 +84,8 @@ const groups: readonly string[] = [
 /** Gives alice a delegation token that bob may renew: those of the samples have long expired. */
 export async function createToken(asked: Asked): Promise<void> {
   for (const [user, mechanism] of Object.entries(users)) {
-    const login = `ScramLoginModule required username="${user}" password="${user}-secret";`
-    const lines = [
-      'security.protocol=SASL_PLAINTEXT',
-      `sasl.mechanism=${mechanism}`,
-      `sasl.jaas.config=org.apache.kafka.common.security.scram.${login}`,
-    ]
-    await writeFile(join(asked.folder, user), lines.join('\n'))
+    const login = { username: user, password: `${user}-secret`, mechanism }
+    await writeFile(join(asked.folder, user), loginFile(login))
   }
   const options = '--max-life-time-period -1 --renewer-principal User:bob'
   await ask(asked, `kafka-delegation-tokens --create ${options} --command-config FOLDER/alice`)
@@ -114,13 +110,18 @@ export async function toldState(asked: Asked): Promise<ToldState> {
         `127.0.0.1:${asked.port}`,
         (partition) => logs[partition]!.lastStableOffset,
       ),
-      security: await askAll(asked, security),
+      security: await securityOf(asked),
       topics: await askAll(asked, topics),
       transactions: await askAll(asked, transactions),
     }
   } finally {
     client.close()
   }
+}
+
+/** ACLs, credentials, quotas and tokens, as the tools list them. */
+export function securityOf(asked: Asked): Promise<Answers> {
+  return askAll(asked, security)
 }
 
 /** Aborts the transaction that a producer left open years ago; its partitions have to be free of it. */

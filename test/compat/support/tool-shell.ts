@@ -1,5 +1,5 @@
 import { execFile, spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
-import { once } from 'node:events'
+import type { Socket } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { promisify } from 'node:util'
@@ -20,6 +20,8 @@ export interface ToolSide {
  * of what it does in a process of its own.
  */
 export class ToolShell {
+  /** Closed by one test and warm for the next. They end with this process, when their stdin does. */
+  static readonly #idle: ToolShell[] = []
   readonly #child: ChildProcessWithoutNullStreams
   /** Main class of each tool. */
   readonly #classes: ReadonlyMap<string, string>
@@ -34,6 +36,11 @@ export class ToolShell {
   }
 
   static async start(kit: string): Promise<ToolShell> {
+    const idle = ToolShell.#idle.pop()
+    if (idle !== undefined) {
+      for (const handle of idle.#handles) handle.ref()
+      return idle
+    }
     const kafka = join(kit, 'kafka')
     const { stdout } = await promisify(execFile)(kafka, ['tools'])
     const classes = stdout
@@ -47,7 +54,7 @@ export class ToolShell {
     return new ToolShell(child, new Map(classes))
   }
 
-  /** Runs a tool when those before it have ended; rejects where the virtual machine is gone. */
+  /** Runs a tool or a main class when those before it have ended; rejects where the virtual machine is gone. */
   run(step: ToolStep, side: ToolSide): Promise<ToolOutcome> {
     const outcome = this.#last.then(() => this.#run(step, side))
     this.#last = outcome.catch(() => undefined)
@@ -64,7 +71,7 @@ export class ToolShell {
         .replaceAll('CONTROLLER', controller)
         .replaceAll('FOLDER', folder),
     )
-    const command = { main: this.#classes.get(tool), arguments: argv, stdin }
+    const command = { main: this.#classes.get(tool) ?? tool, arguments: argv, stdin }
     this.#child.stdin.write(`${JSON.stringify(command)}\n`)
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), STEP_MS_MAX)
     const answer = await this.#answers.next().finally(() => clearTimeout(timer))
@@ -72,12 +79,18 @@ export class ToolShell {
     return JSON.parse(answer.value) as ToolOutcome
   }
 
+  /** Leaves the virtual machine to the next `start`. */
   async close(): Promise<void> {
-    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
-    const exited = once(this.#child, 'exit')
-    this.#child.stdin.end()
-    const timer = setTimeout(() => this.#child.kill('SIGKILL'), STEP_MS_MAX)
-    await exited
-    clearTimeout(timer)
+    await this.#last
+    const hasEnded =
+      this.#child.killed || this.#child.exitCode !== null || this.#child.signalCode !== null
+    if (hasEnded || ToolShell.#idle.includes(this)) return
+    for (const handle of this.#handles) handle.unref()
+    ToolShell.#idle.push(this)
+  }
+
+  get #handles(): readonly { ref(): void; unref(): void }[] {
+    const { stdin, stdout, stderr } = this.#child
+    return [this.#child, stdin as Socket, stdout as Socket, stderr as Socket]
   }
 }

@@ -47,7 +47,7 @@ const REAUTHENTICATION_INTERVAL_MS_MIN = 1000
  * Time for a refused client to hang up first. Closing on its unread TLS goodbye resets the connection, and
  * some clients then report the reset in place of the refusal.
  */
-const HANG_UP_MS = 1000
+const HANG_UP_MS = 500
 
 /** What makes the authenticators of one listener. */
 export function saslAuthenticators(

@@ -4,6 +4,8 @@ package main
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -11,7 +13,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
 
 func emit(line any) {
@@ -32,16 +37,53 @@ var codecs = map[string]kgo.CompressionCodec{
 	"zstd":   kgo.ZstdCompression(),
 }
 
+func must[Value any](value Value, err error) Value {
+	if err != nil {
+		fail(err)
+	}
+	return value
+}
+
+func connect(bootstrap string, options ...kgo.Opt) *kgo.Client {
+	settings := map[string]string{}
+	for _, word := range os.Args[1:] {
+		if key, value, found := strings.Cut(word, "="); found {
+			settings[key] = value
+		}
+	}
+	if authority, found := settings["authority"]; found {
+		config := &tls.Config{RootCAs: x509.NewCertPool()}
+		config.RootCAs.AppendCertsFromPEM(must(os.ReadFile(authority)))
+		if identity, found := settings["identity"]; found {
+			config.Certificates = []tls.Certificate{must(tls.LoadX509KeyPair(identity, identity))}
+		}
+		options = append(options, kgo.DialTLSConfig(config))
+	}
+	if username, found := settings["username"]; found {
+		login := scram.Auth{User: username, Pass: settings["password"]}
+		options = append(options, kgo.SASL(login.AsSha512Mechanism()))
+	}
+	return must(kgo.NewClient(append(options, kgo.SeedBrokers(bootstrap))...))
+}
+
+func create(bootstrap, topic string) {
+	client := connect(bootstrap)
+	defer client.Close()
+	request := kmsg.NewPtrCreateTopicsRequest()
+	request.Topics = []kmsg.CreateTopicsRequestTopic{{Topic: topic, NumPartitions: 2, ReplicationFactor: 1}}
+	response := must(request.RequestWith(context.Background(), client))
+	if err := kerr.ErrorForCode(response.Topics[0].ErrorCode); err != nil {
+		fail(err)
+	}
+}
+
 func produce(bootstrap, topic, codec string, first, count int) {
-	client, err := kgo.NewClient(
-		kgo.SeedBrokers(bootstrap),
+	client := connect(
+		bootstrap,
 		kgo.AllowAutoTopicCreation(),
 		kgo.ProducerBatchCompression(codecs[codec]),
 		kgo.ProducerLinger(50*time.Millisecond),
 	)
-	if err != nil {
-		fail(err)
-	}
 	defer client.Close()
 	records := make([]*kgo.Record, 0, count)
 	for index := first; index < first+count; index++ {
@@ -72,8 +114,8 @@ func member(bootstrap, topic, group string) {
 		}
 		emit(map[string]any{"assigned": partitions})
 	}
-	client, err := kgo.NewClient(
-		kgo.SeedBrokers(bootstrap),
+	client := connect(
+		bootstrap,
 		kgo.ConsumerGroup(group),
 		kgo.ConsumeTopics(strings.Split(topic, ",")...),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
@@ -98,9 +140,6 @@ func member(bootstrap, topic, group string) {
 		}),
 		kgo.BlockRebalanceOnPoll(),
 	)
-	if err != nil {
-		fail(err)
-	}
 	for ctx.Err() == nil {
 		fetches := client.PollFetches(ctx)
 		fetches.EachRecord(func(record *kgo.Record) {
@@ -123,7 +162,9 @@ func member(bootstrap, topic, group string) {
 
 func main() {
 	arguments := os.Args[1:]
-	if arguments[0] == "produce" {
+	if arguments[0] == "create" {
+		create(arguments[1], arguments[2])
+	} else if arguments[0] == "produce" {
 		first, _ := strconv.Atoi(arguments[4])
 		count, _ := strconv.Atoi(arguments[5])
 		produce(arguments[1], arguments[2], arguments[3], first, count)

@@ -1,0 +1,131 @@
+import { pbkdf2Sync, randomBytes } from 'node:crypto'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { aclOperations, aclPatternTypes, aclPermissions, aclResourceTypes } from '@samsa/protocol'
+import type { Json, JsonObject } from '@samsa/protocol/schema'
+import type { BrokerProcess } from '../../support/broker-process.ts'
+import { errorCodesOf, valuesOf } from '../../support/rights/secured-server.ts'
+import { type Answered, ask } from '../../support/schema-client.ts'
+import type { Access } from '../judges/support/line-protocol.ts'
+import { addressOf } from './both-brokers.ts'
+import { CERTIFIED_USER, type CertificateFiles, writeCertificates } from './certificate-files.ts'
+import { startBundled } from './bundled-node.ts'
+
+type Way = 'SCRAM' | 'mTLS'
+
+/** The user of each way in. It may create, write and read topics, and join groups, that begin with its name. */
+export const GRANTED: Readonly<Record<Way, string>> = { SCRAM: 'alice', mTLS: CERTIFIED_USER }
+/** Users may only describe it. */
+export const FORBIDDEN_TOPIC = 'forbidden'
+
+const PASSWORD = 'alice-secret'
+const SCRAM_SHA_512 = 2
+
+function aclsOf(user: string): JsonObject[] {
+  const { topic, group } = aclResourceTypes
+  const { create, write, read, describe } = aclOperations
+  const allow = (
+    operation: number,
+    resourceType: number,
+    resourceName: string = user,
+  ): JsonObject => ({
+    resourceType,
+    resourceName,
+    resourcePatternType: aclPatternTypes.prefixed,
+    principal: `User:${user}`,
+    host: '*',
+    operation,
+    permissionType: aclPermissions.allow,
+  })
+  return [
+    allow(create, topic),
+    allow(write, topic),
+    allow(read, topic),
+    allow(read, group),
+    allow(describe, topic, FORBIDDEN_TOPIC),
+  ]
+}
+
+function credentialOf(name: string): JsonObject {
+  const [salt, iterations] = [randomBytes(16), 4096]
+  const saltedPassword = pbkdf2Sync(PASSWORD, salt, iterations, 64, 'sha512').toString('base64')
+  return {
+    name,
+    mechanism: SCRAM_SHA_512,
+    iterations,
+    salt: salt.toString('base64'),
+    saltedPassword,
+  }
+}
+
+/** Samsa with an authorizer, a listener for SCRAM over TLS and one for client certificates. */
+export class SecuredNode {
+  readonly #folder: string
+  readonly #files: CertificateFiles
+  readonly #broker: BrokerProcess
+
+  private constructor(folder: string, files: CertificateFiles, broker: BrokerProcess) {
+    this.#folder = folder
+    this.#files = files
+    this.#broker = broker
+  }
+
+  static async start(): Promise<SecuredNode> {
+    const folder = await mkdtemp(join(tmpdir(), 'samsa-secured-'))
+    const files = await writeCertificates(folder)
+    const listeners = ['PLAINTEXT', 'CONTROLLER', 'SSL', 'SASL_SSL'].map(
+      (name) => `${name}://localhost:0`,
+    )
+    const overrides = [
+      `listeners=${listeners.join(',')}`,
+      'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL,SASL_SSL:SASL_SSL',
+      'sasl.enabled.mechanisms=SCRAM-SHA-512',
+      'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users=User:ANONYMOUS',
+      'num.partitions=2',
+      ...files.serverProperties,
+    ]
+    const node = new SecuredNode(folder, files, await startBundled({ overrides }))
+    try {
+      await node.#ask('AlterUserScramCredentials', 0, { upsertions: [credentialOf(GRANTED.SCRAM)] })
+      await node.#ask('CreateAcls', 3, { creations: Object.values(GRANTED).flatMap(aclsOf) })
+      await node.#ask('CreateTopics', 7, {
+        topics: [{ name: FORBIDDEN_TOPIC, numPartitions: 1, replicationFactor: 1 }],
+      })
+    } catch (error) {
+      await node.dispose()
+      throw error
+    }
+    return node
+  }
+
+  entrance(way: Way): { readonly bootstrap: string; readonly access: Access } {
+    const { authority, identity } = this.#files
+    const { listeners } = this.#broker.ready
+    return way === 'mTLS'
+      ? { bootstrap: listeners['SSL']!, access: { authority, identity } }
+      : {
+          bootstrap: listeners['SASL_SSL']!,
+          access: { authority, username: GRANTED.SCRAM, password: PASSWORD },
+        }
+  }
+
+  async topics(): Promise<readonly Json[]> {
+    return valuesOf(
+      await ask(addressOf(this.#broker.bootstrap), 'Metadata', 12, { topics: null }),
+      /^name$/,
+    )
+  }
+
+  async dispose(): Promise<void> {
+    await this.#broker.dispose()
+    await rm(this.#folder, { recursive: true, force: true })
+  }
+
+  async #ask(api: string, version: number, request: JsonObject): Promise<Answered> {
+    const answer = await ask(addressOf(this.#broker.bootstrap), api, version, request)
+    if (errorCodesOf(answer).length > 0) throw new Error(`${api}: ${JSON.stringify(answer)}`)
+    return answer
+  }
+}
