@@ -36,10 +36,10 @@ export interface ConnectionHost {
   closed(connection: Connection): void
 }
 
-/** What one read brings at most, as a rule: more has come then. */
-const FULL_READ_BYTES = 65_536
+/** About a full TLS record; plain reads bring up to 64 KiB. As a rule more has come behind such a read. */
+const FULL_READ_BYTES = 16_000
 /** Of a large request in one turn of the loop: 0.05 ms. */
-const FULL_READS_MAX = 2
+const TURN_READ_BYTES_MAX = 131_072
 /** More than producers send by default: what they send is dearest when it comes in small pieces. */
 const LARGE_REQUEST_BYTES = 2_097_152
 
@@ -90,8 +90,8 @@ export class Connection implements ConnectionInfo, TurnJob {
   #isPaused: boolean
   /** A request has come: it is a client of Kafka. */
   #hasAsked: boolean
-  /** One after the other. */
-  #fullReads: number
+  /** Of full reads in a row. */
+  #fullReadBytes: number
   #isReading: boolean
   #isFlushDue: boolean
   #lastActiveMs: number
@@ -128,7 +128,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#awaitsTurn = false
     this.#isPaused = false
     this.#hasAsked = false
-    this.#fullReads = 0
+    this.#fullReadBytes = 0
     this.#isReading = false
     this.#isFlushDue = false
     this.#lastActiveMs = host.clock.monotonicMs()
@@ -323,8 +323,10 @@ export class Connection implements ConnectionInfo, TurnJob {
     if (rest < bytes.length && this.#state === 'open') this.#stash.push(bytes.slice(rest))
     this.#afterRead()
     // The system would go on reading for megabytes while more has come.
-    if (bytes.length < FULL_READ_BYTES || !this.#isReadingLarge) this.#fullReads = 0
-    else if (++this.#fullReads >= FULL_READS_MAX || !this.#host.turns.hasTime()) this.#standBack()
+    const isFull = bytes.length >= FULL_READ_BYTES && this.#isReadingLarge
+    this.#fullReadBytes = isFull ? this.#fullReadBytes + bytes.length : 0
+    if (!isFull) return
+    if (this.#fullReadBytes >= TURN_READ_BYTES_MAX || !this.#host.turns.hasTime()) this.#standBack()
   }
 
   get #isReadingLarge(): boolean {
@@ -340,7 +342,7 @@ export class Connection implements ConnectionInfo, TurnJob {
 
   /** It is read again once others have had their turn. */
   #standBack(): void {
-    this.#fullReads = 0
+    this.#fullReadBytes = 0
     if (this.#state !== 'open' || this.#isPaused || this.#awaitsTurn) return
     this.#awaitsTurn = true
     this.#host.turns.add(this)
