@@ -293,10 +293,10 @@ describe('a login', () => {
       await expect(
         set('plain.sasl.jaas.config', `${loginModules.PLAIN} required user_a="\${env:A}";`),
       ).rejects.toThrow('config provider')
-      await set('sasl.enabled.mechanisms', 'OAUTHBEARER')
+      await expect(set('sasl.enabled.mechanisms', 'OAUTHBEARER')).rejects.toThrow('oauthbearer')
       await expect(world.connect(login)).rejects.toThrow('the listener offers PLAIN')
-      expect(world.logged.join()).toContain('SASL keeps its former settings')
       await set(jaas, `${loginModules.OAUTHBEARER} required unsecuredLoginStringClaim_sub=node;`)
+      await set('sasl.enabled.mechanisms', 'OAUTHBEARER')
       expect(await isServed(await world.connect(login))).toBe(true)
       expect(world.logged.join()).toContain('any client can be any user')
       const expired = 'unsecuredLoginStringClaim_sub=carol unsecuredLoginLifetimeSeconds="-1"'

@@ -12,7 +12,7 @@ import { laterAdmission } from '@samsa/network'
 import { type Api, ErrorCode } from '@samsa/protocol'
 import type { SharedContext } from '../handlers/services.ts'
 import { remoteController } from './remote-controller.ts'
-import { tlsValidation } from './tls-alteration.ts'
+import { securityValidation } from './security-alteration.ts'
 import { askForClient } from '../quorum/ask-for-client.ts'
 
 /*
@@ -25,7 +25,7 @@ export function isForwardedWhole(
   context: SharedContext,
   resources: readonly AlteredResource[],
 ): boolean {
-  if (tlsValidation(context.services, resources) !== undefined) return false
+  if (securityValidation(context.services, resources) !== undefined) return false
   return resources.every((resource) => validated(context, resource).outcome === undefined)
 }
 
@@ -39,7 +39,7 @@ export function admitAlteration<
   request: Request,
   input: AlterConfigsInput<Response>,
 ): Admission<Response> {
-  const validate = tlsValidation(context.services, input.resources)
+  const validate = securityValidation(context.services, input.resources)
   if (validate === undefined) return decide(context, api, request, input, true)
   return laterAdmission(validate(), (resources) =>
     decide(context, api, request, { ...input, resources }, false),

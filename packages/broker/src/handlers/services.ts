@@ -19,6 +19,7 @@ import type {
 import type { GroupCoordinator, ProducerIds } from '@samsa/coordinator'
 import type { FetchSessions, ReplicaManager } from '@samsa/replica'
 import type { RefusedTopics } from '../answers/refused-topics.ts'
+import type { NodeSasl } from '../security/sasl/node-sasl.ts'
 import type { NodeCertificates } from '../security/tls/node-certificates.ts'
 
 /** What handlers reach on the listeners of controllers, whether or not the node is a broker, too. */
@@ -40,6 +41,8 @@ export interface ControllerServices {
   readonly tokens: TokenIssuer | undefined
   /** Absent where the node has no TLS. */
   readonly certificates?: Pick<NodeCertificates, 'complaintOf'> | undefined
+  /** Undefined on a node without SASL. */
+  readonly sasl?: Pick<NodeSasl, 'complaintOf'> | undefined
   readonly controller: Controller
   readonly quorum: Pick<
     RaftClient,

@@ -51,6 +51,7 @@ export function sharedServicesOf(
     metadata: metadata.reader,
     tokens: TokenIssuer.of(nodeConfig),
     certificates: parts.security.certificates,
+    sasl: parts.security.sasl,
     controller: metadata.controller,
     quorum: metadata.raft,
   }

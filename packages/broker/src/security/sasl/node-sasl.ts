@@ -62,7 +62,7 @@ export class NodeSasl {
       JSON.stringify([...config.layers.perBroker].filter(([key]) => /sasl\.|\.reauth\./.test(key))),
     )
     this.#builtFrom = this.#dynamicValues()
-    this.#built = this.#build()
+    this.#built = this.#build(config.layers)
     this.tallies = new Map(
       this.#built.offers.keys().map((name) => [name, new LoginTally(name, clock, logger)]),
     )
@@ -94,6 +94,17 @@ export class NodeSasl {
         return current().mechanism
       },
       begin: () => current().begin(),
+    }
+  }
+
+  /** Why the node could not go by these configs; undefined where it could. */
+  complaintOf(layers: ConfigLayers): string | undefined {
+    try {
+      this.#build(layers)
+      return undefined
+    } catch (error) {
+      if (error instanceof SecurityConfigError) return error.message
+      throw error
     }
   }
 
@@ -131,7 +142,7 @@ export class NodeSasl {
     if (this.#builtFrom === this.#dynamicValues()) return this.#built
     this.#builtFrom = this.#dynamicValues()
     try {
-      this.#built = this.#build()
+      this.#built = this.#build(this.#options.config.layers)
     } catch (error) {
       if (!(error instanceof SecurityConfigError)) throw error
       this.#options.logger.log('error', `SASL keeps its former settings: ${error.message}`)
@@ -139,9 +150,9 @@ export class NodeSasl {
     return this.#built
   }
 
-  #build(): Mechanisms {
+  #build(layers: ConfigLayers): Mechanisms {
     const { config, jaasFile } = this.#options
-    const { listeners, logins } = readSaslConfig(config.startup, config.layers, jaasFile)
+    const { listeners, logins } = readSaslConfig(config.startup, layers, jaasFile)
     const offers = new Map<string, Map<string, SaslOffer>>()
     for (const [listenerName, enabled] of listeners) {
       const offered = enabled.map(

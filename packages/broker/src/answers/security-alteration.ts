@@ -1,0 +1,43 @@
+import { Completion } from '@samsa/base'
+import { layersOf, resourceType } from '@samsa/config'
+import { type AlteredResource, alterResource, applied, invalidRequest } from '@samsa/metadata'
+import type { SharedServices } from '../handlers/services.ts'
+
+const TLS_KEY = /^(listener\.name\.[^.]+\.)?ssl\./
+const SASL_KEY = /(^|\.)sasl\./
+
+/**
+ * Where a request alters this node's TLS or SASL settings: a function that reads the files they name, and gives the
+ * resources back with a refusal if the node could not use them. Undefined for all other requests.
+ */
+export function securityValidation(
+  { certificates, config: { startup }, metadata, nodeId, sasl }: SharedServices,
+  resources: readonly AlteredResource[],
+): (() => Completion<readonly AlteredResource[]>) | undefined {
+  if (certificates === undefined && sasl === undefined) return undefined
+  const own = resources.find(
+    (each) => each.resourceType === resourceType.broker && each.resourceName === String(nodeId),
+  )
+  if (own === undefined || own.outcome !== undefined) return undefined
+  const image = metadata.image()
+  const layers = layersOf(startup, image.configs)
+  const values = alterResource(image, startup, layers, own, own.alteration)
+  if (!values.ok) return undefined
+  const keys = [...values.value.keys()]
+  const altered = { ...layers, perBroker: applied(layers.perBroker, values.value) }
+  const refused = (why: string): readonly AlteredResource[] =>
+    resources.with(resources.indexOf(own), { ...own, outcome: invalidRequest(why) })
+  const ofSasl = keys.some((key) => SASL_KEY.test(key)) ? sasl?.complaintOf(altered) : undefined
+  if (ofSasl !== undefined) return () => Completion.of(refused(ofSasl))
+  const tlsKeys = keys.filter((key) => TLS_KEY.test(key))
+  if (certificates === undefined || tlsKeys.length === 0) return undefined
+  return () => {
+    const checked = new Completion<string | undefined>()
+    void certificates.complaintOf(altered, tlsKeys).then((complaint) => checked.resolve(complaint))
+    return checked.map((complaint) =>
+      complaint === undefined
+        ? resources
+        : refused(`Validation of dynamic config update of SSLFactory failed: ${complaint}`),
+    )
+  }
+}
