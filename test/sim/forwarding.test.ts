@@ -232,3 +232,14 @@ test(
     expect((await update()).errorCode).toBe(NONE)
   }),
 )
+
+test(
+  'a request that would not fit its Envelope does not cost other clients the way to the controller',
+  inCluster(async (cluster) => {
+    const settings = `${STATIC_VOTERS}\nsocket.request.max.bytes=20000`
+    await Promise.all([...CONTROLLERS, 'b4'].map((name) => cluster.start(name, settings)))
+    const both = Promise.all([cluster.create('b4', 'x'.repeat(19_950)), cluster.create('b4', 't')])
+    expect(await cluster.timeOf(both)).toBeLessThan(1000)
+    expect(await both).toEqual([ErrorCode.REQUEST_TIMED_OUT, NONE])
+  }),
+)

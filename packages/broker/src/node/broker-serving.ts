@@ -145,10 +145,10 @@ export class BrokerServing {
 
   #createListeners(): Listeners {
     const parts = this.#parts
-    const { config, intercept, metadata, nodeId, quotas, requests } = parts
+    const { config, intercept, metadata, nodeConfig, quotas, requests } = parts
     const { apiVersions, table } = servedBy(brokerHandlers, parts)
     const services = { ...this.#services(), apiVersions }
-    const forwarder = new EnvelopeForwarder(nodeId, metadata.raft, this.#options.toController)
+    const forwarder = new EnvelopeForwarder(nodeConfig, metadata.raft, this.#options.toController)
     const dispatcher = new Dispatcher(table, services, {
       metrics: requests,
       intercept,

@@ -1,19 +1,30 @@
-import type { Completion } from '@samsa/base'
+import { Completion } from '@samsa/base'
+import type { NodeConfig } from '@samsa/config'
 import type { ControllerChannel } from '@samsa/metadata'
 import { type ConnectionInfo, readResponse, type RequestContext } from '@samsa/network'
 import { type Api, DecodeError, envelopeApi, envelopeRequest, Writer } from '@samsa/protocol'
 import { hostBytes } from '../security/host-bytes.ts'
 import { principalBytes } from '../security/principal-bytes.ts'
 
+/** At most, of an Envelope's header, lengths and address. */
+const ENVELOPE_BYTES = 128
+
 /** Sends a copy of a frame to the controller with the client's identity (KIP-590). Undefined without an answer. */
 export function sendInEnvelope(
   channel: ControllerChannel,
   frame: Uint8Array,
   { principal, remote }: ConnectionInfo,
+  config: Pick<NodeConfig, 'number'>,
 ): Completion<Uint8Array | undefined> {
+  const requestPrincipal = principalBytes(principal)
+  // The controller would close the connection that all clients of this broker share, at every retry.
+  const sizeBytes = frame.length + requestPrincipal.length + ENVELOPE_BYTES
+  if (sizeBytes > config.number('socket.request.max.bytes')) {
+    return Completion.of<Uint8Array | undefined>(undefined)
+  }
   const request = envelopeRequest({
     requestData: { pieces: [Buffer.from(frame)], sizeBytes: frame.length },
-    requestPrincipal: principalBytes(principal),
+    requestPrincipal,
     clientHostAddress: hostBytes(remote.host),
   })
   return channel.ask(envelopeApi, request).map((response) => response?.responseData ?? undefined)
@@ -22,7 +33,12 @@ export function sendInEnvelope(
 /** The same for a request that this broker has made up: the client's rights and quotas apply to it. */
 export function askForClient<Request, Response>(
   channel: ControllerChannel,
-  { clientId, connection, correlationId }: RequestContext<unknown>,
+  {
+    clientId,
+    connection,
+    correlationId,
+    services,
+  }: RequestContext<{ readonly config: NodeConfig }>,
   api: Api<Request, Response>,
   version: number,
   request: Request,
@@ -34,12 +50,14 @@ export function askForClient<Request, Response>(
   writer.nullableString(clientId)
   if (api.requestHeaderVersion(version) === 2) writer.onlyUnknownTags(null)
   api.request.encode(writer, request, version)
-  return sendInEnvelope(channel, writer.finishBytes(), connection).map((answer) => {
-    try {
-      return answer && readResponse(api, version, answer)
-    } catch (error) {
-      if (error instanceof DecodeError) return undefined
-      throw error
-    }
-  })
+  return sendInEnvelope(channel, writer.finishBytes(), connection, services.config).map(
+    (answer) => {
+      try {
+        return answer && readResponse(api, version, answer)
+      } catch (error) {
+        if (error instanceof DecodeError) return undefined
+        throw error
+      }
+    },
+  )
 }

@@ -1,4 +1,5 @@
-import type { Completion, NodeId } from '@samsa/base'
+import type { Completion } from '@samsa/base'
+import type { NodeConfig } from '@samsa/config'
 import type { ControllerChannel } from '@samsa/metadata'
 import type { ConnectionInfo, Forwarder } from '@samsa/network'
 import type { RaftClient } from '@samsa/raft'
@@ -6,16 +7,16 @@ import { sendInEnvelope } from './ask-for-client.ts'
 
 /** Sends what the controller decides there, with the identity of the client (KIP-590). */
 export class EnvelopeForwarder implements Forwarder {
-  readonly #nodeId: NodeId
+  readonly #config: NodeConfig
   readonly #quorum: Pick<RaftClient, 'leaderAndEpoch'>
   readonly #channel: ControllerChannel
 
   constructor(
-    nodeId: NodeId,
+    config: NodeConfig,
     quorum: Pick<RaftClient, 'leaderAndEpoch'>,
     channel: ControllerChannel,
   ) {
-    this.#nodeId = nodeId
+    this.#config = config
     this.#quorum = quorum
     this.#channel = channel
   }
@@ -24,7 +25,7 @@ export class EnvelopeForwarder implements Forwarder {
     frame: Uint8Array,
     connection: ConnectionInfo,
   ): Completion<Uint8Array | undefined> | undefined {
-    if (this.#quorum.leaderAndEpoch().leaderId === this.#nodeId) return undefined
-    return sendInEnvelope(this.#channel, frame, connection)
+    if (this.#quorum.leaderAndEpoch().leaderId === this.#config.startup.nodeId) return undefined
+    return sendInEnvelope(this.#channel, frame, connection, this.#config)
   }
 }
