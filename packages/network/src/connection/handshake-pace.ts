@@ -1,7 +1,12 @@
 import type { Clock, Timer } from '@samsa/base'
 
-/** Handshakes may take this long before their share holds: enough for the clients of a restarted broker. */
-const BURST_MS = 3000
+/** Handshakes may take this long before their share holds; requests are slow meanwhile. */
+const BURST_MS = 250
+/** The same for a listener that has just opened: all clients of a restarted broker come at once. */
+const OPENING_BURST_MS = 3000
+const OPENING_MS = 20_000
+/** A hello should be answered within this time: after a longer one its client may have given up. */
+const WAIT_MS = 2000
 /** What a handshake costs besides the answer to its hello, which alone can be timed. */
 const UNTIMED_MS = 0.5
 /** Where turns of the loop are long, handshakes lengthen each by this part instead of by one handshake. */
@@ -25,17 +30,28 @@ export interface HandshakePaceOptions {
  */
 export class HandshakePace {
   readonly #options: HandshakePaceOptions
+  readonly #openedAtMs: number
   #creditMs: number
   #creditedAtMs: number
+  /** Moving average of one handshake. */
+  #costMs: number
   #isDue: boolean
   #timer: Timer | undefined
 
   constructor(options: HandshakePaceOptions) {
     this.#options = options
-    this.#creditMs = BURST_MS
-    this.#creditedAtMs = options.clock.monotonicMs()
+    this.#openedAtMs = options.clock.monotonicMs()
+    this.#creditMs = OPENING_BURST_MS
+    this.#creditedAtMs = this.#openedAtMs
+    this.#costMs = UNTIMED_MS
     this.#isDue = false
     this.#timer = undefined
+  }
+
+  /** How many hellos could be answered in time. */
+  capacity(): number {
+    const share = this.#isServing(this.#earn()) ? this.#options.share : 1
+    return (Math.max(0, this.#creditMs) + share * WAIT_MS) / this.#costMs
   }
 
   /** A hello waits. */
@@ -54,7 +70,7 @@ export class HandshakePace {
   }
 
   #run(sliceMs: number): void {
-    const { answerNext, lastRequestMs } = this.#options
+    const { answerNext } = this.#options
     this.#isDue = false
     let nowMs = this.#earn()
     const untilMs = nowMs + sliceMs
@@ -62,16 +78,23 @@ export class HandshakePace {
       const beganMs = nowMs
       if (!answerNext()) return
       nowMs = this.#earn()
-      if (nowMs - lastRequestMs() < SERVING_MS) this.#creditMs -= nowMs - beganMs + UNTIMED_MS
+      const costMs = nowMs - beganMs + UNTIMED_MS
+      this.#costMs += (costMs - this.#costMs) / 16
+      if (this.#isServing(nowMs)) this.#creditMs -= costMs
     } while (nowMs < untilMs && this.#creditMs >= 0)
     this.wake()
+  }
+
+  #isServing(nowMs: number): boolean {
+    return nowMs - this.#options.lastRequestMs() < SERVING_MS
   }
 
   /** Returns the time. */
   #earn(): number {
     const nowMs = this.#options.clock.monotonicMs()
     const earnedMs = (nowMs - this.#creditedAtMs) * this.#options.share
-    this.#creditMs = Math.min(BURST_MS, this.#creditMs + earnedMs)
+    const burstMs = nowMs - this.#openedAtMs < OPENING_MS ? OPENING_BURST_MS : BURST_MS
+    this.#creditMs = Math.min(burstMs, this.#creditMs + earnedMs)
     this.#creditedAtMs = nowMs
     return nowMs
   }

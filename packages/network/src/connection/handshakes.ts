@@ -16,11 +16,11 @@ export const AWAITED_MAX = 2048
  * Behind a longer wait the newest hello is answered first. In order, a lasting storm would have every answer go
  * to a client that is about to give up.
  */
-const IN_ORDER_MS_MAX = 1000
+const IN_ORDER_MS_MAX = 4000
 const LOG_INTERVAL_MS = 60_000
 const tooMany: HandshakeFailure = {
   kind: 'failed',
-  reason: `${QUEUED_MAX} other handshakes wait for their turn (samsa.ssl.handshake.time.percent)`,
+  reason: 'too many other handshakes wait for their turn (samsa.ssl.handshake.time.percent)',
 }
 const late: HandshakeFailure = {
   kind: 'failed',
@@ -82,7 +82,8 @@ export class Handshakes {
   begin(socket: Socket): void {
     const { clock, door, tls } = this.#options
     const { remote } = socket
-    if (this.#queued.length >= QUEUED_MAX) {
+    // Closing costs least before the hello is read.
+    if (this.#queued.length >= Math.min(QUEUED_MAX, this.#pace.capacity())) {
       socket.destroy()
       return this.#report(remote, tooMany)
     }

@@ -148,3 +148,23 @@ test.each([
   expect(shareFrom(0)).toBe(1)
   expect(shareFrom(200)).toBeCloseTo(share, 1)
 })
+
+test('a listener that has served for a while queues what it can answer within seconds', async () => {
+  const clock = new ManualClock()
+  let leftCount = 100
+  const answerNext = (): boolean => {
+    clock.standStill(1.5)
+    return leftCount-- > 0
+  }
+  const pace = new HandshakePace({
+    clock,
+    share: 0.2,
+    lastRequestMs: () => clock.monotonicMs(),
+    answerNext,
+  })
+  pace.wake()
+  await until(() => leftCount < 0, 'all are answered')
+  expect(pace.capacity()).toBeGreaterThan(QUEUED_MAX)
+  await clock.advance(60_000)
+  expect(pace.capacity()).toBeCloseTo(325, -1)
+})
