@@ -1,5 +1,5 @@
 // The messages of SCRAM (RFC 5802, section 7), without channel binding and mandatory extensions, as in Kafka.
-import { createHmac } from 'node:crypto'
+import { createHmac, createSecretKey } from 'node:crypto'
 import type { Random } from '@samsa/base'
 import { textOf, unescapeName } from '../sasl-text.ts'
 import type { ScramMechanism } from './scram-credential.ts'
@@ -68,7 +68,8 @@ export function newNonce(random: Random): string {
 }
 
 export function hmac({ hash }: ScramMechanism, key: Uint8Array, text: string): Uint8Array {
-  return createHmac(hash, key).update(text).digest()
+  // Given bare bytes, Node 24 takes three times as long: it finds out by exceptions that they are no key object.
+  return createHmac(hash, createSecretKey(key)).update(text).digest()
 }
 
 export function xor(one: Uint8Array, other: Uint8Array): Uint8Array {
