@@ -27,6 +27,7 @@ function readFile(path: string): Uint8Array {
 
 function sourcesOf(overrides: string[], environment: Record<string, string> = {}): ConfigSources {
   const propertiesText = `${loneNodeProperties({ logDir: '/data', host: 'localhost', port: 9092 })}
+    authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
     config.providers=file, dir,env
     config.providers.file.class=${PACKAGE}.FileConfigProvider
     config.providers.dir.class=${PACKAGE}.DirectoryConfigProvider
@@ -131,4 +132,10 @@ test.for([
   expect(reportConfig(sourcesOf([], environment)).warnings).toMatchObject([
     { message: expect.stringMatching(warning) },
   ])
+})
+
+test('a node without security starts with secrets that it cannot read, and warns', () => {
+  const overrides = ['authorizer.class.name=', 'ssl.key.password=${vault:key}']
+  const loaded = loadStaticConfig(sourcesOf(overrides, { KAFKA_SSL_KEYSTORE_CREDENTIALS: 'gone' }))
+  expect(loaded.ok && loaded.value.warnings.length).toBe(2)
 })

@@ -25,6 +25,8 @@ export interface GivenValue {
 export interface GivenValues {
   readonly values: ReadonlyMap<string, GivenValue>
   readonly errors: readonly ConfigError[]
+  /** Secrets that could not be read; a placeholder stays as it was written. */
+  readonly unresolved: readonly ConfigError[]
 }
 
 /** `node.id` and `broker.id` are one thing: each stands in for the other. */
@@ -63,14 +65,15 @@ const noSecrets: SecretSources = {
 export function gatherValues(sources: ConfigSources): GivenValues {
   const values = new Map<string, GivenValue>()
   const errors: ConfigError[] = []
+  const unresolved: ConfigError[] = []
   const { environment = {}, secrets = noSecrets } = sources
   const setSecret = (key: string, source: string, read: () => string): void => {
     try {
       values.set(key, { value: read(), source })
     } catch (error) {
       if (!(error instanceof SecurityConfigError)) throw error
-      if (errors.some(({ message }) => message === error.message)) return
-      errors.push(new ConfigError('CONFIG_INVALID', error.key, error.message))
+      if (unresolved.some(({ message }) => message === error.message)) return
+      unresolved.push(new ConfigError('CONFIG_INVALID', error.key, error.message))
     }
   }
 
@@ -109,5 +112,5 @@ export function gatherValues(sources: ConfigSources): GivenValues {
     setSecret(key, source, () => resolvePlaceholders(key, written, secrets))
   }
   fillIds(values)
-  return { values, errors }
+  return { values, errors, unresolved }
 }

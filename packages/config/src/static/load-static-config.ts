@@ -4,7 +4,12 @@ import type { ConfigValue } from '../values/config-value.ts'
 import { checkAuthorizer } from './authorizer-settings.ts'
 import type { ConfigError } from './config-error.ts'
 import { crossCheck } from './cross-checks.ts'
-import { gatherValues, type ConfigSources, type GivenValue } from './given-values.ts'
+import {
+  gatherValues,
+  type ConfigSources,
+  type GivenValue,
+  type GivenValues,
+} from './given-values.ts'
 import { checkIds, checkNode } from './node-checks.ts'
 import { readListening, type Listening } from './read-listening.ts'
 import { checkSasl } from './read-sasl.ts'
@@ -60,6 +65,32 @@ export function loadStaticConfig(
   sources: ConfigSources,
 ): Result<StaticConfig, readonly ConfigError[]> {
   const gathered = gatherValues(sources)
+  const loaded = check(gathered)
+  const { unresolved, values } = gathered
+  if (unresolved.length === 0) return loaded
+  if (!loaded.ok) return failure([...unresolved, ...loaded.failure])
+  if (isSecured(loaded.value)) return failure(unresolved)
+  // No placeholder can become a password here: the file may be a secured cluster's, with other listeners.
+  const warnings = unresolved.map(({ key, message }) => ({
+    key,
+    message,
+    source: values.get(key)?.source ?? 'the environment',
+  }))
+  return success({ ...loaded.value, warnings: [...loaded.value.warnings, ...warnings] })
+}
+
+function isSecured({
+  controllerListenerNames,
+  listeners,
+  parsed,
+  securityProtocols,
+}: StaticConfig): boolean {
+  const names = [...listeners.map(({ name }) => name), ...controllerListenerNames]
+  const hasAuthorizer = (parsed.get('authorizer.class.name')?.text ?? '') !== ''
+  return hasAuthorizer || names.some((name) => securityProtocols.get(name) !== 'PLAINTEXT')
+}
+
+function check(gathered: GivenValues): Result<StaticConfig, readonly ConfigError[]> {
   const read = readValues(gathered.values)
   const early = [
     ...gathered.errors,
