@@ -28,7 +28,9 @@ export class NaiveMetadata {
   readonly #controllers = new Map<string, Fields>()
   readonly #topics = new Map<string, { name: string; id: string; partitions: Fields[] }>()
   readonly #configs = new Map<string, Map<string, string>>()
-  readonly #kept = new Map<string, Map<string, unknown>>()
+  readonly #acls = new Map<string, unknown>()
+  readonly #clientQuotas = new Map<string, unknown>()
+  readonly #scramCredentials = new Map<string, unknown>()
   #nextProducerId = 0
   #count = 0
 
@@ -59,7 +61,11 @@ export class NaiveMetadata {
       topics: [...this.#topics.values()].sort((a, b) => (a.name < b.name ? -1 : 1)),
       configs: full(this.#configs),
       nextProducerId: this.#nextProducerId,
-      kept: full(this.#kept),
+      acls: sorted(this.#acls),
+      clientQuotas: sorted(this.#clientQuotas),
+      scramCredentials: sorted(this.#scramCredentials),
+      delegationTokens: {},
+      zkMigration: undefined,
     }
   }
 
@@ -148,23 +154,22 @@ export class NaiveMetadata {
     NoOpRecord: () => {},
     AccessControlEntryRecord: (message) => {
       const { id } = message as AccessControlEntryRecord
-      this.#group(this.#kept, 'AccessControlEntryRecord').set(id, message)
+      this.#acls.set(id, message)
     },
-    RemoveAccessControlEntryRecord: (message) =>
-      this.#group(this.#kept, 'AccessControlEntryRecord').delete((message as { id: string }).id),
+    RemoveAccessControlEntryRecord: (message) => this.#acls.delete((message as { id: string }).id),
     UserScramCredentialRecord: (message) => {
       const { name, mechanism } = message as UserScramCredentialRecord
-      this.#group(this.#kept, 'UserScramCredentialRecord').set(`${mechanism}:${name}`, message)
+      this.#scramCredentials.set(`${mechanism}:${name}`, message)
     },
     RemoveUserScramCredentialRecord: (message) => {
       const { name, mechanism } = message as RemoveUserScramCredentialRecord
-      this.#group(this.#kept, 'UserScramCredentialRecord').delete(`${mechanism}:${name}`)
+      this.#scramCredentials.delete(`${mechanism}:${name}`)
     },
     ClientQuotaRecord: (message) => {
       const { entity, key, remove } = message as ClientQuotaRecord
       const parts = entity.map(({ entityType, entityName }) => [entityType, entityName])
       const subject = JSON.stringify([...parts.sort(([a], [b]) => (a! < b! ? -1 : 1)), key])
-      const group = this.#group(this.#kept, 'ClientQuotaRecord')
+      const group = this.#clientQuotas
       if (remove) group.delete(subject)
       else group.set(subject, message)
     },
