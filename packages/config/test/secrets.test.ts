@@ -139,3 +139,18 @@ test('a node without security starts with secrets that it cannot read, and warns
   const loaded = loadStaticConfig(sourcesOf(overrides, { KAFKA_SSL_KEYSTORE_CREDENTIALS: 'gone' }))
   expect(loaded.ok && loaded.value.warnings.length).toBe(2)
 })
+
+test.for([
+  ['without backslashes', 'ssl.keystore.key=', '\n', 'sesame'],
+  ['behind a comment sign', '#ssl.keystore.key=', '\\\n', 'sesame'],
+  ['with padding, behind a comment sign', '#ssl.keystore.key=', '\\\n', 'sesame=='],
+])('a private key %s is not repeated as unknown keys', ([, before, lineEnd, lastLine]) => {
+  const lines = ['-----BEGIN PRIVATE KEY-----', 'sesame/+0', lastLine, '-----END PRIVATE KEY-----']
+  const sources = sourcesOf([])
+  const propertiesText = `${sources.propertiesText}\n${before}${lines.join(lineEnd)}`
+  const report = reportConfig({ ...sources, propertiesText })
+  const loaded = loadStaticConfig({ ...sources, propertiesText })
+  expect(JSON.stringify(report)).not.toContain('sesame')
+  expect(report.warnings).toMatchObject([{ message: expect.stringContaining('backslash') }])
+  expect(loaded.ok && loaded.value.warnings).toEqual(report.warnings)
+})

@@ -3,6 +3,8 @@ import { resolvePlaceholders, type SecretSources, SecurityConfigError } from '@s
 import { ConfigError } from './config-error.ts'
 import { readEnvironment } from './environment.ts'
 import { imageSecret, secretVariables } from './image-secrets.ts'
+import { loosePemLines, loosePemWarning } from './loose-pem.ts'
+import type { ConfigWarning } from './static-config.ts'
 
 /** Where a node's configuration comes from; a later one wins over an earlier one. */
 export interface ConfigSources {
@@ -25,6 +27,7 @@ export interface GivenValue {
 export interface GivenValues {
   readonly values: ReadonlyMap<string, GivenValue>
   readonly errors: readonly ConfigError[]
+  readonly warnings: readonly ConfigWarning[]
   /** Secrets that could not be read; a placeholder stays as it was written. */
   readonly unresolved: readonly ConfigError[]
 }
@@ -65,6 +68,7 @@ const noSecrets: SecretSources = {
 export function gatherValues(sources: ConfigSources): GivenValues {
   const values = new Map<string, GivenValue>()
   const errors: ConfigError[] = []
+  const warnings: ConfigWarning[] = []
   const unresolved: ConfigError[] = []
   const { environment = {}, secrets = noSecrets } = sources
   const setSecret = (key: string, source: string, read: () => string): void => {
@@ -79,8 +83,10 @@ export function gatherValues(sources: ConfigSources): GivenValues {
 
   const properties = parseProperties(sources.propertiesText ?? '')
   if (properties.ok) {
+    const loose = loosePemLines(properties.value)
+    if (loose.size > 0) warnings.push(loosePemWarning(FILE))
     for (const [key, value] of properties.value) {
-      values.set(key, { value, source: FILE })
+      if (!loose.has(key)) values.set(key, { value, source: FILE })
     }
   } else {
     errors.push(new ConfigError('CONFIG_SYNTAX', '', `server.properties, ${properties.failure}.`))
@@ -112,5 +118,5 @@ export function gatherValues(sources: ConfigSources): GivenValues {
     setSecret(key, source, () => resolvePlaceholders(key, written, secrets))
   }
   fillIds(values)
-  return { values, errors, unresolved }
+  return { values, errors, warnings, unresolved }
 }

@@ -105,7 +105,8 @@ function check(gathered: GivenValues): Result<StaticConfig, readonly ConfigError
   const crossed = [...checkIds(read.parsed), ...crossCheck(read.parsed)]
   if (!listening.ok) return failure([...listening.failure, ...crossed])
 
-  const config = build(gathered.values, read, listening.value)
+  const warnings = [...gathered.warnings, ...read.warnings]
+  const config = build(gathered.values, { ...read, warnings }, listening.value)
   const errors = [
     ...crossed,
     ...checkNode(config),

@@ -28,7 +28,7 @@ export interface ConfigReport {
 
 /** As `loadStaticConfig`, with all that can be told also of what starts no node. */
 export function reportConfig(sources: ConfigSources): ConfigReport {
-  const { values: given } = gatherValues(sources)
+  const { values: given, warnings: ofSources } = gatherValues(sources)
   const { warnings, unusedKeys } = readValues(given)
   const loaded = loadStaticConfig(sources)
   const unknown = new Set(warnings.map(({ key }) => key))
@@ -48,7 +48,7 @@ export function reportConfig(sources: ConfigSources): ConfigReport {
   return {
     values: reported.sort((one, other) => (one.key < other.key ? -1 : 1)),
     errors: loaded.ok ? [] : loaded.failure,
-    warnings,
+    warnings: [...ofSources, ...warnings],
     unusedKeys,
   }
 }
