@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import type { RequestListener } from 'node:http'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
-import { silentLogger } from '@samsa/base'
+import { type Logger, silentLogger } from '@samsa/base'
 import { fetchHttps, NodeClock, NodeRandom } from '@samsa/base/node'
 import { SignJWT } from 'jose/jwt/sign'
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -121,6 +121,19 @@ describe('a listener', () => {
 
   test('that expects no audience refuses tokens that are meant for one', async () => {
     expect(await listener('')(await sign())).toContain('audience')
+  })
+
+  test.for([
+    ['', 1],
+    ['us', 0],
+  ] as const)('that expects the issuer %j warns %d times', ([issuer, count]) => {
+    const log = vi.fn<Logger['log']>()
+    const properties = propertiesWith({
+      'sasl.oauthbearer.jwks.endpoint.url': url,
+      'sasl.oauthbearer.expected.issuer': issuer,
+    })
+    readValidator(readMechanismConfig('OAUTHBEARER', properties))(environment, { log })
+    expect(log).toHaveBeenCalledTimes(count)
   })
 
   test("takes the provider's signature alone, and is not made to fetch by bad tokens", async () => {

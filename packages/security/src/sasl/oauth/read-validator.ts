@@ -16,6 +16,7 @@ import { type ClaimRules, validateClaims } from './token-claims.ts'
 type CreateValidator = (environment: SaslEnvironment, logger: Pick<Logger, 'log'>) => TokenValidator
 
 const HANDLER_KEY = 'sasl.server.callback.handler.class'
+const ISSUER_KEY = 'sasl.oauthbearer.expected.issuer'
 
 /** How a listener checks tokens. Unsecured ones have to be asked for. Throws `SecurityConfigError`. */
 export function readValidator(config: MechanismConfig): CreateValidator {
@@ -41,7 +42,7 @@ function rulesOf({ jaas, properties }: MechanismConfig): ClaimRules {
   return {
     subjectClaim: text('sasl.oauthbearer.sub.claim.name') ?? 'sub',
     skewMs: numberOf(properties, 'sasl.oauthbearer.clock.skew.seconds', 30) * 1000,
-    issuer: text('sasl.oauthbearer.expected.issuer'),
+    issuer: text(ISSUER_KEY),
     audiences: text('sasl.oauthbearer.expected.audience')?.split(/\s*,\s*/),
     scopeClaim: jaas.options.get('unsecuredValidatorScopeClaimName') ?? 'scope',
     requiredScopes: jaas.options.get('unsecuredValidatorRequiredScope')?.match(/\S+/g) ?? [],
@@ -60,6 +61,11 @@ function signedTokens(config: MechanismConfig): CreateValidator {
   )
   return (environment, logger) => {
     const { clock } = environment
+    // Some providers sign the tokens of all their tenants with the same keys.
+    if (rules.issuer === undefined) {
+      const key = properties.nameOf(ISSUER_KEY)
+      logger.log('warn', `OAUTHBEARER takes tokens of any issuer that has these keys: set ${key}`)
+    }
     const ask = providerAt(JWKS_URL_KEY, config, environment)
     const keys = new ProviderKeys({ ask, clock, logger, ageMsMax, pauseMs })
     return async (token) =>
