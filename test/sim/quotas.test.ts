@@ -10,6 +10,8 @@ import {
 } from '@samsa/client'
 import {
   type Api,
+  apiVersionsApi,
+  apiVersionsRequest,
   buildBatch,
   createPartitionsApi,
   createPartitionsRequest,
@@ -234,12 +236,24 @@ test('a throttled fetch is empty and free, and its session delivers the records 
     expect(polled.seconds).toBeGreaterThan(40)
   }))
 
-test("a client gets its percentage of the node's time, and others are not slowed", () =>
+/** ApiVersions of a version that no node knows, which is answered in version 0. */
+const futureApiVersions: typeof apiVersionsApi = {
+  ...apiVersionsApi,
+  requestHeaderVersion: () => 2,
+  responseHeaderVersion: () => 0,
+  request: { ...apiVersionsApi.request, encode: () => {} },
+  response: {
+    ...apiVersionsApi.response,
+    decode: (reader) => apiVersionsApi.response.decode(reader, 0),
+  },
+}
+
+test("a client gets its percentage of the node's time, also with requests that are refused unread, and others are not slowed", () =>
   withTopic(async ({ admin, clock, host, node, simulation }) => {
     await limit(admin, { 'client-id': 'plain' }, { request_percentage: 1 })
     await node.stop()
     // Work takes no simulated time, so the node's clock is put forward for each request.
-    let workedMs = 0
+    let [workedMs, requestMs] = [0, 2]
     const nodeClock = host.doors.clock
     const monotonicMs = nodeClock.monotonicMs.bind(nodeClock)
     nodeClock.monotonicMs = () => monotonicMs() + workedMs
@@ -249,7 +263,7 @@ test("a client gets its percentage of the node's time, and others are not slowed
       logger: silentLogger,
       tools,
       intercept: ({ api }, admit) => {
-        if (api.key === listGroupsApi.key) workedMs += 2
+        if (api.key === listGroupsApi.key) workedMs += requestMs
         return admit()
       },
     })
@@ -262,6 +276,21 @@ test("a client gets its percentage of the node's time, and others are not slowed
     }
     await expectRunTime(clock, async () => expect(await ask('plain', 5 * RUN_SECONDS)).toBe(1000))
     expect(await ask('other', 100)).toBe(0)
+
+    requestMs = 5000
+    await ask('plain', 1)
+    const connection = await connect(simulation)
+    const topics = Array.from({ length: 20_000 }, () => metadataRequestTopic({ name: '' }))
+    const fromMs = clock.monotonicMs()
+    const [tooLarge, tooNew] = await Promise.all([
+      connection.send(metadataApi, 9, metadataRequest({ topics })),
+      connection.send(futureApiVersions, 99, apiVersionsRequest()),
+      connection.send(futureApiVersions, 99, apiVersionsRequest()),
+    ])
+    expect(tooLarge.topics).toMatchObject([{ errorCode: ErrorCode.INVALID_REQUEST }])
+    expect(tooLarge.throttleTimeMs).toBe(1000)
+    expect(tooNew.errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION)
+    expect(clock.monotonicMs() - fromMs).toBeCloseTo(2000, -3)
     await slow.stop()
   }))
 

@@ -62,6 +62,7 @@ export class Exemptions {
 }
 
 function claimsToBeNode({ apiKey, version }: AuthorizingContext, request: unknown): boolean {
+  if (request === undefined) return false
   switch (apiKey) {
     case fetchApi.key:
       return replicaIdOf(request as FetchRequest, version) >= 0

@@ -95,7 +95,7 @@ export class Dispatcher<Services extends DispatcherServices> {
       // In format 0, whatever was asked for: any client can read that.
       const oldest = { ...header, requestApiVersion: 0 }
       const active = this.#begin(connection, frame, slot, served, oldest)
-      return this.#answer(active, negotiated.response)
+      return this.#refuseUnread(active, negotiated.response, this.#quotas?.nowMs() ?? 0)
     }
     this.#serve(this.#begin(connection, frame, slot, served, header), negotiated.reader)
   }
@@ -123,13 +123,23 @@ export class Dispatcher<Services extends DispatcherServices> {
       if (!(error instanceof DecodeError)) throw error
       const isTooMuch = error.code === 'PROTOCOL_TOO_MANY_ELEMENTS'
       if (!isTooMuch || handler.mayWantNoAnswer === true) return active.close(error.message)
-      return this.#answer(active, handler.api.refusal(ErrorCode.INVALID_REQUEST, version))
+      const refusal = handler.api.refusal(ErrorCode.INVALID_REQUEST, version)
+      return this.#refuseUnread(active, refusal, startedMs)
     }
     if (quotas === undefined) return this.#route(active, request)
     const { connection, context } = active
     context.charge = quotas.charge(context, request, startedMs, connection)
     this.#route(active, request)
     context.charge?.admitted()
+  }
+
+  /** The connection stays open, so the time counts: a refusal may follow a million decoded elements. */
+  #refuseUnread(active: ActiveRequest<Services>, refusal: unknown, startedMs: number): void {
+    const { connection, context } = active
+    if (this.#quotas?.isActive === true) {
+      context.charge = this.#quotas.charge(context, undefined, startedMs, connection)
+    }
+    this.#answer(active, refusal)
   }
 
   #route(active: ActiveRequest<Services>, request: unknown): void {

@@ -13,7 +13,8 @@ export interface RequestQuotas<in Services> {
   nowMs(): number
   /**
    * Undefined for a request that no quota applies to. `startedMs`: when decoding began. A request in an
-   * Envelope has no `connection`: the broker that sent it makes its client wait.
+   * Envelope has no `connection`: the broker that sent it makes its client wait. `request` is undefined
+   * where it is refused unread, which a Produce never is.
    */
   charge(
     context: RequestContext<Services>,
