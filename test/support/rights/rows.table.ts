@@ -71,12 +71,14 @@ export const rows: readonly Row[] = [
     without: /^transactionalId_write/,
     fields: (names) => producing(names, transactional()),
   },
+  // CVE-2018-17196: a later batch must not slip past the check of the transactional id.
   {
     api: 'Produce',
     label: 'second batch transactional',
     fields: (names) => producing(names, batch(), transactional()),
   },
   { api: 'Fetch', only: 'broker', targets: both },
+  // CVE-2018-1288: a replica id is a claim that takes ClusterAction.
   {
     api: 'Fetch',
     only: 'broker',

@@ -152,7 +152,7 @@ test.for([
   { seed: 4, letters: '\0\ufffe\uffff', lengthMax: 4, size: 30, cases: 100_000, isOpen: true },
   { seed: 5, letters: 'abcdefgh', lengthMax: 12, size: 5000, cases: 500, isOpen: false },
 ])(
-  '$cases decisions among about $size changing ACLs are those of a naive matcher',
+  '$cases decisions among about $size changing ACLs are those of a naive matcher (CVE-2024-27309)',
   ({ cases, isOpen, lengthMax, letters, seed, size }) => {
     const random = new Prng(seed)
     const nameOf = (length: number): string =>
