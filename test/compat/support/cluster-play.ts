@@ -32,7 +32,7 @@ export async function play(stage: Stage, act: Act): Promise<ReadonlyMap<string, 
   const bootstrap = `127.0.0.1:${seats.ports[0]}`
   const controller = `127.0.0.1:${seats.controllerPorts[0]}`
   await begin(stage.cluster, act)
-  await settled(bootstrap, act)
+  await settled(seats, act)
   const member = act.hasMember === true ? await Member.join(bootstrap) : undefined
   const outcomes = new Map<string, ToolOutcome>()
   try {
@@ -56,29 +56,42 @@ async function begin(cluster: ThreeServers, { first }: Act): Promise<void> {
   if (what === 'start') await cluster.startNode(node)
 }
 
-/** Once node 1 knows who is there, and all of those are in sync; each leads what it should, if that is wanted. */
-async function settled(bootstrap: string, { first, isBalanced }: Act): Promise<void> {
+/**
+ * Once each node knows who is there, and all of those are in sync; each leads what it should, if that is wanted.
+ * A tool asks any broker, and one that has just started may be the last to hear of an election.
+ */
+async function settled({ ports }: Seats, { first, isBalanced }: Act): Promise<void> {
   const isAway = first !== undefined && first[0] !== 'start'
   const present = nodeIds.filter((id) => !isAway || id !== first[1])
-  const client = await PlainClient.open(addressOf(bootstrap))
-  try {
-    await eventually(`nodes ${present.join(', ')} are in sync`, async () => {
-      const { brokers, topics } = await client.ask(metadataApi, metadataRequest({ topics: null }))
-      if (brokers.length !== present.length) return undefined
-      const partitions = topics.flatMap((topic) => topic.partitions)
-      const isWhole = partitions.every(({ isrNodes, replicaNodes }) =>
-        replicaNodes.every((id) => isrNodes.includes(id) === present.includes(id)),
+  for (const id of present) {
+    const client = await PlainClient.open(addressOf(`127.0.0.1:${ports[id - 1]}`))
+    try {
+      await eventually(
+        `node ${id} has nodes ${present.join(', ')} in sync`,
+        async () => (await isSettled(client, present, isBalanced === true)) || undefined,
       )
-      if (!isWhole) return undefined
-      if (isBalanced !== true) return true
-      if (partitions.every(({ leaderId, replicaNodes }) => leaderId === replicaNodes[0]))
-        return true
-      await client.ask(electLeadersApi, electLeadersRequest({ topicPartitions: null }))
-      return undefined
-    })
-  } finally {
-    client.close()
+    } finally {
+      client.close()
+    }
   }
+}
+
+/** Asks for an election where leaders are to be balanced and are not. */
+async function isSettled(
+  client: PlainClient,
+  present: readonly number[],
+  isBalanced: boolean,
+): Promise<boolean> {
+  const { brokers, topics } = await client.ask(metadataApi, metadataRequest({ topics: null }))
+  if (brokers.length !== present.length) return false
+  const partitions = topics.flatMap((topic) => topic.partitions)
+  const isWhole = partitions.every(({ isrNodes, replicaNodes }) =>
+    replicaNodes.every((id) => isrNodes.includes(id) === present.includes(id)),
+  )
+  if (!isWhole || !isBalanced) return isWhole
+  if (partitions.every(({ leaderId, replicaNodes }) => leaderId === replicaNodes[0])) return true
+  await client.ask(electLeadersApi, electLeadersRequest({ topicPartitions: null }))
+  return false
 }
 
 /** The only member of a group. */
