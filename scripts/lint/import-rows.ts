@@ -109,8 +109,12 @@ export const importRows: readonly ImportRow[] = [
   },
   { files: /^packages\/mirror\/src\//, may: only('base connect client') },
   {
+    files: /^packages\/operator\/src\/node\//,
+    may: only('base security client config', `node:.+ ${realDoors} yaml`),
+  },
+  {
     files: /^packages\/operator\/src\//,
-    may: only('base', '@samsa/client/admin'),
+    may: only('base security client config', 'node:crypto yaml'),
     mayTypes: /^@samsa\/balancer\/api$/,
   },
   {
@@ -128,7 +132,7 @@ export const importRows: readonly ImportRow[] = [
     files: /^packages\/cli\/src\//,
     may: only(
       'base security client',
-      `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators))?`,
+      `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators))? @samsa/operator/(install|node)`,
     ),
   },
 

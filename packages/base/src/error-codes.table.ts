@@ -294,6 +294,15 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
       'Do what the message says: it is about the cluster id, the node id, a listener or the release.',
   },
 
+  OPERATOR_KUBERNETES: {
+    meaning: "Kubernetes' API server refused a request of the operator, or did not answer it.",
+    remedy: 'It is tried again. Where it is forbidden, apply the roles of samsa operator install.',
+  },
+  OPERATOR_RESOURCE_REFUSED: {
+    meaning: 'A resource asks for something that the operator cannot make.',
+    remedy: 'Change the field that the message names; what runs goes on meanwhile.',
+  },
+
   PROTOCOL_MALFORMED: {
     meaning: 'Bytes are not the message they claim to be.',
     remedy: 'Find the client by the address in the message; the connection was closed.',

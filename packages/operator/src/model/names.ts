@@ -1,0 +1,54 @@
+/** Names of a cluster's objects, hosts and paths: Strimzi's. `cluster` is the name of the `Kafka`. */
+
+export type AuthorityRole = 'cluster' | 'clients'
+
+export const ports = { controlPlane: 9090, replication: 9091, http: 9404 } as const
+
+/** Also of its service account and disruption budget, and the common name of its nodes' certificates. */
+export const kafkaName = (cluster: string): string => `${cluster}-kafka`
+export const bootstrapServiceName = (cluster: string): string => `${cluster}-kafka-bootstrap`
+export const brokersServiceName = (cluster: string): string => `${cluster}-kafka-brokers`
+export const podSetName = (cluster: string, pool: string): string => `${cluster}-${pool}`
+export const entityOperatorName = (cluster: string): string => `${cluster}-entity-operator`
+
+/** Also of the node's ConfigMap and Secret. */
+export function podName(cluster: string, pool: string, nodeId: number): string {
+  return `${cluster}-${pool}-${nodeId}`
+}
+
+/** Where other nodes and the operator reach a pod. */
+export function podHost(cluster: string, namespace: string, pod: string): string {
+  return `${pod}.${brokersServiceName(cluster)}.${namespace}.svc`
+}
+
+/** Holds `ca.key`. */
+export const authorityKeySecretName = (cluster: string, role: AuthorityRole): string =>
+  `${cluster}-${role}-ca`
+/** Holds `ca.crt`, `ca.p12`, `ca.password`, and while a key is replaced the old certificate. */
+export const authorityCertSecretName = (cluster: string, role: AuthorityRole): string =>
+  `${cluster}-${role}-ca-cert`
+/** Holds `cluster-ca.crt` and `clients-ca.crt`: all certificates of each authority that are trusted now. */
+export const trustBundleName = (cluster: string): string => `${cluster}-trustbundle`
+
+export type Component = 'cluster-operator' | 'entity-topic-operator' | 'entity-user-operator'
+
+/** Holds `cluster-operator.crt` and `.key`, or `entity-operator.crt` and `.key`. */
+export const componentSecretName = (cluster: string, component: Component): string =>
+  `${cluster}-${component}-certs`
+
+export function componentCommonName(cluster: string, component: Component): string {
+  return component === 'cluster-operator' ? component : `${cluster}-${component}`
+}
+
+export const ORGANIZATION = 'io.strimzi'
+
+/** As `super.users` names the holder of a certificate that the cluster's authority issued. */
+export const principalOf = (commonName: string): string => `User:CN=${commonName},O=${ORGANIZATION}`
+
+/** With `.crt` and `.key` in a node's Secret, beside `POD.crt` and `POD.key`: a listener's own certificate. */
+export function listenerCertificateKey(listener: {
+  readonly name: string
+  readonly port: number
+}): string {
+  return `${listener.name}-${listener.port}`
+}

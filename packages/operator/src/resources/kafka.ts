@@ -1,0 +1,142 @@
+/** `Kafka`, with the fields of v1 and of v1beta2. */
+import type { Condition, Fields, KubeObject, Labels, NodeAddressType } from '../kube/objects.ts'
+import type { JvmOptions, Logging, Probe, Quotas, Storage, Templates } from './shared.ts'
+
+export interface Kafka extends KubeObject {
+  readonly spec?: KafkaSpec
+  readonly status?: KafkaStatus
+}
+
+export interface KafkaSpec extends Fields {
+  readonly kafka: KafkaClusterSpec
+  readonly entityOperator?: EntityOperatorSpec
+  readonly clusterCa?: AuthoritySpec
+  readonly clientsCa?: AuthoritySpec
+  /** Quartz cron expressions, in UTC. */
+  readonly maintenanceTimeWindows?: readonly string[]
+}
+
+export interface KafkaClusterSpec extends Fields {
+  readonly version?: string
+  readonly metadataVersion?: string
+  readonly image?: string
+  readonly listeners: readonly Listener[]
+  readonly config?: Fields
+  readonly authorization?: Fields & {
+    readonly type: 'simple' | 'custom' | 'opa' | 'keycloak'
+    readonly superUsers?: readonly string[]
+    readonly authorizerClass?: string
+    readonly supportsAdminApi?: boolean
+  }
+  readonly rack?: {
+    readonly type?: 'topology-label' | 'environment-variable'
+    readonly topologyKey?: string
+    readonly envVarName?: string
+  }
+  readonly livenessProbe?: Probe
+  readonly readinessProbe?: Probe
+  readonly jvmOptions?: JvmOptions
+  readonly metricsConfig?: Fields & { readonly type: string }
+  readonly logging?: Logging
+  readonly template?: Templates
+  readonly quotas?: Fields & Quotas & { readonly type: 'kafka' | 'strimzi' }
+  /** v1beta2, from before node pools: this and the next two. */
+  readonly replicas?: number
+  readonly storage?: Storage
+  readonly resources?: Fields
+}
+
+export interface Listener {
+  readonly name: string
+  readonly port: number
+  readonly type:
+    | 'internal'
+    | 'cluster-ip'
+    | 'loadbalancer'
+    | 'nodeport'
+    | 'route'
+    | 'tlsroute'
+    | 'ingress'
+  readonly tls: boolean
+  readonly authentication?: Fields & {
+    readonly type: 'tls' | 'scram-sha-512' | 'custom' | 'oauth'
+    readonly sasl?: boolean
+    readonly listenerConfig?: Fields
+  }
+  readonly networkPolicyPeers?: readonly Fields[]
+  readonly configuration?: ListenerConfiguration
+}
+
+export interface ListenerConfiguration extends Fields {
+  readonly brokerCertChainAndKey?: {
+    readonly secretName: string
+    readonly certificate: string
+    readonly key: string
+  }
+  readonly bootstrap?: ServiceOverride & { readonly alternativeNames?: readonly string[] }
+  readonly brokers?: readonly BrokerOverride[]
+  readonly useServiceDnsDomain?: boolean
+  readonly preferredNodePortAddressType?: NodeAddressType
+}
+
+export interface ServiceOverride {
+  readonly host?: string
+  readonly nodePort?: number
+  readonly loadBalancerIP?: string
+  readonly externalIPs?: readonly string[]
+  readonly labels?: Labels
+  readonly annotations?: Labels
+}
+
+export interface BrokerOverride extends ServiceOverride {
+  readonly broker: number
+  readonly advertisedHost?: string
+  readonly advertisedPort?: number
+}
+
+export interface EntityOperatorSpec extends Fields {
+  readonly topicOperator?: EntityContainerSpec
+  readonly userOperator?: EntityContainerSpec & { readonly secretPrefix?: string }
+  readonly template?: Templates
+}
+
+export interface EntityContainerSpec extends Fields {
+  readonly watchedNamespace?: string
+  readonly image?: string
+  readonly reconciliationIntervalMs?: number
+  /** v1beta2. */
+  readonly reconciliationIntervalSeconds?: number
+  readonly startupProbe?: Probe
+  readonly livenessProbe?: Probe
+  readonly readinessProbe?: Probe
+  readonly resources?: Fields
+  readonly logging?: Logging
+  readonly jvmOptions?: JvmOptions
+}
+
+export interface AuthoritySpec {
+  readonly generateCertificateAuthority?: boolean
+  readonly generateSecretOwnerReference?: boolean
+  readonly validityDays?: number
+  readonly renewalDays?: number
+  readonly certificateExpirationPolicy?: 'renew-certificate' | 'replace-key'
+}
+
+export interface KafkaStatus {
+  readonly conditions?: readonly Condition[]
+  readonly observedGeneration?: number | undefined
+  readonly listeners?: readonly ListenerStatus[] | undefined
+  readonly kafkaNodePools?: readonly { readonly name: string }[] | undefined
+  readonly clusterId?: string | undefined
+  readonly operatorLastSuccessfulVersion?: string | undefined
+  readonly kafkaVersion?: string | undefined
+  readonly kafkaMetadataVersion?: string | undefined
+}
+
+export interface ListenerStatus {
+  readonly name: string
+  readonly addresses: readonly { readonly host: string; readonly port: number }[]
+  readonly bootstrapServers: string
+  /** PEM. */
+  readonly certificates?: readonly string[] | undefined
+}

@@ -1,0 +1,27 @@
+import { defineKind, type Kind } from '../kube/kinds.ts'
+import type { Kafka } from './kafka.ts'
+import type { KafkaNodePool } from './node-pool.ts'
+import type { StrimziPodSet } from './pod-set.ts'
+import type { KafkaTopic } from './topic.ts'
+import type { KafkaUser } from './user.ts'
+
+const GROUP = 'kafka.strimzi.io'
+
+/** Where Strimzi's own CRDs serve both, a write through v1 deletes the fields that only v1beta2 has. */
+const both = { versions: ['v1beta2', 'v1'] } as const
+
+export const kafkaKind: Kind<Kafka> = defineKind(GROUP, 'Kafka', 'kafkas', both)
+export const nodePoolKind: Kind<KafkaNodePool> = defineKind(
+  GROUP,
+  'KafkaNodePool',
+  'kafkanodepools',
+  both,
+)
+export const topicKind: Kind<KafkaTopic> = defineKind(GROUP, 'KafkaTopic', 'kafkatopics', both)
+export const userKind: Kind<KafkaUser> = defineKind(GROUP, 'KafkaUser', 'kafkausers', both)
+export const podSetKind: Kind<StrimziPodSet> = defineKind(
+  'core.strimzi.io',
+  'StrimziPodSet',
+  'strimzipodsets',
+  both,
+)

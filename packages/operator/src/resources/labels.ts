@@ -1,0 +1,46 @@
+/** Labels and annotations: Strimzi's, and below `samsa/` our own. */
+
+export const label = {
+  cluster: 'strimzi.io/cluster',
+  kind: 'strimzi.io/kind',
+  name: 'strimzi.io/name',
+  componentType: 'strimzi.io/component-type',
+  podName: 'strimzi.io/pod-name',
+  poolName: 'strimzi.io/pool-name',
+  brokerRole: 'strimzi.io/broker-role',
+  controllerRole: 'strimzi.io/controller-role',
+  controller: 'strimzi.io/controller',
+  controllerName: 'strimzi.io/controller-name',
+  /** `true` on all that this operator makes: it tells its objects from Strimzi's, which have the same names. */
+  managed: 'samsa/managed',
+} as const
+
+export const annotation = {
+  pauseReconciliation: 'strimzi.io/pause-reconciliation',
+  manualRollingUpdate: 'strimzi.io/manual-rolling-update',
+  deletePodAndClaims: 'strimzi.io/delete-pod-and-pvc',
+  skipScaleDownCheck: 'strimzi.io/skip-broker-scaledown-check',
+  nextNodeIds: 'strimzi.io/next-node-ids',
+  removeNodeIds: 'strimzi.io/remove-node-ids',
+  forceRenew: 'strimzi.io/force-renew',
+  forceReplace: 'strimzi.io/force-replace',
+  /** On a pod: the digest of what its StrimziPodSet said of it when it was made. */
+  revision: 'strimzi.io/revision',
+  storage: 'strimzi.io/storage',
+  deleteClaim: 'strimzi.io/delete-claim',
+  kafkaVersion: 'strimzi.io/kafka-version',
+  configurationHash: 'strimzi.io/configuration-hash',
+  caKeyGeneration: 'strimzi.io/ca-key-generation',
+  caCertGeneration: 'strimzi.io/ca-cert-generation',
+  clusterCaKeyGeneration: 'strimzi.io/cluster-ca-key-generation',
+  clusterCaCertGeneration: 'strimzi.io/cluster-ca-cert-generation',
+  clientsCaCertGeneration: 'strimzi.io/clients-ca-cert-generation',
+  serverCertHash: 'strimzi.io/server-cert-hash',
+  /** On a pod: the digest of the authorities that it trusts. */
+  trustHash: 'samsa/trust-hash',
+  /** The digest of the object as it was last applied. */
+  appliedHash: 'samsa/applied-hash',
+} as const
+
+/** Selects what this operator has made. */
+export const managedSelector = 'samsa/managed=true'

@@ -1,0 +1,59 @@
+/** Shapes that several of Strimzi's resources use. The API server has checked them against the CRDs. */
+import type { Fields, Labels } from '../kube/objects.ts'
+
+export interface MetadataTemplate {
+  readonly labels?: Labels
+  readonly annotations?: Labels
+}
+
+export interface ResourceTemplate extends Fields {
+  readonly metadata?: MetadataTemplate
+}
+
+export interface KeySelector {
+  readonly name?: string
+  readonly key?: string
+  readonly optional?: boolean
+}
+
+export interface Probe {
+  readonly initialDelaySeconds?: number
+  readonly timeoutSeconds?: number
+  readonly periodSeconds?: number
+  readonly successThreshold?: number
+  readonly failureThreshold?: number
+}
+
+export interface JvmOptions extends Fields {
+  readonly '-Xmx'?: string
+}
+
+export interface Logging {
+  readonly type: 'inline' | 'external'
+  readonly loggers?: Labels
+  readonly valueFrom?: { readonly configMapKeyRef?: KeySelector }
+}
+
+export interface Quotas {
+  readonly producerByteRate?: number
+  readonly consumerByteRate?: number
+  readonly requestPercentage?: number
+  readonly controllerMutationRate?: number
+}
+
+/** By the name of the section: `pod`, `kafkaContainer`, `bootstrapService`, … */
+export type Templates = Readonly<Record<string, ResourceTemplate | undefined>>
+
+export interface Volume extends Fields {
+  readonly type: 'ephemeral' | 'persistent-claim'
+  readonly id?: number
+  readonly size?: string
+  readonly sizeLimit?: string
+  readonly class?: string
+  readonly selector?: Labels
+  readonly deleteClaim?: boolean
+  readonly kraftMetadata?: 'shared'
+  readonly volumeAttributesClass?: string
+}
+
+export type Storage = Volume | { readonly type: 'jbod'; readonly volumes?: readonly Volume[] }

@@ -1,0 +1,16 @@
+import type { Condition, Fields, KubeObject } from '../kube/objects.ts'
+
+export interface KafkaTopic extends KubeObject {
+  readonly spec?: {
+    readonly topicName?: string
+    readonly partitions?: number
+    readonly replicas?: number
+    readonly config?: Fields
+  }
+  readonly status?: {
+    readonly conditions?: readonly Condition[]
+    readonly observedGeneration?: number | undefined
+    readonly topicName?: string | undefined
+    readonly topicId?: string | undefined
+  }
+}

@@ -1,0 +1,36 @@
+import type { KubeApi } from '../kube/api.ts'
+import type { Kind } from '../kube/kinds.ts'
+import type { KubeObject } from '../kube/objects.ts'
+import { annotation } from '../resources/labels.ts'
+import { digestOf } from './digest.ts'
+
+/**
+ * Applies `desired` unless `live` has it already, so that a pass which finds all in order writes nothing. The digest in
+ * an annotation shows fields that are no longer wanted, the comparison those that somebody else has changed.
+ */
+export async function applyChanged<Of extends KubeObject>(
+  api: KubeApi,
+  kind: Kind<Of>,
+  desired: Of,
+  live: Of | undefined,
+): Promise<Of> {
+  const { apiVersion: _, metadata, ...content } = desired
+  const wanted = { ...content, metadata: { ...metadata, resourceVersion: undefined } }
+  const digest = digestOf(wanted)
+  const isApplied = live?.metadata.annotations?.[annotation.appliedHash] === digest
+  if (live !== undefined && isApplied && isWithin(wanted, live)) return live
+  const annotations = { ...metadata.annotations, [annotation.appliedHash]: digest }
+  return api.apply(kind, { ...desired, metadata: { ...metadata, annotations } })
+}
+
+/** The server adds defaults, and leaves out what is empty, zero or false. */
+function isWithin(wanted: unknown, live: unknown): boolean {
+  if (wanted === undefined || wanted === null) return true
+  if (typeof wanted !== 'object') return wanted === live || (live === undefined && !wanted)
+  if (Array.isArray(wanted)) {
+    const items: readonly unknown[] = Array.isArray(live) ? live : []
+    return wanted.length === items.length && wanted.every((item, at) => isWithin(item, items[at]))
+  }
+  const fields = (live ?? {}) as Readonly<Record<string, unknown>>
+  return Object.entries(wanted).every(([key, value]) => isWithin(value, fields[key]))
+}

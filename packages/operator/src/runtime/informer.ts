@@ -1,0 +1,133 @@
+import type { Clock, Logger, Random, Timer } from '@samsa/base'
+import type { KubeApi, Scope, Watch, WatchEvent } from '../kube/api.ts'
+import type { Kind } from '../kube/kinds.ts'
+import { hasStatus, httpStatus } from '../kube/kube-error.ts'
+import { keyOf, type KubeObject } from '../kube/objects.ts'
+import { backoffMs } from './backoff.ts'
+
+export interface InformerDoors {
+  readonly api: KubeApi
+  readonly clock: Clock
+  readonly random: Random
+  readonly logger: Logger
+}
+
+export interface InformerOptions<Of extends KubeObject, Kept extends KubeObject> {
+  readonly kind: Kind<Of>
+  readonly scope: Scope
+  /** What stays in memory of each object. */
+  readonly keep: (object: Of) => Kept
+  /** `previous` is absent for a new object, `current` for a deleted one. The cache has the change already. */
+  readonly onChange: (current: Kept | undefined, previous: Kept | undefined) => void
+}
+
+/** A watch that ends sooner counts as failed, so that a proxy which cuts each one is not dialled in a loop. */
+const WATCH_MS_MIN = 1000
+
+/**
+ * The objects of a kind, kept current: it lists, then watches from the list's version. A watch that ends goes on from
+ * its last event or bookmark; one whose version the server has forgotten (410) lists anew and reports the difference.
+ */
+export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
+  /** Resolves after the first list. */
+  readonly synced: Promise<void>
+  readonly #doors: InformerDoors
+  readonly #options: InformerOptions<Of, Kept>
+  readonly #objects = new Map<string, Kept>()
+  #onSynced: () => void = () => {}
+  /** Undefined where a list is due. */
+  #resourceVersion: string | undefined
+  #failures = 0
+  #watch: Watch | undefined
+  #timer: Timer | undefined
+  #isStopped = false
+
+  constructor(doors: InformerDoors, options: InformerOptions<Of, Kept>) {
+    this.#doors = doors
+    this.#options = options
+    this.synced = new Promise((resolve) => (this.#onSynced = resolve))
+    this.#follow()
+  }
+
+  /** By `keyOf`. */
+  get(key: string): Kept | undefined {
+    return this.#objects.get(key)
+  }
+
+  values(): Iterable<Kept> {
+    return this.#objects.values()
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    this.#timer?.cancel()
+    this.#watch?.close()
+  }
+
+  #follow(): void {
+    const { clock } = this.#doors
+    const startMs = clock.monotonicMs()
+    const again = (error?: unknown): void => {
+      if (this.#isStopped) return
+      if (hasStatus(error, httpStatus.gone)) this.#resourceVersion = undefined
+      else if (error !== undefined) this.#warn(error)
+      const hasLasted = clock.monotonicMs() - startMs >= WATCH_MS_MIN
+      this.#failures = hasLasted && error === undefined ? 0 : this.#failures + 1
+      const delayMs = this.#failures === 0 ? 0 : backoffMs(this.#failures, this.#doors.random)
+      this.#timer = clock.setTimer(delayMs, () => this.#follow())
+    }
+    this.#listAndWatch().then(() => again(), again)
+  }
+
+  #warn(error: unknown): void {
+    const reason = error instanceof Error ? error.message : String(error)
+    this.#doors.logger.log('warn', `cannot watch ${this.#options.kind.plural}`, { reason })
+  }
+
+  async #listAndWatch(): Promise<void> {
+    const { kind, scope } = this.#options
+    const version = this.#resourceVersion ?? (await this.#list())
+    if (this.#isStopped) return
+    this.#watch = this.#doors.api.watch(kind, scope, version, (event) => this.#take(event))
+    await this.#watch.ended
+  }
+
+  async #list(): Promise<string> {
+    const { kind, scope } = this.#options
+    const { items, resourceVersion } = await this.#doors.api.list(kind, scope)
+    if (this.#isStopped) return resourceVersion
+    const listed = new Set(items.map(({ metadata }) => keyOf(metadata)))
+    for (const key of [...this.#objects.keys()]) if (!listed.has(key)) this.#remove(key)
+    for (const item of items) this.#put(item)
+    this.#resourceVersion = resourceVersion
+    this.#onSynced()
+    return resourceVersion
+  }
+
+  #take(event: WatchEvent<Of>): void {
+    if (this.#isStopped) return
+    this.#failures = 0
+    if (event.type === 'BOOKMARK') {
+      this.#resourceVersion = event.resourceVersion
+      return
+    }
+    const { metadata } = event.object
+    this.#resourceVersion = metadata.resourceVersion
+    if (event.type === 'DELETED') this.#remove(keyOf(metadata))
+    else this.#put(event.object)
+  }
+
+  #put(object: Of): void {
+    const key = keyOf(object.metadata)
+    const previous = this.#objects.get(key)
+    if (previous?.metadata.resourceVersion === object.metadata.resourceVersion) return
+    const current = this.#options.keep(object)
+    this.#objects.set(key, current)
+    this.#options.onChange(current, previous)
+  }
+
+  #remove(key: string): void {
+    const previous = this.#objects.get(key)
+    if (this.#objects.delete(key)) this.#options.onChange(undefined, previous)
+  }
+}

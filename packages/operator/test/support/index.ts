@@ -1,0 +1,2 @@
+export { memoryContext } from './context.ts'
+export { MemoryApi } from './memory-api.ts'

@@ -1,0 +1,238 @@
+import { type Clock, isoTime } from '@samsa/base'
+import type { KubeApi, Listing, Scope, Watch, WatchEvent } from '../../src/kube/api.ts'
+import type { Kind } from '../../src/kube/kinds.ts'
+import { httpStatus, KubeError } from '../../src/kube/kube-error.ts'
+import { type Fields, keyOf, type KubeObject, type ObjectName } from '../../src/kube/objects.ts'
+import { canonicalJson } from '../../src/runtime/digest.ts'
+
+interface Stored {
+  readonly kind: Kind
+  readonly object: KubeObject
+  /** What the last apply named. */
+  readonly applied: Fields | undefined
+}
+
+interface Change {
+  readonly kind: Kind
+  readonly version: number
+  readonly current: KubeObject | undefined
+  readonly previous: KubeObject | undefined
+}
+
+/**
+ * An API server in memory: versions and watches, generations, the status subresource, finalizers, owner references,
+ * and apply for one manager with lists as wholes. It knows no schemas and no defaults.
+ */
+export class MemoryApi implements KubeApi {
+  /** `apply Service kafka/name` for each request that changed something. */
+  readonly writes: string[] = []
+  readonly #clock: Clock
+  readonly #stored = new Map<string, Stored>()
+  readonly #watchers = new Map<(change: Change) => void, () => void>()
+  #history: Change[] = []
+  #forgottenVersion = 0
+  #version = 0
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  /** Without a request, for a test's eyes. */
+  all<Of extends KubeObject>(kind: Kind<Of>, scope: Scope = {}): Of[] {
+    return [...this.#stored.values()]
+      .filter((one) => one.kind.name === kind.name && isIn(one.object, scope))
+      .map(({ object }) => copyOf(object) as Of)
+      .sort((one, other) => (keyOf(one.metadata) < keyOf(other.metadata) ? -1 : 1))
+  }
+
+  /** Ends all watches. With `forgets`, going on from an older version is refused with 410. */
+  endWatches({ forgets = false }: { readonly forgets?: boolean } = {}): void {
+    if (forgets) [this.#history, this.#forgottenVersion] = [[], ++this.#version]
+    for (const end of [...this.#watchers.values()]) end()
+  }
+
+  async get<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName): Promise<Of | undefined> {
+    const object = this.#stored.get(placeOf(kind, name))?.object
+    return object === undefined ? undefined : (copyOf(object) as Of)
+  }
+
+  async list<Of extends KubeObject>(kind: Kind<Of>, scope: Scope): Promise<Listing<Of>> {
+    return { items: this.all(kind, scope), resourceVersion: String(this.#version) }
+  }
+
+  watch<Of extends KubeObject>(
+    kind: Kind<Of>,
+    scope: Scope,
+    resourceVersion: string,
+    onEvent: (event: WatchEvent<Of>) => void,
+  ): Watch {
+    if (Number(resourceVersion) < this.#forgottenVersion) {
+      const ended = Promise.reject(new KubeError(httpStatus.gone, 'too old resource version'))
+      return { ended, close: () => {} }
+    }
+    const tell = (change: Change): void => {
+      const event = change.kind.name === kind.name ? eventOf(change, scope) : undefined
+      if (event === undefined) return
+      queueMicrotask(() => {
+        if (this.#watchers.has(tell)) onEvent(event as WatchEvent<Of>)
+      })
+    }
+    let close = (): void => {}
+    const ended = new Promise<void>((resolve) => {
+      close = () => void (this.#watchers.delete(tell) && resolve())
+    })
+    this.#watchers.set(tell, close)
+    for (const change of this.#history) if (change.version > Number(resourceVersion)) tell(change)
+    return { ended, close }
+  }
+
+  async create<Of extends KubeObject>(kind: Kind<Of>, object: Of): Promise<Of> {
+    const place = placeOf(kind, object.metadata)
+    if (this.#stored.has(place)) throw new KubeError(httpStatus.conflict, `${place} already exists`)
+    return this.#write('create', kind, { ...object, status: undefined }, undefined)
+  }
+
+  async apply<Of extends KubeObject>(kind: Kind<Of>, object: Of): Promise<Of> {
+    const before = this.#stored.get(placeOf(kind, object.metadata))
+    const applied = copyOf(object)
+    const kept = before === undefined ? {} : without(before.object, before.applied, applied)
+    const next = { ...(merged(kept, applied) as Of), status: before?.object['status'] }
+    return this.#write('apply', kind, next, applied)
+  }
+
+  async patch<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName, patch: Fields): Promise<Of> {
+    const { object, applied } = this.#find(kind, name)
+    const next = { ...(merged(object, copyOf(patch)) as Of), status: object['status'] }
+    return this.#write('patch', kind, next, applied)
+  }
+
+  async setStatus<Of extends KubeObject>(kind: Kind<Of>, of: Of, status: object): Promise<Of> {
+    const { object, applied } = this.#find(kind, of.metadata)
+    if (object.metadata.uid !== of.metadata.uid)
+      throw new KubeError(httpStatus.notFound, 'replaced')
+    return this.#write('status', kind, { ...(object as Of), status }, applied)
+  }
+
+  async delete(
+    kind: Kind,
+    name: ObjectName & { readonly uid?: string | undefined },
+  ): Promise<void> {
+    const stored = this.#stored.get(placeOf(kind, name))
+    if (stored === undefined) return
+    const { metadata } = stored.object
+    if (name.uid !== undefined && name.uid !== metadata.uid) return
+    this.#delete(stored)
+  }
+
+  #delete({ kind, object, applied }: Stored): void {
+    const deletionTimestamp = object.metadata.deletionTimestamp ?? isoTime(this.#clock.wallMs())
+    const metadata = { ...object.metadata, deletionTimestamp }
+    this.#write('delete', kind, { ...object, metadata }, applied)
+  }
+
+  #find(kind: Kind, name: ObjectName): Stored {
+    const stored = this.#stored.get(placeOf(kind, name))
+    if (stored !== undefined) return stored
+    throw new KubeError(httpStatus.notFound, `${placeOf(kind, name)} not found`)
+  }
+
+  #write<Of extends KubeObject>(
+    verb: string,
+    kind: Kind<Of>,
+    next: Of,
+    applied: Fields | undefined,
+  ): Of {
+    const place = placeOf(kind, next.metadata)
+    const previous = this.#stored.get(place)?.object
+    const { resourceVersion = previous?.metadata.resourceVersion } = next.metadata
+    if (previous !== undefined && resourceVersion !== previous.metadata.resourceVersion) {
+      throw new KubeError(httpStatus.conflict, `${place} has been modified`)
+    }
+    const isSpecNew = canonicalJson(next['spec'] ?? {}) !== canonicalJson(previous?.['spec'] ?? {})
+    const metadata = {
+      ...next.metadata,
+      resourceVersion,
+      uid: previous?.metadata.uid ?? `uid-${this.#version + 1}`,
+      creationTimestamp: previous?.metadata.creationTimestamp ?? isoTime(this.#clock.wallMs()),
+      generation: previous === undefined ? 1 : previous.metadata.generation! + Number(isSpecNew),
+    }
+    if (canonicalJson({ ...next, metadata }) === canonicalJson(previous ?? {}))
+      return copyOf(previous as Of)
+    const version = ++this.#version
+    const object = copyOf({ ...next, metadata: { ...metadata, resourceVersion: String(version) } })
+    const isGone = metadata.deletionTimestamp !== undefined && !metadata.finalizers?.length
+    if (isGone) this.#stored.delete(place)
+    else this.#stored.set(place, { kind, object, applied })
+    this.writes.push(`${verb} ${place}`)
+    const change = { kind, version, previous, current: isGone ? undefined : object }
+    this.#history.push(change)
+    for (const tell of this.#watchers.keys()) tell(change)
+    if (isGone) this.#collect(metadata.uid)
+    return copyOf(object)
+  }
+
+  /** Deletes what had no other owner. */
+  #collect(uid: string): void {
+    const living = new Set([...this.#stored.values()].map(({ object }) => object.metadata.uid))
+    for (const [place, stored] of this.#stored) {
+      const owners = (stored.object.metadata.ownerReferences ?? []).map((owner) => owner.uid)
+      const isOrphan = owners.includes(uid) && !owners.some((owner) => living.has(owner))
+      if (isOrphan && this.#stored.has(place)) this.#delete(stored)
+    }
+  }
+}
+
+const placeOf = (kind: Kind, name: ObjectName): string => `${kind.name} ${keyOf(name)}`
+const copyOf = <Value>(value: Value): Value => JSON.parse(JSON.stringify(value)) as Value
+
+function isFields(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+/** RFC 7386. */
+function merged(target: unknown, patch: unknown): unknown {
+  if (!isFields(patch)) return patch
+  const result: Record<string, unknown> = isFields(target) ? { ...target } : {}
+  for (const [key, value] of Object.entries(patch)) {
+    if (value === null) delete result[key]
+    else result[key] = merged(result[key], value)
+  }
+  return result
+}
+
+/** `live` without the fields that `before` named and `now` does not. */
+function without(live: Fields, before: unknown, now: unknown): Fields {
+  if (!isFields(before)) return live
+  const entries = Object.entries(live).flatMap(([key, value]): [string, unknown][] => {
+    const next = isFields(now) ? now[key] : undefined
+    if (!(key in before)) return [[key, value]]
+    if (!isFields(value)) return next === undefined ? [] : [[key, value]]
+    const rest = without(value, before[key], next)
+    return next === undefined && Object.keys(rest).length === 0 ? [] : [[key, rest]]
+  })
+  return Object.fromEntries(entries)
+}
+
+function isIn({ metadata }: KubeObject, { namespace, labels = '' }: Scope): boolean {
+  if (namespace !== undefined && metadata.namespace !== namespace) return false
+  return labels.split(',').every((term) => {
+    const [, not, key = '', operator, value] = /^(!?)([^!=]*)(?:(!?=)=?(.*))?$/.exec(term)!
+    const found = metadata.labels?.[key]
+    if (operator === undefined) return key === '' || (found === undefined) === (not === '!')
+    return (found === value) === (operator === '=')
+  })
+}
+
+/** An object that leaves a selection is deleted to its watchers. */
+function eventOf(
+  { current, previous, version }: Change,
+  scope: Scope,
+): WatchEvent<KubeObject> | undefined {
+  const wasIn = previous !== undefined && isIn(previous, scope)
+  if (current !== undefined && isIn(current, scope)) {
+    return { type: wasIn ? 'MODIFIED' : 'ADDED', object: copyOf(current) }
+  }
+  if (!wasIn) return undefined
+  const metadata = { ...previous.metadata, resourceVersion: String(version) }
+  return { type: 'DELETED', object: copyOf({ ...previous, metadata }) }
+}
