@@ -17,11 +17,10 @@ export interface CertificateInput {
 export interface CertificatePlan {
   /**
    * All that are to exist, applied in this order. Those of authorities carry the `resourceVersion` that they were
-   * decided from. A user's own Secrets are not among them.
+   * decided from, and take `force-renew` and `force-replace` back in the write that fulfils them. A user's own Secrets
+   * are not among them.
    */
   readonly secrets: readonly Secret[]
-  /** Secrets whose `force-renew` or `force-replace` is done once `secrets` are applied: the annotation is removed. */
-  readonly doneRequests: readonly { readonly secret: string; readonly annotation: string }[]
   /** For `ClusterFacts`. */
   readonly annotations: ReadonlyMap<string, Labels>
   /** With which the operator dials the replication listener. */
