@@ -1,5 +1,5 @@
 import { pbkdf2Sync } from 'node:crypto'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { loneNodeProperties } from '@samsa/broker'
@@ -131,4 +131,19 @@ test('SAMSA_ADD_SCRAM names the first users, one a line', async () => {
   await run(['storage', 'format', '-c', file], { SAMSA_ADD_SCRAM: users.join('') })
   const { stdout } = await run(['dump', join(dirname(file), 'data', 'bootstrap.checkpoint')])
   expect(stdout).toMatch(/"alice".*"bob"/s)
+})
+
+test('a node whose users stand in a JAAS file is formatted without that file', async () => {
+  const file = fileWith('localhost:9093')
+  const sasl = [
+    'listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+    'inter.broker.listener.name=PLAINTEXT',
+    'sasl.enabled.mechanisms=PLAIN',
+    'sasl.mechanism.inter.broker.protocol=PLAIN',
+  ]
+  appendFileSync(file, `\n${sasl.join('\n')}`)
+  expect((await run(['config', 'check', file])).stderr).toContain(
+    'PLAIN is enabled and has no users',
+  )
+  expect((await run(['storage', 'format', '-c', file])).code).toBe(0)
 })

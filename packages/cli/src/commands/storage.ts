@@ -119,5 +119,5 @@ export const storageRandomUuidCommand: Command = command({
 
 async function configFrom(path: string): Promise<StaticConfig> {
   const { text: propertiesText } = await propertiesFileOf(path)
-  return checkedConfig({ propertiesText, environment: process.env }, path)
+  return checkedConfig({ propertiesText, environment: process.env, isForStorage: true }, path)
 }

@@ -16,6 +16,8 @@ export interface ConfigSources {
   readonly overrides?: readonly string[] | undefined
   /** What config providers and `KAFKA_SSL_*_CREDENTIALS` read. Without it, using them is an error. */
   readonly secrets?: SecretSources | undefined
+  /** Leaves SASL unchecked: its JAAS file is often named to the start alone, not to the command that formats. */
+  readonly isForStorage?: boolean | undefined
 }
 
 export interface GivenValue {

@@ -65,7 +65,7 @@ export function loadStaticConfig(
   sources: ConfigSources,
 ): Result<StaticConfig, readonly ConfigError[]> {
   const gathered = gatherValues(sources)
-  const loaded = check(gathered)
+  const loaded = check(gathered, sources)
   const { unresolved, values } = gathered
   if (unresolved.length === 0) return loaded
   if (!loaded.ok) return failure([...unresolved, ...loaded.failure])
@@ -90,7 +90,10 @@ function isSecured({
   return hasAuthorizer || names.some((name) => securityProtocols.get(name) !== 'PLAINTEXT')
 }
 
-function check(gathered: GivenValues): Result<StaticConfig, readonly ConfigError[]> {
+function check(
+  gathered: GivenValues,
+  { isForStorage }: ConfigSources,
+): Result<StaticConfig, readonly ConfigError[]> {
   const read = readValues(gathered.values)
   const early = [
     ...gathered.errors,
@@ -110,7 +113,7 @@ function check(gathered: GivenValues): Result<StaticConfig, readonly ConfigError
   const errors = [
     ...crossed,
     ...checkNode(config),
-    ...checkSasl(config),
+    ...(isForStorage === true ? [] : checkSasl(config)),
     ...checkAuthorizer(config),
   ]
   return errors.length > 0 ? failure(errors) : success(config)
