@@ -1,0 +1,119 @@
+import type { Clock, Logger, Random, Timer } from '@samsa/base'
+import { backoffMs } from './backoff.ts'
+
+export interface BatchQueueOptions {
+  readonly clock: Clock
+  readonly random: Random
+  readonly logger: Logger
+  /** Batches that are worked on at a time. */
+  readonly concurrency: number
+  readonly batchKeysMax: number
+  /** How long a batch that is not full waits for more keys while another one runs. */
+  readonly lingerMs: number
+  /** Resolves with the keys to try again with back-off. A rejection is logged, and counts for all. */
+  readonly reconcile: (keys: readonly string[]) => Promise<Iterable<string>>
+}
+
+/**
+ * Works on keys in batches. A key is never in two at a time, and however often it is added meanwhile, one more pass
+ * follows. An idle queue begins at once. Keys that fail together are tried again together.
+ */
+export class BatchQueue {
+  readonly #options: BatchQueueOptions
+  /** In the order of their coming. */
+  readonly #waiting = new Set<string>()
+  readonly #busy = new Set<string>()
+  readonly #batches = new Set<Promise<void>>()
+  readonly #failures = new Map<string, number>()
+  /** The keys that each timer will add. */
+  readonly #retries = new Map<Timer, Set<string>>()
+  #linger: Timer | undefined
+  #isLookDue = false
+  #isStopped = false
+
+  constructor(options: BatchQueueOptions) {
+    this.#options = options
+  }
+
+  add(key: string): void {
+    if (this.#isStopped) return
+    for (const keys of this.#retries.values()) keys.delete(key)
+    this.#waiting.add(key)
+    if (this.#isLookDue) return
+    this.#isLookDue = true
+    // After this turn's other events, which belong in the same batch.
+    this.#options.clock.endOfTurn(() => {
+      this.#isLookDue = false
+      this.#startWaiting()
+    })
+  }
+
+  /** Resolves when the batches that are running have ended. */
+  async stop(): Promise<void> {
+    this.#isStopped = true
+    this.#waiting.clear()
+    this.#linger?.cancel()
+    for (const timer of this.#retries.keys()) timer.cancel()
+    await Promise.all(this.#batches)
+  }
+
+  #startWaiting(hasLingered = false): void {
+    const { clock, concurrency, batchKeysMax, lingerMs } = this.#options
+    while (this.#batches.size < concurrency) {
+      const free = this.#waiting.values().filter((key) => !this.#busy.has(key))
+      const keys = free.take(batchKeysMax).toArray()
+      if (keys.length === 0) return
+      if (keys.length < batchKeysMax && this.#batches.size > 0 && !hasLingered) {
+        this.#linger ??= clock.setTimer(lingerMs, () => {
+          this.#linger = undefined
+          this.#startWaiting(true)
+        })
+        return
+      }
+      this.#start(keys)
+    }
+  }
+
+  #start(keys: readonly string[]): void {
+    this.#linger?.cancel()
+    this.#linger = undefined
+    for (const key of keys) {
+      this.#waiting.delete(key)
+      this.#busy.add(key)
+    }
+    const batch = this.#failedOf(keys).then((failed) => {
+      this.#batches.delete(batch)
+      for (const key of keys) {
+        this.#busy.delete(key)
+        if (failed.has(key)) this.#failures.set(key, (this.#failures.get(key) ?? 0) + 1)
+        else this.#failures.delete(key)
+      }
+      if (this.#isStopped) return
+      this.#retryLater(keys.filter((key) => failed.has(key) && !this.#waiting.has(key)))
+      this.#startWaiting()
+    })
+    this.#batches.add(batch)
+  }
+
+  async #failedOf(keys: readonly string[]): Promise<ReadonlySet<string>> {
+    try {
+      return new Set(await this.#options.reconcile(keys))
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : String(error)
+      this.#options.logger.log('warn', 'reconciliation failed', { resources: keys.length, reason })
+      return new Set(keys)
+    }
+  }
+
+  #retryLater(failed: readonly string[]): void {
+    const { clock, random } = this.#options
+    for (const [failures, alike] of Map.groupBy(failed, (key) => this.#failures.get(key)!)) {
+      const keys = new Set(alike)
+      const timer = clock.setTimer(backoffMs(failures, random), () => {
+        this.#retries.delete(timer)
+        for (const key of keys) this.add(key)
+      })
+      this.#retries.set(timer, keys)
+    }
+  }
+}
