@@ -1,3 +1,4 @@
+import { labelText, numberText } from '@samsa/base'
 import type { Scrape } from './scrape.ts'
 
 /** One name of metric. */
@@ -75,24 +76,4 @@ function* render<Row>(options: SectionOptions<Row>, scrape: Scrape): Generator<s
     }
   }
   if (text !== '') yield text
-}
-
-/** `{topic="orders",partition="0"}`, or nothing. */
-export function labelText(names: readonly string[], values: readonly string[]): string {
-  let text = ''
-  for (const [index, value] of values.entries()) {
-    if (value === '') continue
-    text += `${text === '' ? '{' : ','}${names[index]}="${escapeLabel(value)}"`
-  }
-  return text === '' ? '' : `${text}}`
-}
-
-function escapeLabel(value: string): string {
-  if (!/[\\"\n]/.test(value)) return value
-  return value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
-}
-
-function numberText(value: number): string {
-  if (value === Infinity) return '+Inf'
-  return value === -Infinity ? '-Inf' : String(value)
 }

@@ -1,0 +1,20 @@
+/** `{topic="orders",partition="0"}`, or nothing. */
+export function labelText(names: readonly string[], values: readonly string[]): string {
+  let text = ''
+  for (const [index, value] of values.entries()) {
+    if (value === '') continue
+    text += `${text === '' ? '{' : ','}${names[index]}="${escapeLabel(value)}"`
+  }
+  return text === '' ? '' : `${text}}`
+}
+
+function escapeLabel(value: string): string {
+  if (!/[\\"\n]/.test(value)) return value
+  return value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
+}
+
+/** The value of a sample. */
+export function numberText(value: number): string {
+  if (value === Infinity) return '+Inf'
+  return value === -Infinity ? '-Inf' : String(value)
+}
