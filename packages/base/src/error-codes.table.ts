@@ -302,6 +302,10 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     meaning: 'A resource asks for something that the operator cannot make.',
     remedy: 'Change the field that the message names; what runs goes on meanwhile.',
   },
+  OPERATOR_SETTINGS: {
+    meaning: "The operator's environment, its options or its kubeconfig cannot be used.",
+    remedy: 'Change the variable, option or file that the message names.',
+  },
 
   PROTOCOL_MALFORMED: {
     meaning: 'Bytes are not the message they claim to be.',

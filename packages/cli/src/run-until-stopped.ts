@@ -16,6 +16,8 @@ export interface Running {
 
 export interface RunUntilStoppedOptions<Nodes extends Running> {
   readonly logger: Logger
+  /** What runs, as the log calls it; `node` where absent. */
+  readonly subject?: string
   /** Rejects when the signal is aborted: a node may wait long for the others of its cluster. */
   readonly start: (signal: AbortSignal) => Promise<Nodes>
   onReady(nodes: Nodes): Promise<void>
@@ -32,7 +34,7 @@ export interface RunUntilStoppedOptions<Nodes extends Running> {
 export async function runUntilStopped<Nodes extends Running>(
   options: RunUntilStoppedOptions<Nodes>,
 ): Promise<number> {
-  const { logger } = options
+  const { logger, subject = 'node' } = options
   // Whoever read what it says may go (`| head`): it serves on.
   process.stdout.on('error', () => {})
   const signal = nextSignal()
@@ -49,7 +51,7 @@ export async function runUntilStopped<Nodes extends Running>(
   }
   const ended = await Promise.race([signal, nodes.failed])
   if (ended instanceof Error) {
-    logger.log('fatal', 'the node has failed and stops', { error: ended.message })
+    logger.log('fatal', `the ${subject} has failed and stops`, { error: ended.message })
   } else {
     logger.log('info', 'stopping', { signal: ended })
   }
