@@ -19,6 +19,8 @@ export interface InformerOptions<Of extends KubeObject, Kept extends KubeObject>
   readonly keep: (object: Of) => Kept
   /** `previous` is absent for a new object, `current` for a deleted one. The cache has the change already. */
   readonly onChange: (current: Kept | undefined, previous: Kept | undefined) => void
+  /** After `onChange`, with the object's last state. Not for one that a new list merely lacks. */
+  readonly onDeletedEvent?: (object: Of) => void
 }
 
 /** A watch that ends sooner counts as failed, so that a proxy which cuts each one is not dialled in a loop. */
@@ -115,6 +117,7 @@ export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
     this.#resourceVersion = metadata.resourceVersion
     if (event.type === 'DELETED') this.#remove(keyOf(metadata))
     else this.#put(event.object)
+    if (event.type === 'DELETED') this.#options.onDeletedEvent?.(event.object)
   }
 
   #put(object: Of): void {
