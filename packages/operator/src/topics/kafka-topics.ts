@@ -1,0 +1,157 @@
+import { failure, type Logger, success } from '@samsa/base'
+import { ClientError, type Outcome, type Outcomes, RefusedError } from '@samsa/client'
+import type { KafkaTopic } from '../resources/topic.ts'
+import type { AdminOf } from '../runtime/context.ts'
+import { claimedName } from './claims.ts'
+import { isRefusal, UNKNOWN_TOPIC, verdictOn } from './kafka-failures.ts'
+import { type AlterableConfigs, changesOf, type LiveTopic, newTopicOf } from './plan-topic.ts'
+import type { Verdict } from './topic-status.ts'
+
+export type TopicAdmin = AdminOf<
+  | 'describeTopics'
+  | 'describeConfigs'
+  | 'createTopics'
+  | 'createPartitions'
+  | 'alterConfigs'
+  | 'deleteTopics'
+>
+
+/** By the names of topics. */
+export type Verdicts = ReadonlyMap<string, Verdict>
+
+const DONE: Verdict = { problems: [], isOpen: false }
+
+/** Carries a batch out in Kafka, with one request for all topics that need the same. */
+export class KafkaTopics {
+  readonly #admin: TopicAdmin
+  readonly #alterable: AlterableConfigs
+  readonly #logger: Logger
+
+  constructor(admin: TopicAdmin, alterable: AlterableConfigs, logger: Logger) {
+    this.#admin = admin
+    this.#alterable = alterable
+    this.#logger = logger
+  }
+
+  async delete(names: readonly string[]): Promise<Verdicts> {
+    const outcomes = await this.#ask(names, () => this.#admin.deleteTopics(names))
+    const verdicts = new Map<string, Verdict>()
+    for (const [name, outcome] of outcomes) {
+      if (outcome.ok) this.#logger.log('info', 'deleted a topic', { topic: name })
+      const isGone = outcome.ok || isRefusal(outcome.failure, UNKNOWN_TOPIC)
+      verdicts.set(name, isGone ? DONE : verdictOn(outcome.failure))
+    }
+    return verdicts
+  }
+
+  /**
+   * Makes the topics as their owners say. A new resource begins with the creation, which the controller answers: a
+   * broker may still describe a topic that has just been deleted.
+   */
+  async converge(owners: readonly KafkaTopic[]): Promise<Verdicts> {
+    const verdicts = new Map<string, Verdict>()
+    const created = await this.#create(owners.filter((one) => one.status?.topicId === undefined))
+    const toDescribe = owners.map(claimedName).filter((name) => {
+      const outcome = created.get(name)
+      return outcome === undefined || (!outcome.ok && outcome.failure instanceof RefusedError)
+    })
+    const described = await this.#describe(toDescribe)
+    const [lost, present]: [KafkaTopic[], [KafkaTopic, LiveTopic][]] = [[], []]
+    for (const owner of owners) {
+      const name = claimedName(owner)
+      const outcome = described.get(name)
+      if (outcome === undefined) continue
+      if (outcome.ok) present.push([owner, outcome.value])
+      else if (created.has(name)) continue
+      else if (isRefusal(outcome.failure, UNKNOWN_TOPIC)) lost.push(owner)
+      else verdicts.set(name, verdictOn(outcome.failure))
+    }
+    for (const [name, outcome] of [...created, ...(await this.#create(lost))]) {
+      verdicts.set(
+        name,
+        outcome.ok ? { ...DONE, topicId: outcome.value.topicId } : verdictOn(outcome.failure),
+      )
+    }
+    return new Map([...verdicts, ...(await this.#alter(present))])
+  }
+
+  #create(owners: readonly KafkaTopic[]): Promise<Outcomes<{ readonly topicId: string }>> {
+    const topics = owners.map((owner) => newTopicOf(owner, this.#alterable))
+    return this.#ask(namesOf(topics), () => this.#admin.createTopics(topics))
+  }
+
+  async #describe(names: readonly string[]): Promise<Outcomes<LiveTopic>> {
+    const topics = await this.#ask(names, () => this.#admin.describeTopics(names))
+    const known = names.filter((name) => topics.get(name)?.ok)
+    const queries = known.map((name) => ({ type: 'topic', name }) as const)
+    const entries = await this.#askInOrder(known, () => this.#admin.describeConfigs(queries))
+    const liveOf = (name: string): Outcome<LiveTopic> => {
+      const topic = topics.get(name)!
+      if (!topic.ok) return topic
+      const all = entries.get(name)!
+      if (!all.ok) return all
+      const own = all.value.filter(({ source }) => source === 'DYNAMIC_TOPIC_CONFIG')
+      return success({
+        topicId: topic.value.topicId,
+        replicaCounts: topic.value.partitions.map(({ replicas }) => replicas.length),
+        configs: new Map(own.map((entry) => [entry.name, entry.value ?? ''])),
+      })
+    }
+    return new Map(names.map((name) => [name, liveOf(name)]))
+  }
+
+  async #alter(present: readonly (readonly [KafkaTopic, LiveTopic])[]): Promise<Verdicts> {
+    const plans = present.map(([owner, live]) => ({
+      name: claimedName(owner),
+      topicId: live.topicId,
+      ...changesOf(owner, live, this.#alterable),
+    }))
+    const configs = plans.flatMap((plan) => plan.configs ?? [])
+    const partitions = plans.flatMap((plan) => plan.partitions ?? [])
+    const answers = await Promise.all([
+      this.#askInOrder(namesOf(configs), () => this.#admin.alterConfigs(configs)),
+      this.#ask(namesOf(partitions), () => this.#admin.createPartitions(partitions)),
+    ])
+    return new Map(
+      plans.map(({ name, topicId, problems }) => {
+        const outcomes = answers.flatMap((answer) => answer.get(name) ?? [])
+        const failed = outcomes.flatMap((one) => (one.ok ? [] : verdictOn(one.failure)))
+        const all = [...problems, ...failed.flatMap((verdict) => verdict.problems)]
+        return [name, { topicId, problems: all, isOpen: failed.some(({ isOpen }) => isOpen) }]
+      }),
+    )
+  }
+
+  #askInOrder<Value>(
+    names: readonly string[],
+    request: () => Promise<readonly Outcome<Value>[]>,
+  ): Promise<Outcomes<Value>> {
+    return this.#ask(
+      names,
+      async () => new Map((await request()).map((one, at) => [names[at]!, one])),
+    )
+  }
+
+  /** No request for no topics. One that fails as a whole fails for each. */
+  async #ask<Value>(
+    names: readonly string[],
+    request: () => Promise<Outcomes<Value>>,
+  ): Promise<Outcomes<Value>> {
+    if (names.length === 0) return new Map()
+    const outcomes = await request().catch((error: unknown): Outcomes<Value> => {
+      if (!(error instanceof ClientError)) throw error
+      return new Map(names.map((name) => [name, failure(error)]))
+    })
+    const errors = [...outcomes.values()].flatMap((one) => (one.ok ? [] : one.failure))
+    const cause = errors.find(
+      (one) => !(one instanceof RefusedError) && one.code !== 'CLIENT_CLOSED',
+    )
+    if (cause !== undefined)
+      this.#logger.log('warn', 'cannot reach Kafka', { reason: cause.message })
+    return outcomes
+  }
+}
+
+function namesOf(topics: readonly { readonly name: string }[]): string[] {
+  return topics.map(({ name }) => name)
+}

@@ -1,0 +1,114 @@
+/** From a resource and its topic as Kafka has it to what is to be done. No I/O. */
+import type { ConfigChange, MorePartitions, NewTopic } from '@samsa/client'
+import type { Warning } from '../runtime/conditions.ts'
+import type { KafkaTopic } from '../resources/topic.ts'
+import { claimedName, MANAGED, wantedName } from './claims.ts'
+import { configText, isSameValue } from './config-values.ts'
+
+/** The keys of `spec.config` that the operator may set and remove. */
+export type AlterableConfigs = 'all' | readonly string[]
+
+/** Why a resource is not ready. */
+export interface Problem {
+  readonly reason: 'NotSupported' | 'InvalidConfig' | 'KafkaError'
+  readonly message: string
+}
+
+export interface LiveTopic {
+  readonly topicId: string
+  /** For each partition. */
+  readonly replicaCounts: readonly number[]
+  /** Those that are set on the topic itself. */
+  readonly configs: ReadonlyMap<string, string>
+}
+
+export interface TopicChanges {
+  readonly partitions: MorePartitions | undefined
+  readonly configs: ConfigChange | undefined
+  /** What is asked for and cannot be done. It holds up nothing else. */
+  readonly problems: readonly Problem[]
+}
+
+const isAlterable = (alterable: AlterableConfigs, key: string): boolean =>
+  alterable === 'all' || alterable.includes(key)
+
+function alterableEntries({ spec }: KafkaTopic, alterable: AlterableConfigs): [string, unknown][] {
+  return Object.entries(spec?.config ?? {}).filter(([key]) => isAlterable(alterable, key))
+}
+
+/** What is so wrong with a spec that nothing of it is applied. */
+export function specProblem(
+  resource: KafkaTopic,
+  alterable: AlterableConfigs,
+): Problem | undefined {
+  const [had, wanted] = [claimedName(resource), wantedName(resource)]
+  if (had !== wanted) {
+    const message = `Changing spec.topicName is not supported: Kafka cannot rename ${had} to ${wanted}. Set it back, and make another KafkaTopic for ${wanted}; or let go of ${had} with the annotation ${MANAGED}: "false".`
+    return { reason: 'NotSupported', message }
+  }
+  const [key] =
+    alterableEntries(resource, alterable).find(([, value]) => configText(value) === undefined) ?? []
+  if (key === undefined) return undefined
+  const message = `spec.config has no value for ${key} that Kafka can take. Write a text, a number, true or false, or a list of those.`
+  return { reason: 'InvalidConfig', message }
+}
+
+export function warningsOf({ spec }: KafkaTopic, alterable: AlterableConfigs): Warning[] {
+  const keys = Object.keys(spec?.config ?? {}).filter((key) => !isAlterable(alterable, key))
+  if (keys.length === 0) return []
+  const message = `These keys of spec.config are not applied: ${keys.sort().join(', ')}. Remove them, or add them to the operator's STRIMZI_ALTERABLE_TOPIC_CONFIG.`
+  return [{ reason: 'InvalidConfig', message }]
+}
+
+/** Of a resource without a `specProblem`. What it leaves open is the broker's default. */
+export function newTopicOf(
+  resource: KafkaTopic,
+  alterable: AlterableConfigs,
+): Required<Omit<NewTopic, 'assignment'>> {
+  const { partitions = -1, replicas = -1 } = resource.spec ?? {}
+  const configs = alterableEntries(resource, alterable).map(
+    ([key, value]) => [key, configText(value)!] as const,
+  )
+  const name = claimedName(resource)
+  return { name, partitions, replicationFactor: replicas, configs: Object.fromEntries(configs) }
+}
+
+/** Of a resource without a `specProblem`. Counts that it leaves open stay as they are. */
+export function changesOf(
+  resource: KafkaTopic,
+  live: LiveTopic,
+  alterable: AlterableConfigs,
+): TopicChanges {
+  const { name, partitions, configs } = newTopicOf(resource, alterable)
+  const set = Object.entries(configs).filter(([key, value]) => {
+    const present = live.configs.get(key)
+    return present === undefined || !isSameValue(key, value, present)
+  })
+  const remove = [...live.configs.keys()].filter(
+    (key) => !Object.hasOwn(configs, key) && isAlterable(alterable, key),
+  )
+  const change = { type: 'topic', name, set: Object.fromEntries(set), remove } as const
+  return {
+    partitions: partitions > live.replicaCounts.length ? { name, partitions } : undefined,
+    configs: set.length + remove.length > 0 ? change : undefined,
+    problems: unsupportedOf(resource, live).map((message) => ({ reason: 'NotSupported', message })),
+  }
+}
+
+function unsupportedOf({ spec = {} }: KafkaTopic, { replicaCounts }: LiveTopic): string[] {
+  const messages: string[] = []
+  const count = replicaCounts.length
+  if (spec.partitions !== undefined && spec.partitions < count) {
+    messages.push(
+      `Decreasing partitions is not supported: spec.partitions is ${spec.partitions}, and the topic has ${count}. Set it to ${count} or more.`,
+    )
+  }
+  // A partition that is being moved has more replicas for a while, never fewer.
+  const factor = replicaCounts.reduce((least, one) => Math.min(least, one), Infinity)
+  if (spec.replicas !== undefined && spec.replicas !== factor) {
+    messages.push(
+      `Changing the replication factor is not supported: spec.replicas is ${spec.replicas}, and the topic has ${factor}. Set it to ${factor}, or reassign the partitions.`,
+    )
+  }
+  return messages
+}

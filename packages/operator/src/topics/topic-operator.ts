@@ -1,0 +1,107 @@
+import type { Timer } from '@samsa/base'
+import { topicKind } from '../resources/kinds.ts'
+import type { KafkaTopic } from '../resources/topic.ts'
+import { BatchQueue } from '../runtime/batch-queue.ts'
+import type { Controller, OperatorContext } from '../runtime/context.ts'
+import { Informer } from '../runtime/informer.ts'
+import { countResources, measured } from '../runtime/metrics.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { claimedName, takesTopic } from './claims.ts'
+import { KafkaTopics, type TopicAdmin } from './kafka-topics.ts'
+import type { AlterableConfigs } from './plan-topic.ts'
+import { reconcileTopics, type TopicWork } from './reconcile-topics.ts'
+import { TopicResources } from './topic-resources.ts'
+
+export type { TopicAdmin }
+
+export interface TopicOperatorOptions {
+  readonly namespace: string
+  /** A label selector; all KafkaTopics of the namespace where absent. */
+  readonly labels: string | undefined
+  /** The caller closes it, which also ends requests that `stop` would wait for. */
+  readonly admin: TopicAdmin
+  /** How often every topic is compared with its resource, which undoes what others have changed in Kafka. */
+  readonly resyncMs: number
+  /** Without them a topic stays where its resource is deleted while the operator is not watching. */
+  readonly usesFinalizers: boolean
+  readonly alterableConfigs: AlterableConfigs
+}
+
+/** Strimzi's. */
+const BATCHING = { concurrency: 4, batchKeysMax: 100, lingerMs: 100 } as const
+
+/** Makes Kafka's topics as KafkaTopics say, and never the other way round. Its queue holds names of topics. */
+export function startTopicOperator(
+  context: OperatorContext,
+  options: TopicOperatorOptions,
+): Controller {
+  const { namespace, labels = '', usesFinalizers, alterableConfigs } = options
+  const queue = new BatchQueue({
+    ...context,
+    ...BATCHING,
+    reconcile: (topics) => measuredBatch(work, topics),
+  })
+  const resources = new TopicResources(labels, usesFinalizers, (topic) => queue.add(topic))
+  const kafka = new KafkaTopics(options.admin, alterableConfigs, context.logger)
+  const work: TopicWork = {
+    context,
+    namespace,
+    usesFinalizers,
+    alterableConfigs,
+    kafka,
+    resources,
+    abandoned: new Set(),
+  }
+  countResources(context, topicKind.name, () => resources.count)
+
+  const informer = new Informer<KafkaTopic>(context, {
+    kind: topicKind,
+    // Not by labels: to such a watch a resource that leaves the selection looks like one that is deleted.
+    scope: { namespace },
+    keep: (resource) => resource,
+    onChange: (current, previous) => {
+      if (current === undefined) resources.remove(previous!.metadata.name)
+      else resources.put(current)
+    },
+    onDeletedEvent: (resource) => {
+      if (usesFinalizers || !resources.isSelected(resource)) return
+      const topic = claimedName(resource)
+      if (!takesTopic(resource, resources.claiming(topic))) return
+      work.abandoned.add(topic)
+      queue.add(topic)
+    },
+  })
+
+  const resyncLater = (): Timer =>
+    context.clock.setTimer(options.resyncMs, () => {
+      for (const topic of resources.topics()) queue.add(topic)
+      resync = resyncLater()
+    })
+  let resync = resyncLater()
+
+  return {
+    synced: informer.synced,
+    stop: () => {
+      informer.stop()
+      resync.cancel()
+      return queue.stop()
+    },
+  }
+}
+
+/** Each topic counts as one reconciliation, which takes as long as its batch. */
+async function measuredBatch(
+  work: TopicWork,
+  topics: readonly string[],
+): Promise<Iterable<string>> {
+  const batch = reconcileTopics(work, topics)
+  await Promise.allSettled(
+    topics.map((topic) =>
+      measured(work.context, topicKind.name, work.namespace, async () => {
+        if ((await batch).failed.has(topic))
+          throw new RefusedResourceError(`${topic} is not ready.`)
+      }),
+    ),
+  )
+  return (await batch).open
+}

@@ -1,0 +1,60 @@
+import { hasStatus, httpStatus } from '../kube/kube-error.ts'
+import { keyOf } from '../kube/objects.ts'
+import { topicKind } from '../resources/kinds.ts'
+import type { KafkaTopic } from '../resources/topic.ts'
+import type { OperatorContext } from '../runtime/context.ts'
+import { writeStatus } from '../runtime/write-status.ts'
+import { type Claim, FINALIZER, hasFinalizer } from './claims.ts'
+import type { TopicStatus } from './topic-status.ts'
+
+const PARALLEL_WRITES_MAX = 8
+
+/** What one batch writes to Kubernetes. A write that fails holds up its own topic alone. */
+export class TopicWrites {
+  readonly failedTopics: Set<string> = new Set()
+  readonly #context: OperatorContext
+  readonly #onWritten: (resource: KafkaTopic) => void
+
+  constructor(context: OperatorContext, onWritten: (resource: KafkaTopic) => void) {
+    this.#context = context
+    this.#onWritten = onWritten
+  }
+
+  /** Passes over the topics that have failed. */
+  async forEach(claims: readonly Claim[], write: (claim: Claim) => Promise<void>): Promise<void> {
+    const left = claims.values()
+    const work = async (): Promise<void> => {
+      for (const claim of left) {
+        if (this.failedTopics.has(claim.topic)) continue
+        await write(claim).catch((error: unknown) => this.#fail(claim, error))
+      }
+    }
+    await Promise.all(Array.from({ length: PARALLEL_WRITES_MAX }, work))
+  }
+
+  /** A merge patch replaces the whole list: the version keeps it from undoing what somebody else has just done. */
+  async setFinalizer(resource: KafkaTopic, isWanted: boolean): Promise<void> {
+    if (hasFinalizer(resource) === isWanted) return
+    const { finalizers: present = [], resourceVersion } = resource.metadata
+    const finalizers = isWanted
+      ? [...present, FINALIZER]
+      : present.filter((one) => one !== FINALIZER)
+    const patch = { metadata: { resourceVersion, finalizers } }
+    this.#onWritten(await this.#context.api.patch(topicKind, resource.metadata, patch))
+  }
+
+  async setStatus(resource: KafkaTopic, status: TopicStatus | undefined): Promise<void> {
+    if (status === undefined) return
+    const written = await writeStatus(this.#context, topicKind, resource, status)
+    if (written !== resource) this.#onWritten(written)
+  }
+
+  #fail({ topic, resource }: Claim, error: unknown): void {
+    this.failedTopics.add(topic)
+    // The watch is about to bring the news.
+    if (hasStatus(error, httpStatus.conflict) || hasStatus(error, httpStatus.notFound)) return
+    const reason = error instanceof Error ? error.message : String(error)
+    const fields = { resource: keyOf(resource.metadata), reason }
+    this.#context.logger.log('warn', 'reconciliation failed', fields)
+  }
+}

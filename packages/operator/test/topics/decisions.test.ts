@@ -1,0 +1,107 @@
+import { expect, test } from 'vitest'
+import type { KafkaTopic } from '../../src/resources/topic.ts'
+import { claimsOn, FINALIZER } from '../../src/topics/claims.ts'
+import { configText, isSameValue } from '../../src/topics/config-values.ts'
+import { changesOf, specProblem } from '../../src/topics/plan-topic.ts'
+import { selects } from '../../src/topics/selection.ts'
+
+function resource(name: string, metadata: object = {}, rest: Partial<KafkaTopic> = {}): KafkaTopic {
+  const all = {
+    name,
+    creationTimestamp: '2025-01-02T00:00:00Z',
+    finalizers: [FINALIZER],
+    ...metadata,
+  }
+  return { apiVersion: 'kafka.strimzi.io/v1', kind: 'KafkaTopic', metadata: all, ...rest }
+}
+
+const older = { creationTimestamp: '2025-01-01T00:00:00Z' }
+const deleted = { deletionTimestamp: '2025-01-03T00:00:00Z' }
+const paused = { annotations: { 'strimzi.io/pause-reconciliation': 'true' } }
+const unmanaged = { annotations: { 'strimzi.io/managed': 'False' } }
+const lost = {
+  status: { conditions: [{ type: 'Ready', status: 'False', reason: 'ResourceConflict' }] },
+} as const
+
+test.each<[string, KafkaTopic[], string[]]>([
+  ['the oldest owns the topic', [resource('a'), resource('b', older)], ['rival', 'owner']],
+  [
+    'within one second, whoever has the topic keeps it',
+    [resource('a'), resource('b', {}, { status: { topicName: 't' } })],
+    ['rival', 'owner'],
+  ],
+  [
+    'a paused owner keeps the topic from others',
+    [resource('a'), resource('b', { ...older, ...paused })],
+    ['rival', 'paused'],
+  ],
+  [
+    'an unmanaged resource claims nothing',
+    [resource('a'), resource('b', { ...older, ...unmanaged })],
+    ['owner', 'unmanaged'],
+  ],
+  [
+    'a deleted owner hands the topic over',
+    [resource('a'), resource('b', { ...older, ...deleted })],
+    ['owner', 'leaver'],
+  ],
+  [
+    'of two that are deleted the older deletes the topic',
+    [resource('a', deleted), resource('b', { ...older, ...deleted })],
+    ['leaver', 'deleter'],
+  ],
+  ['the loser of a conflict never deletes', [resource('a', deleted, lost)], ['leaver']],
+  [
+    'one that has lost the finalizer deletes nothing',
+    [resource('a', { ...deleted, finalizers: ['other'] })],
+    ['leaver'],
+  ],
+])('%s', (_, resources, roles) => {
+  expect(claimsOn('t', resources, true).map(({ role }) => role.is)).toEqual(roles)
+})
+
+test.each([
+  ['604800000', '604800000'],
+  ['9223372036854775807', '9223372036854775807'],
+  ['-9223372036854775808', '-9223372036854775808'],
+  ['1e15', '1000000000000000'],
+  ['0.5', '0.5'],
+  ['false', 'false'],
+  ['["compact","delete"]', 'compact,delete'],
+  ['[]', ''],
+  ['null', undefined],
+  ['[{}]', undefined],
+])('the config value %s goes to Kafka as %s', (json, text) => {
+  expect(configText(JSON.parse(json))).toBe(text)
+})
+
+test('longs that differ in their last digit are different values', () => {
+  expect(isSameValue('retention.ms', '9223372036854775807', '9223372036854775806')).toBe(false)
+})
+
+test('a config that is a map is refused by its name', () => {
+  const spec = { config: { retention: { ms: 5 } } }
+  expect(specProblem(resource('a', {}, { spec }), 'all')?.message).toContain('for retention ')
+})
+
+test('a partition that is being moved is no change of the replication factor', () => {
+  const live = { topicId: 'id', replicaCounts: [4, 3], configs: new Map() }
+  expect(changesOf(resource('a', {}, { spec: { replicas: 3 } }), live, 'all')).toEqual({
+    problems: [],
+  })
+})
+
+test.each([
+  ['', true],
+  ['strimzi.io/cluster=c', true],
+  ['strimzi.io/cluster==c, team', true],
+  ['strimzi.io/cluster=other', false],
+  ['strimzi.io/cluster=', false],
+  ['team!=a', false],
+  ['tier!=a,!constructor', true],
+  ['team in (b, a),tier notin (x,y)', true],
+  ['team notin (a)', false],
+  ['team in a', false],
+])('the selector "%s" is answered with %s', (selector, isSelected) => {
+  expect(selects(selector, { 'strimzi.io/cluster': 'c', team: 'a' })).toBe(isSelected)
+})

@@ -1,0 +1,383 @@
+import { failure } from '@samsa/base'
+import { createNodeDoors } from '@samsa/base/node'
+import { Admin, ClientError, RefusedError, valueOf } from '@samsa/client'
+import { TopicBench } from '@samsa/operator/test-support'
+import { ErrorCode } from '@samsa/protocol'
+import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { type InProcessNode, startInProcessNode } from './support/in-process-node.ts'
+
+const FINALIZER = 'strimzi.io/topic-operator'
+const unmanaged = { metadata: { annotations: { 'strimzi.io/managed': 'false' } } }
+const paused = { metadata: { annotations: { 'strimzi.io/pause-reconciliation': 'true' } } }
+const deselected = { metadata: { labels: { 'strimzi.io/cluster': 'other' } } }
+const { net, clock, random } = createNodeDoors()
+let node: InProcessNode
+let admin: Admin
+let bench: TopicBench
+
+const adminOf = ({ address }: InProcessNode): Admin =>
+  new Admin({ net, clock, random, bootstrap: [address], clientId: 'topic-operator' })
+
+beforeAll(async () => {
+  node = await startInProcessNode(['num.partitions=2'])
+  admin = adminOf(node)
+})
+
+beforeEach(() => void (bench = new TopicBench(admin)))
+
+afterEach(clear)
+
+afterAll(async () => {
+  admin.close()
+  await node.dispose()
+})
+
+async function clear(): Promise<void> {
+  await bench.kill()
+  await admin.deleteTopics(await names())
+}
+
+async function names(): Promise<string[]> {
+  return (await admin.listTopics()).map(({ name }) => name)
+}
+
+async function topic(name: string) {
+  const { topicId, partitions } = valueOf((await admin.describeTopics([name])).get(name)!)
+  const [entries] = await admin.describeConfigs([{ type: 'topic', name }])
+  const own = valueOf(entries!).filter(({ source }) => source === 'DYNAMIC_TOPIC_CONFIG')
+  const configs = Object.fromEntries(own.map((entry) => [entry.name, entry.value]))
+  return { topicId, partitions: partitions.length, configs }
+}
+
+/** The conditions of a resource, in one line. */
+function said(name: string): string {
+  const lines = bench
+    .get(name)
+    ?.status?.conditions?.map(({ type, status, reason, message }) =>
+      [`${type}=${status}`, reason, message].filter(Boolean).join(' '),
+    )
+  return lines?.join('; ') ?? ''
+}
+
+test('a topic is made, changed and deleted with its resource, without a request too many', async () => {
+  await bench.start()
+  await bench.create('a', { config: { 'retention.ms': 5000, 'segment.ms': 60_000 } })
+  const { topicId, ...made } = await topic('a')
+  expect(made).toEqual({
+    partitions: 2,
+    configs: { 'retention.ms': '5000', 'segment.ms': '60000' },
+  })
+  expect(bench.get('a')).toMatchObject({
+    metadata: { finalizers: [FINALIZER] },
+    status: { topicName: 'a', topicId, observedGeneration: 1 },
+  })
+  await bench.patch('a', {
+    spec: { partitions: 3, config: { 'retention.ms': 7, 'segment.ms': null } },
+  })
+  expect(await topic('a')).toEqual({ topicId, partitions: 3, configs: { 'retention.ms': '7' } })
+  expect([said('a'), bench.get('a')?.status?.observedGeneration]).toEqual(['Ready=True', 2])
+  await bench.delete('a')
+  await bench.pass(60_000)
+  expect([await names(), bench.all()]).toEqual([[], []])
+  expect(bench.requests.join(' ')).toBe(
+    'createTopics describeTopics describeConfigs alterConfigs createPartitions deleteTopics',
+  )
+})
+
+test('a topic that is there is adopted, and what others do to it is undone at the next resync', async () => {
+  const { topicId } = await admin.createTopic({
+    name: 'A_b',
+    partitions: 5,
+    configs: { 'flush.ms': '9' },
+  })
+  await bench.start()
+  await bench.create('a', { topicName: 'A_b', config: { 'retention.ms': 1 } })
+  const wanted = { topicId, partitions: 5, configs: { 'retention.ms': '1' } }
+  expect([await topic('A_b'), said('a')]).toEqual([wanted, 'Ready=True'])
+  await admin.alterConfigs([
+    { type: 'topic', name: 'A_b', set: { 'retention.ms': '2', 'flush.ms': '3' } },
+  ])
+  await bench.resync()
+  expect(await topic('A_b')).toEqual(wanted)
+  await admin.deleteTopic('A_b')
+  await bench.resync()
+  expect(bench.get('a')?.status?.topicId).toBe((await topic('A_b')).topicId)
+})
+
+test('values that Kafka tells in other words are not written again', async () => {
+  await bench.start()
+  const config = {
+    'min.cleanable.dirty.ratio': 1,
+    'cleanup.policy': ['compact', ' delete'],
+    'retention.ms': 2 ** 63,
+    'flush.ms': ' 010',
+    preallocate: 'FALSE',
+    'unclean.leader.election.enable': true,
+  }
+  await bench.create('a', { config })
+  const writes = bench.api.writes.length
+  await bench.resync()
+  expect((await topic('a')).configs['retention.ms']).toBe('9223372036854775807')
+  expect(bench.requests).toEqual(['createTopics', 'describeTopics', 'describeConfigs'])
+  expect(bench.api.writes).toHaveLength(writes)
+})
+
+test("what Kafka refuses is told in Kafka's words, and spoils no other topic", async () => {
+  await bench.add('a', { replicas: 3 })
+  await bench.add('b', { config: { 'no.such.key': 1 } })
+  await bench.add('c', { topicName: 'not a name' })
+  await bench.add('d')
+  await bench.start()
+  expect(said('a')).toMatch(/^Ready=False KafkaError .*3.*\(INVALID_REPLICATION_FACTOR\)\.$/)
+  expect(said('b')).toMatch(/^Ready=False KafkaError .*no\.such\.key/)
+  expect(said('c')).toMatch(/^Ready=False KafkaError .*INVALID_TOPIC/)
+  await bench.patch('a', { spec: { replicas: 1 } })
+  await bench.patch('c', { spec: { topicName: 'c' } })
+  await bench.delete('b')
+  expect(await names()).toEqual(['a', 'c', 'd'])
+  expect(bench.all().map(({ metadata }) => said(metadata.name))).toEqual(
+    Array(3).fill('Ready=True'),
+  )
+})
+
+test.each([
+  [{ partitions: 1 }, 'Set it to 2 or more', { 'flush.ms': '4' }],
+  [{ replicas: 2 }, 'Set it to 1, or reassign', { 'flush.ms': '4' }],
+  [{ topicName: 'b' }, 'cannot rename a to b', {}],
+])(
+  'a change to %o is not supported, and taking it back heals the resource',
+  async (change, advice, configs) => {
+    const spec = { topicName: 'a', partitions: 2, replicas: 1 }
+    await bench.start()
+    await bench.create('a', spec)
+    await bench.patch('a', { spec: { ...change, config: { 'flush.ms': 4 } } })
+    expect(said('a')).toMatch(new RegExp(`^Ready=False NotSupported .*${advice}`))
+    expect([await names(), (await topic('a')).configs]).toEqual([['a'], configs])
+    await bench.patch('a', { spec })
+    expect(said('a')).toBe('Ready=True')
+  },
+)
+
+test('configs that may not be altered are neither set nor removed, and a warning names them', async () => {
+  await admin.createTopic({ name: 'a', configs: { 'segment.ms': '9' } })
+  await bench.start({ alterableConfigs: ['flush.ms'] })
+  await bench.create('a', { config: { 'flush.ms': 1, 'retention.ms': 2 } })
+  expect((await topic('a')).configs).toEqual({ 'flush.ms': '1', 'segment.ms': '9' })
+  expect(said('a')).toMatch(/^Ready=True; Warning=True InvalidConfig .*applied: retention\.ms\./)
+})
+
+test.each([
+  ['unmanaged', unmanaged, 'Unmanaged=True'],
+  ['paused', paused, 'ReconciliationPaused=True'],
+])(
+  'the topic of a resource that is %s is neither changed nor deleted',
+  async (_, patch, condition) => {
+    await bench.start()
+    await bench.create('a', {}, { finalizers: ['example.com/other'] })
+    await bench.patch('a', { ...patch, spec: { partitions: 9 } })
+    await bench.resync()
+    expect(said('a')).toBe(condition)
+    await bench.delete('a')
+    expect(bench.get('a')?.metadata.finalizers).toEqual(['example.com/other'])
+    expect(bench.requests).toEqual(['createTopics'])
+  },
+)
+
+test('of two resources for one topic the older has it, and the other takes over when it goes', async () => {
+  await bench.start()
+  await bench.create('old', { topicName: 't' })
+  await bench.create('loser', { topicName: 't', partitions: 9 })
+  await bench.create('heir', { topicName: 't', partitions: 3 })
+  expect(said('heir')).toMatch(/^Ready=False ResourceConflict Managed by KafkaTopic kafka\/old,/)
+  const before = await topic('t')
+  await bench.delete('loser')
+  expect([await topic('t'), said('old')]).toEqual([before, 'Ready=True'])
+  await bench.delete('old')
+  expect([await topic('t'), said('heir')]).toEqual([{ ...before, partitions: 3 }, 'Ready=True'])
+})
+
+test.each([true, false])(
+  'a resource that is not selected deletes nothing (finalizers: %s)',
+  async (usesFinalizers) => {
+    await bench.start({ usesFinalizers })
+    await bench.create('a')
+    await bench.create('b', {}, { labels: {} })
+    const release = bench.holdEvents()
+    await bench.patch('a', deselected)
+    await bench.delete('a')
+    await release('delivered')
+    expect([await names(), said('b')]).toEqual([['a'], ''])
+  },
+)
+
+test.each([true, false])(
+  'a resource that is made anew at once gets a new topic (finalizers: %s)',
+  async (usesFinalizers) => {
+    await bench.start({ usesFinalizers })
+    await bench.create('a')
+    const before = await topic('a')
+    const release = usesFinalizers ? undefined : bench.holdEvents()
+    await bench.delete('a')
+    await bench.create('a')
+    await release?.('delivered')
+    expect((await topic('a')).topicId).not.toBe(before.topicId)
+    expect(said('a')).toBe('Ready=True')
+  },
+)
+
+test('a deletion that the watch has told is not carried out where the resource says otherwise by now', async () => {
+  await bench.start()
+  await bench.create('a')
+  bench.intercept = () => Promise.reject(new Error('away'))
+  await bench.delete('a')
+  const release = bench.holdEvents()
+  bench.intercept = (_, call) => call()
+  await bench.patch('a', unmanaged)
+  await bench.pass(1000)
+  await release('delivered')
+  expect([await names(), bench.all()]).toEqual([['a'], []])
+})
+
+test('without finalizers a deletion that the watch has missed leaves the topic', async () => {
+  await bench.start({ usesFinalizers: false })
+  await bench.create('a')
+  const release = bench.holdEvents()
+  await bench.patch('a', unmanaged)
+  await bench.delete('a')
+  await release('lost')
+  await bench.create('b')
+  expect(await names()).toEqual(['a', 'b'])
+})
+
+test('a finalizer that somebody has dropped is put back', async () => {
+  await bench.start()
+  await bench.create('a')
+  await bench.patch('a', { metadata: { finalizers: null } })
+  expect(bench.get('a')?.metadata.finalizers).toEqual([FINALIZER])
+})
+
+test('where topics may not be deleted the resource stays and says so, until finalizers are off', async () => {
+  const strict = await startInProcessNode(['delete.topic.enable=false'])
+  const client = adminOf(strict)
+  onTestFinished(async () => {
+    client.close()
+    await strict.dispose()
+  })
+  bench = new TopicBench(client)
+  await bench.start()
+  await bench.create('a')
+  await bench.delete('a')
+  expect(said('a')).toMatch(
+    /^Ready=False KafkaError .*TOPIC_DELETION_DISABLED.*delete\.topic\.enable=true/,
+  )
+  await bench.kill()
+  await bench.start({ usesFinalizers: false })
+  expect([bench.all(), (await client.listTopics()).length]).toEqual([[], 1])
+})
+
+test('a broker that does not know a new topic yet is asked again, and no status tells of it', async () => {
+  await bench.start()
+  await bench.create('a')
+  const unknown = failure(new RefusedError('Metadata', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
+  bench.intercept = async (method, call) =>
+    method === 'describeTopics' ? new Map([['a', unknown]]) : call()
+  await bench.patch('a', { spec: { partitions: 3 } })
+  expect([said('a'), bench.get('a')?.status?.observedGeneration]).toEqual(['Ready=True', 1])
+  bench.intercept = (_, call) => call()
+  await bench.pass(100)
+  expect((await topic('a')).partitions).toBe(3)
+})
+
+test('while Kafka is away each status says so once, and all is caught up afterwards', async () => {
+  await bench.start()
+  for (const name of 'ab') await bench.create(name)
+  let attempts = 0
+  bench.intercept = (method, call) =>
+    method.endsWith('Topics')
+      ? Promise.reject(new ClientError('CLIENT_TIMED_OUT', `attempt ${++attempts}`))
+      : call()
+  await bench.delete('b')
+  await bench.create('c')
+  await bench.resync()
+  for (const name of 'abc')
+    expect(said(name)).toMatch(/^Ready=False KafkaError Kafka cannot be reached/)
+  const writes = bench.api.writes.length
+  attempts = 0
+  await bench.pass(60_000)
+  expect(attempts).toBeLessThan(30)
+  expect(bench.api.writes).toHaveLength(writes)
+  bench.intercept = (_, call) => call()
+  await bench.pass(10_000)
+  expect([await names(), said('a'), said('b'), said('c')]).toEqual([
+    ['a', 'c'],
+    'Ready=True',
+    '',
+    'Ready=True',
+  ])
+})
+
+test('a thousand topics are made within 20 s, and compared and deleted, in batches of a hundred', async () => {
+  const all = Array.from({ length: 1000 }, (_, index) => `t${index}`)
+  for (const name of all) await bench.add(name, { partitions: 1, config: { 'flush.ms': 5 } })
+  const startMs = clock.monotonicMs()
+  await bench.start()
+  expect(clock.monotonicMs() - startMs).toBeLessThan(20_000)
+  expect(bench.all().filter(({ status }) => status?.topicId !== undefined)).toHaveLength(1000)
+  await bench.resync()
+  await bench.delete(...all)
+  expect([await names(), bench.all(), bench.requests.length]).toEqual([[], [], 40])
+})
+
+/** Kills the operator at a call, before or after that is carried out, and starts another. */
+async function storyWithKill(killAt: number, when: 'before' | 'after') {
+  let calls = 0
+  let killed: Promise<void> | undefined
+  bench = new TopicBench(admin)
+  bench.intercept = async (_, call) => {
+    if (++calls !== killAt) return call()
+    killed = bench.kill()
+    if (when === 'after') await call()
+    throw new ClientError('CLIENT_CLOSED', 'killed')
+  }
+  const steps = [
+    () => bench.start(),
+    () => bench.create('a', { topicName: 't', partitions: 1, config: { 'flush.ms': 1 } }),
+    () => bench.create('b', { topicName: 't', partitions: 2 }),
+    () => bench.create('c', { partitions: 1 }),
+    () => bench.delete('a'),
+    () => bench.delete('c'),
+  ]
+  for (const step of steps) {
+    await step()
+    if (killed === undefined) continue
+    await killed
+    killed = undefined
+    await bench.start()
+  }
+  const { topicId, ...made } = await topic('t')
+  const resources = bench
+    .all()
+    .map(({ metadata, status }) => [
+      metadata.name,
+      metadata.finalizers,
+      said(metadata.name),
+      status?.topicId === topicId,
+    ])
+  const end = { topics: await names(), made, resources }
+  await clear()
+  return { calls, end }
+}
+
+test('killed at any call, the operator ends as it does undisturbed', async () => {
+  const { calls, end } = await storyWithKill(0, 'before')
+  expect(end).toEqual({
+    topics: ['t'],
+    made: { partitions: 2, configs: {} },
+    resources: [['b', [FINALIZER], 'Ready=True', true]],
+  })
+  for (let call = 1; call <= calls; call++) {
+    for (const when of ['before', 'after'] as const) {
+      expect((await storyWithKill(call, when)).end, `${when} call ${call}`).toEqual(end)
+    }
+  }
+})
