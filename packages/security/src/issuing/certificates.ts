@@ -59,9 +59,9 @@ const ids = {
   rsaWithSha256: '1.2.840.113549.1.1.11',
 } as const
 
-/** A root. Its `chain` is its one certificate, which is what peers trust. */
-export function createAuthority(options: IssuingOptions): TlsIdentity {
-  const root = newParty(options)
+/** A root, with a new key unless one is given as PEM. Its `chain` is its one certificate, which is what peers trust. */
+export function createAuthority(options: IssuingOptions, key?: string): TlsIdentity {
+  const root = newParty(options, key)
   return certify(root, root, options, authorityExtensions())
 }
 
@@ -111,15 +111,22 @@ export function renewAuthority(
   )
 }
 
-function newParty({ subject, keyType }: IssuingOptions): Party {
+/** A private key as PEM. */
+export function createKey(keyType?: IssuingOptions['keyType']): string {
   const publicKeyEncoding = { type: 'spki', format: 'der' } as const
   const privateKeyEncoding = { type: 'pkcs8', format: 'pem' } as const
-  const { privateKey, publicKey } =
+  const { privateKey } =
     keyType === 'rsa'
       ? generateKeyPairSync('rsa', { modulusLength: 2048, publicKeyEncoding, privateKeyEncoding })
       : generateKeyPairSync('ec', { namedCurve: 'P-256', publicKeyEncoding, privateKeyEncoding })
+  return privateKey
+}
+
+function newParty({ subject, keyType }: IssuingOptions, pem = createKey(keyType)): Party {
+  const key = createPrivateKey(pem)
+  const publicKey = createPublicKey(key).export({ type: 'spki', format: 'der' })
   const keyId = createHash('sha256').update(publicKey).digest().subarray(0, 20)
-  return { name: encodeSubject(subject), key: createPrivateKey(privateKey), keyId, chain: [] }
+  return { name: encodeSubject(subject), key, keyId, chain: [] }
 }
 
 function readAuthority({ key: pem, chain }: TlsIdentity): Party {

@@ -1,6 +1,7 @@
 export {
   type CertificateOptions,
   createAuthority,
+  createKey,
   issueAuthority,
   issueCertificate,
   type IssuingOptions,
@@ -8,3 +9,4 @@ export {
   type Validity,
 } from './certificates.ts'
 export type { Subject } from './names.ts'
+export { keystoreOf, truststoreOf } from './write-pkcs12.ts'

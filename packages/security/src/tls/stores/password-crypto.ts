@@ -46,7 +46,7 @@ const pkcs12Ciphers: ByOid<Cipher> = {
 }
 const purposes = { key: 1, iv: 2, mac: 3 } as const
 
-interface Derivation {
+export interface Derivation {
   readonly password: string
   readonly salt: Buffer
   readonly iterations: number
@@ -81,11 +81,7 @@ export class PasswordCrypto {
   verifyMac(macData: Der, content: Buffer, password: string): boolean {
     const digest = known(digests, macData.child(0).child(0))
     const from = this.#derivation(password, macData.child(1), macData.children()[2])
-    const key = pkcs12Derive(from, digest, purposes.mac, hash(digest, '', 'buffer').length)
-    return createHmac(digest, key)
-      .update(content)
-      .digest()
-      .equals(macData.child(0).child(1).octets())
+    return pkcs12Mac(from, digest, content).equals(macData.child(0).child(1).octets())
   }
 
   #cipherOf(algorithm: Der, password: string): [cipher: string, key: Buffer, iv: Buffer] {
@@ -151,6 +147,11 @@ function known<Value>(table: ByOid<Value>, algorithm: Der): Value {
     'store',
     `is protected with an unsupported algorithm (${id}): export it again with the defaults of keytool or openssl`,
   )
+}
+
+export function pkcs12Mac(from: Derivation, digest: string, content: Buffer): Buffer {
+  const key = pkcs12Derive(from, digest, purposes.mac, hash(digest, '', 'buffer').length)
+  return createHmac(digest, key).update(content).digest()
 }
 
 function hashRepeatedly(digest: string, input: Buffer, times: number): Buffer {

@@ -4,11 +4,13 @@ import { Der } from '../../der/read.ts'
 import { PasswordCrypto } from './password-crypto.ts'
 import { type KeyEntry, pkcs8Key, type Store, wrongPassword } from './store.ts'
 
-const ids = {
+export const pkcs12Ids = {
   data: '1.2.840.113549.1.7.1',
   keyBag: '1.2.840.113549.1.12.10.1.1',
   encryptedKeyBag: '1.2.840.113549.1.12.10.1.2',
   certificateBag: '1.2.840.113549.1.12.10.1.3',
+  x509Certificate: '1.2.840.113549.1.9.22.1',
+  friendlyName: '1.2.840.113549.1.9.20',
   localKeyId: '1.2.840.113549.1.9.21',
   trustedByJava: '2.16.840.1.113894.746875.1.1',
 } as const
@@ -30,15 +32,15 @@ export function readPkcs12(bytes: Buffer, password: string | undefined): Store {
   for (const bag of listOf(content).flatMap((safe) => bagsOf(safe, passwords, password))) {
     const kind = bag.child(0).oid()
     const value = bag.child(1).child(0)
-    if (kind === ids.keyBag) addKey(() => pkcs8Key(value.encoded))
-    if (kind === ids.encryptedKeyBag)
+    if (kind === pkcs12Ids.keyBag) addKey(() => pkcs8Key(value.encoded))
+    if (kind === pkcs12Ids.encryptedKeyBag)
       addKey((keyPassword) => passwords.decryptKey(value, keyPassword))
-    if (kind !== ids.certificateBag) continue
+    if (kind !== pkcs12Ids.certificateBag) continue
     const certificate = new X509Certificate(value.child(1).child(0).octets())
     certificates.push(certificate)
     const attributes = (bag.children()[2]?.children() ?? []).map((each) => each.child(0).oid())
     // Java trusts a key's own certificate too, but not the rest of its chain.
-    if (attributes.includes(ids.trustedByJava) || attributes.includes(ids.localKeyId))
+    if (attributes.includes(pkcs12Ids.trustedByJava) || attributes.includes(pkcs12Ids.localKeyId))
       trusted.push(certificate)
   }
   // `openssl pkcs12 -nokeys` marks nothing, and can only mean a truststore.
@@ -47,7 +49,7 @@ export function readPkcs12(bytes: Buffer, password: string | undefined): Store {
 
 function bagsOf(safe: Der, passwords: PasswordCrypto, password: string | undefined): Der[] {
   const content = safe.child(1).child(0)
-  if (safe.child(0).oid() === ids.data) return listOf(content.octets())
+  if (safe.child(0).oid() === pkcs12Ids.data) return listOf(content.octets())
   const encrypted = content.child(1)
   const bags = passwords.decrypt(
     encrypted.child(1),
