@@ -1,0 +1,164 @@
+/**
+ * An authority that the operator makes. Its key is decided first and written first, and the certificate follows from
+ * the key: whichever of the two Secrets is missing or behind, by a kill or by hand, the next pass mends it.
+ */
+import type { X509Certificate } from 'node:crypto'
+import { createAuthority, createKey, truststoreOf } from '@samsa/security/issuing'
+import { secretKind, typeOf } from '../kube/kinds.ts'
+import type { Labels, Secret } from '../kube/objects.ts'
+import { secretData, secretText } from '../kube/secret-data.ts'
+import { metadataOf } from '../model/metadata.ts'
+import {
+  authorityCertSecretName,
+  authorityKeySecretName,
+  type AuthorityRole,
+  ORGANIZATION,
+  trustBundleName,
+} from '../model/names.ts'
+import { annotation } from '../resources/labels.ts'
+import { canonicalJson } from '../runtime/digest.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { type Authority, generationOf, retiredFiles, retiredIn } from './authority.ts'
+import type { CertificateInput } from './certificate-plan.ts'
+import { createPassword } from './password.ts'
+import { certificatesOf, expiryMsOf, identityOf, isPrivateKey, ownCertificateOf } from './pem.ts'
+import { isDue, type Renewal } from './renewal.ts'
+
+export function generateAuthority(
+  input: CertificateInput,
+  role: AuthorityRole,
+  renewal: Renewal,
+): Authority {
+  const { plan, secrets, nowMs } = input
+  const certSecret = secrets.get(authorityCertSecretName(plan.name, role))
+  // Where the Secret was deleted, the bundle still knows whom the nodes trust.
+  const known =
+    certSecret === undefined
+      ? certificatesOf(secretText(secrets.get(trustBundleName(plan.name)), `${role}-ca.crt`))
+      : [...certificatesOf(secretText(certSecret, 'ca.crt')).slice(0, 1), ...retiredIn(certSecret)]
+  const { key, keyGeneration } = decideKey(input, role, renewal, known)
+  const found = identityOf(key, known)
+  const previous = found === undefined ? undefined : ownCertificateOf(found)
+  const isKept =
+    previous !== undefined && !isDue(previous, renewal) && !asks(certSecret, annotation.forceRenew)
+  const subject = { O: ORGANIZATION, CN: `${role}-ca v${keyGeneration}` }
+  const identity = isKept
+    ? { key, chain: [String(previous)] }
+    : createAuthority({ subject, nowMs, days: renewal.validityDays }, key)
+  const certGeneration = generationOf(certSecret, annotation.caCertGeneration)
+  return {
+    role,
+    identity,
+    certificate: ownCertificateOf(identity),
+    retired: known.filter(
+      (other) => other.fingerprint256 !== previous?.fingerprint256 && expiryMsOf(other) > nowMs,
+    ),
+    listed: [],
+    keyGeneration,
+    certGeneration: certGeneration === undefined ? keyGeneration : certGeneration + Number(!isKept),
+  }
+}
+
+function decideKey(
+  { plan, secrets }: CertificateInput,
+  role: AuthorityRole,
+  renewal: Renewal,
+  known: readonly X509Certificate[],
+): { key: string; keyGeneration: number } {
+  const name = authorityKeySecretName(plan.name, role)
+  const secret = secrets.get(name)
+  const key = secretText(secret, 'ca.key')
+  if (secret === undefined) {
+    const generations = known.map(({ subject }) =>
+      Number(/-ca v(\d{1,9})$/m.exec(subject)?.[1] ?? 0),
+    )
+    return { key: createKey(), keyGeneration: Math.max(-1, ...generations) + 1 }
+  }
+  if (key === undefined || !isPrivateKey(key)) {
+    throw new RefusedResourceError(
+      `The Secret ${name} has no private key in ca.key. Restore it, or delete the Secret to get a new authority.`,
+    )
+  }
+  const keyGeneration = generationOf(secret, annotation.caKeyGeneration) ?? 0
+  const identity = identityOf(key, known)
+  const expires =
+    plan.spec[`${role}Ca`]?.certificateExpirationPolicy === 'replace-key' &&
+    identity !== undefined &&
+    isDue(ownCertificateOf(identity), renewal)
+  if (!expires && !asks(secret, annotation.forceReplace)) return { key, keyGeneration }
+  return { key: createKey(), keyGeneration: keyGeneration + 1 }
+}
+
+function asks(secret: Secret | undefined, request: string): boolean {
+  return secret?.metadata.annotations?.[request] === 'true'
+}
+
+/** The key's, then the certificate's. */
+export function authoritySecrets(input: CertificateInput, authority: Authority): Secret[] {
+  const { plan, secrets } = input
+  const { role, identity, keyGeneration, certGeneration } = authority
+  const isOwned = plan.spec[`${role}Ca`]?.generateSecretOwnerReference ?? true
+  const secretOf = (name: string, request: string, annotations: Labels, data: Labels): Secret => {
+    const live = secrets.get(name)
+    // Set here, the annotation is ours, and the next apply removes it.
+    const fulfilled = asks(live, request) ? { [request]: 'false' } : {}
+    const isTemplated = name === authorityCertSecretName(plan.name, 'cluster')
+    const template = isTemplated ? plan.spec.kafka.template?.['clusterCaCert']?.metadata : undefined
+    const { ownerReferences, ...metadata } = metadataOf(
+      plan,
+      'certificate-authority',
+      name,
+      template,
+      {
+        annotations: { ...annotations, ...fulfilled },
+      },
+    )
+    return {
+      ...typeOf(secretKind),
+      metadata: {
+        ...metadata,
+        ownerReferences: isOwned ? ownerReferences : undefined,
+        resourceVersion: live?.metadata.resourceVersion,
+      },
+      type: 'Opaque',
+      data,
+    }
+  }
+  return [
+    secretOf(
+      authorityKeySecretName(plan.name, role),
+      annotation.forceReplace,
+      { [annotation.caKeyGeneration]: String(keyGeneration) },
+      secretData({ 'ca.key': identity!.key }),
+    ),
+    secretOf(
+      authorityCertSecretName(plan.name, role),
+      annotation.forceRenew,
+      { [annotation.caCertGeneration]: String(certGeneration) },
+      certificateData(input, authority),
+    ),
+  ]
+}
+
+function certificateData(
+  { plan, secrets, random }: CertificateInput,
+  authority: Authority,
+): Labels {
+  const files = new Map([
+    ['ca.crt', String(authority.certificate)],
+    ...retiredFiles(authority.retired),
+  ])
+  const data = secretData(Object.fromEntries(files))
+  if (!plan.settings.makesPkcs12) return data
+  const live = secrets.get(authorityCertSecretName(plan.name, authority.role))
+  const { 'ca.p12': store, 'ca.password': kept, ...before } = live?.data ?? {}
+  // A store has salt: made anew in each pass, it would change the Secret each time.
+  const isCurrent =
+    store !== undefined && kept !== undefined && canonicalJson(before) === canonicalJson(data)
+  if (isCurrent) return live!.data!
+  const password = secretText(live, 'ca.password') ?? createPassword(random)
+  return {
+    ...data,
+    ...secretData({ 'ca.p12': truststoreOf(files, password), 'ca.password': password }),
+  }
+}

@@ -1,0 +1,127 @@
+/** Who gets a certificate of the cluster's authority, for which names, and in which Secret. */
+import { secretText } from '../kube/secret-data.ts'
+import type { ComponentType } from '../model/metadata.ts'
+import {
+  bootstrapServiceName,
+  brokersServiceName,
+  type Component,
+  componentCommonName,
+  componentSecretName,
+  entityOperatorName,
+  kafkaName,
+  listenerCertificateKey,
+  podHost,
+} from '../model/names.ts'
+import type { NodePlan } from '../model/plan.ts'
+import type { Listener } from '../resources/kafka.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import type { CertificateInput } from './certificate-plan.ts'
+import { certificatesOf, identityOf } from './pem.ts'
+import type { TlsIdentity } from '@samsa/base'
+
+export interface Leaf {
+  readonly secretName: string
+  /** With `.crt` and `.key` in the Secret. */
+  readonly file: string
+  readonly component: ComponentType
+  readonly commonName: string
+  readonly hosts: readonly string[]
+  /** The pod that shows it, or the name of the Entity Operator; undefined for the Cluster Operator's own. */
+  readonly holder: string | undefined
+  /** Listeners' own certificates, by their files. */
+  readonly given: ReadonlyMap<string, TlsIdentity>
+}
+
+/** The Cluster Operator's comes first. */
+export function leavesOf(
+  input: CertificateInput,
+  given: ReadonlyMap<Listener, TlsIdentity>,
+): Leaf[] {
+  const { name, nodes, spec } = input.plan
+  const files = new Map(
+    [...given].map(([listener, identity]) => [listenerCertificateKey(listener), identity]),
+  )
+  return [
+    componentLeaf(name, 'cluster-operator'),
+    ...(spec.entityOperator?.topicOperator ? [componentLeaf(name, 'entity-topic-operator')] : []),
+    ...(spec.entityOperator?.userOperator ? [componentLeaf(name, 'entity-user-operator')] : []),
+    ...nodes.map((node): Leaf => ({
+      secretName: node.podName,
+      file: node.podName,
+      component: 'kafka',
+      commonName: kafkaName(name),
+      hosts: hostsOf(input, node, given),
+      holder: node.podName,
+      given: node.isBroker ? files : new Map(),
+    })),
+  ]
+}
+
+function componentLeaf(cluster: string, component: Component): Leaf {
+  const isEntity = component !== 'cluster-operator'
+  return {
+    secretName: componentSecretName(cluster, component),
+    file: isEntity ? 'entity-operator' : component,
+    component: isEntity ? 'entity-operator' : 'kafka',
+    commonName: componentCommonName(cluster, component),
+    hosts: [],
+    holder: isEntity ? entityOperatorName(cluster) : undefined,
+    given: new Map(),
+  }
+}
+
+function hostsOf(
+  { plan, addresses }: CertificateInput,
+  node: NodePlan,
+  given: ReadonlyMap<Listener, TlsIdentity>,
+): string[] {
+  const { name, namespace, settings } = plan
+  const suffixes = [
+    '',
+    `.${namespace}`,
+    `.${namespace}.svc`,
+    `.${namespace}.svc.${settings.dnsDomain}`,
+  ]
+  const services = [bootstrapServiceName(name), brokersServiceName(name)]
+  const own = podHost(name, namespace, node.podName)
+  const served = plan.listeners.filter(
+    (listener) => node.isBroker && listener.tls && !given.has(listener),
+  )
+  const hosts = [
+    ...services.flatMap((service) => suffixes.map((suffix) => `${service}${suffix}`)),
+    own,
+    `${own}.${settings.dnsDomain}`,
+    ...served.flatMap((listener) => [
+      ...(addresses.get(listener.name)?.bootstrap.map(({ host }) => host) ?? []),
+      ...(listener.configuration?.bootstrap?.alternativeNames ?? []),
+      addresses.get(listener.name)?.brokers.get(node.id)?.host ?? own,
+    ]),
+  ]
+  return [...new Set(hosts)].sort()
+}
+
+/** Of the listeners with `brokerCertChainAndKey`. */
+export function givenCertificates({ plan, secrets }: CertificateInput): Map<Listener, TlsIdentity> {
+  const given = new Map<Listener, TlsIdentity>()
+  for (const listener of plan.listeners) {
+    const source = listener.configuration?.brokerCertChainAndKey
+    if (source === undefined) continue
+    const secret = secrets.get(source.secretName)
+    const certificates = certificatesOf(secretText(secret, source.certificate))
+    const identity = identityOf(secretText(secret, source.key), certificates)
+    if (identity !== undefined) {
+      given.set(listener, identity)
+      continue
+    }
+    const lack =
+      secret === undefined
+        ? 'does not exist'
+        : certificates.length === 0
+          ? `has no certificate in ${source.certificate}`
+          : `has no key in ${source.key} that fits its certificate`
+    throw new RefusedResourceError(
+      `The Secret ${source.secretName}, which listener ${listener.name} names in brokerCertChainAndKey, ${lack}. It needs both as PEM, the key without a password.`,
+    )
+  }
+  return given
+}

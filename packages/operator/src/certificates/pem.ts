@@ -1,0 +1,47 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto'
+import type { TlsIdentity } from '@samsa/base'
+
+export const DAY_MS = 86_400_000
+
+/** In their order; none where the text has a damaged one. */
+export function certificatesOf(text: string | undefined): X509Certificate[] {
+  const blocks = text?.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []
+  try {
+    return blocks.map((block) => new X509Certificate(block))
+  } catch {
+    return []
+  }
+}
+
+export function isPrivateKey(text: string): boolean {
+  try {
+    createPrivateKey(text)
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Undefined unless one of the certificates is the key's. That one comes first. */
+export function identityOf(
+  key: string | undefined,
+  certificates: readonly X509Certificate[],
+): TlsIdentity | undefined {
+  if (key === undefined || !isPrivateKey(key)) return undefined
+  const parsed = createPrivateKey(key)
+  const own = certificates.find((certificate) => certificate.checkPrivateKey(parsed))
+  if (own === undefined) return undefined
+  return { key, chain: [own, ...certificates.filter((other) => other !== own)].map(String) }
+}
+
+export function ownCertificateOf({ chain }: TlsIdentity): X509Certificate {
+  return new X509Certificate(chain[0]!)
+}
+
+export function expiryMsOf(certificate: X509Certificate): number {
+  return certificate.validToDate.getTime()
+}
+
+export function isIssuedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
+  return certificate.issuer === issuer.subject && certificate.verify(issuer.publicKey)
+}

@@ -1,0 +1,222 @@
+/**
+ * The certificates of a cluster. A renewed authority keeps its key, and takes one roll. A new key takes three, each
+ * begun when the annotations of all pods show that the last one is over:
+ *
+ * 1. The bundle has both authorities; pods are rolled to trust them. Certificates of the old key stay.
+ * 2. All certificates are issued anew; pods are rolled to show them.
+ * 3. The old authority leaves the bundle; pods are rolled to forget it.
+ *
+ * An old clients authority stays until it expires, since its certificates are in users' hands.
+ */
+import type { TlsIdentity } from '@samsa/base'
+import { issueCertificate } from '@samsa/security/issuing'
+import { secretKind, typeOf } from '../kube/kinds.ts'
+import type { Labels, Pod, Secret } from '../kube/objects.ts'
+import { secretData, secretText } from '../kube/secret-data.ts'
+import { metadataOf } from '../model/metadata.ts'
+import {
+  authorityCertSecretName,
+  authorityKeySecretName,
+  type AuthorityRole,
+  entityOperatorName,
+  ORGANIZATION,
+  trustBundleName,
+} from '../model/names.ts'
+import type { ClusterPlan } from '../model/plan.ts'
+import { annotation, label } from '../resources/labels.ts'
+import { digestOf } from '../runtime/digest.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { type Authority, trustedOf } from './authority.ts'
+import type { CertificateInput, CertificatePlan } from './certificate-plan.ts'
+import { authoritySecrets, generateAuthority } from './generated-authority.ts'
+import { givenCertificates, type Leaf, leavesOf } from './leaves.ts'
+import { isInWindow } from './maintenance-window.ts'
+import { expiryWarnings, readOwnAuthority } from './own-authority.ts'
+import { certificatesOf, identityOf, isIssuedBy, ownCertificateOf } from './pem.ts'
+import { isDue, lifetimeOf, type Renewal } from './renewal.ts'
+
+/** On a leaf's Secret: the digest of the names that it was issued for. */
+const HOSTS_HASH = 'samsa/hosts-hash'
+const roles = ['cluster', 'clients'] as const
+
+interface Issued {
+  readonly leaf: Leaf
+  readonly identity: TlsIdentity
+  readonly hostsHash: string
+  /** By a key that is being replaced. */
+  readonly isOld: boolean
+}
+
+/** Secrets that may be the user's own, and so lack our label. */
+export function givenSecretNames({ name, listeners }: ClusterPlan): string[] {
+  const names = [
+    ...roles.flatMap((role) => [
+      authorityKeySecretName(name, role),
+      authorityCertSecretName(name, role),
+    ]),
+    ...listeners.flatMap(
+      ({ configuration }) => configuration?.brokerCertChainAndKey?.secretName ?? [],
+    ),
+  ]
+  return [...new Set(names)]
+}
+
+/** Throws `RefusedResourceError`. */
+export function planCertificates(input: CertificateInput): CertificatePlan {
+  const { plan, pods } = input
+  const given = givenCertificates(input)
+  const [found, clients] = [authorityOf(input, 'cluster'), authorityOf(input, 'clients')]
+  const allShow = (name: string, valueOf: (holder: string) => string | undefined): boolean =>
+    pods.every((pod) => pod.metadata.annotations?.[name] === valueOf(holderOf(plan, pod)))
+
+  const trustHash = digestOf(bundleOf(found, clients))
+  const isTrusted = allShow(annotation.trustHash, () => trustHash)
+  const issued = leavesOf(input, given).map((leaf) => issue(input, leaf, found, isTrusted))
+  const shown = shownHashes(issued)
+  const isOver =
+    isTrusted &&
+    !issued.some(({ isOld }) => isOld) &&
+    allShow(annotation.serverCertHash, (holder) => shown.get(holder))
+  const cluster = isOver ? { ...found, retired: found.listed } : found
+
+  const bundle = bundleOf(cluster, clients)
+  const common = {
+    [annotation.clusterCaKeyGeneration]: String(cluster.keyGeneration),
+    [annotation.clusterCaCertGeneration]: String(cluster.certGeneration),
+    [annotation.clientsCaCertGeneration]: String(clients.certGeneration),
+    [annotation.trustHash]: digestOf(bundle),
+  }
+  const [generated, own] = [true, false].map((is) =>
+    [cluster, clients].filter(({ role }) => isGenerated(plan, role) === is),
+  )
+  return {
+    secrets: [
+      ...generated!.flatMap((authority) => authoritySecrets(input, authority)),
+      secretOf(metadataOf(plan, 'certificate-authority', trustBundleName(plan.name)), bundle),
+      ...issued.map((one) => leafSecret(plan, one)),
+    ],
+    annotations: new Map(
+      [...shown].map(([holder, hash]) => [
+        holder,
+        { ...common, [annotation.serverCertHash]: hash },
+      ]),
+    ),
+    operatorTls: {
+      identity: issued[0]!.identity,
+      trusted: trustedOf(cluster),
+      versions: ['TLSv1.2', 'TLSv1.3'],
+      cipherSuites: [],
+      clientAuth: 'none',
+      checksHostName: true,
+    },
+    listenerCertificates: new Map(
+      plan.listeners
+        .filter(({ tls }) => tls)
+        .map((listener) => [
+          listener.name,
+          given.has(listener) ? [given.get(listener)!.chain.join('')] : trustedOf(cluster),
+        ]),
+    ),
+    isReplacing: cluster.retired.length > 0 && !isOver,
+    warnings: own!.flatMap((authority) =>
+      expiryWarnings(plan.name, authority, renewalOf(input, authority.role)),
+    ),
+  }
+}
+
+function isGenerated({ spec }: ClusterPlan, role: AuthorityRole): boolean {
+  return spec[`${role}Ca`]?.generateCertificateAuthority ?? true
+}
+
+function authorityOf(input: CertificateInput, role: AuthorityRole): Authority {
+  if (!isGenerated(input.plan, role)) return readOwnAuthority(input, role)
+  return generateAuthority(input, role, renewalOf(input, role))
+}
+
+function renewalOf({ plan: { spec }, nowMs }: CertificateInput, role: AuthorityRole): Renewal {
+  const lifetime = lifetimeOf(spec[`${role}Ca`], `spec.${role}Ca`)
+  return { ...lifetime, nowMs, isInWindow: isInWindow(spec.maintenanceTimeWindows, nowMs) }
+}
+
+function bundleOf(cluster: Authority, clients: Authority): Labels {
+  return {
+    'cluster-ca.crt': trustedOf(cluster).join(''),
+    'clients-ca.crt': trustedOf(clients).join(''),
+  }
+}
+
+function holderOf(plan: ClusterPlan, { metadata }: Pod): string {
+  return metadata.labels?.[label.componentType] === 'entity-operator'
+    ? entityOperatorName(plan.name)
+    : metadata.name
+}
+
+/** By holder: the digest of all certificates that its pod shows. */
+function shownHashes(issued: readonly Issued[]): Map<string, string> {
+  const held = Map.groupBy(
+    issued.filter(({ leaf }) => leaf.holder !== undefined),
+    ({ leaf }) => leaf.holder!,
+  )
+  const chainsOf = ({ identity, leaf }: Issued): unknown =>
+    [identity, ...leaf.given.values()].map(({ chain }) => chain)
+  return new Map([...held].map(([holder, all]) => [holder, digestOf(all.map(chainsOf))]))
+}
+
+/** Keeps the certificate that the leaf has while it serves. `isTrusted`: all pods trust the authority's key. */
+function issue(
+  input: CertificateInput,
+  leaf: Leaf,
+  authority: Authority,
+  isTrusted: boolean,
+): Issued {
+  const secret = input.secrets.get(leaf.secretName)
+  const kept = identityOf(
+    secretText(secret, `${leaf.file}.key`),
+    certificatesOf(secretText(secret, `${leaf.file}.crt`)),
+  )
+  const renewal = renewalOf(input, 'cluster')
+  const hostsHash = digestOf(leaf.hosts)
+  if (kept !== undefined) {
+    const certificate = ownCertificateOf(kept)
+    const keptHash = secret?.metadata.annotations?.[HOSTS_HASH] ?? ''
+    const isOld =
+      !isIssuedBy(certificate, authority.certificate) &&
+      authority.retired.some((old) => isIssuedBy(certificate, old))
+    const isCurrent =
+      kept.chain.slice(1).join() === authority.identity!.chain.join() && keptHash === hostsHash
+    if (isOld ? !isTrusted : isCurrent && !isDue(certificate, renewal))
+      return { leaf, identity: kept, hostsHash: keptHash, isOld }
+  }
+  try {
+    const subject = { O: ORGANIZATION, CN: leaf.commonName }
+    const options = { subject, hosts: leaf.hosts, nowMs: input.nowMs, days: renewal.validityDays }
+    return {
+      leaf,
+      identity: issueCertificate(authority.identity!, options),
+      hostsHash,
+      isOld: false,
+    }
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error
+    throw new RefusedResourceError(
+      `No certificate can be issued for ${leaf.secretName}: ${error.message}. Check spec.clusterCa and the host names of the listeners.`,
+    )
+  }
+}
+
+function leafSecret(plan: ClusterPlan, { leaf, identity, hostsHash }: Issued): Secret {
+  const files = [[leaf.file, identity] as const, ...leaf.given].flatMap(
+    ([file, { key, chain }]): [string, string][] => [
+      [`${file}.crt`, chain.join('')],
+      [`${file}.key`, key],
+    ],
+  )
+  const metadata = metadataOf(plan, leaf.component, leaf.secretName, {
+    annotations: { [HOSTS_HASH]: hostsHash },
+  })
+  return secretOf(metadata, Object.fromEntries(files))
+}
+
+function secretOf(metadata: Secret['metadata'], files: Labels): Secret {
+  return { ...typeOf(secretKind), metadata, type: 'Opaque', data: secretData(files) }
+}

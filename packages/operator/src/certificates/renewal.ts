@@ -1,0 +1,32 @@
+import type { X509Certificate } from 'node:crypto'
+import type { AuthoritySpec } from '../resources/kafka.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { DAY_MS, expiryMsOf } from './pem.ts'
+
+export interface Renewal {
+  readonly validityDays: number
+  readonly renewalDays: number
+  readonly nowMs: number
+  readonly isInWindow: boolean
+}
+
+/** `path` names the spec in a refusal. */
+export function lifetimeOf(
+  spec: AuthoritySpec | undefined,
+  path: string,
+): Pick<Renewal, 'validityDays' | 'renewalDays'> {
+  const { validityDays = 365, renewalDays = 30 } = spec ?? {}
+  if (renewalDays < validityDays) return { validityDays, renewalDays }
+  throw new RefusedResourceError(
+    `${path}: with renewalDays ${renewalDays} and validityDays ${validityDays} a new certificate is due at once. Make renewalDays the smaller.`,
+  )
+}
+
+/** On its last day a certificate no longer waits for a maintenance window. */
+export function isDue(
+  certificate: X509Certificate,
+  { renewalDays, nowMs, isInWindow }: Renewal,
+): boolean {
+  const leftMs = expiryMsOf(certificate) - nowMs
+  return leftMs < (isInWindow ? renewalDays : 1) * DAY_MS
+}
