@@ -10,6 +10,7 @@ import { createBatchTools, loadNodeAccelerators } from '@samsa/broker/accelerato
 import { formatStorage, startRealNode } from '@samsa/broker/server'
 import { Consumer, Producer, type ProducerOptions } from '@samsa/client'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { principalOf } from '../src/admin/acl-options.ts'
 import { findCommand } from '../src/command-tree.ts'
 import { candidatesFor } from '../src/completion/candidates.ts'
 import { splitLine } from '../src/completion/split-line.ts'
@@ -332,4 +333,13 @@ test('the cluster tells its brokers, controllers and features', async () => {
     brokers: [{ nodeId: 1 }],
     quorum: { leader: 1 },
   })
+})
+
+test.each([
+  ['alice', 'User:alice'],
+  ['user:alice', 'User:alice'],
+  ['Group:ops', 'Group:ops'],
+  ['CN=a:b', 'User:CN=a:b'],
+])('the principal %s of an ACL is %s', (given, principal) => {
+  expect(principalOf(given)).toBe(principal)
 })

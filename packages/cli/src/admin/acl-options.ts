@@ -55,9 +55,9 @@ const operationsOn = {
 
 type ResourceType = keyof typeof operationsOn
 
-/** `alice` is `User:alice`; a subject such as `CN=a:b` has no type either. */
+/** `alice` and `user:alice` are `User:alice`; a subject such as `CN=a:b` has no type either. */
 export function principalOf(given: string): string {
-  return /^[A-Z][A-Za-z]*:/.test(given) ? given : `User:${given}`
+  return /^[A-Z][A-Za-z]*:/.test(given) ? given : `User:${given.replace(/^user:/, '')}`
 }
 
 /** One for each operation on each resource. Throws `UsageError`. */
