@@ -1,0 +1,40 @@
+import { podKind } from '../kube/kinds.ts'
+import { nameOfKey } from '../kube/objects.ts'
+import { podSetKind } from '../resources/kinds.ts'
+import { label, managedSelector } from '../resources/labels.ts'
+import type { Controller, OperatorContext } from '../runtime/context.ts'
+import { WorkQueue } from '../runtime/work-queue.ts'
+import { reconcilePodSet } from './reconcile-pod-set.ts'
+import { controllerOf, startWakers } from './wakers.ts'
+
+export interface PodSetControllerOptions {
+  /** Undefined stands for all. */
+  readonly namespaces: readonly (string | undefined)[]
+}
+
+const PASSES_AT_ONCE_MAX = 10
+
+/** Keeps the pods of the sets that have our label. A pause of their `Kafka` does not stop it. */
+export function startPodSetController(
+  context: OperatorContext,
+  { namespaces }: PodSetControllerOptions,
+): Controller {
+  const queue = new WorkQueue({
+    ...context,
+    concurrency: PASSES_AT_ONCE_MAX,
+    reconcile: (key) => reconcilePodSet(context, nameOfKey(key)),
+  })
+  return controllerOf(queue, [
+    ...startWakers(context, queue, namespaces, {
+      kind: podSetKind,
+      labels: managedSelector,
+      resourceOf: ({ metadata }) => metadata.name,
+      ignoresStatus: true,
+    }),
+    ...startWakers(context, queue, namespaces, {
+      kind: podKind,
+      labels: managedSelector,
+      resourceOf: ({ metadata }) => metadata.labels?.[label.controllerName],
+    }),
+  ])
+}

@@ -1,0 +1,93 @@
+import type { KubeApi } from '../kube/api.ts'
+import { podKind, typeOf } from '../kube/kinds.ts'
+import {
+  type Condition,
+  isPodReady,
+  type Labels,
+  type ObjectName,
+  ownerReferenceTo,
+  type Pod,
+} from '../kube/objects.ts'
+import { selectorOf } from '../kube/selector.ts'
+import { podSetKind } from '../resources/kinds.ts'
+import { label } from '../resources/labels.ts'
+import type { StrimziPodSet } from '../resources/pod-set.ts'
+import type { OperatorContext } from '../runtime/context.ts'
+import type { Pass } from '../runtime/work-queue.ts'
+import { writeStatus } from '../runtime/write-status.ts'
+import { isPodCurrent } from './revision.ts'
+
+/** One pod that fails holds up no other. The pass rejects after it has put the failure into the status. */
+export async function reconcilePodSet(context: OperatorContext, name: ObjectName): Promise<Pass> {
+  const { api } = context
+  const scope = { namespace: name.namespace, labels: selectorOf(memberLabels(name)) }
+  const [set, { items }] = await Promise.all([api.get(podSetKind, name), api.list(podKind, scope)])
+  if (set?.metadata.labels?.[label.managed] !== 'true') return {}
+  if (set.metadata.deletionTimestamp !== undefined) return {}
+
+  const live = new Map(items.filter(isAdoptable).map((pod) => [pod.metadata.name, pod]))
+  const listed = new Map(set.spec.pods.map((pod) => [pod.metadata.name, pod]))
+  const names = [...new Set([...listed.keys(), ...live.keys()])]
+  const outcomes = await Promise.allSettled(
+    names.map((pod) => reconcilePod(api, set, listed.get(pod), live.get(pod))),
+  )
+  const pods = outcomes.flatMap((it) => (it.status === 'fulfilled' ? (it.value ?? []) : []))
+  const failed = outcomes.find((outcome) => outcome.status === 'rejected')
+  await writeStatus(context, podSetKind, set, {
+    conditions: failed ? [errorCondition(names[outcomes.indexOf(failed)]!, failed.reason)] : [],
+    observedGeneration: set.metadata.generation,
+    pods: listed.size,
+    readyPods: pods.filter(isPodReady).length,
+    currentPods: pods.filter((pod) => isPodCurrent(pod, listed.get(pod.metadata.name)!)).length,
+  })
+  if (failed) throw failed.reason
+  return {}
+}
+
+/** Resolves to the pod where it is listed and stays. */
+async function reconcilePod(
+  api: KubeApi,
+  set: StrimziPodSet,
+  listed: Pod | undefined,
+  live: Pod | undefined,
+): Promise<Pod | undefined> {
+  if (live === undefined) return listed && api.create(podKind, podOf(set, listed))
+  if (live.metadata.deletionTimestamp !== undefined) return undefined
+  const phase = live.status?.phase
+  if (listed === undefined || phase === 'Failed' || phase === 'Succeeded') {
+    // Its end wakes the pass that makes it anew.
+    await api.delete(podKind, live.metadata)
+    return undefined
+  }
+  const { ownerReferences: owners = [], resourceVersion } = live.metadata
+  if (owners.some(({ uid }) => uid === set.metadata.uid)) return live
+  const others = owners.filter(({ kind }) => kind !== podSetKind.name)
+  const ownerReferences = [...others, ownerReferenceTo(set, true)]
+  return api.patch(podKind, live.metadata, { metadata: { resourceVersion, ownerReferences } })
+}
+
+function memberLabels(set: ObjectName): Labels {
+  return { [label.controllerName]: set.name, [label.managed]: 'true' }
+}
+
+/** Not a pod that has copied our labels and belongs to another kind of controller. */
+function isAdoptable({ metadata }: Pod): boolean {
+  const owners = metadata.ownerReferences ?? []
+  return owners.every(({ controller, kind }) => controller !== true || kind === podSetKind.name)
+}
+
+function podOf(set: StrimziPodSet, listed: Pod): Pod {
+  const metadata = {
+    ...listed.metadata,
+    namespace: set.metadata.namespace,
+    labels: { ...listed.metadata.labels, ...memberLabels(set.metadata) },
+    ownerReferences: [ownerReferenceTo(set, true)],
+  }
+  return { ...listed, ...typeOf(podKind), metadata }
+}
+
+function errorCondition(pod: string, error: unknown): Condition {
+  const cause = error instanceof Error ? error.message : String(error)
+  const message = `Pod ${pod} cannot be made or changed: ${cause}`
+  return { type: 'Error', status: 'True', reason: 'KubernetesClientException', message }
+}
