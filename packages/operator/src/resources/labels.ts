@@ -38,6 +38,12 @@ export const annotation = {
   serverCertHash: 'strimzi.io/server-cert-hash',
   /** On a pod: the digest of the authorities that it trusts. */
   trustHash: 'samsa/trust-hash',
+  nodePools: 'strimzi.io/node-pools',
+  kraft: 'strimzi.io/kraft',
+  /** On a StrimziPodSet: the pods of all controllers of the cluster, with commas. */
+  voters: 'samsa/voters',
+  /** On a StrimziPodSet, as JSON: what its pods need of their pool, should that be deleted. */
+  poolSpec: 'samsa/pool-spec',
   /** The digest of the object as it was last applied. */
   appliedHash: 'samsa/applied-hash',
 } as const
