@@ -23,14 +23,28 @@ export async function applyChanged<Of extends KubeObject>(
   return api.apply(kind, { ...desired, metadata: { ...metadata, annotations } })
 }
 
-/** The server adds defaults, and leaves out what is empty, zero or false. */
-function isWithin(wanted: unknown, live: unknown): boolean {
+const quantityFields: readonly string[] = ['requests', 'limits', 'sizeLimit']
+
+/** The server adds defaults, leaves out what is empty, zero or false, and writes quantities in its own way. */
+function isWithin(wanted: unknown, live: unknown, isQuantity = false): boolean {
   if (wanted === undefined || wanted === null) return true
+  if (isQuantity && amountOf(wanted) === amountOf(live)) return true
   if (typeof wanted !== 'object') return wanted === live || (live === undefined && !wanted)
   if (Array.isArray(wanted)) {
     const items: readonly unknown[] = Array.isArray(live) ? live : []
     return wanted.length === items.length && wanted.every((item, at) => isWithin(item, items[at]))
   }
   const fields = (live ?? {}) as Readonly<Record<string, unknown>>
-  return Object.entries(wanted).every(([key, value]) => isWithin(value, fields[key]))
+  return Object.entries(wanted).every(([key, value]) =>
+    isWithin(value, fields[key], isQuantity || quantityFields.includes(key)),
+  )
+}
+
+/** `1000m` and `1` are the same amount, as are `1024Mi` and `1Gi`. NaN for what is no quantity. */
+function amountOf(quantity: unknown): number {
+  if (typeof quantity !== 'string') return typeof quantity === 'number' ? quantity : NaN
+  const [, digits, prefix, binary] = /^([\d.]+)([mkKMGTPE])(i?)$/.exec(quantity) ?? []
+  if (prefix === undefined) return Number(quantity)
+  const power = 'm KMGTPE'.indexOf(prefix.replace('k', 'K')) - 1
+  return binary ? Number(digits) * 1024 ** power : Number(`${digits}e${3 * power}`)
 }

@@ -1,7 +1,7 @@
 import type { Clock, Logger, Random, Timer } from '@samsa/base'
 import type { KubeApi, Scope, Watch, WatchEvent } from '../kube/api.ts'
 import type { Kind } from '../kube/kinds.ts'
-import { hasStatus, httpStatus } from '../kube/kube-error.ts'
+import { hasStatus, httpStatus, KubeError } from '../kube/kube-error.ts'
 import { keyOf, type KubeObject } from '../kube/objects.ts'
 import { backoffMs } from './backoff.ts'
 
@@ -28,7 +28,7 @@ const WATCH_MS_MIN = 1000
 
 /**
  * The objects of a kind, kept current: it lists, then watches from the list's version. A watch that ends goes on from
- * its last event or bookmark; one whose version the server has forgotten (410) lists anew and reports the difference.
+ * its last event or bookmark; one that the server refuses, as with 410, lists anew and reports the difference.
  */
 export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
   /** Resolves after the first list. */
@@ -71,8 +71,10 @@ export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
     const startMs = clock.monotonicMs()
     const again = (error?: unknown): void => {
       if (this.#isStopped) return
-      if (hasStatus(error, httpStatus.gone)) this.#resourceVersion = undefined
-      else if (error !== undefined) this.#warn(error)
+      // Not only 410: a server that was restored from a backup refuses our version as too new.
+      const isRefused = error instanceof KubeError && error.status !== httpStatus.none
+      if (isRefused) this.#resourceVersion = undefined
+      if (error !== undefined && !hasStatus(error, httpStatus.gone)) this.#warn(error)
       const hasLasted = clock.monotonicMs() - startMs >= WATCH_MS_MIN
       this.#failures = hasLasted && error === undefined ? 0 : this.#failures + 1
       const delayMs = this.#failures === 0 ? 0 : backoffMs(this.#failures, this.#doors.random)

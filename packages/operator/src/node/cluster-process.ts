@@ -1,0 +1,49 @@
+import { hostname } from 'node:os'
+import { startClusterOperator } from '../cluster/cluster-operator.ts'
+import { startPodSetController } from '../pod-sets/pod-set-controller.ts'
+import type { Controller } from '../runtime/context.ts'
+import { readClusterSettings } from '../runtime/settings-cluster.ts'
+import { nodeAdminConnector } from './admin-connector.ts'
+import { type ProcessOptions, type RunningOperator, startProcess } from './operator-process.ts'
+import { ownImage } from './own-image.ts'
+
+/** The Cluster Operator, with the controller of pod sets. Rejects with `SettingsError`. */
+export function startClusterProcess(
+  options: ProcessOptions & { readonly version: string },
+): Promise<RunningOperator> {
+  return startProcess(options, async (variables, { api, namespace, isInPod }) => {
+    const name = isInPod ? hostname() : `${hostname()}-${process.pid}`
+    const read = readClusterSettings(variables, { namespace, isInPod, name })
+    const { namespaces, resourceSelector, resyncMs, operationMsMax, identity, lease } = read
+    const image =
+      read.image ?? (await ownImage(api, isInPod ? { namespace, name: identity } : undefined))
+    const watched = namespaces.map((one) => one ?? '*').join(',')
+    const { logger, version } = options
+    logger.log('info', 'Cluster Operator', { version, namespaces: watched, image })
+    return {
+      lease,
+      start(context) {
+        const podSets = startPodSetController(context, { namespaces })
+        if (read.runsPodSetsOnly) return podSets
+        const clusters = startClusterOperator(context, {
+          namespaces,
+          resourceSelector,
+          settings: { ...read.model, image },
+          resyncMs,
+          operationMsMax,
+          version,
+          identity,
+          connect: nodeAdminConnector(),
+        })
+        return together([podSets, clusters])
+      },
+    }
+  })
+}
+
+function together(controllers: readonly Controller[]): Controller {
+  return {
+    synced: Promise.all(controllers.map(({ synced }) => synced)).then(() => {}),
+    stop: async () => void (await Promise.all(controllers.map((one) => one.stop()))),
+  }
+}

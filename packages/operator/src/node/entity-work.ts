@@ -1,0 +1,48 @@
+import type { Address } from '@samsa/base'
+import { createNodeDoors } from '@samsa/base/node'
+import { Admin } from '@samsa/client'
+import type { ClientSecurity } from '@samsa/security'
+import type { Controller, OperatorContext } from '../runtime/context.ts'
+import type { Variables } from '../runtime/settings.ts'
+import { readKafkaSecurity } from './kafka-security.ts'
+import type { ProcessOptions, Work } from './operator-process.ts'
+
+const BOOTSTRAP = 'STRIMZI_KAFKA_BOOTSTRAP_SERVERS'
+const limits = { connectMsMax: 5000, requestMsMax: 15_000, operationMsMax: 15_000 } as const
+
+/** What the file of `--command-config` says. Its security stands in place of that of the variables. */
+export interface CommandConfig {
+  readonly security: ClientSecurity
+  readonly bootstrap: readonly Address[] | undefined
+  readonly clientId: string | undefined
+}
+
+export interface EntityProcessOptions extends ProcessOptions {
+  readonly commandConfig?: CommandConfig | undefined
+}
+
+/** The work of an operator that has one admin client for one cluster, as those of topics and of users do. */
+export async function entityWork(
+  variables: Variables,
+  file: CommandConfig | undefined,
+  usualClientId: string,
+  start: (context: OperatorContext, admin: Admin) => Controller,
+): Promise<Work> {
+  const doors = createNodeDoors()
+  const named = variables.addresses(BOOTSTRAP)
+  const bootstrap =
+    (named.length > 0 ? named : file?.bootstrap) ??
+    variables.refuse(BOOTSTRAP, 'HOST:PORT of a broker')
+  const clientId = variables.text('STRIMZI_CLIENT_ID') ?? file?.clientId ?? usualClientId
+  const security = file?.security ?? (await readKafkaSecurity(variables, doors))
+  return {
+    start(context) {
+      const admin = new Admin({ ...doors, ...limits, bootstrap, clientId, security })
+      const controller = start(context, admin)
+      return {
+        synced: controller.synced,
+        stop: () => controller.stop().finally(() => admin.close()),
+      }
+    },
+  }
+}

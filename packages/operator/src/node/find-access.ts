@@ -1,0 +1,56 @@
+import { existsSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { delimiter, join } from 'node:path'
+import { addressText } from '@samsa/base'
+import { SettingsError } from '../runtime/settings-error.ts'
+import type { Environment } from '../runtime/settings.ts'
+import type { KubeAccess } from './kube-access.ts'
+import { readSettingFile } from './read-setting-file.ts'
+
+export interface KubeChoice {
+  readonly kubeconfig?: string | undefined
+  readonly context?: string | undefined
+}
+
+const SERVICE_ACCOUNT_FOLDER = '/var/run/secrets/kubernetes.io/serviceaccount'
+
+/**
+ * The first of: the file that is named, those of KUBECONFIG, the pod's service account, ~/.kube/config. Rejects with
+ * `SettingsError`.
+ */
+export async function findAccess(
+  { kubeconfig, context }: KubeChoice,
+  environment: Environment,
+  accountFolder: string = SERVICE_ACCOUNT_FOLDER,
+): Promise<KubeAccess> {
+  const listed = (environment['KUBECONFIG'] ?? '').split(delimiter).filter((path) => path !== '')
+  const host = environment['KUBERNETES_SERVICE_HOST']
+  if (host && kubeconfig === undefined && context === undefined && listed.length === 0) {
+    const port = Number(environment['KUBERNETES_SERVICE_PORT'] || 443)
+    return accessOfPod(new URL(`https://${addressText({ host, port })}`), accountFolder)
+  }
+  const usual =
+    listed.length > 0 ? listed : [join(environment['HOME'] ?? homedir(), '.kube/config')]
+  const paths = kubeconfig === undefined ? usual.filter((path) => existsSync(path)) : [kubeconfig]
+  if (paths.length === 0) {
+    throw new SettingsError(
+      `there is no kubeconfig at ${usual.join(' or ')}. Name one with --kubeconfig or KUBECONFIG.`,
+    )
+  }
+  // An operator in a pod does without a parser of YAML in its memory.
+  const { accessOfKubeconfig } = await import('./kubeconfig-access.ts')
+  return accessOfKubeconfig(paths, context, environment)
+}
+
+async function accessOfPod(server: URL, folder: string): Promise<KubeAccess> {
+  const read = async (name: string): Promise<string> =>
+    (await readSettingFile(join(folder, name), "a file of the pod's service account")).trim()
+  return {
+    server,
+    trusted: await read('ca.crt'),
+    // The kubelet replaces the token well before it expires.
+    credentials: { current: async () => ({ token: await read('token') }) },
+    namespace: await read('namespace'),
+    isInPod: true,
+  }
+}

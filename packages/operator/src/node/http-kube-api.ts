@@ -1,0 +1,181 @@
+import type { Clock, Random } from '@samsa/base'
+import type { KubeApi, Listing, Scope, Watch, WatchEvent } from '../kube/api.ts'
+import type { Kind } from '../kube/kinds.ts'
+import { hasStatus, httpStatus, KubeError } from '../kube/kube-error.ts'
+import type { Fields, KubeObject, ObjectName } from '../kube/objects.ts'
+import type { KubeAccess } from './kube-access.ts'
+import { bodyOf, ensureSuccess, isResourceUnknown, withoutManagedFields } from './kube-answer.ts'
+import { type Call, requestOf, subjectOf } from './kube-call.ts'
+import { Discovery } from './kube-discovery.ts'
+import { type Answer, KubeTransport, type Stream } from './kube-transport.ts'
+import { watchLines } from './watch-lines.ts'
+
+const fieldManager = 'samsa-operator'
+const PAGE_ITEMS_MAX = 250
+/** The server ends a watch after this to twice this time, so that they do not all end together. */
+const WATCH_SECONDS_MIN = 120
+/** A watch that is silent so much longer than the server was to keep it has lost its connection. */
+const WATCH_GRACE_MS = 15_000
+
+interface Page<Of> {
+  readonly apiVersion: string
+  readonly metadata: { readonly resourceVersion: string; readonly continue?: string }
+  readonly items: readonly Of[] | null
+}
+
+/** Kubernetes' API server, over HTTPS. */
+export class HttpKubeApi implements KubeApi {
+  readonly #transport: KubeTransport
+  readonly #discovery: Discovery
+  readonly #random: Random
+
+  constructor(access: KubeAccess, doors: { readonly clock: Clock; readonly random: Random }) {
+    this.#transport = new KubeTransport(access, doors.clock)
+    this.#discovery = new Discovery(this.#transport)
+    this.#random = doors.random
+  }
+
+  /** Requests and watches that are under way fail, and so do all later ones. */
+  close(): void {
+    this.#transport.close()
+  }
+
+  async get<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName): Promise<Of | undefined> {
+    const call: Call = { method: 'GET', ...placeOf(kind, name) }
+    const answer = await this.#send(call)
+    if (answer.status === httpStatus.notFound && !isResourceUnknown(answer)) return undefined
+    return withoutManagedFields(bodyOf(answer, `get ${subjectOf(call)}`) as Of)
+  }
+
+  async list<Of extends KubeObject>(kind: Kind<Of>, scope: Scope): Promise<Listing<Of>> {
+    const items: Of[] = []
+    for (let next: string | undefined; ;) {
+      const query = { labelSelector: scope.labels, limit: String(PAGE_ITEMS_MAX), continue: next }
+      const call: Call = { method: 'GET', kind, namespace: scope.namespace, query }
+      const page = bodyOf(await this.#send(call), `list ${subjectOf(call)}`) as Page<Of>
+      const type = { apiVersion: page.apiVersion, kind: kind.name }
+      for (const item of page.items ?? []) items.push(withoutManagedFields({ ...item, ...type }))
+      next = page.metadata.continue
+      if (!next) return { items, resourceVersion: page.metadata.resourceVersion }
+    }
+  }
+
+  watch<Of extends KubeObject>(
+    kind: Kind<Of>,
+    { namespace, labels }: Scope,
+    resourceVersion: string,
+    onEvent: (event: WatchEvent<Of>) => void,
+  ): Watch {
+    const seconds = Math.floor(WATCH_SECONDS_MIN * (1 + this.#random.fraction()))
+    const query = {
+      watch: 'true',
+      allowWatchBookmarks: 'true',
+      timeoutSeconds: String(seconds),
+      resourceVersion,
+      labelSelector: labels,
+    }
+    const call: Call = { method: 'GET', kind, namespace, query }
+    const what = `watch ${subjectOf(call)}`
+    const closing = new AbortController()
+    const { signal } = closing
+    const onText = watchLines<Of>(what, (event) => void (signal.aborted || onEvent(event)))
+    const ended = this.#send(call, {
+      signal,
+      onText,
+      silenceMsMax: seconds * 1000 + WATCH_GRACE_MS,
+    })
+      .then((answer) => ensureSuccess(answer, what))
+      .catch((error: unknown) => {
+        if (!signal.aborted) throw error
+      })
+    return { ended, close: () => closing.abort() }
+  }
+
+  create<Of extends KubeObject>(kind: Kind<Of>, object: Of): Promise<Of> {
+    return this.#write('create', {
+      method: 'POST',
+      kind,
+      namespace: object.metadata.namespace,
+      query: { fieldManager },
+      body: { type: 'application/json', of: (apiVersion) => ({ ...object, apiVersion }) },
+    })
+  }
+
+  apply<Of extends KubeObject>(kind: Kind<Of>, object: Of): Promise<Of> {
+    return this.#write('apply', {
+      method: 'PATCH',
+      ...placeOf(kind, object.metadata),
+      query: { fieldManager, force: 'true' },
+      body: {
+        type: 'application/apply-patch+yaml',
+        of: (apiVersion) => ({ ...object, apiVersion }),
+      },
+    })
+  }
+
+  patch<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName, patch: Fields): Promise<Of> {
+    return this.#write('patch', {
+      method: 'PATCH',
+      ...placeOf(kind, name),
+      query: { fieldManager },
+      body: { type: 'application/merge-patch+json', of: () => patch },
+    })
+  }
+
+  async setStatus<Of extends KubeObject>(kind: Kind<Of>, object: Of, status: object): Promise<Of> {
+    const { metadata } = object
+    const steps = [
+      { op: 'test', path: '/metadata/uid', value: metadata.uid },
+      { op: 'add', path: '/status', value: status },
+    ]
+    const call: Call = {
+      method: 'PATCH',
+      ...placeOf(kind, metadata),
+      subresource: 'status',
+      query: { fieldManager },
+      body: { type: 'application/json-patch+json', of: () => steps },
+    }
+    try {
+      return await this.#write('set the status of', call)
+    } catch (error) {
+      // A failed test has the same code as a status that breaks the schema.
+      if (!hasStatus(error, httpStatus.invalid)) throw error
+      if ((await this.get(kind, metadata))?.metadata.uid === metadata.uid) throw error
+      throw new KubeError(httpStatus.notFound, `${subjectOf(call)} was deleted meanwhile.`)
+    }
+  }
+
+  async delete(
+    kind: Kind,
+    name: ObjectName & { readonly uid?: string | undefined },
+  ): Promise<void> {
+    const { uid } = name
+    const options = { propagationPolicy: 'Background', ...(uid && { preconditions: { uid } }) }
+    const body = { type: 'application/json', of: () => options }
+    const call: Call = { method: 'DELETE', ...placeOf(kind, name), body }
+    const answer = await this.#send(call)
+    const isReplaced = answer.status === httpStatus.conflict && uid !== undefined
+    if (answer.status === httpStatus.notFound || isReplaced) return
+    ensureSuccess(answer, `delete ${subjectOf(call)}`)
+  }
+
+  async #write<Of extends KubeObject>(verb: string, call: Call): Promise<Of> {
+    return withoutManagedFields(bodyOf(await this.#send(call), `${verb} ${subjectOf(call)}`) as Of)
+  }
+
+  /** Definitions are upgraded under a running operator: a version that has gone is looked for again. */
+  async #send(call: Call, stream?: Stream): Promise<Answer> {
+    const known = await this.#discovery.apiVersionOf(call.kind)
+    const answer = await this.#transport.send(requestOf(call, known), stream)
+    if (!isResourceUnknown(answer)) return answer
+    const served = await this.#discovery.discover(call.kind)
+    return served === known ? answer : this.#transport.send(requestOf(call, served), stream)
+  }
+}
+
+function placeOf(
+  kind: Kind,
+  { name, namespace }: ObjectName,
+): Pick<Call, 'kind' | 'namespace'> & ObjectName {
+  return { kind, namespace, name }
+}

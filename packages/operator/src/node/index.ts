@@ -1,0 +1,7 @@
+export { nodeAdminConnector } from './admin-connector.ts'
+export { startClusterProcess } from './cluster-process.ts'
+export type { KubeChoice } from './find-access.ts'
+export { type OpenKubeApi, openKubeApi } from './open-kube-api.ts'
+export type { ProcessOptions, RunningOperator } from './operator-process.ts'
+export * from './start-node.ts'
+export { startTopicProcess } from './topic-process.ts'

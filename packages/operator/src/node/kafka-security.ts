@@ -1,0 +1,85 @@
+import type { Doors } from '@samsa/base'
+import { readSmallFileSync } from '@samsa/base/node'
+import {
+  type ClientSecurity,
+  loginModules,
+  readSaslLogin,
+  readTlsSettings,
+  type SecurityProperties,
+} from '@samsa/security'
+import { SettingsError } from '../runtime/settings-error.ts'
+import type { Variables } from '../runtime/settings.ts'
+import { readSettingFile } from './read-setting-file.ts'
+
+const PROTOCOL = 'STRIMZI_SECURITY_PROTOCOL'
+const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
+const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
+
+/** By the keys of Kafka's client. */
+const pemFiles = [
+  ['ssl.truststore.certificates', 'SAMSA_TLS_TRUSTED_FILE'],
+  ['ssl.keystore.certificate.chain', 'SAMSA_TLS_CERTIFICATE_FILE'],
+  ['ssl.keystore.key', 'SAMSA_TLS_KEY_FILE'],
+] as const
+const tlsVariables = [
+  ['ssl.truststore.location', 'STRIMZI_TRUSTSTORE_LOCATION'],
+  ['ssl.truststore.password', 'STRIMZI_TRUSTSTORE_PASSWORD'],
+  ['ssl.keystore.location', 'STRIMZI_KEYSTORE_LOCATION'],
+  ['ssl.keystore.password', 'STRIMZI_KEYSTORE_PASSWORD'],
+  ['ssl.endpoint.identification.algorithm', 'STRIMZI_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM'],
+] as const
+
+/** TLS and login towards Kafka. Rejects with `SettingsError` or `SecurityConfigError`, which name the variable. */
+export async function readKafkaSecurity(
+  variables: Variables,
+  doors: Doors,
+): Promise<ClientSecurity> {
+  const protocol = variables.choice(PROTOCOL, protocols)
+  const hasFiles = pemFiles.some(([, name]) => variables.text(name) !== undefined)
+  const wantsTls = variables.flag('STRIMZI_TLS_ENABLED', false) || hasFiles
+  const wantsLogin = variables.flag('STRIMZI_SASL_ENABLED', false)
+  const hasTls = protocol?.endsWith('SSL') ?? wantsTls
+  const hasLogin = protocol?.startsWith('SASL') ?? wantsLogin
+  if (wantsTls && !hasTls) variables.refuse(PROTOCOL, 'SSL or SASL_SSL where TLS is turned on')
+  if (wantsLogin && !hasLogin) {
+    variables.refuse(PROTOCOL, 'SASL_SSL or SASL_PLAINTEXT where STRIMZI_SASL_ENABLED is true')
+  }
+  const readFile = async (path: string): Promise<Uint8Array> => readSmallFileSync(path)
+  const sources = { ...doors, readFile, nowMs: doors.clock.wallMs() }
+  const tls = hasTls
+    ? await readTlsSettings(await tlsProperties(variables), 'client', sources)
+    : undefined
+  return {
+    tls: tls && (() => tls),
+    login: hasLogin ? readSaslLogin(loginProperties(variables), doors) : undefined,
+  }
+}
+
+async function tlsProperties(variables: Variables): Promise<SecurityProperties> {
+  const values = new Map<string, string | undefined>(
+    tlsVariables.map(([key, name]) => [key, variables.exact(name)]),
+  )
+  for (const [key, name] of pemFiles) {
+    const path = variables.text(name)
+    if (path === undefined) continue
+    values.set(key, await readSettingFile(path, `the file of ${name}`))
+    values.set(key.replace(/(store)\..*/, '$1.type'), 'PEM')
+  }
+  const names = new Map<string, string>([...pemFiles, ...tlsVariables])
+  return { get: (key) => values.get(key), nameOf: (key) => names.get(key) ?? key }
+}
+
+function loginProperties(variables: Variables): SecurityProperties {
+  const missing = (name: string): never => {
+    throw new SettingsError(`${name} is not set, and a login with SASL needs it.`)
+  }
+  const quoted = (name: string): string => JSON.stringify(variables.exact(name) || missing(name))
+  const mechanism =
+    variables.choice('STRIMZI_SASL_MECHANISM', mechanisms) ?? missing('STRIMZI_SASL_MECHANISM')
+  const account = `username=${quoted('STRIMZI_SASL_USERNAME')} password=${quoted('STRIMZI_SASL_PASSWORD')}`
+  const values = new Map([
+    ['sasl.mechanism', mechanism],
+    ['sasl.jaas.config', `${loginModules[mechanism]} required ${account};`],
+  ])
+  return { get: (key) => values.get(key), nameOf: (key) => key }
+}

@@ -1,0 +1,58 @@
+import type { Kind } from '../kube/kinds.ts'
+import { httpStatus, KubeError } from '../kube/kube-error.ts'
+import { bodyOf } from './kube-answer.ts'
+import type { KubeTransport } from './kube-transport.ts'
+
+/** Which version of each kind the server serves. */
+export class Discovery {
+  readonly #transport: KubeTransport
+  readonly #found = new Map<string, Promise<string>>()
+
+  constructor(transport: KubeTransport) {
+    this.#transport = transport
+  }
+
+  /** As `apps/v1`. A kind with one version is taken to be served. */
+  async apiVersionOf(kind: Kind): Promise<string> {
+    if (kind.versions.length === 1) return apiVersionOf(kind, kind.versions[0])
+    return this.#found.get(resourceName(kind)) ?? this.discover(kind)
+  }
+
+  /** Asks the server anew. Rejects with status 404 where it serves none of the kind's versions. */
+  discover(kind: Kind): Promise<string> {
+    const found = this.#ask(kind)
+    this.#found.set(resourceName(kind), found)
+    found.catch(() => this.#found.delete(resourceName(kind)))
+    return found
+  }
+
+  async #ask(kind: Kind): Promise<string> {
+    for (const version of kind.versions) {
+      const apiVersion = apiVersionOf(kind, version)
+      const answer = await this.#transport.send({ method: 'GET', path: rootOf(apiVersion) })
+      if (answer.status === httpStatus.notFound) continue
+      const { resources } = bodyOf(answer, `discover ${apiVersion}`) as {
+        resources?: readonly { name: string }[]
+      }
+      if (resources?.some(({ name }) => name === kind.plural)) return apiVersion
+    }
+    const missing = `Kubernetes does not serve ${resourceName(kind)} (${kind.versions.join(' or ')}).`
+    const remedy = ' Run samsa operator install --apply, which adds the CustomResourceDefinitions.'
+    throw new KubeError(
+      httpStatus.notFound,
+      missing + (kind.group.endsWith('strimzi.io') ? remedy : ''),
+    )
+  }
+}
+
+export function rootOf(apiVersion: string): string {
+  return `${apiVersion.includes('/') ? '/apis' : '/api'}/${apiVersion}`
+}
+
+function apiVersionOf({ group }: Kind, version: string): string {
+  return group === '' ? version : `${group}/${version}`
+}
+
+function resourceName({ group, plural }: Kind): string {
+  return group === '' ? plural : `${plural}.${group}`
+}

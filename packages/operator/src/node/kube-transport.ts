@@ -1,0 +1,194 @@
+import type { IncomingMessage } from 'node:http'
+import { Agent, request } from 'node:https'
+import type { Clock, Timer } from '@samsa/base'
+import { httpStatus, KubeError } from '../kube/kube-error.ts'
+import type { Credentials, KubeAccess } from './kube-access.ts'
+
+export interface KubeRequest {
+  readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE'
+  /** With its query. */
+  readonly path: string
+  readonly body?: { readonly type: string; readonly text: string } | undefined
+}
+
+export interface Answer {
+  readonly status: number
+  readonly text: string
+}
+
+/** Reads a successful response piece by piece, in place of `Answer.text`. */
+export interface Stream {
+  /** Ends the request, which then rejects. */
+  readonly signal: AbortSignal
+  readonly silenceMsMax: number
+  onText(text: string): void
+}
+
+const REQUEST_MS_MAX = 30_000
+const ANSWER_CHARACTERS_MAX = 128 * 1024 * 1024
+/** Less than load balancers leave an idle connection open. */
+const IDLE_MS_MAX = 30_000
+const ATTEMPTS_MAX = 5
+const RETRY_AFTER_SECONDS_MAX = 10
+const UNAUTHORIZED = 401
+const TOO_MANY_REQUESTS = 429
+
+/** Requests to one API server, over connections that are kept. */
+export class KubeTransport {
+  readonly #access: KubeAccess
+  readonly #clock: Clock
+  readonly #agent = new Agent({ keepAlive: true, maxFreeSockets: 4, timeout: IDLE_MS_MAX })
+  /** One for each request or pause that is under way. */
+  readonly #pending = new Set<AbortController>()
+  #isClosed = false
+
+  constructor(access: KubeAccess, clock: Clock) {
+    this.#access = access
+    this.#clock = clock
+  }
+
+  /** Resolves with any answer; rejects with a `KubeError` of status 0 where none comes. */
+  async send(asked: KubeRequest, stream?: Stream): Promise<Answer> {
+    try {
+      return await this.#sendPatiently(asked, stream)
+    } catch (cause) {
+      if (cause instanceof KubeError) throw cause
+      const { message, code } = cause as NodeJS.ErrnoException
+      const what = `${asked.method} ${this.#access.server.origin}${asked.path.split('?')[0]}`
+      throw new KubeError(httpStatus.none, `${what} failed: ${message || code}`, { cause })
+    }
+  }
+
+  /** What is under way fails, and so does all that follows. */
+  close(): void {
+    this.#isClosed = true
+    for (const one of this.#pending) one.abort(new Error('the client is closed'))
+    this.#agent.destroy()
+  }
+
+  async #sendPatiently(asked: KubeRequest, stream: Stream | undefined): Promise<Answer> {
+    for (let attempt = 1; ; attempt++) {
+      const answer = await this.#abortable(stream, (ending) =>
+        this.#exchange(asked, stream, ending),
+      )
+      if (answer.status === TOO_MANY_REQUESTS && attempt < ATTEMPTS_MAX) {
+        const seconds = /^\d+$/.test(answer.retryAfter ?? '') ? Number(answer.retryAfter) : 1
+        const pauseMs = Math.min(seconds, RETRY_AFTER_SECONDS_MAX) * 1000
+        await this.#abortable(stream, ({ signal }) => this.#pause(pauseMs, signal))
+      } else if (answer.status === UNAUTHORIZED && attempt === 1) {
+        this.#access.credentials.forget?.()
+      } else {
+        return answer
+      }
+    }
+  }
+
+  async #abortable<Result>(
+    stream: Stream | undefined,
+    work: (ending: AbortController) => Promise<Result>,
+  ): Promise<Result> {
+    if (this.#isClosed) throw new Error('the client is closed')
+    stream?.signal.throwIfAborted()
+    const ending = new AbortController()
+    const abort = (): void => ending.abort()
+    stream?.signal.addEventListener('abort', abort)
+    this.#pending.add(ending)
+    try {
+      return await work(ending)
+    } catch (error) {
+      throw ending.signal.aborted ? ending.signal.reason : error
+    } finally {
+      this.#pending.delete(ending)
+      stream?.signal.removeEventListener('abort', abort)
+    }
+  }
+
+  #pause(ms: number, signal: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = this.#clock.setTimer(ms, resolve)
+      signal.addEventListener('abort', () => {
+        timer.cancel()
+        resolve()
+      })
+    })
+  }
+
+  async #exchange(
+    asked: KubeRequest,
+    stream: Stream | undefined,
+    ending: AbortController,
+  ): Promise<Answer & { readonly retryAfter: string | undefined }> {
+    const credentials = await this.#access.credentials.current()
+    const limit = (ms: number): Timer =>
+      this.#clock.setTimer(ms, () => ending.abort(new Error(`no answer within ${ms} ms`)))
+    let timer = limit(REQUEST_MS_MAX)
+    try {
+      const response = await this.#open(asked, credentials, ending.signal)
+      const status = response.statusCode ?? httpStatus.none
+      const reader = status === 200 ? stream : undefined
+      const heard = (): void => {
+        if (reader === undefined) return
+        timer.cancel()
+        timer = limit(reader.silenceMsMax)
+      }
+      heard()
+      let text = ''
+      // The decoder holds back a character whose bytes are not all there.
+      for await (const piece of response.setEncoding('utf8') as AsyncIterable<string>) {
+        heard()
+        if (reader === undefined) text += piece
+        else reader.onText(piece)
+        if (text.length > ANSWER_CHARACTERS_MAX) throw new Error('the answer is too long')
+      }
+      return { status, text, retryAfter: response.headers['retry-after'] }
+    } finally {
+      timer.cancel()
+    }
+  }
+
+  #open(
+    asked: KubeRequest,
+    credentials: Credentials,
+    signal: AbortSignal,
+  ): Promise<IncomingMessage> {
+    const { server, trusted, serverName, skipsVerification } = this.#access
+    const { method, path, body } = asked
+    const { token, cert, key } = credentials
+    signal.throwIfAborted()
+    return new Promise((resolve, reject) => {
+      let isAnswered = false
+      const sent = request(server.origin, {
+        method,
+        path: server.pathname.replace(/\/$/, '') + path,
+        headers: {
+          accept: 'application/json',
+          'user-agent': 'samsa-operator',
+          ...(token && { authorization: `Bearer ${token}` }),
+          ...(body && {
+            'content-type': body.type,
+            'content-length': Buffer.byteLength(body.text),
+          }),
+        },
+        agent: this.#agent,
+        signal,
+        ca: trusted,
+        cert,
+        key,
+        rejectUnauthorized: skipsVerification !== true,
+        ...(serverName && { servername: serverName }),
+      })
+      sent.on('response', (response) => {
+        isAnswered = true
+        resolve(response)
+      })
+      sent.on('error', (error: NodeJS.ErrnoException) => {
+        // The server may close a kept connection just as it is used. All but POST can be sent twice.
+        const isStale = !isAnswered && sent.reusedSocket && error.code === 'ECONNRESET'
+        if (isStale && method !== 'POST' && !signal.aborted) {
+          resolve(this.#open(asked, credentials, signal))
+        } else reject(error)
+      })
+      sent.end(body?.text)
+    })
+  }
+}

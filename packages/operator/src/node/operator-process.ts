@@ -1,0 +1,90 @@
+import { type Address, addressText, createMetrics, type Logger } from '@samsa/base'
+import { NodeClock, NodeRandom } from '@samsa/base/node'
+import type { Controller, OperatorContext } from '../runtime/context.ts'
+import { LeaderElection } from '../runtime/leader-election.ts'
+import type { LeaseSettings } from '../runtime/lease.ts'
+import { type Environment, Variables } from '../runtime/settings.ts'
+import type { KubeChoice } from './find-access.ts'
+import { openHealthPort } from './health-port.ts'
+import { type OpenKubeApi, openKubeApi } from './open-kube-api.ts'
+
+/** Kubernetes kills a pod 30 seconds after SIGTERM by default. */
+const STOP_MS_MAX = 20_000
+
+export interface ProcessOptions extends KubeChoice {
+  readonly environment: Environment
+  readonly logger: Logger
+  /** Of /healthy, /ready and /metrics. An empty host means all addresses. */
+  readonly httpAddress: Address
+}
+
+/** What one of the operators does. */
+export interface Work {
+  /** Absent: it starts at once. */
+  readonly lease?: LeaseSettings | undefined
+  start(context: OperatorContext): Controller
+}
+
+export interface RunningOperator {
+  readonly httpAddress: Address
+  /** Resolves when it has lost the lead; `stop` is still to be called. */
+  readonly failed: Promise<Error>
+  stop(): Promise<void>
+}
+
+/** What all operators have in common as processes. Rejects with `SettingsError`. */
+export async function startProcess(
+  options: ProcessOptions,
+  prepare: (variables: Variables, kube: OpenKubeApi) => Promise<Work>,
+): Promise<RunningOperator> {
+  const kube = await openKubeApi(options, options.environment)
+  try {
+    const variables = new Variables(options.environment)
+    const work = await prepare(variables, kube)
+    const unread = variables.unread().join(', ')
+    if (unread !== '') options.logger.log('info', 'variables without effect', { variables: unread })
+    return await run(work, kube, options)
+  } catch (error) {
+    kube.close()
+    throw error
+  }
+}
+
+async function run(
+  work: Work,
+  kube: OpenKubeApi,
+  options: ProcessOptions,
+): Promise<RunningOperator> {
+  const { logger } = options
+  const [clock, metrics] = [new NodeClock(), createMetrics()]
+  const context = { api: kube.api, clock, random: new NodeRandom(), logger, metrics }
+  metrics.gaugeOf('process_resident_memory_bytes', () => process.memoryUsage.rss())
+  let isSynced = false
+  let election: LeaderElection | undefined = undefined
+  const isReady = (): boolean => isSynced || election?.isStandingBy === true
+  const port = await openHealthPort(options.httpAddress, metrics, isReady)
+  logger.log('info', 'started', { http: addressText(port.address) })
+  const start = (): Controller => {
+    const controller = work.start(context)
+    void controller.synced.then(() => {
+      isSynced = true
+      logger.log('info', 'ready')
+    })
+    return controller
+  }
+  election = work.lease && new LeaderElection(context, work.lease, start)
+  const running = election ?? start()
+  // Another may lead within seconds: passes that are under way must write no more.
+  const failed = election?.lost.finally(kube.close) ?? new Promise<Error>(() => {})
+  return {
+    httpAddress: port.address,
+    failed,
+    async stop() {
+      const timer = clock.setTimer(STOP_MS_MAX, kube.close)
+      await running.stop()
+      timer.cancel()
+      kube.close()
+      port.close()
+    },
+  }
+}

@@ -1,0 +1,25 @@
+import { labelText, type Metrics, numberText } from '@samsa/base'
+
+/**
+ * All instruments in Prometheus' format. A histogram is its count and sum, and the gauge `NAME_max` that Strimzi's
+ * dashboards read: the largest value since the scrape before the last.
+ */
+export function metricsText(metrics: Metrics): string {
+  const families = new Map<string, string>()
+  const add = (name: string, type: string, samples: string): void => {
+    families.set(name, (families.get(name) ?? `# TYPE ${name} ${type}\n`) + samples)
+  }
+  metrics.visit((name, labels, instrument) => {
+    const labelled = labelText(Object.keys(labels), Object.values(labels))
+    const sample = (suffix: string, value: number): string =>
+      `${name}${suffix}${labelled} ${numberText(value)}\n`
+    if ('record' in instrument) {
+      add(name, 'summary', sample('_count', instrument.count) + sample('_sum', instrument.sum))
+      add(`${name}_max`, 'gauge', sample('_max', instrument.quantile(1)))
+      instrument.turn()
+    } else {
+      add(name, 'add' in instrument ? 'counter' : 'gauge', sample('', instrument.value))
+    }
+  })
+  return [...families.values()].join('')
+}

@@ -1,0 +1,109 @@
+import { defaultModelSettings, type ModelSettings } from '../model/settings.ts'
+import type { LeaseSettings } from './lease.ts'
+import { SettingsError } from './settings-error.ts'
+import { isNamespaceName, readResyncMs, type Variables } from './settings.ts'
+
+/** Where the process runs. */
+export interface Whereabouts {
+  /** Of the service account, or of the kubeconfig's context. */
+  readonly namespace: string
+  readonly isInPod: boolean
+  /** Differs between operators that run at the same time: in a pod, its name. */
+  readonly name: string
+}
+
+export interface ClusterOperatorSettings {
+  /** Undefined stands for all. */
+  readonly namespaces: readonly (string | undefined)[]
+  readonly resourceSelector: string | undefined
+  readonly resyncMs: number
+  readonly operationMsMax: number
+  readonly identity: string
+  /** Pods are kept running, and nothing else is changed. */
+  readonly runsPodSetsOnly: boolean
+  /** Undefined: that of the operator's own pod. */
+  readonly image: string | undefined
+  readonly model: Omit<ModelSettings, 'image'>
+  /** Undefined without leader election. */
+  readonly lease: LeaseSettings | undefined
+}
+
+/** From the variables of Strimzi's Cluster Operator. Throws `SettingsError`. */
+export function readClusterSettings(
+  variables: Variables,
+  here: Whereabouts,
+): ClusterOperatorSettings {
+  const identity = variables.text('STRIMZI_LEADER_ELECTION_IDENTITY') ?? here.name
+  const model = readModel(variables, here)
+  const elects = variables.flag('STRIMZI_LEADER_ELECTION_ENABLED', false)
+  const home = model.operatorNamespace ?? here.namespace
+  return {
+    namespaces: readNamespaces(variables, home),
+    resourceSelector: variables.selector('STRIMZI_CUSTOM_RESOURCE_SELECTOR'),
+    resyncMs: readResyncMs(variables),
+    operationMsMax: variables.milliseconds('STRIMZI_OPERATION_TIMEOUT_MS', 300_000),
+    identity,
+    runsPodSetsOnly: variables.flag('STRIMZI_POD_SET_RECONCILIATION_ONLY', false),
+    image: variables.text('SAMSA_IMAGE'),
+    model,
+    lease: elects ? readLease(variables, identity, home) : undefined,
+  }
+}
+
+function readNamespaces(variables: Variables, home: string): readonly (string | undefined)[] {
+  const names = variables.list('STRIMZI_NAMESPACE')
+  if (names.length === 0) return [home]
+  if (names.length === 1 && names[0] === '*') return [undefined]
+  if (names.every(isNamespaceName)) return names
+  return variables.refuse('STRIMZI_NAMESPACE', 'namespaces with commas, or * alone')
+}
+
+function readModel(variables: Variables, here: Whereabouts): Omit<ModelSettings, 'image'> {
+  const { image: _, ...defaults } = defaultModelSettings('')
+  const pullPolicies = ['Always', 'IfNotPresent', 'Never']
+  return {
+    ...defaults,
+    imagePullPolicy: variables.choice('STRIMZI_IMAGE_PULL_POLICY', pullPolicies),
+    imagePullSecrets: variables.list('STRIMZI_IMAGE_PULL_SECRETS'),
+    operatorNamespace:
+      variables.namespace('STRIMZI_OPERATOR_NAMESPACE') ??
+      (here.isInPod ? here.namespace : undefined),
+    operatorNamespaceLabels: variables.labels('STRIMZI_OPERATOR_NAMESPACE_LABELS'),
+    dnsDomain: variables.text('KUBERNETES_SERVICE_DNS_DOMAIN') ?? defaults.dnsDomain,
+    makesNetworkPolicies: variables.flag(
+      'STRIMZI_NETWORK_POLICY_GENERATION',
+      defaults.makesNetworkPolicies,
+    ),
+    makesDisruptionBudgets: variables.flag(
+      'STRIMZI_POD_DISRUPTION_BUDGET_GENERATION',
+      defaults.makesDisruptionBudgets,
+    ),
+    makesPkcs12: variables.flag('STRIMZI_PKCS12_KEYSTORE_GENERATION', defaults.makesPkcs12),
+    allowsWatchedNamespace: variables.flag(
+      'STRIMZI_ENTITY_OPERATOR_WATCHED_NAMESPACE_ENABLED',
+      defaults.allowsWatchedNamespace,
+    ),
+    excludedLabels:
+      variables.pattern('STRIMZI_LABELS_EXCLUSION_PATTERN') ?? defaults.excludedLabels,
+  }
+}
+
+function readLease(variables: Variables, identity: string, home: string): LeaseSettings {
+  const prefix = 'STRIMZI_LEADER_ELECTION'
+  const durationMs = variables.milliseconds(`${prefix}_LEASE_DURATION_MS`, 15_000)
+  const renewMsMax = variables.milliseconds(`${prefix}_RENEW_DEADLINE_MS`, 10_000)
+  const retryMs = variables.milliseconds(`${prefix}_RETRY_PERIOD_MS`, 2000)
+  if (retryMs >= renewMsMax || renewMsMax >= durationMs) {
+    throw new SettingsError(
+      `${prefix}_RETRY_PERIOD_MS (${retryMs}) has to be less than ${prefix}_RENEW_DEADLINE_MS (${renewMsMax}), and that less than ${prefix}_LEASE_DURATION_MS (${durationMs}).`,
+    )
+  }
+  return {
+    name: variables.text(`${prefix}_LEASE_NAME`) ?? 'strimzi-cluster-operator',
+    namespace: variables.namespace(`${prefix}_LEASE_NAMESPACE`) ?? home,
+    identity,
+    durationMs,
+    renewMsMax,
+    retryMs,
+  }
+}

@@ -1,0 +1,26 @@
+import { readResyncMs, type Variables } from './settings.ts'
+
+export interface TopicOperatorSettings {
+  readonly namespace: string
+  readonly labels: string | undefined
+  readonly resyncMs: number
+  readonly usesFinalizers: boolean
+  readonly alterableConfigs: 'all' | readonly string[]
+}
+
+/** From the variables of Strimzi's Topic Operator. Throws `SettingsError`. */
+export function readTopicSettings(variables: Variables, home: string): TopicOperatorSettings {
+  return {
+    namespace: variables.namespace('STRIMZI_NAMESPACE') ?? home,
+    labels: variables.selector('STRIMZI_RESOURCE_LABELS'),
+    resyncMs: readResyncMs(variables),
+    usesFinalizers: variables.flag('STRIMZI_USE_FINALIZERS', true),
+    alterableConfigs: alterableOf(variables.list('STRIMZI_ALTERABLE_TOPIC_CONFIG')),
+  }
+}
+
+function alterableOf(keys: readonly string[]): 'all' | readonly string[] {
+  const word = keys.join().toUpperCase()
+  if (word === '' || word === 'ALL') return 'all'
+  return word === 'NONE' ? [] : keys
+}

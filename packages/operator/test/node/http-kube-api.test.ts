@@ -1,0 +1,185 @@
+import { ManualClock, turn, until } from '@samsa/testkit/by-hand'
+import { SeededRandom } from '@samsa/testkit/seeded-random'
+import { expect, onTestFinished, test } from 'vitest'
+import { configMapKind } from '../../src/kube/kinds.ts'
+import { HttpKubeApi } from '../../src/node/http-kube-api.ts'
+import { LINE_CHARACTERS_MAX, watchLines } from '../../src/node/watch-lines.ts'
+import { topicKind } from '../../src/resources/kinds.ts'
+import { type Heard, httpsServer, type Reply } from './https-server.ts'
+
+const name = { namespace: 'kafka', name: 'one' }
+const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { ...name, uid: 'u' } }
+const served = { ...object, metadata: { ...object.metadata, managedFields: [{}] } }
+const notFound: Reply = [404, { message: 'not found', details: { name: 'one' } }]
+const inTurn =
+  (...replies: (Reply | undefined)[]) =>
+  (): Reply | undefined =>
+    replies.shift()
+
+async function connected(reply: (heard: Heard) => Reply | undefined) {
+  const server = await httpsServer(reply)
+  const clock = new ManualClock()
+  const credentials = { current: async () => ({ token: 't' }) }
+  const access = { server: server.url, trusted: server.trusted, credentials }
+  const doors = { clock, random: new SeededRandom(1) }
+  const api = new HttpKubeApi({ ...access, namespace: 'kafka', isInPod: false }, doors)
+  onTestFinished(() => api.close())
+  return { ...server, api, clock }
+}
+
+async function watching() {
+  const all = await connected(() => undefined)
+  const events: unknown[] = []
+  const watch = all.api.watch(configMapKind, {}, '7', (event) => events.push(event))
+  await until(() => all.heard.length === 1, 'the watch')
+  return { ...all, ...all.heard[0]!, events, watch }
+}
+
+test('objects come without managed fields, missing ones as undefined, over one connection', async () => {
+  const { api, heard, connections } = await connected(inTurn([200, served], notFound))
+  expect(await api.get(configMapKind, name)).toEqual(object)
+  expect(await api.get(configMapKind, { ...name, name: 'a/b?c' })).toBeUndefined()
+  expect(heard[1]!.line).toBe('GET /api/v1/namespaces/kafka/configmaps/a%2Fb%3Fc')
+  expect(connections()).toBe(1)
+})
+
+test('an empty name never stands for the whole collection', async () => {
+  const { api, heard } = await connected(() => [200, {}])
+  await expect(api.delete(configMapKind, { ...name, name: '' })).rejects.toThrow('is not a name')
+  expect(heard).toEqual([])
+})
+
+test('a list follows its pages and gives each item its type', async () => {
+  const page = (next: string): Reply => {
+    const metadata = { resourceVersion: '9', continue: next }
+    return [200, { apiVersion: 'v1', metadata, items: [{ metadata: served.metadata }] }]
+  }
+  const { api, heard } = await connected(inTurn(page('more'), page('')))
+  const listing = await api.list(configMapKind, { labels: 'a in (b)' })
+  expect(listing).toEqual({ items: [object, object], resourceVersion: '9' })
+  expect(heard[1]!.query).toMatchObject({ continue: 'more', labelSelector: 'a in (b)' })
+})
+
+test('the served version is asked for once, and again when it has gone', async () => {
+  let version: string | undefined = 'v1beta2'
+  const { api, heard } = await connected(({ line, body }) => {
+    if (!line.includes(`/${version}`)) return [404, '404 page not found']
+    if (version === 'v1' && line.includes('beta')) return [404, { details: {} }]
+    return [200, body || { resources: [{ name: 'kafkatopics' }] }]
+  })
+  const apply = async () =>
+    (await api.apply(topicKind, { ...object, kind: 'KafkaTopic' })).apiVersion
+  expect([await apply(), await apply()]).toEqual(Array(2).fill('kafka.strimzi.io/v1beta2'))
+  expect(heard).toHaveLength(3)
+  version = 'v1'
+  expect(await apply()).toBe('kafka.strimzi.io/v1')
+  version = undefined
+  await expect(api.get(topicKind, name)).rejects.toThrow('Run samsa operator install')
+})
+
+test('an apply is forced under our name, in JSON that YAML reads alike', async () => {
+  const { api, heard } = await connected(() => [200, served])
+  await api.apply(configMapKind, { ...object, data: { a: 'é\u0085' } })
+  expect(heard[0]!.query).toEqual({ fieldManager: 'samsa-operator', force: 'true' })
+  expect(heard[0]!.headers['content-type']).toBe('application/apply-patch+yaml')
+  expect(heard[0]!.body).toContain('"é\\u0085"')
+})
+
+test('a status is refused with 404 for a replaced object, and with 422 for breaking the schema', async () => {
+  const invalid: Reply = [422, { message: 'rejected' }]
+  const replaced: Reply = [200, { metadata: { ...name, uid: 'other' } }]
+  const { api, heard } = await connected(inTurn(invalid, replaced, invalid, [200, served]))
+  await expect(api.setStatus(configMapKind, object, {})).rejects.toMatchObject({ status: 404 })
+  await expect(api.setStatus(configMapKind, object, {})).rejects.toMatchObject({ status: 422 })
+  expect(heard[0]!.body).toContain('{"op":"test","path":"/metadata/uid","value":"u"}')
+})
+
+test("a delete spares a newer object, and a refusal has the server's message", async () => {
+  const { api, heard } = await connected(inTurn([409, {}], notFound, [403, { message: 'no role' }]))
+  await api.delete(configMapKind, object.metadata)
+  await api.delete(configMapKind, name)
+  await expect(api.delete(configMapKind, name)).rejects.toThrow(
+    'cannot delete ConfigMap kafka/one (403): no role',
+  )
+  const options = { propagationPolicy: 'Background', preconditions: { uid: 'u' } }
+  expect(JSON.parse(heard[0]!.body)).toEqual(options)
+})
+
+test('a request that is throttled is sent again after the time that the server names', async () => {
+  const { api, heard, clock } = await connected(
+    inTurn([429, {}, { 'retry-after': '3' }], [200, served]),
+  )
+  const delays: number[] = []
+  const setTimer = clock.setTimer.bind(clock)
+  clock.setTimer = (ms, callback) => (delays.push(ms), setTimer(ms, callback))
+  const got = api.get(configMapKind, name)
+  await until(() => delays.includes(3000), 'the pause')
+  expect(heard).toHaveLength(1)
+  await clock.advance(3000)
+  expect(await got).toEqual(object)
+})
+
+test('a kept connection that the server has cut is replaced', async () => {
+  const { api, heard } = await connected(inTurn([200, served], undefined, [200, served]))
+  await api.get(configMapKind, name)
+  const got = api.get(configMapKind, name)
+  await until(() => heard.length === 2, 'the second request')
+  heard[1]!.response.destroy()
+  expect(await got).toEqual(object)
+})
+
+test('a request without an answer fails in time, and none is sent after the close', async () => {
+  const { api, heard, clock } = await connected(() => undefined)
+  const got = api.get(configMapKind, name).catch((error: unknown) => error)
+  await until(() => heard.length === 1, 'the request')
+  await clock.advance(30_000)
+  expect(await got).toMatchObject({ status: 0, message: expect.stringContaining('no answer') })
+  api.close()
+  await expect(api.get(configMapKind, name)).rejects.toThrow('closed')
+})
+
+test('a watch tells events that are cut within a character, and rejects with the code of an error', async () => {
+  const { response, query, events, watch } = await watching()
+  expect(query).toMatchObject({ watch: 'true', allowWatchBookmarks: 'true', resourceVersion: '7' })
+  const lines = [
+    { type: 'BOOKMARK', object: { metadata: { resourceVersion: '8' } } },
+    { type: 'ADDED', object: { ...served, data: { a: '€' } } },
+    { type: 'ERROR', object: { code: 410, message: 'too old' } },
+  ]
+  const bytes = Buffer.from(lines.map((line) => `${JSON.stringify(line)}\n`).join(''))
+  const cut = bytes.indexOf('€') + 1
+  response.write(bytes.subarray(0, cut))
+  await until(() => events.length === 1, 'the bookmark')
+  response.write(bytes.subarray(cut))
+  await expect(watch.ended).rejects.toMatchObject({ status: 410 })
+  expect(events).toEqual([
+    { type: 'BOOKMARK', resourceVersion: '8' },
+    { type: 'ADDED', object: { ...object, data: { a: '€' } } },
+  ])
+})
+
+test('a watch may be silent for as long as the server keeps it, and no longer', async () => {
+  const { response, query, events, watch, clock } = await watching()
+  let failure: unknown
+  watch.ended.catch((error: unknown) => (failure = error))
+  response.write(`${JSON.stringify({ type: 'ADDED', object })}\n`)
+  await until(() => events.length === 1, 'the event')
+  await clock.advance(Number(query['timeoutSeconds']) * 1000)
+  await turn()
+  expect(failure).toBeUndefined()
+  await clock.advance(15_000)
+  await expect(watch.ended).rejects.toMatchObject({ status: 0 })
+})
+
+test('a watch that either side ends resolves, and leaves no timer', async () => {
+  const [ours, theirs] = [await watching(), await watching()]
+  ours.watch.close()
+  theirs.response.end()
+  await Promise.all([ours.watch.ended, theirs.watch.ended])
+  expect(ours.clock.timerCount + theirs.clock.timerCount).toBe(0)
+})
+
+test('an event without an end is given up', () => {
+  const take = watchLines('watch pods', () => {})
+  expect(() => take('x'.repeat(LINE_CHARACTERS_MAX + 1))).toThrow('an event is longer')
+})

@@ -1,0 +1,81 @@
+import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import type { IncomingHttpHeaders, ServerResponse } from 'node:http'
+import { createServer } from 'node:https'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import type { TLSSocket } from 'node:tls'
+import type { TlsIdentity } from '@samsa/base'
+import { createAuthority, issueCertificate } from '@samsa/security/issuing'
+import { onTestFinished } from 'vitest'
+
+export interface Heard {
+  /** `GET /path`, without the query. */
+  readonly line: string
+  readonly query: Readonly<Record<string, string>>
+  readonly headers: IncomingHttpHeaders
+  readonly body: string
+  readonly clientName: unknown
+  readonly response: ServerResponse
+}
+
+/** Undefined: the test answers through `response`, or never. */
+export type Reply = readonly [status: number, body: unknown, headers?: Record<string, string>]
+
+export interface HttpsServer {
+  readonly url: URL
+  readonly authority: TlsIdentity
+  readonly trusted: string
+  readonly heard: readonly Heard[]
+  connections(): number
+}
+
+/** On loopback, until the test ends. */
+export async function httpsServer(
+  reply: (heard: Heard) => Reply | undefined,
+): Promise<HttpsServer> {
+  const nowMs = Date.now()
+  const authority = createAuthority({ subject: { CN: 'kubernetes' }, nowMs })
+  const own = issueCertificate(authority, { subject: { CN: 'api' }, hosts: ['127.0.0.1'], nowMs })
+  const trusted = authority.chain.join('')
+  const tls = { key: own.key, cert: own.chain[0], ca: trusted, requestCert: true }
+  const heard: Heard[] = []
+  let connections = 0
+  const server = createServer({ ...tls, rejectUnauthorized: false }, (request, response) => {
+    void text(request).then((body) => {
+      const [path, search] = request.url!.split('?')
+      const query = Object.fromEntries(new URLSearchParams(search))
+      const clientName = (request.socket as TLSSocket).getPeerCertificate().subject?.CN
+      const line = `${request.method} ${path}`
+      const one = { line, query, headers: request.headers, body, clientName, response }
+      heard.push(one)
+      const [status, answer, headers] = reply(one) ?? []
+      if (status === undefined) return
+      response.writeHead(status, headers)
+      response.end(typeof answer === 'string' ? answer : JSON.stringify(answer))
+    })
+  })
+  server.on('secureConnection', () => connections++)
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => server.close().closeAllConnections())
+  const url = new URL(`https://127.0.0.1:${(server.address() as AddressInfo).port}`)
+  return { url, authority, trusted, heard, connections: () => connections }
+}
+
+export function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-operator-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  return folder
+}
+
+export function kubeconfigText({ url, trusted }: HttpsServer, user: object): string {
+  const cluster = { server: url.href, 'certificate-authority-data': btoa(trusted) }
+  return JSON.stringify({
+    'current-context': 'here',
+    contexts: [{ name: 'here', context: { cluster: 'one', user: 'me', namespace: 'kafka' } }],
+    clusters: [{ name: 'one', cluster }],
+    users: [{ name: 'me', user }],
+  })
+}

@@ -1,0 +1,34 @@
+import { ManualClock } from '@samsa/testkit/by-hand'
+import { expect, test, vi } from 'vitest'
+import { roleKind, typeOf } from '../../src/kube/kinds.ts'
+import { applyChanged } from '../../src/runtime/apply-changed.ts'
+import { MemoryApi } from '../support/index.ts'
+
+/** Whether `wanted` is applied over an object that was made of `before`, and is `live` now. */
+async function isWritten(before: object, live: object, wanted: object): Promise<boolean> {
+  const api = new MemoryApi(new ManualClock())
+  const head = { ...typeOf(roleKind), metadata: { namespace: 'n', name: 'a' } }
+  const made = await applyChanged(api, roleKind, { ...head, spec: before }, undefined)
+  const apply = vi.spyOn(api, 'apply')
+  await applyChanged(api, roleKind, { ...head, spec: wanted }, { ...made, spec: live })
+  return apply.mock.calls.length > 0
+}
+
+test('what the server adds or leaves out causes no write', async () => {
+  const spec = { ports: [{ port: 1 }], none: [], isOn: false }
+  expect(await isWritten(spec, { ports: [{ port: 1, protocol: 'TCP' }] }, spec)).toBe(false)
+})
+
+test('a field that is no longer wanted, or that another has changed, is written', async () => {
+  expect(await isWritten({ a: 1, b: 2 }, { a: 1, b: 2 }, { a: 1 })).toBe(true)
+  expect(await isWritten({ a: 1 }, { a: 2 }, { a: 1 })).toBe(true)
+  expect(await isWritten({ a: [1] }, { a: [1, 2] }, { a: [1] })).toBe(true)
+})
+
+test('quantities are compared by their amounts, and other texts as they are', async () => {
+  const spec = { limits: { cpu: 0.1, memory: '1024Mi' }, requests: { cpu: '1000m' } }
+  const live = { limits: { cpu: '100m', memory: '1Gi' }, requests: { cpu: '1' } }
+  expect(await isWritten(spec, live, spec)).toBe(false)
+  expect(await isWritten(spec, { ...live, requests: { cpu: '1M' } }, spec)).toBe(true)
+  expect(await isWritten({ a: '1000m' }, { a: '1' }, { a: '1000m' })).toBe(true)
+})

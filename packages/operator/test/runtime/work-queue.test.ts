@@ -1,0 +1,66 @@
+import { ManualClock, turn } from '@samsa/testkit/by-hand'
+import { expect, test } from 'vitest'
+import { type Pass, WorkQueue } from '../../src/runtime/work-queue.ts'
+import { memoryContext } from '../support/index.ts'
+
+function setUp() {
+  const clock = new ManualClock()
+  const keys: string[] = []
+  const passes: PromiseWithResolvers<Pass>[] = []
+  const reconcile = (key: string): Promise<Pass> => {
+    keys.push(key)
+    passes.push(Promise.withResolvers())
+    return passes.at(-1)!.promise
+  }
+  const queue = new WorkQueue({ ...memoryContext(clock), concurrency: 2, reconcile })
+  const add = (...all: string[]): Promise<void> => (all.forEach((key) => queue.add(key)), turn())
+  const end = (at: number, pass: Pass = {}): Promise<void> => (passes[at]!.resolve(pass), turn())
+  return { clock, keys, passes, queue, add, end }
+}
+
+test('a key is worked on once at a time, and once more for all that came meanwhile', async () => {
+  const { keys, add, end } = setUp()
+  await add('a', 'a')
+  await add('a', 'a')
+  expect(keys).toEqual(['a'])
+  await end(0)
+  await end(1)
+  expect(keys).toEqual(['a', 'a'])
+})
+
+test('keys beyond the limit wait in the order of their coming', async () => {
+  const { keys, add, end } = setUp()
+  await add('a', 'b', 'c')
+  await add('a')
+  expect(keys).toEqual(['a', 'b'])
+  await end(0)
+  expect(keys).toEqual(['a', 'b', 'c'])
+})
+
+test('a pass comes again when it asked to, and after a failure with growing pauses', async () => {
+  const { clock, keys, passes, add, end } = setUp()
+  await add('a')
+  await end(0, { againMs: 500 })
+  await clock.advance(499)
+  expect(keys).toHaveLength(1)
+  await clock.advance(1)
+  for (const at of [1, 2]) {
+    passes[at]!.reject(new Error('no'))
+    await turn()
+    await clock.advance(100)
+  }
+  expect(keys).toHaveLength(3)
+  await clock.advance(100)
+  expect(keys).toHaveLength(4)
+})
+
+test('a stop waits for the passes that run, and starts no other', async () => {
+  const { clock, keys, queue, add, end } = setUp()
+  await add('a', 'b', 'c')
+  let isStopped = false
+  void queue.stop().then(() => (isStopped = true))
+  await end(0, { againMs: 1 })
+  expect(isStopped).toBe(false)
+  await end(1)
+  expect([isStopped, keys, clock.timerCount]).toEqual([true, ['a', 'b'], 0])
+})
