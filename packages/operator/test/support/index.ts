@@ -1,3 +1,7 @@
 export { memoryContext } from './context.ts'
 export { MemoryApi } from './memory-api.ts'
 export { TopicBench } from '../topics/topic-bench.ts'
+export { ClusterWorld } from './cluster-world.ts'
+export { interceptedApi } from './intercepted-api.ts'
+export { type SimulatedAdmin, SimulatedKafka } from './simulated-kafka.ts'
+export { type PodStatus, SimulatedKubelet } from './simulated-kubelet.ts'

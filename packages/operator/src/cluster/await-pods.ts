@@ -1,0 +1,55 @@
+import { type Deployment, isPodReady, type Pod } from '../kube/objects.ts'
+import { selectorLabels } from '../model/metadata.ts'
+import { isPodCurrent } from '../pod-sets/revision.ts'
+import { label } from '../resources/labels.ts'
+import type { StrimziPodSet } from '../resources/pod-set.ts'
+import type { Wait } from './cluster-pass.ts'
+import { troubleOf } from './pod-trouble.ts'
+
+const TOLD_TROUBLES_MAX = 5
+
+/** Undefined once every pod of the sets is ready and current. */
+export function awaitNodes(sets: readonly StrimziPodSet[], pods: readonly Pod[]): Wait | undefined {
+  const live = new Map(pods.map((pod) => [pod.metadata.name, pod]))
+  const errors = sets.flatMap(({ status }) =>
+    (status?.conditions ?? []).flatMap((it) => (it.type === 'Error' ? (it.message ?? []) : [])),
+  )
+  const troubles = sets
+    .flatMap(({ spec }) => spec.pods)
+    .flatMap((listed) => {
+      const { name } = listed.metadata
+      const pod = live.get(name)
+      if (pod === undefined) return `Pod ${name} does not exist yet.`
+      if (!isPodReady(pod)) return troubleOf(pod)
+      return isPodCurrent(pod, listed) ? [] : `Pod ${name} needs a restart to take up a change.`
+    })
+  return troubles.length === 0 ? undefined : waitOf([...errors, ...troubles])
+}
+
+/** Undefined once only pods of the Deployment's present template run, and are ready. */
+export function awaitEntityOperator(
+  cluster: string,
+  deployment: Deployment | undefined,
+  pods: readonly Pod[],
+): Wait | undefined {
+  if (deployment === undefined || isRolledOut(deployment)) return undefined
+  const component = selectorLabels({ name: cluster }, 'entity-operator')[label.name]
+  const unready = pods.filter(
+    (pod) => pod.metadata.labels?.[label.name] === component && !isPodReady(pod),
+  )
+  const rolling = `Deployment ${deployment.metadata.name} is not rolled out yet.`
+  return waitOf([rolling, ...unready.map(troubleOf)])
+}
+
+function isRolledOut({ metadata, spec, status = {} }: Deployment): boolean {
+  const { observedGeneration, replicas = 0, updatedReplicas = 0, readyReplicas = 0 } = status
+  const counts = [replicas, updatedReplicas, readyReplicas]
+  const isCounted = observedGeneration === metadata.generation
+  return isCounted && counts.every((count) => count === (spec.replicas ?? 1))
+}
+
+function waitOf(troubles: readonly string[]): Wait {
+  const told = troubles.slice(0, TOLD_TROUBLES_MAX)
+  const untold = troubles.length - told.length
+  return { message: [...told, ...(untold > 0 ? [`And ${untold} more.`] : [])].join(' ') }
+}

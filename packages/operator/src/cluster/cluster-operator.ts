@@ -1,0 +1,85 @@
+import { type KubeObject, nameOfKey } from '../kube/objects.ts'
+import { controllerOf, isWatched, startWakers, type Waker } from '../pod-sets/wakers.ts'
+import { kafkaKind, nodePoolKind } from '../resources/kinds.ts'
+import { label, managedSelector } from '../resources/labels.ts'
+import type { Controller, OperatorContext } from '../runtime/context.ts'
+import { countResources, measured } from '../runtime/metrics.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { type Pass, WorkQueue } from '../runtime/work-queue.ts'
+import type { PassOptions } from './cluster-pass.ts'
+import { type ClusterName, watchedKinds } from './observe.ts'
+import { reportPoolsWithoutKafka } from './pool-status.ts'
+import { RECHECK_MS, reconcileCluster } from './reconcile-cluster.ts'
+
+export type { ClusterAdmin } from './cluster-pass.ts'
+
+export interface ClusterOperatorOptions extends PassOptions {
+  /** Undefined stands for all. */
+  readonly namespaces: readonly (string | undefined)[]
+  /** The labels of the `Kafka`s that are this operator's; undefined for all. */
+  readonly resourceSelector: string | undefined
+  /** Of this process among the operator's replicas. */
+  readonly identity: string
+}
+
+const PASSES_AT_ONCE_MAX = 10
+
+/** Makes a cluster of each `Kafka` and its pools. Its pods come from `startPodSetController`. */
+export function startClusterOperator(
+  context: OperatorContext,
+  options: ClusterOperatorOptions,
+): Controller {
+  const { namespaces, resourceSelector, identity, version } = options
+  const queue = new WorkQueue({
+    ...context,
+    concurrency: PASSES_AT_ONCE_MAX,
+    reconcile: (key) => reconcile(context, options, kafkas, nameOfKey(key)),
+  })
+  const kafkas: readonly Waker[] = startWakers(context, queue, namespaces, {
+    kind: kafkaKind,
+    labels: resourceSelector,
+    resourceOf: ({ metadata }) => metadata.name,
+    ignoresStatus: true,
+  })
+  const pools = startWakers(context, queue, namespaces, {
+    kind: nodePoolKind,
+    labels: undefined,
+    resourceOf: (pool) => clusterOf(pool) ?? '',
+    ignoresStatus: true,
+  })
+  const labels = `${managedSelector},${label.kind}=Kafka`
+  const objects = watchedKinds.flatMap((kind) =>
+    startWakers(context, queue, namespaces, { kind, labels, resourceOf: clusterOf }),
+  )
+  countResources(context, 'Kafka', () => kafkas.flatMap((waker) => [...waker.values()]).length)
+  context.logger.log('info', 'the Cluster Operator starts', { identity, version })
+  return controllerOf(queue, [...kafkas, ...pools, ...objects])
+}
+
+async function reconcile(
+  context: OperatorContext,
+  options: ClusterOperatorOptions,
+  kafkas: readonly Waker[],
+  cluster: ClusterName,
+): Promise<Pass> {
+  const kafka = cluster.name === '' ? undefined : await context.api.get(kafkaKind, cluster)
+  if (kafka === undefined) {
+    await reportPoolsWithoutKafka(context, cluster)
+    return {}
+  }
+  // Not selected, or so new that its own event is still to come.
+  if (!isWatched(kafkas, cluster)) return {}
+  try {
+    return await measured(context, 'Kafka', cluster.namespace, () =>
+      reconcileCluster(context, options, cluster, kafka),
+    )
+  } catch (error) {
+    // The status has said it, and trying again at once would not help.
+    if (!(error instanceof RefusedResourceError)) throw error
+    return { againMs: Math.min(options.resyncMs, RECHECK_MS) }
+  }
+}
+
+function clusterOf({ metadata }: KubeObject): string | undefined {
+  return metadata.labels?.[label.cluster]
+}

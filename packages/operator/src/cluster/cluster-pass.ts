@@ -1,0 +1,51 @@
+import type { ClusterPlan } from '../model/plan.ts'
+import type { ModelSettings } from '../model/settings.ts'
+import type { Kafka, KafkaStatus } from '../resources/kafka.ts'
+import type { KafkaNodePool } from '../resources/node-pool.ts'
+import type { Warning } from '../runtime/conditions.ts'
+import type { AdminOf, ConnectAdmin, OperatorContext } from '../runtime/context.ts'
+import type { Inventory } from './inventory.ts'
+
+export type ClusterAdmin = AdminOf<'describeCluster'>
+
+export interface PassOptions {
+  readonly settings: ModelSettings
+  /** Between two passes over a cluster in which nothing changes. */
+  readonly resyncMs: number
+  /** A cluster that waits for longer has the reason `TimeoutException`. The operator goes on all the same. */
+  readonly operationMsMax: number
+  /** Of the operator, for the status. */
+  readonly version: string
+  readonly connect: ConnectAdmin<ClusterAdmin>
+}
+
+/** What the steps of one pass share. It ends with the pass. */
+export interface ClusterPass {
+  readonly context: OperatorContext
+  readonly options: PassOptions
+  /** As the pass has read it. */
+  readonly kafka: Kafka
+  readonly pools: readonly KafkaNodePool[]
+  readonly inventory: Inventory
+  readonly findings: Findings
+}
+
+/** What the steps have learnt for the status, however far they get. */
+export interface Findings {
+  /** The one that runs, or ran last. */
+  step: string
+  /** As it was last read or written. */
+  status: KafkaStatus | undefined
+  plan?: ClusterPlan
+  listeners?: KafkaStatus['listeners']
+  kafkaVersion?: string | undefined
+  readonly warnings: Warning[]
+}
+
+/** Why a pass ends before the cluster is ready. */
+export interface Wait {
+  /** Sentences for the status. */
+  readonly message: string
+  /** No watch tells when it is over, so the next pass comes soon. */
+  readonly isPolled?: boolean
+}

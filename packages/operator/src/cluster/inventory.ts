@@ -1,0 +1,112 @@
+import type { KubeApi } from '../kube/api.ts'
+import { deploymentKind, type Kind, roleBindingKind } from '../kube/kinds.ts'
+import { keyOf, type KubeObject, type ObjectName } from '../kube/objects.ts'
+import type { Desired } from '../model/plan.ts'
+import { managedSelector } from '../resources/labels.ts'
+import { applyChanged } from '../runtime/apply-changed.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { allEnded } from './all-ended.ts'
+import { ownLabels } from './observe.ts'
+
+export interface Place {
+  readonly kind: Kind
+  readonly name: ObjectName
+}
+
+const NAMED_OBJECTS_MAX = 10
+
+/** A cluster's objects during one pass: those that were there at its start, and those that it has asked for since. */
+export class Inventory {
+  readonly #api: KubeApi
+  readonly #cluster: string
+  readonly #observed: readonly Desired[]
+  /** Undefined: looked for, and not there. */
+  readonly #live = new Map<string, KubeObject | undefined>()
+  readonly #wanted = new Set<string>()
+
+  constructor(api: KubeApi, cluster: string, observed: readonly Desired[]) {
+    this.#api = api
+    this.#cluster = cluster
+    this.#observed = observed
+    for (const { kind, object } of observed) this.#live.set(textOf(kind, object.metadata), object)
+  }
+
+  /** Ours, as they were at the start of the pass. */
+  observed<Of extends KubeObject>(kind: Kind<Of>): Of[] {
+    return ofKind(kind, this.#observed)
+  }
+
+  /** Of the observed, those that the pass has not applied. */
+  unwanted(): Desired[] {
+    return this.#observed.filter(
+      ({ kind, object }) => !this.#wanted.has(textOf(kind, object.metadata)),
+    )
+  }
+
+  /** Ours or not. Asks the server only for what the pass has not seen. */
+  async find<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName): Promise<Of | undefined> {
+    const text = textOf(kind, name)
+    if (!this.#live.has(text)) this.#live.set(text, await this.#api.get(kind, name))
+    return this.#live.get(text) as Of | undefined
+  }
+
+  /** Throws `RefusedResourceError` where an object that is not ours stands in one of these places. */
+  async refuseForeign(places: readonly Place[]): Promise<void> {
+    const found = await allEnded(places.map(({ kind, name }) => this.find(kind, name)))
+    const own = Object.entries(ownLabels(this.#cluster))
+    const foreign = places.filter((_, at) => {
+      const metadata = found[at]?.metadata
+      return metadata !== undefined && own.some(([key, value]) => metadata.labels?.[key] !== value)
+    })
+    if (foreign.length > 0) throw foreignRefusal(foreign)
+  }
+
+  /** Resolves to the objects as they are now. */
+  async apply<Of extends KubeObject>(kind: Kind<Of>, objects: readonly Of[]): Promise<Of[]> {
+    return ofKind(kind, await this.applyAll(objects.map((object) => ({ kind, object }))))
+  }
+
+  /** Side by side, but a binding after its role, which the server looks up, and a Deployment after all it uses. */
+  async applyAll(desired: readonly Desired[]): Promise<Desired[]> {
+    await this.refuseForeign(desired.map(placeOf))
+    const later = [roleBindingKind, deploymentKind]
+    const waves = [
+      desired.filter(({ kind }) => !later.includes(kind)),
+      ...later.map((next) => desired.filter(({ kind }) => kind === next)),
+    ]
+    const applied: Desired[] = []
+    for (const wave of waves) applied.push(...(await allEnded(wave.map((it) => this.#apply(it)))))
+    return applied
+  }
+
+  async #apply({ kind, object }: Desired): Promise<Desired> {
+    const text = textOf(kind, object.metadata)
+    this.#wanted.add(text)
+    const live = await applyChanged(this.#api, kind, object, this.#live.get(text))
+    this.#live.set(text, live)
+    return { kind, object: live }
+  }
+}
+
+export function ofKind<Of extends KubeObject>(kind: Kind<Of>, all: readonly Desired[]): Of[] {
+  return all.filter((one) => one.kind === kind).map(({ object }) => object as Of)
+}
+
+export function placeOf({ kind, object }: Desired): Place {
+  return { kind, name: object.metadata }
+}
+
+function textOf(kind: Kind, name: ObjectName): string {
+  return `${kind.name} ${keyOf(name)}`
+}
+
+function foreignRefusal(places: readonly Place[]): RefusedResourceError {
+  const names = places.slice(0, NAMED_OBJECTS_MAX).map((it) => `${it.kind.name} ${it.name.name}`)
+  const more = places.length > names.length ? ` and ${places.length - names.length} more` : ''
+  return new RefusedResourceError(
+    `The cluster needs the names of objects that this operator has not made for it (its own have the label ` +
+      `${managedSelector}): ${names.join(', ')}${more}. They are left as they are. If another operator ` +
+      `runs this cluster, keep this one away from it; otherwise remove them, or give the Kafka another name.`,
+    'ForeignObjects',
+  )
+}

@@ -1,0 +1,35 @@
+import { isoTime } from '@samsa/base'
+import { KubeError } from '../kube/kube-error.ts'
+import type { Condition } from '../kube/objects.ts'
+import { notReady } from '../runtime/conditions.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import type { ClusterPass, Wait } from './cluster-pass.ts'
+
+const CREATING = 'Creating'
+/** Of a cluster that has been ready before. */
+const RECONCILING = 'Reconciling'
+export const OVERDUE = 'TimeoutException'
+
+export const creating: Condition = notReady(CREATING, 'Kafka cluster is being deployed')
+
+/** How long the cluster has waited stands in the status alone: in the time of its condition. */
+export function waitCondition(pass: ClusterPass, { message }: Wait): Condition {
+  const { context, options, kafka, findings } = pass
+  const { conditions, observedGeneration, operatorLastSuccessfulVersion } = findings.status ?? {}
+  const reason = operatorLastSuccessfulVersion === undefined ? CREATING : RECONCILING
+  const before = conditions?.find(({ type }) => type === 'NotReady')
+  const since = before?.reason === reason ? before.lastTransitionTime : undefined
+  const isOverdue =
+    since === undefined
+      ? before?.reason === OVERDUE && observedGeneration === kafka.metadata.generation
+      : since <= isoTime(context.clock.wallMs() - options.operationMsMax)
+  return notReady(isOverdue ? OVERDUE : reason, message)
+}
+
+export function failureCondition(step: string, error: unknown): Condition {
+  if (error instanceof RefusedResourceError) return notReady(error.reason, error.message)
+  const reason =
+    error instanceof KubeError ? 'KubernetesClientException' : 'ReconciliationException'
+  const cause = error instanceof Error ? error.message : String(error)
+  return notReady(reason, `The step "${step}" failed: ${cause}`)
+}

@@ -1,0 +1,40 @@
+import { type Condition, keyOf } from '../kube/objects.ts'
+import type { Kafka, KafkaStatus } from '../resources/kafka.ts'
+import { kafkaKind } from '../resources/kinds.ts'
+import { paused, warningCondition } from '../runtime/conditions.ts'
+import type { OperatorContext } from '../runtime/context.ts'
+import { writeStatus } from '../runtime/write-status.ts'
+import type { ClusterPass } from './cluster-pass.ts'
+
+/** `observedGeneration` stays, since nothing of a newer spec has been done. */
+export async function reportPause(context: OperatorContext, kafka: Kafka): Promise<void> {
+  await writeStatus(context, kafkaKind, kafka, { ...kafka.status, conditions: [paused] })
+}
+
+/** What the pass has not got far enough to learn stays as it was. */
+export async function reportKafka(
+  { context, options, kafka, findings }: Omit<ClusterPass, 'pools' | 'inventory'>,
+  condition: Condition,
+): Promise<void> {
+  const { status: previous = {}, plan, listeners, warnings } = findings
+  const pools = plan?.pools.filter(({ resource }) => resource !== undefined)
+  const versions = {
+    operatorLastSuccessfulVersion: options.version,
+    kafkaVersion: findings.kafkaVersion,
+    // A cluster keeps the one with which its volumes were formatted.
+    kafkaMetadataVersion: previous.kafkaMetadataVersion ?? plan?.metadataVersion,
+  }
+  const status: KafkaStatus = {
+    ...previous,
+    ...(condition.type === 'Ready' ? versions : {}),
+    conditions: [...warnings.map(warningCondition), condition],
+    observedGeneration: kafka.metadata.generation,
+    listeners: listeners ?? previous.listeners,
+    kafkaNodePools: pools?.map(({ name }) => ({ name })) ?? previous.kafkaNodePools,
+  }
+  await writeStatus(context, kafkaKind, { ...kafka, status: previous }, status)
+  const { type, reason, message } = condition
+  if (previous.conditions?.some((it) => it.type === type && it.message === message)) return
+  const fields = { resource: keyOf(kafka.metadata), ...(message && { reason, message }) }
+  context.logger.log('info', `the cluster is ${type === 'Ready' ? 'ready' : 'not ready'}`, fields)
+}

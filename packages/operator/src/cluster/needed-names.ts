@@ -1,0 +1,42 @@
+import { configMapKind, deploymentKind, type Kind, podKind, secretKind } from '../kube/kinds.ts'
+import {
+  authorityCertSecretName,
+  authorityKeySecretName,
+  type AuthorityRole,
+  componentSecretName,
+  entityOperatorName,
+  podSetName,
+  trustBundleName,
+} from '../model/names.ts'
+import type { ClusterPlan } from '../model/plan.ts'
+import { podSetKind } from '../resources/kinds.ts'
+import type { Place } from './inventory.ts'
+
+const ROLES: readonly AuthorityRole[] = ['cluster', 'clients']
+
+export function authoritySecretNames(
+  cluster: string,
+  roles: readonly AuthorityRole[] = ROLES,
+): string[] {
+  return roles.flatMap((role) => [
+    authorityKeySecretName(cluster, role),
+    authorityCertSecretName(cluster, role),
+  ])
+}
+
+/** Of the objects that later steps make, so that a name which is taken shows before the first write. */
+export function laterPlacesOf(plan: ClusterPlan): Place[] {
+  const { name: cluster, namespace, spec } = plan
+  const at = (kind: Kind, names: readonly string[]): Place[] =>
+    names.map((name) => ({ kind, name: { name, namespace } }))
+  const pods = plan.nodes.map(({ podName }) => podName)
+  const podSets = plan.pools.map((pool) => podSetName(cluster, pool.name))
+  const generated = ROLES.filter((it) => spec[`${it}Ca`]?.generateCertificateAuthority !== false)
+  return [
+    ...at(podSetKind, podSets),
+    ...at(deploymentKind, spec.entityOperator === undefined ? [] : [entityOperatorName(cluster)]),
+    ...[podKind, configMapKind, secretKind].flatMap((kind) => at(kind, pods)),
+    ...at(secretKind, authoritySecretNames(cluster, generated)),
+    ...at(secretKind, [trustBundleName(cluster), componentSecretName(cluster, 'cluster-operator')]),
+  ]
+}

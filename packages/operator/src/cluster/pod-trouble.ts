@@ -1,0 +1,35 @@
+import type { ContainerStatus, Pod } from '../kube/objects.ts'
+
+/** Kubernetes keeps up to 4 KiB of a container's last words; the end says most. */
+const LAST_WORDS_LENGTH_MAX = 600
+
+/** What keeps a pod from being ready, as a sentence. */
+export function troubleOf({ metadata, status = {} }: Pod): string {
+  const pod = `Pod ${metadata.name}`
+  if (metadata.deletionTimestamp !== undefined) return `${pod} is being deleted.`
+  const scheduled = status.conditions?.find(({ type }) => type === 'PodScheduled')
+  if (scheduled?.status === 'False') {
+    return sentence(`${pod} cannot be scheduled`, scheduled.message ?? scheduled.reason)
+  }
+  const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])]
+  const troubles = containers.filter(({ ready }) => !ready).map((it) => containerTrouble(pod, it))
+  return troubles.find((trouble) => trouble !== undefined) ?? `${pod} is not ready yet.`
+}
+
+function containerTrouble(pod: string, container: ContainerStatus): string | undefined {
+  const { name, state = {}, lastState } = container
+  const { reason, message } = state.waiting ?? {}
+  const isStarting = reason === 'ContainerCreating' || reason === 'PodInitializing'
+  if (reason !== undefined && reason !== 'CrashLoopBackOff' && !isStarting) {
+    return sentence(`${pod} cannot start its container ${name} (${reason})`, message)
+  }
+  const end = state.terminated ?? lastState?.terminated
+  if (end === undefined || end.exitCode === 0) return undefined
+  const words = end.message?.trim().slice(-LAST_WORDS_LENGTH_MAX) || end.reason
+  return sentence(`${pod}: its container ${name} ended with code ${end.exitCode}`, words)
+}
+
+export function sentence(statement: string, detail: string | undefined): string {
+  const text = detail ? `${statement}: ${detail}` : statement
+  return text.endsWith('.') ? text : `${text}.`
+}

@@ -1,0 +1,57 @@
+import { selectorOf } from '../kube/selector.ts'
+import { selectorLabels } from '../model/metadata.ts'
+import { nodePoolKind } from '../resources/kinds.ts'
+import { label } from '../resources/labels.ts'
+import type { KafkaNodePool, NodePoolStatus } from '../resources/node-pool.ts'
+import { notReady } from '../runtime/conditions.ts'
+import type { OperatorContext } from '../runtime/context.ts'
+import { writeStatus } from '../runtime/write-status.ts'
+import { allEnded } from './all-ended.ts'
+import type { ClusterPass } from './cluster-pass.ts'
+import { type ClusterName, listPools } from './observe.ts'
+
+const NO_KAFKA = 'KafkaNotFound'
+
+export async function reportPools(pass: ClusterPass): Promise<void> {
+  await allEnded(
+    pass.pools.map((pool) => writeStatus(pass.context, nodePoolKind, pool, statusOf(pass, pool))),
+  )
+}
+
+/** The ids stay: a `Kafka` that comes back finds its nodes and their volumes by them. */
+export async function reportPoolsWithoutKafka(
+  context: OperatorContext,
+  { name, namespace }: ClusterName,
+): Promise<void> {
+  const pools = await listPools(context.api, { name, namespace })
+  const message =
+    name === ''
+      ? `The pool has no label ${label.cluster}. Set it to the name of a Kafka in namespace ${namespace}.`
+      : `There is no Kafka ${name} in namespace ${namespace}. Create it, or correct the pool's label ${label.cluster}.`
+  await allEnded(
+    pools.map((pool) =>
+      writeStatus(context, nodePoolKind, pool, {
+        ...pool.status,
+        conditions: [notReady(NO_KAFKA, message)],
+        observedGeneration: pool.metadata.generation,
+      }),
+    ),
+  )
+}
+
+function statusOf({ findings }: ClusterPass, { metadata, status }: KafkaNodePool): NodePoolStatus {
+  const { plan, status: { clusterId } = {} } = findings
+  const pool = plan?.pools.find(({ name }) => name === metadata.name)
+  if (plan === undefined || pool === undefined || clusterId === undefined) {
+    const conditions = (status?.conditions ?? []).filter(({ reason }) => reason !== NO_KAFKA)
+    return { ...status, conditions }
+  }
+  return {
+    observedGeneration: metadata.generation,
+    nodeIds: pool.nodeIds,
+    clusterId,
+    roles: pool.spec.roles,
+    replicas: pool.nodeIds.length,
+    labelSelector: selectorOf({ ...selectorLabels(plan, 'kafka'), [label.poolName]: pool.name }),
+  }
+}

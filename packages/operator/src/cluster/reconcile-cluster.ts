@@ -1,0 +1,65 @@
+import { hasStatus, httpStatus } from '../kube/kube-error.ts'
+import type { Kafka } from '../resources/kafka.ts'
+import { annotation } from '../resources/labels.ts'
+import { ready } from '../runtime/conditions.ts'
+import type { OperatorContext } from '../runtime/context.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import type { Pass } from '../runtime/work-queue.ts'
+import type { ClusterPass, Findings, PassOptions, Wait } from './cluster-pass.ts'
+import { Inventory } from './inventory.ts'
+import { failureCondition, OVERDUE, waitCondition } from './kafka-conditions.ts'
+import { reportKafka, reportPause } from './kafka-status.ts'
+import { type ClusterName, listOwn, listPools } from './observe.ts'
+import { reportPools } from './pool-status.ts'
+import { takeSteps } from './steps.ts'
+
+const POLL_MS = 500
+/** For a cluster that is not ready: its wait may be overdue by then, or an object that is not watched has changed. */
+export const RECHECK_MS = 15_000
+
+/** One pass. It rejects after it has put the failure into the status. */
+export async function reconcileCluster(
+  context: OperatorContext,
+  options: PassOptions,
+  cluster: ClusterName,
+  kafka: Kafka,
+): Promise<Pass> {
+  const { deletionTimestamp, annotations } = kafka.metadata
+  if (deletionTimestamp !== undefined) return {}
+  if (annotations?.[annotation.pauseReconciliation]?.toLowerCase() === 'true') {
+    await reportPause(context, kafka)
+    return {}
+  }
+  const findings: Findings = { step: 'observe', status: kafka.status, warnings: [] }
+  const start = { context, options, kafka, findings }
+  try {
+    const { api } = context
+    const [pools, own] = await Promise.all([listPools(api, cluster), listOwn(api, cluster)])
+    const pass = { ...start, pools, inventory: new Inventory(api, cluster.name, own) }
+    const wait = await takeSteps(pass).catch(async (error: unknown) => {
+      if (error instanceof RefusedResourceError) await reportPools(pass)
+      throw error
+    })
+    findings.step = 'status'
+    return await report(pass, wait)
+  } catch (error) {
+    const condition = failureCondition(findings.step, error)
+    // Somebody else was quicker, which the next pass mends: the cluster is none the worse for it.
+    const isRace = hasStatus(error, httpStatus.conflict)
+    // Where the status cannot be written either, the first error is the one to tell.
+    if (!isRace) await Promise.allSettled([reportKafka(start, condition)])
+    if (error instanceof RefusedResourceError) throw error
+    throw new Error(condition.message, { cause: error })
+  }
+}
+
+/** The pools first: whoever has waited for `Ready` finds their status written. */
+async function report(pass: ClusterPass, wait: Wait | undefined): Promise<Pass> {
+  const { resyncMs } = pass.options
+  const condition = wait === undefined ? ready : waitCondition(pass, wait)
+  await reportPools(pass)
+  await reportKafka(pass, condition)
+  if (wait === undefined) return { againMs: resyncMs }
+  const isSoon = wait.isPolled === true && condition.reason !== OVERDUE
+  return { againMs: Math.min(resyncMs, isSoon ? POLL_MS : RECHECK_MS) }
+}

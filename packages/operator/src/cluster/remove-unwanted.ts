@@ -1,0 +1,42 @@
+import { givenSecretNames } from '../certificates/plan-certificates.ts'
+import { claimKind, configMapKind, podKind, secretKind } from '../kube/kinds.ts'
+import type { Pod } from '../kube/objects.ts'
+import type { ClusterPlan, Desired } from '../model/plan.ts'
+import { podSetKind } from '../resources/kinds.ts'
+import { annotation } from '../resources/labels.ts'
+import { allEnded } from './all-ended.ts'
+import type { ClusterPass, Wait } from './cluster-pass.ts'
+import { authoritySecretNames } from './needed-names.ts'
+
+/** Deletes what we have made and this pass has not applied, so it comes after all steps that apply. */
+export async function removeUnwanted(
+  { context, inventory }: ClusterPass,
+  plan: ClusterPlan,
+): Promise<Wait | undefined> {
+  const keptSecrets = new Set([...authoritySecretNames(plan.name), ...givenSecretNames(plan)])
+  const unwanted = inventory.unwanted().filter((one) => isRemovable(one, keptSecrets))
+  // A pod that its set has listed until now may be made at this very moment.
+  const listed = inventory.observed(podSetKind).flatMap(({ spec }) => spec.pods)
+  const pods = [...inventory.observed(podKind), ...listed]
+  const free = unwanted.filter((one) => !pods.some((pod) => isUsedBy(pod, one)))
+  await allEnded(free.map(({ kind, object }) => context.api.delete(kind, object.metadata)))
+  const user = pods.find((pod) => unwanted.some((one) => isUsedBy(pod, one)))
+  return user && { message: `Pod ${user.metadata.name} is being removed.` }
+}
+
+function isRemovable({ kind, object }: Desired, keptSecrets: ReadonlySet<string>): boolean {
+  const { name, annotations, deletionTimestamp } = object.metadata
+  // Pods are deleted by their own controllers.
+  if (kind === podKind || deletionTimestamp !== undefined) return false
+  if (kind === claimKind) return annotations?.[annotation.deleteClaim] === 'true'
+  return kind !== secretKind || !keptSecrets.has(name)
+}
+
+function isUsedBy(pod: Pod, { kind, object }: Desired): boolean {
+  const { name } = object.metadata
+  if (kind === configMapKind || kind === secretKind) return name === pod.metadata.name
+  const volumes = (pod.spec['volumes'] ?? []) as readonly {
+    readonly persistentVolumeClaim?: { readonly claimName: string }
+  }[]
+  return kind === claimKind && volumes.some((it) => it.persistentVolumeClaim?.claimName === name)
+}

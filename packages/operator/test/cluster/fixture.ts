@@ -1,0 +1,90 @@
+import { onTestFinished } from 'vitest'
+import type { ClusterOperatorOptions } from '../../src/cluster/cluster-operator.ts'
+import type { ClusterName } from '../../src/cluster/observe.ts'
+import type { Kind } from '../../src/kube/kinds.ts'
+import { KubeError } from '../../src/kube/kube-error.ts'
+import type { Condition, Fields, KubeObject } from '../../src/kube/objects.ts'
+import type { Kafka } from '../../src/resources/kafka.ts'
+import { kafkaKind, nodePoolKind } from '../../src/resources/kinds.ts'
+import { label } from '../../src/resources/labels.ts'
+import type { KafkaNodePool, NodePoolSpec } from '../../src/resources/node-pool.ts'
+import { ClusterWorld } from '../support/cluster-world.ts'
+import { interceptedApi } from '../support/intercepted-api.ts'
+import { type KafkaOverrides, kafkaOf, poolOf } from '../support/resources.ts'
+
+export const namespace = 'kafka'
+export const named = (name: string): ClusterName => ({ name, namespace })
+export const cluster: ClusterName = named('my')
+
+export function kafka(spec: KafkaOverrides = {}): Kafka {
+  return kafkaOf(spec, cluster)
+}
+
+/** Of one node, since each costs a key. */
+export function pool(name: string, spec: Partial<NodePoolSpec> = {}): KafkaNodePool {
+  return poolOf(name, { replicas: 1, ...spec }, { labels: { [label.cluster]: cluster.name } })
+}
+
+/** A world whose operator runs until the test ends. */
+export class Story extends ClusterWorld {
+  /** Requests of the operator, as `apply Service`, and the status with which they fail. */
+  readonly failing: Map<string, number> = new Map()
+  readonly requests: string[] = []
+
+  constructor(options: Partial<ClusterOperatorOptions> = {}) {
+    super()
+    const api = interceptedApi(this.api, (request) => {
+      this.requests.push(request)
+      const status = this.failing.get(request)
+      if (status !== undefined) throw new KubeError(status, `no ${request}`)
+    })
+    this.startOperator(options, api)
+    onTestFinished(() => this.stopOperator())
+  }
+
+  async apply(...resources: readonly (Kafka | KafkaNodePool)[]): Promise<void> {
+    for (const resource of resources) {
+      await this.api.apply<KubeObject>(
+        resource.kind === 'Kafka' ? kafkaKind : nodePoolKind,
+        resource,
+      )
+    }
+    await this.settle()
+  }
+
+  async change(kind: Kind, name: string, patch: Fields): Promise<void> {
+    await this.api.patch(kind, named(name), patch)
+    await this.settle()
+  }
+
+  async remove(kind: Kind, name: string): Promise<void> {
+    await this.api.delete(kind, named(name))
+    await this.settle()
+  }
+
+  names(kind: Kind): string[] {
+    return this.api.all(kind).map(({ metadata }) => metadata.name)
+  }
+
+  status(): Kafka['status'] {
+    return this.api.all(kafkaKind)[0]?.status
+  }
+
+  /** The one that is no warning. */
+  condition(): Condition | undefined {
+    return this.status()?.conditions?.find(({ type }) => type !== 'Warning')
+  }
+
+  /** What anybody writes while `act` runs. */
+  async writesOf(act: () => Promise<void>): Promise<string[]> {
+    const before = this.api.writes.length
+    await act()
+    return this.api.writes.slice(before)
+  }
+}
+
+export async function readyStory(): Promise<Story> {
+  const story = new Story()
+  await story.apply(pool('dual'), kafka())
+  return story
+}

@@ -1,0 +1,66 @@
+import { ManualClock, turn } from '@samsa/testkit/by-hand'
+import {
+  type ClusterOperatorOptions,
+  startClusterOperator,
+} from '../../src/cluster/cluster-operator.ts'
+import type { KubeApi } from '../../src/kube/api.ts'
+import { defaultModelSettings } from '../../src/model/settings.ts'
+import { startPodSetController } from '../../src/pod-sets/pod-set-controller.ts'
+import type { Controller } from '../../src/runtime/context.ts'
+import { memoryContext } from './context.ts'
+import type { MemoryApi } from './memory-api.ts'
+import { SimulatedKafka } from './simulated-kafka.ts'
+import { SimulatedKubelet } from './simulated-kubelet.ts'
+
+const ROUND_MS = 1000
+const ROUNDS_MAX = 300
+
+/** An API server, kubelets and Kafka in memory, and the Cluster Operator with its pod set controller among them. */
+export class ClusterWorld {
+  readonly clock: ManualClock = new ManualClock()
+  readonly context: ReturnType<typeof memoryContext> = memoryContext(this.clock)
+  readonly api: MemoryApi = this.context.api
+  readonly kubelet: SimulatedKubelet = new SimulatedKubelet(this.api)
+  readonly kafka: SimulatedKafka = new SimulatedKafka(this.api, this.clock)
+  #controllers: readonly Controller[] = []
+
+  /** `api` stands between the operator and the server, for a test that makes calls fail. */
+  startOperator(options: Partial<ClusterOperatorOptions> = {}, api: KubeApi = this.api): void {
+    const context = { ...this.context, api }
+    const all: ClusterOperatorOptions = {
+      namespaces: [undefined],
+      resourceSelector: undefined,
+      settings: defaultModelSettings('samsa:test'),
+      resyncMs: 120_000,
+      operationMsMax: 300_000,
+      version: '0.1.0',
+      identity: 'operator-0',
+      connect: this.kafka.connect,
+      ...options,
+    }
+    this.#controllers = [startClusterOperator(context, all), startPodSetController(context, all)]
+  }
+
+  async stopOperator(): Promise<void> {
+    await Promise.all(this.#controllers.map((controller) => controller.stop()))
+  }
+
+  /** In rounds, each a step of the kubelet and one second, until a round in which nobody writes. */
+  async settle(): Promise<void> {
+    for (let round = 0; round < ROUNDS_MAX; round++) {
+      const before = this.api.writes.length
+      await turn()
+      await this.kubelet.step()
+      await turn()
+      await this.clock.advance(ROUND_MS)
+      if (this.api.writes.length === before) return
+    }
+    throw new Error(`the world does not come to rest: ${this.api.writes.slice(-5).join(', ')}`)
+  }
+
+  /** Lets the time pass, and then settles. */
+  async pass(ms: number): Promise<void> {
+    await this.clock.advance(ms)
+    await this.settle()
+  }
+}
