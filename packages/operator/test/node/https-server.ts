@@ -29,7 +29,7 @@ export interface HttpsServer {
   readonly authority: TlsIdentity
   readonly trusted: string
   readonly heard: readonly Heard[]
-  connections(): number
+  readonly connections: () => number
 }
 
 /** On loopback, until the test ends. */
