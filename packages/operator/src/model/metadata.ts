@@ -1,7 +1,7 @@
 import { type Labels, type ObjectMeta, ownerReferenceTo } from '../kube/objects.ts'
 import { label } from '../resources/labels.ts'
 import type { MetadataTemplate } from '../resources/shared.ts'
-import type { ClusterPlan } from './plan.ts'
+import type { ClusterPlan, PoolPlan } from './plan.ts'
 
 type Cluster = Pick<ClusterPlan, 'name' | 'namespace' | 'kafka' | 'settings'>
 
@@ -53,4 +53,18 @@ export function metadataOf(
 
 function labelValue(text: string): string {
   return text.slice(0, LABEL_LENGTH_MAX).replace(/[-._]+$/, '')
+}
+
+/** As `metadataOf`, with the labels of a pool too. */
+export function poolMetadataOf(
+  cluster: Cluster,
+  pool: PoolPlan,
+  name: string,
+  ...templates: readonly (MetadataTemplate | undefined)[]
+): ObjectMeta {
+  const inherited = Object.entries(pool.resource?.metadata.labels ?? {}).filter(
+    ([key]) => !cluster.settings.excludedLabels.test(key),
+  )
+  const labels = { ...Object.fromEntries(inherited), [label.poolName]: pool.name }
+  return metadataOf(cluster, 'kafka', name, { labels }, ...templates)
 }

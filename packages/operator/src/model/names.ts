@@ -52,3 +52,25 @@ export function listenerCertificateKey(listener: {
 }): string {
   return `${listener.name}-${listener.port}`
 }
+
+/** Where a node's pod has its ConfigMap, its Secret and the trust bundle. */
+export const mountPaths = {
+  config: '/opt/kafka/custom-config',
+  certificates: '/opt/kafka/broker-certs',
+  trustBundle: '/opt/kafka/ca-certs',
+} as const
+
+/** The keys of a node's ConfigMap. */
+export const configFiles = {
+  server: 'server.config',
+  clusterId: 'cluster.id',
+  metadataVersion: 'metadata.version',
+} as const
+
+/** Fills in the placeholders of Strimzi's templates for hosts and volumes. */
+export function forNode(
+  template: string,
+  node: { readonly id: number; readonly podName: string },
+): string {
+  return template.replaceAll('{nodeId}', String(node.id)).replaceAll('{nodePodName}', node.podName)
+}

@@ -84,3 +84,6 @@ export interface Desired {
   readonly kind: Kind
   readonly object: KubeObject
 }
+
+/** How the steps of planning tell of what has no effect. */
+export type Warn = (warning: Warning) => void

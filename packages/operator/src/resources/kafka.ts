@@ -76,6 +76,10 @@ export interface ListenerConfiguration extends Fields {
   readonly bootstrap?: ServiceOverride & { readonly alternativeNames?: readonly string[] }
   readonly brokers?: readonly BrokerOverride[]
   readonly useServiceDnsDomain?: boolean
+  /** With `{nodeId}` and `{nodePodName}`. */
+  readonly advertisedHostTemplate?: string
+  readonly maxConnections?: number
+  readonly maxConnectionCreationRate?: number
   readonly preferredNodePortAddressType?: NodeAddressType
 }
 

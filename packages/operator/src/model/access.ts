@@ -1,0 +1,78 @@
+import {
+  disruptionBudgetKind,
+  type Kind,
+  networkPolicyKind,
+  serviceAccountKind,
+  typeOf,
+} from '../kube/kinds.ts'
+import type { Fields, ObjectMeta } from '../kube/objects.ts'
+import { label } from '../resources/labels.ts'
+import { type ComponentType, metadataOf, selectorLabels } from './metadata.ts'
+import { kafkaName, ports } from './names.ts'
+import type { ClusterPlan, Desired } from './plan.ts'
+
+/** Who the nodes are to Kubernetes, who may reach them, and how many may be evicted. */
+export function accessOf(plan: ClusterPlan): Desired[] {
+  const { nodes, settings, spec } = plan
+  const { serviceAccount, podDisruptionBudget: budget } = spec.kafka.template ?? {}
+  const name = kafkaName(plan.name)
+  const unavailableMax = Number(budget?.['maxUnavailable'] ?? 1)
+  return [
+    desired(serviceAccountKind, metadataOf(plan, 'kafka', name, serviceAccount?.metadata)),
+    ...networkPolicyOf(plan, 'kafka', `${plan.name}-network-policy-kafka`, ingressOf(plan)),
+    ...(settings.makesDisruptionBudgets
+      ? [
+          desired(disruptionBudgetKind, metadataOf(plan, 'kafka', name, budget?.metadata), {
+            spec: {
+              selector: { matchLabels: selectorLabels(plan, 'kafka') },
+              // Kubernetes takes `maxUnavailable` only of pods whose controller it can ask for their number.
+              minAvailable: Math.max(nodes.length - unavailableMax, 0),
+            },
+          }),
+        ]
+      : []),
+  ]
+}
+
+export function desired(kind: Kind, metadata: ObjectMeta, content: Fields = {}): Desired {
+  return { kind, object: { ...typeOf(kind), metadata, ...content } }
+}
+
+/** None where the operator is to make none. */
+export function networkPolicyOf(
+  plan: ClusterPlan,
+  component: ComponentType,
+  name: string,
+  ingress: readonly Fields[],
+): Desired[] {
+  if (!plan.settings.makesNetworkPolicies) return []
+  const podSelector = { matchLabels: selectorLabels(plan, component) }
+  const spec = { podSelector, policyTypes: ['Ingress'], ingress }
+  return [desired(networkPolicyKind, metadataOf(plan, component, name), { spec })]
+}
+
+/** Without peers, anybody may connect. */
+export function ingressRule(port: number, peers: readonly Fields[] = []): Fields {
+  return { ports: [{ port, protocol: 'TCP' }], from: peers.length === 0 ? undefined : peers }
+}
+
+function ingressOf(plan: ClusterPlan): Fields[] {
+  const { operatorNamespace, operatorNamespaceLabels } = plan.settings
+  const peer = (component: ComponentType): Fields => ({
+    podSelector: { matchLabels: selectorLabels(plan, component) },
+  })
+  const ownLabel = operatorNamespace && { 'kubernetes.io/metadata.name': operatorNamespace }
+  const operator = {
+    podSelector: { matchLabels: { [label.kind]: 'cluster-operator' } },
+    namespaceSelector:
+      operatorNamespace === plan.namespace
+        ? undefined
+        : { matchLabels: operatorNamespaceLabels ?? (ownLabel || undefined) },
+  }
+  return [
+    ingressRule(ports.controlPlane, [peer('kafka'), operator]),
+    ingressRule(ports.replication, [peer('kafka'), operator, peer('entity-operator')]),
+    ...plan.listeners.map(({ networkPolicyPeers, port }) => ingressRule(port, networkPolicyPeers)),
+    ingressRule(ports.http),
+  ]
+}

@@ -1,0 +1,39 @@
+import type { KafkaClusterSpec } from '../resources/kafka.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { type Component, componentCommonName, kafkaName, principalOf } from './names.ts'
+import type { ClusterPlan } from './plan.ts'
+import type { Property } from './properties.ts'
+
+const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+const COMPONENTS: readonly Component[] = [
+  'cluster-operator',
+  'entity-topic-operator',
+  'entity-user-operator',
+]
+
+export function checkAuthorization({ authorization }: KafkaClusterSpec): void {
+  if (authorization === undefined) return
+  const { authorizerClass, superUsers = [], type } = authorization
+  if (type !== 'simple' && authorizerClass !== STANDARD_AUTHORIZER) {
+    throw new RefusedResourceError(
+      `spec.kafka.authorization has the type ${type}, which needs Java classes: use simple.`,
+    )
+  }
+  // `super.users` has no way to escape its separator or a placeholder.
+  const user = superUsers.find((name) => /;|\$\{/.test(name))
+  if (user === undefined) return
+  throw new RefusedResourceError(
+    `spec.kafka.authorization.superUsers has "${user}": write one user an entry, without ; and \${.`,
+  )
+}
+
+export function authorizationProperties({ name, spec }: ClusterPlan): Property[] {
+  const { authorization } = spec.kafka
+  if (authorization === undefined) return []
+  const own = [kafkaName(name), ...COMPONENTS.map((one) => componentCommonName(name, one))]
+  const given = (authorization.superUsers ?? []).map((user) => `User:${user}`)
+  return [
+    ['authorizer.class.name', STANDARD_AUTHORIZER],
+    ['super.users', [...own.map(principalOf), ...given].join(';')],
+  ]
+}

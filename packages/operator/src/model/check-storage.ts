@@ -1,0 +1,73 @@
+import type { Storage } from '../resources/shared.ts'
+import { canonicalJson } from '../runtime/digest.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import type { Warn } from './plan.ts'
+import { bytesOf } from './quantity.ts'
+import type { RememberedPool } from './remembered-pools.ts'
+import { type DataVolume, dataVolumesOf, isPersistent, metadataVolumeOf } from './volumes.ts'
+import type { WantedPool } from './wanted-pools.ts'
+
+export function checkStorage({ name, spec: { storage } }: WantedPool): void {
+  const fault = faultOf(storage)
+  if (fault !== undefined) {
+    throw new RefusedResourceError(`The storage of the pool ${name} ${fault}.`)
+  }
+}
+
+function faultOf(storage: Storage): string | undefined {
+  const volumes = dataVolumesOf(storage)
+  if (volumes.length === 0) return 'has no volumes: add one'
+  if (storage.type === 'jbod') {
+    const ids = new Set(volumes.map(({ spec }) => spec.id))
+    if (ids.has(undefined) || ids.size < volumes.length) return 'needs another id for each volume'
+  }
+  if (volumes.some((volume) => isPersistent(volume) && !(bytesOf(volume.spec.size) > 0))) {
+    return 'needs a size, such as 100Gi, for each persistent-claim'
+  }
+  if (volumes.filter(({ spec }) => spec.kraftMetadata === 'shared').length > 1) {
+    return 'has kraftMetadata on several volumes: keep it on one'
+  }
+  if (volumes.some(isPersistent) && !isPersistent(metadataVolumeOf(storage))) {
+    return 'would keep partitions and lose their metadata: put kraftMetadata on a persistent-claim'
+  }
+  return undefined
+}
+
+/** A change that the volumes of running nodes cannot follow is ignored as a whole, as Strimzi does. */
+export function storageInEffect(
+  { name, spec }: WantedPool,
+  remembered: RememberedPool | undefined,
+  warn: Warn,
+): Storage {
+  if (remembered?.storage === undefined || remembered.nodeIds.length === 0) return spec.storage
+  const obstacle = obstacleOf(remembered.storage, spec.storage)
+  if (obstacle === undefined) return spec.storage
+  warn({
+    reason: 'KafkaStorage',
+    message:
+      `All changes to the storage of the pool ${name} are ignored: ${obstacle}. Undo that change, or move the ` +
+      'partitions to a new pool.',
+  })
+  return remembered.storage
+}
+
+function obstacleOf(before: Storage, after: Storage): string | undefined {
+  if (before.type !== after.type) return `its type cannot change from ${before.type}`
+  const volumes = new Map(dataVolumesOf(after).map((volume) => [volume.name, volume]))
+  const metadata = metadataVolumeOf(before)
+  if (!volumes.has(metadata.name)) {
+    return `volume ${metadata.spec.id} holds the metadata log, and can go once kraftMetadata has moved it to another`
+  }
+  return dataVolumesOf(before)
+    .map((volume) => volumeObstacleOf(volume, volumes.get(volume.name) ?? volume))
+    .find((obstacle) => obstacle !== undefined)
+}
+
+function volumeObstacleOf({ name, spec }: DataVolume, after: DataVolume): string | undefined {
+  const changed = (['type', 'class', 'selector', 'sizeLimit'] as const).find(
+    (field) => canonicalJson(spec[field]) !== canonicalJson(after.spec[field]),
+  )
+  if (changed !== undefined) return `the ${changed} of the volume ${name} cannot change`
+  const shrinks = bytesOf(after.spec.size) < bytesOf(spec.size)
+  return shrinks ? `the volume ${name} cannot shrink from ${spec.size}` : undefined
+}

@@ -1,0 +1,125 @@
+/** What the pods of nodes and of the Entity Operator have in common. */
+import type { Container, Fields, Pod } from '../kube/objects.ts'
+import type { JvmOptions, Probe, ResourceTemplate } from '../resources/shared.ts'
+import type { ModelSettings } from './settings.ts'
+
+export interface Named extends Fields {
+  readonly name: string
+}
+
+export interface ContainerParts extends Fields {
+  readonly name: string
+  /** As the resource names it. */
+  readonly image: string | undefined
+  readonly jvmOptions: JvmOptions | undefined
+  readonly env: readonly Named[]
+  readonly volumeMounts: readonly Named[]
+}
+
+export interface PodParts extends Fields {
+  readonly containers: readonly Container[]
+  readonly volumes: readonly Named[]
+}
+
+const USER_ID = 1000
+const MEBIBYTE = 2 ** 20
+const HEAP_MEBIBYTES_MIN = 64
+const TMP_VOLUME = 'strimzi-tmp'
+
+/** Fields of a pod's template that a pod has under the same name. */
+const POD_FIELDS: ReadonlySet<string> = new Set(
+  `imagePullSecrets securityContext terminationGracePeriodSeconds affinity tolerations topologySpreadConstraints
+  priorityClassName schedulerName hostAliases dnsPolicy dnsConfig enableServiceLinks hostUsers`.split(
+    /\s+/,
+  ),
+)
+
+/** In any registry, since many mirror them. */
+export function isStrimziImage(image: string): boolean {
+  return /(^|\/)(strimzi\/(kafka|operator)|amq-streams\/[\w-]+)([:@]|$)/.test(image)
+}
+
+export function listIn(template: ResourceTemplate | undefined, field: string): readonly Named[] {
+  return (template?.[field] ?? []) as readonly Named[]
+}
+
+/** The operator's own variables win over those of the template. */
+export function containerOf(
+  settings: ModelSettings,
+  { image, jvmOptions, env, volumeMounts, ...rest }: ContainerParts,
+  template: ResourceTemplate | undefined,
+): Container {
+  const own = [...env, ...heapLimitOf(jvmOptions)]
+  const given = listIn(template, 'env').filter(({ name }) => own.every((one) => one.name !== name))
+  return {
+    ...rest,
+    image: image === undefined || isStrimziImage(image) ? settings.image : image,
+    imagePullPolicy: settings.imagePullPolicy,
+    env: [...own, ...given],
+    volumeMounts: [
+      ...volumeMounts,
+      { name: TMP_VOLUME, mountPath: '/tmp' },
+      ...listIn(template, 'volumeMounts'),
+    ],
+    securityContext: template?.['securityContext'] ?? {
+      allowPrivilegeEscalation: false,
+      capabilities: { drop: ['ALL'] },
+      readOnlyRootFilesystem: true,
+    },
+    // The sentence with which a start is refused gets into the pod's status.
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+  }
+}
+
+function heapLimitOf(jvmOptions: JvmOptions | undefined): Named[] {
+  const [, number, unit] = /^(\d+)([mg]?)$/.exec(jvmOptions?.['-Xmx']?.toLowerCase() ?? '') ?? []
+  if (number === undefined) return []
+  const mebibytes = Number(number) * (unit === 'g' ? 1024 : unit === 'm' ? 1 : 1 / MEBIBYTE)
+  const limit = Math.max(Math.floor(mebibytes), HEAP_MEBIBYTES_MIN)
+  return [{ name: 'NODE_OPTIONS', value: `--max-old-space-size=${limit}` }]
+}
+
+/** Without a template it meets the restricted standard of pod security. */
+export function podSpecOf(
+  settings: ModelSettings,
+  parts: PodParts,
+  template: ResourceTemplate | undefined,
+): Pod['spec'] {
+  const sizeLimit = template?.['tmpDirSizeLimit'] ?? '5Mi'
+  return {
+    restartPolicy: 'Always',
+    terminationGracePeriodSeconds: 30,
+    enableServiceLinks: false,
+    imagePullSecrets: settings.imagePullSecrets.map((name) => ({ name })),
+    securityContext: {
+      runAsNonRoot: true,
+      runAsUser: USER_ID,
+      runAsGroup: USER_ID,
+      // A fresh volume belongs to root. Its owner is changed once, not file by file at each start.
+      fsGroup: USER_ID,
+      fsGroupChangePolicy: 'OnRootMismatch',
+      seccompProfile: { type: 'RuntimeDefault' },
+    },
+    ...Object.fromEntries(Object.entries(template ?? {}).filter(([key]) => POD_FIELDS.has(key))),
+    ...parts,
+    volumes: [
+      ...parts.volumes,
+      { name: TMP_VOLUME, emptyDir: { medium: 'Memory', sizeLimit } },
+      ...listIn(template, 'volumes'),
+    ],
+  }
+}
+
+export function livenessProbe(path: string, port: number, given: Probe | undefined): Fields {
+  const timing = { initialDelaySeconds: 30, periodSeconds: 10, timeoutSeconds: 5 }
+  return { httpGet: { path, port }, ...timing, ...given }
+}
+
+/** Asked each second from the start, since every step of a roll waits for it. */
+export function readinessProbe(path: string, port: number, given: Probe | undefined): Fields {
+  return { httpGet: { path, port }, periodSeconds: 1, timeoutSeconds: 5, ...given }
+}
+
+export function secretVolume(name: string, secretName: string): Named {
+  return { name, secret: { secretName } }
+}

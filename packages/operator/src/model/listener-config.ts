@@ -1,0 +1,99 @@
+/** The listeners in a node's `server.config`. */
+import { addressText, assert } from '@samsa/base'
+import type { Listener } from '../resources/kafka.ts'
+import { type AuthorityRole, mountPaths, podHost, ports } from './names.ts'
+import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
+import type { Property } from './properties.ts'
+
+/** The config provider that reads mounted Secrets. */
+export const FILES_PROVIDER = 'strimzidir'
+
+const CONTROL_PLANE = `CONTROLPLANE-${ports.controlPlane}`
+const REPLICATION = `REPLICATION-${ports.replication}`
+
+interface Endpoint {
+  readonly name: string
+  readonly port: number
+  readonly advertised: string
+  readonly protocol: string
+  /** Without the listener's prefix. */
+  readonly properties: readonly Property[]
+}
+
+export function listenerProperties(
+  plan: ClusterPlan,
+  node: NodePlan,
+  facts: ClusterFacts,
+): Property[] {
+  const inner = (name: string, port: number): Endpoint => ({
+    name,
+    port,
+    advertised: `${podHost(plan.name, plan.namespace, node.podName)}:${port}`,
+    protocol: 'SSL',
+    properties: [...keystoreOf(node), ...trustOf('cluster')],
+  })
+  const controlPlane = inner(CONTROL_PLANE, ports.controlPlane)
+  const ofBroker = node.isBroker
+    ? [
+        inner(REPLICATION, ports.replication),
+        ...plan.listeners.map((listener) => clientEndpoint(listener, node, facts)),
+      ]
+    : []
+  // A broker dials the control plane with the settings of that listener.
+  const known = [controlPlane, ...ofBroker]
+  const open = node.isController ? known : ofBroker
+  return [
+    ['listeners', open.map(({ name, port }) => `${name}://:${port}`).join(',')],
+    ['advertised.listeners', open.map((one) => `${one.name}://${one.advertised}`).join(',')],
+    ['listener.security.protocol.map', known.map((one) => `${one.name}:${one.protocol}`).join(',')],
+    ['controller.listener.names', CONTROL_PLANE],
+    ...(node.isBroker ? [['inter.broker.listener.name', REPLICATION] as const] : []),
+    ...known.flatMap(({ name, properties }) =>
+      properties.map(([key, value]): Property => [
+        `listener.name.${name.toLowerCase()}.${key}`,
+        value,
+      ]),
+    ),
+  ]
+}
+
+function clientEndpoint(listener: Listener, node: NodePlan, facts: ClusterFacts): Endpoint {
+  const { authentication, configuration, name, port, tls } = listener
+  const address = facts.addresses.get(name)?.brokers.get(node.id)
+  assert(address?.host !== undefined, `the listener ${name} has a host for broker ${node.id}`)
+  const hasScram = authentication?.type === 'scram-sha-512'
+  const limit = (key: string, value: number | undefined): Property[] =>
+    value === undefined ? [] : [[key, String(value)]]
+  return {
+    name: `${name.toUpperCase()}-${port}`,
+    port,
+    advertised: addressText({ host: address.host, port: address.port }),
+    protocol: `${hasScram ? 'SASL_' : ''}${tls ? 'SSL' : 'PLAINTEXT'}`,
+    properties: [
+      ...(tls ? keystoreOf(node) : []),
+      ...(authentication?.type === 'tls' ? trustOf('clients') : []),
+      ...(hasScram ? [['sasl.enabled.mechanisms', 'SCRAM-SHA-512'] as const] : []),
+      ...limit('max.connections', configuration?.maxConnections),
+      ...limit('max.connection.creation.rate', configuration?.maxConnectionCreationRate),
+    ],
+  }
+}
+
+const fileIn = (folder: string, name: string): string => `\${${FILES_PROVIDER}:${folder}:${name}}`
+
+function keystoreOf({ podName }: NodePlan): Property[] {
+  return [
+    ['ssl.keystore.type', 'PEM'],
+    ['ssl.keystore.certificate.chain', fileIn(mountPaths.certificates, `${podName}.crt`)],
+    ['ssl.keystore.key', fileIn(mountPaths.certificates, `${podName}.key`)],
+  ]
+}
+
+/** Only holders of a certificate from that authority get in. */
+function trustOf(authority: AuthorityRole): Property[] {
+  return [
+    ['ssl.truststore.type', 'PEM'],
+    ['ssl.truststore.certificates', fileIn(mountPaths.trustBundle, `${authority}-ca.crt`)],
+    ['ssl.client.auth', 'required'],
+  ]
+}

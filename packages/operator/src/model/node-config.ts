@@ -1,0 +1,66 @@
+import { configMapKind, typeOf } from '../kube/kinds.ts'
+import type { ConfigMap } from '../kube/objects.ts'
+import { authorizationProperties } from './authorization.ts'
+import { FILES_PROVIDER, listenerProperties } from './listener-config.ts'
+import { poolMetadataOf } from './metadata.ts'
+import { configFiles, mountPaths, podHost, ports } from './names.ts'
+import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
+import { propertiesText, type Property } from './properties.ts'
+import { userConfigOf } from './user-config.ts'
+import { dataVolumesOf, logDirectory, metadataVolumeOf } from './volumes.ts'
+
+const PROVIDERS = 'config.providers'
+
+/** One for each node, named as its pod: what `samsa operator start-node` reads. */
+export function nodeConfigMapsOf(plan: ClusterPlan, facts: ClusterFacts): ConfigMap[] {
+  return plan.nodes.map((node) => ({
+    ...typeOf(configMapKind),
+    metadata: poolMetadataOf(plan, node.pool, node.podName),
+    data: {
+      [configFiles.server]: serverConfigOf(plan, node, facts),
+      [configFiles.clusterId]: facts.clusterId,
+      [configFiles.metadataVersion]: plan.metadataVersion,
+    },
+  }))
+}
+
+/** It names no other broker, so that adding one restarts none. */
+export function serverConfigOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts): string {
+  const given = userConfigOf(plan.spec.kafka)
+  return propertiesText(
+    new Map([
+      ...identityOf(plan, node),
+      ...listenerProperties(plan, node, facts),
+      ...authorizationProperties(plan),
+      ['samsa.http.address', String(ports.http)],
+      ...given,
+      ...providersOf(given.get(PROVIDERS)),
+    ]),
+  )
+}
+
+function identityOf({ name, namespace, nodes }: ClusterPlan, node: NodePlan): Property[] {
+  const { storage } = node.pool.spec
+  const roles = [node.isBroker && 'broker', node.isController && 'controller'].filter(Boolean)
+  const voters = nodes
+    .filter(({ isController }) => isController)
+    .map(({ id, podName }) => `${id}@${podHost(name, namespace, podName)}:${ports.controlPlane}`)
+  const directories = dataVolumesOf(storage).map((volume) => logDirectory(volume, node.id))
+  return [
+    ['node.id', String(node.id)],
+    ['process.roles', roles.join(',')],
+    ['controller.quorum.voters', voters.join(',')],
+    ['log.dirs', directories.join(',')],
+    ['metadata.log.dir', logDirectory(metadataVolumeOf(storage), node.id)],
+  ]
+}
+
+/** Ours, beside those that the user lists. */
+function providersOf(given: string | undefined): Property[] {
+  const prefix = `${PROVIDERS}.${FILES_PROVIDER}`
+  return [
+    [PROVIDERS, given ? `${given},${FILES_PROVIDER}` : FILES_PROVIDER],
+    [`${prefix}.class`, 'org.apache.kafka.common.config.provider.DirectoryConfigProvider'],
+    [`${prefix}.param.allowed.paths`, `${mountPaths.certificates},${mountPaths.trustBundle}`],
+  ]
+}

@@ -1,0 +1,67 @@
+import { annotation } from '../resources/labels.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import type { Warn } from './plan.ts'
+import type { WantedPool } from './wanted-pools.ts'
+
+/** Both ends count; `from` may be the higher. */
+type Range = readonly [from: number, to: number]
+
+/** A StrimziPodSet holds all pods of its pool, and has to fit into one object of the API server. */
+const REPLICAS_MAX = 300
+const NODE_ID_MAX = 2 ** 31 - 1
+
+/**
+ * The ids of a pool with `spec.replicas` nodes, ascending. It grows by the lowest that are not `taken`, which it adds
+ * there, and shrinks by its highest, unless its annotations name others.
+ */
+export function scaledNodeIds(
+  pool: WantedPool,
+  current: readonly number[],
+  taken: Set<number>,
+  warn: Warn,
+): number[] {
+  const { replicas } = pool.spec
+  if (replicas > REPLICAS_MAX) {
+    throw new RefusedResourceError(
+      `The pool ${pool.name} has ${replicas} replicas, and at most ${REPLICAS_MAX} fit: add another pool.`,
+    )
+  }
+  const ids = new Set(current.toSorted((one, other) => other - one))
+  const next = rangesOf(pool, annotation.nextNodeIds, warn)
+  for (const id of idsIn([...next, [0, NODE_ID_MAX]])) {
+    if (ids.size >= replicas) break
+    if (taken.has(id)) continue
+    ids.add(id)
+    taken.add(id)
+  }
+  const named = rangesOf(pool, annotation.removeNodeIds, warn).flatMap(([from, to]) =>
+    current
+      .filter((id) => id >= Math.min(from, to) && id <= Math.max(from, to))
+      .sort((one, other) => Math.abs(one - from) - Math.abs(other - from)),
+  )
+  for (const id of [...named, ...ids]) if (ids.size > replicas) ids.delete(id)
+  return [...ids].sort((one, other) => one - other)
+}
+
+function* idsIn(ranges: readonly Range[]): Generator<number> {
+  for (const [from, to] of ranges) {
+    const step = from <= to ? 1 : -1
+    for (let id = from; id !== to + step; id += step) yield id
+  }
+}
+
+function rangesOf({ name, resource }: WantedPool, key: string, warn: Warn): Range[] {
+  const list = resource?.metadata.annotations?.[key]?.replaceAll(/\s/g, '') ?? '[]'
+  if (list === '[]') return []
+  if (/^\[\d{1,9}(-\d{1,9})?(,\d{1,9}(-\d{1,9})?)*\]$/.test(list)) {
+    return [...list.matchAll(/(\d+)(?:-(\d+))?/g)].map(([, from, to = from]) => [
+      Number(from),
+      Number(to),
+    ])
+  }
+  warn({
+    reason: 'InvalidNodeIds',
+    message: `The annotation ${key} of KafkaNodePool ${name} is ignored: write a list such as [3, 10-20].`,
+  })
+  return []
+}

@@ -1,0 +1,125 @@
+import { podKind, typeOf } from '../kube/kinds.ts'
+import type { Container, Labels, Pod } from '../kube/objects.ts'
+import { annotation, label } from '../resources/labels.ts'
+import { digestOf } from '../runtime/digest.ts'
+import {
+  containerOf,
+  listIn,
+  livenessProbe,
+  type Named,
+  podSpecOf,
+  readinessProbe,
+  secretVolume,
+} from './containers.ts'
+import { poolMetadataOf } from './metadata.ts'
+import {
+  brokersServiceName,
+  forNode,
+  kafkaName,
+  mountPaths,
+  podSetName,
+  ports,
+  trustBundleName,
+} from './names.ts'
+import { serverConfigOf } from './node-config.ts'
+import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
+import { controlPlanePort, listenerPort, replicationPort } from './services.ts'
+import { KAFKA_VERSION } from './versions.ts'
+import { claimName, dataVolumesOf, isPersistent } from './volumes.ts'
+
+const CONFIG_VOLUME = 'kafka-metrics-and-logging'
+const CERTIFICATES_VOLUME = 'broker-certs'
+const TRUST_VOLUME = 'ca-certs'
+
+/** Its `revision` changes with everything for which the node has to start anew. */
+export function nodePodOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts): Pod {
+  const { podName, pool } = node
+  const template = pool.spec.template?.['pod']
+  const { ownerReferences: _, ...metadata } = poolMetadataOf(
+    plan,
+    pool,
+    podName,
+    template?.metadata,
+    {
+      labels: labelsOf(plan, node),
+      annotations: {
+        ...facts.certificateAnnotations.get(podName),
+        [annotation.kafkaVersion]: KAFKA_VERSION,
+        [annotation.configurationHash]: digestOf([
+          serverConfigOf(plan, node, facts),
+          facts.clusterId,
+        ]),
+      },
+    },
+  )
+  const parts = {
+    hostname: podName,
+    subdomain: brokersServiceName(plan.name),
+    serviceAccountName: kafkaName(plan.name),
+    automountServiceAccountToken: false,
+    containers: [kafkaContainerOf(plan, node)],
+    volumes: volumesOf(plan, node),
+  }
+  const spec = podSpecOf(plan.settings, parts, template)
+  const annotations = {
+    ...metadata.annotations,
+    [annotation.revision]: digestOf({ metadata, spec }),
+  }
+  return { ...typeOf(podKind), metadata: { ...metadata, annotations }, spec }
+}
+
+function labelsOf(plan: ClusterPlan, { isBroker, isController, podName, pool }: NodePlan): Labels {
+  return {
+    [label.podName]: podName,
+    'statefulset.kubernetes.io/pod-name': podName,
+    [label.brokerRole]: String(isBroker),
+    [label.controllerRole]: String(isController),
+    [label.controller]: 'strimzipodset',
+    [label.controllerName]: podSetName(plan.name, pool.name),
+  }
+}
+
+function kafkaContainerOf({ listeners, settings, spec }: ClusterPlan, node: NodePlan): Container {
+  const { jvmOptions, resources, storage, template } = node.pool.spec
+  const open = [
+    ...(node.isController ? [controlPlanePort] : []),
+    ...(node.isBroker ? [replicationPort, ...listeners.map(listenerPort)] : []),
+    { name: 'tcp-prometheus', port: ports.http },
+  ]
+  const parts = {
+    name: 'kafka',
+    image: spec.kafka.image,
+    args: ['operator', 'start-node'],
+    ports: open.map(({ name, port }) => ({ name, containerPort: port, protocol: 'TCP' })),
+    env: [],
+    jvmOptions,
+    resources,
+    // It answers while logs are recovered, however long that takes.
+    livenessProbe: livenessProbe('/livez', ports.http, spec.kafka.livenessProbe),
+    readinessProbe: readinessProbe('/readyz', ports.http, spec.kafka.readinessProbe),
+    volumeMounts: [
+      ...dataVolumesOf(storage).map(({ name, mountPath }) => ({ name, mountPath })),
+      { name: CONFIG_VOLUME, mountPath: mountPaths.config, readOnly: true },
+      { name: CERTIFICATES_VOLUME, mountPath: mountPaths.certificates, readOnly: true },
+      { name: TRUST_VOLUME, mountPath: mountPaths.trustBundle, readOnly: true },
+    ],
+  }
+  return containerOf(settings, parts, template?.['kafkaContainer'])
+}
+
+function volumesOf(plan: ClusterPlan, node: NodePlan): Named[] {
+  const { storage, template } = node.pool.spec
+  const templated = JSON.stringify(listIn(template?.['pod'], 'templatedVolumes'))
+  return [
+    ...dataVolumesOf(storage).map((volume) => ({
+      name: volume.name,
+      ...(isPersistent(volume)
+        ? { persistentVolumeClaim: { claimName: claimName(volume, node.podName) } }
+        : { emptyDir: { sizeLimit: volume.spec.sizeLimit } }),
+    })),
+    { name: CONFIG_VOLUME, configMap: { name: node.podName } },
+    secretVolume(CERTIFICATES_VOLUME, node.podName),
+    secretVolume(TRUST_VOLUME, trustBundleName(plan.name)),
+    ...(JSON.parse(forNode(templated, node)) as Named[]),
+  ]
+}

@@ -1,0 +1,73 @@
+import type { Warning } from '../runtime/conditions.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { checkAuthorization } from './authorization.ts'
+import { checkLabels, checkNames } from './check-names.ts'
+import { checkQuorum, checkReplication } from './check-nodes.ts'
+import { warnOfIgnoredFields } from './ignored-fields.ts'
+import { podName } from './names.ts'
+import { planListeners } from './plan-listeners.ts'
+import { planPools } from './plan-pools.ts'
+import type { ClusterInput, ClusterPlan, NodePlan, PoolPlan, Warn } from './plan.ts'
+import { rememberedPools, rememberedVoters } from './remembered-pools.ts'
+import { checkUserConfig } from './user-config.ts'
+import { planMetadataVersion } from './versions.ts'
+
+/** Which nodes and listeners a cluster is to have. Throws `RefusedResourceError`. */
+export function planCluster(input: ClusterInput): ClusterPlan {
+  const { kafka, podSets, settings } = input
+  const { name, namespace = 'default' } = kafka.metadata
+  const { spec } = kafka
+  if (spec?.kafka === undefined) {
+    throw new RefusedResourceError('spec.kafka is missing: add it, with at least one listener.')
+  }
+  const warnings: Warning[] = []
+  const warn: Warn = (warning) => void warnings.push(warning)
+  const remembered = rememberedPools(name, podSets)
+  const pools = planPools(input, spec, remembered, warn)
+  const nodes = pools.flatMap((pool) => nodesOf(name, pool)).sort((one, other) => one.id - other.id)
+  const plan: ClusterPlan = {
+    name,
+    namespace,
+    kafka,
+    spec,
+    settings,
+    pools,
+    nodes,
+    leavingBrokers: [...remembered.values()]
+      .flatMap(({ brokerIds }) => brokerIds)
+      .filter((id) => !nodes.some((node) => node.id === id && node.isBroker))
+      .sort((one, other) => one - other),
+    listeners: planListeners(spec.kafka.listeners, warn),
+    metadataVersion: planMetadataVersion(spec.kafka, warn),
+    warnings,
+  }
+  checkNames(plan)
+  checkLabels(plan)
+  checkQuorum(plan, rememberedVoters(podSets), warn)
+  checkUserConfig(spec.kafka, warn)
+  checkReplication(plan, warn)
+  checkAuthorization(spec.kafka)
+  checkWatchedNamespace(plan)
+  warnOfIgnoredFields(plan, warn)
+  return plan
+}
+
+function nodesOf(cluster: string, pool: PoolPlan): NodePlan[] {
+  return pool.nodeIds.map((id) => ({
+    id,
+    pool,
+    podName: podName(cluster, pool.name, id),
+    isBroker: pool.spec.roles.includes('broker'),
+    isController: pool.spec.roles.includes('controller'),
+  }))
+}
+
+/** Whoever may write a `Kafka` would get rights in any namespace (CVE-2026-55225). */
+function checkWatchedNamespace({ namespace, settings, spec }: ClusterPlan): void {
+  const watched = spec.entityOperator?.topicOperator?.watchedNamespace || namespace
+  if (watched === namespace || settings.allowsWatchedNamespace) return
+  throw new RefusedResourceError(
+    `spec.entityOperator.topicOperator.watchedNamespace names another namespace, ${watched}: remove it, or set ` +
+      'STRIMZI_ENTITY_OPERATOR_WATCHED_NAMESPACE_ENABLED=true for the Cluster Operator.',
+  )
+}

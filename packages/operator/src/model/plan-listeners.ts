@@ -1,0 +1,96 @@
+import type { Listener } from '../resources/kafka.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { ports } from './names.ts'
+import type { Warn } from './plan.ts'
+
+type Type = Listener['type']
+
+const MADE: readonly Type[] = ['internal']
+const ROUTED: readonly Type[] = ['route', 'tlsroute', 'ingress']
+const PORT_MIN = 9092
+const PORT_MAX = 65_535
+const JMX_PORT = 9999
+
+/** Options of `configuration`, its `bootstrap` and its `brokers` that only some types have. */
+const TYPES_OF_OPTIONS: Readonly<Record<string, readonly Type[]>> = {
+  useServiceDnsDomain: ['internal', 'cluster-ip'],
+  class: ['ingress', 'loadbalancer'],
+  externalTrafficPolicy: ['loadbalancer', 'nodeport'],
+  loadBalancerSourceRanges: ['loadbalancer'],
+  loadBalancerIP: ['loadbalancer'],
+  allocateLoadBalancerNodePorts: ['loadbalancer'],
+  finalizers: ['loadbalancer'],
+  preferredNodePortAddressType: ['nodeport'],
+  nodePort: ['nodeport'],
+  externalIPs: ['nodeport'],
+  host: ROUTED,
+  hostTemplate: ROUTED,
+  parentRefs: ['tlsroute'],
+}
+
+/** The listeners that are made. */
+export function planListeners(given: readonly Listener[] | undefined, warn: Warn): Listener[] {
+  if (given === undefined || given.length === 0) {
+    throw new RefusedResourceError('spec.kafka.listeners is empty: add a listener.')
+  }
+  for (const listener of given) {
+    const fault =
+      identityFaultOf(listener, given) ?? securityFaultOf(listener) ?? optionFaultOf(listener)
+    if (fault !== undefined) {
+      throw new RefusedResourceError(
+        `The listener ${listener.name} in spec.kafka.listeners ${fault}.`,
+      )
+    }
+    if (MADE.includes(listener.type)) continue
+    warn({
+      reason: 'UnsupportedListener',
+      message: `The listener ${listener.name} is left out, since its type ${listener.type} is not made: use ${MADE.join(', ')}.`,
+    })
+  }
+  return given.filter(({ type }) => MADE.includes(type))
+}
+
+function identityFaultOf(listener: Listener, all: readonly Listener[]): string | undefined {
+  const { name, port } = listener
+  if (!/^[a-z\d]{1,11}$/.test(name)) return 'needs a name of 1 to 11 small letters and digits'
+  if (!(port >= PORT_MIN && port <= PORT_MAX) || port === ports.http || port === JMX_PORT) {
+    return `needs a port from ${PORT_MIN} to ${PORT_MAX}, other than ${ports.http} and ${JMX_PORT}`
+  }
+  const isShared = all.filter((other) => other.name === name || other.port === port).length > 1
+  return isShared ? 'needs a name and a port that no other listener has' : undefined
+}
+
+function securityFaultOf({
+  authentication,
+  configuration,
+  tls,
+  type,
+}: Listener): string | undefined {
+  const login = authentication?.type
+  if (MADE.includes(type) && (login === 'custom' || login === 'oauth')) {
+    return `has authentication of type ${login}, which needs Java classes: use tls or scram-sha-512`
+  }
+  if (tls) return undefined
+  if (ROUTED.includes(type)) return `needs tls: true for the type ${type}`
+  if (login === 'tls') return 'needs tls: true for authentication of type tls'
+  return configuration?.brokerCertChainAndKey && 'needs tls: true for brokerCertChainAndKey'
+}
+
+function optionFaultOf({ configuration = {}, type }: Listener): string | undefined {
+  const { advertisedHostTemplate, bootstrap = {}, brokers = [] } = configuration
+  const foreign = [configuration, bootstrap, ...brokers]
+    .flatMap((options) => Object.entries(options))
+    .find(
+      ([key, value]) =>
+        value !== false &&
+        Object.hasOwn(TYPES_OF_OPTIONS, key) &&
+        TYPES_OF_OPTIONS[key]?.includes(type) === false,
+    )
+  if (foreign !== undefined) return `has ${foreign[0]}, which the type ${type} lacks: remove it`
+  const hosts = [
+    advertisedHostTemplate?.replaceAll(/\{node(Id|PodName)\}/g, '0'),
+    ...brokers.map(({ advertisedHost }) => advertisedHost),
+  ]
+  const host = hosts.find((one) => one !== undefined && !/^[\w.:-]+$/.test(one))
+  return host === undefined ? undefined : `advertises "${host}": write a host name or an IP address`
+}

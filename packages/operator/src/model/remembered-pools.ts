@@ -1,0 +1,59 @@
+/** What a cluster's StrimziPodSets say of the nodes that it has now. */
+import type { Pod } from '../kube/objects.ts'
+import { annotation, label } from '../resources/labels.ts'
+import type { NodePoolSpec } from '../resources/node-pool.ts'
+import type { StrimziPodSet } from '../resources/pod-set.ts'
+import type { Storage } from '../resources/shared.ts'
+
+export type PodFields = Pick<NodePoolSpec, 'resources' | 'jvmOptions' | 'template'>
+
+export interface RememberedPool {
+  readonly nodeIds: readonly number[]
+  readonly brokerIds: readonly number[]
+  readonly storage: Storage | undefined
+  readonly podFields: PodFields | undefined
+}
+
+/** By the pools' names. */
+export function rememberedPools(
+  cluster: string,
+  podSets: readonly StrimziPodSet[],
+): ReadonlyMap<string, RememberedPool> {
+  return new Map(
+    podSets.map(({ metadata, spec: { pods } }) => [
+      metadata.name.slice(cluster.length + 1),
+      {
+        nodeIds: pods.map(nodeIdOf),
+        brokerIds: pods.filter((pod) => has(pod, label.brokerRole)).map(nodeIdOf),
+        storage: parsed(metadata.annotations?.[annotation.storage]) as Storage | undefined,
+        podFields: parsed(metadata.annotations?.[annotation.poolSpec]) as PodFields | undefined,
+      },
+    ]),
+  )
+}
+
+/** Names of pods; none for a new cluster. Each StrimziPodSet names all, since the others may not be made yet. */
+export function rememberedVoters(podSets: readonly StrimziPodSet[]): ReadonlySet<string> {
+  return new Set(
+    podSets.flatMap(
+      ({ metadata, spec }) =>
+        metadata.annotations?.[annotation.voters]?.split(',') ??
+        spec.pods.filter((pod) => has(pod, label.controllerRole)).map((pod) => pod.metadata.name),
+    ),
+  )
+}
+
+const has = (pod: Pod, role: string): boolean => pod.metadata.labels?.[role] === 'true'
+
+function nodeIdOf({ metadata: { name } }: Pod): number {
+  return Number(name.slice(name.lastIndexOf('-') + 1))
+}
+
+/** An annotation that somebody has damaged remembers nothing. */
+function parsed(json: string | undefined): unknown {
+  try {
+    return JSON.parse(json ?? 'null') ?? undefined
+  } catch {
+    return undefined
+  }
+}

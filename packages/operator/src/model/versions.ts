@@ -1,0 +1,64 @@
+import type { KafkaClusterSpec } from '../resources/kafka.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import type { Warn } from './plan.ts'
+
+/** The release of Apache Kafka that the nodes follow, whatever `spec.kafka.version` says. */
+export const KAFKA_VERSION = '4.3.1'
+
+/** The first `metadata.version` with all that a `Kafka` can ask for: SCRAM and several volumes. */
+const OLDEST = '3.7-IV2'
+const NEWEST = '4.3-IV0'
+const LEVELS: readonly string[] =
+  `${OLDEST} 3.7-IV3 3.7-IV4 3.8-IV0 3.9-IV0 4.0-IV0 4.0-IV1 4.0-IV2 4.0-IV3 4.1-IV0 4.1-IV1 4.2-IV0 4.2-IV1 ${NEWEST}`.split(
+    ' ',
+  )
+
+/** The `metadata.version` that the cluster is to have; `spec.kafka.version` is checked on the way. */
+export function planMetadataVersion(spec: KafkaClusterSpec, warn: Warn): string {
+  const { version = KAFKA_VERSION, metadataVersion = NEWEST } = spec
+  const age = compare(version, KAFKA_VERSION)
+  if (!/^\d+\.\d+(\.\d+)?$/.test(version) || age > 0) {
+    throw new RefusedResourceError(
+      `spec.kafka.version is ${version}, and this Samsa follows Kafka ${KAFKA_VERSION}: write that, or remove the field.`,
+      'UnsupportedKafkaVersionException',
+    )
+  }
+  if (age < 0) {
+    warn({
+      reason: 'KafkaVersion',
+      message: `spec.kafka.version is ${version}, and the nodes follow Kafka ${KAFKA_VERSION}: write that, or remove the field.`,
+    })
+  }
+  const level = levelOf(metadataVersion)
+  if (level !== NEWEST) {
+    warn({
+      reason: 'KafkaMetadataVersion',
+      message: `spec.kafka.metadataVersion is ${metadataVersion}, which holds the cluster at ${level}: write ${NEWEST}, or remove the field.`,
+    })
+  }
+  return level
+}
+
+function levelOf(given: string): string {
+  const [, release, step = ''] = /^(\d+\.\d+)(?:\.\d+|(-IV\d+))?$/.exec(given) ?? []
+  const level = LEVELS.findLast(
+    (one) => one === release + step || one.startsWith(`${release}${step}-`),
+  )
+  if (level !== undefined) return level
+  if (release !== undefined && compare(given, OLDEST) < 0) return OLDEST
+  throw new RefusedResourceError(
+    `spec.kafka.metadataVersion is ${given}, which this Samsa does not know: write ${NEWEST}, or remove the field.`,
+    'UnsupportedKafkaVersionException',
+  )
+}
+
+/** By the numbers that both have. */
+function compare(one: string, other: string): number {
+  const numbersOf = (text: string): number[] => (`${text}`.match(/\d+/g) ?? []).map(Number)
+  const others = numbersOf(other)
+  return (
+    numbersOf(one)
+      .map((number, at) => number - (others[at] ?? number))
+      .find(Boolean) ?? 0
+  )
+}

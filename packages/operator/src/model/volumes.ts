@@ -1,0 +1,38 @@
+import type { Storage, Volume } from '../resources/shared.ts'
+
+/** A volume of a pool's storage, as each of its pods has it. */
+export interface DataVolume {
+  /** In the pod: `data`, or with JBOD `data-ID`. */
+  readonly name: string
+  readonly mountPath: string
+  readonly spec: Volume
+}
+
+/** In the order of their ids. */
+export function dataVolumesOf(storage: Storage): DataVolume[] {
+  const named = (name: string, spec: Volume): DataVolume => ({
+    name,
+    mountPath: `/var/lib/kafka/${name}`,
+    spec,
+  })
+  if (storage.type !== 'jbod') return [named('data', storage)]
+  return (storage.volumes ?? [])
+    .toSorted((one, other) => (one.id ?? 0) - (other.id ?? 0))
+    .map((volume) => named(`data-${volume.id}`, volume))
+}
+
+export const isPersistent = ({ spec }: DataVolume): boolean => spec.type === 'persistent-claim'
+
+/** The one that is marked, or else the first that outlives its pod. `storage` has at least one. */
+export function metadataVolumeOf(storage: Storage): DataVolume {
+  const volumes = dataVolumesOf(storage)
+  const marked = volumes.find(({ spec }) => spec.kraftMetadata === 'shared')
+  return marked ?? volumes.find(isPersistent) ?? volumes[0]!
+}
+
+export const claimName = ({ name }: DataVolume, pod: string): string => `${name}-${pod}`
+
+/** A folder in the volume, whose root may hold `lost+found`. */
+export function logDirectory({ mountPath }: DataVolume, nodeId: number): string {
+  return `${mountPath}/kafka-log${nodeId}`
+}

@@ -1,0 +1,77 @@
+import type { Kafka, KafkaSpec } from '../resources/kafka.ts'
+import { annotation, label } from '../resources/labels.ts'
+import type { KafkaNodePool, NodePoolSpec } from '../resources/node-pool.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import type { ClusterInput, PoolPlan, Warn } from './plan.ts'
+
+export type WantedPool = Omit<PoolPlan, 'nodeIds'>
+
+const REPLICAS_DEFAULT = 3
+
+/**
+ * The pools of the resources, and one that is filled in where a `Kafka` from before node pools has no controllers.
+ * `running` are the names of those that have a StrimziPodSet.
+ */
+export function wantedPools(
+  { kafka, pools }: ClusterInput,
+  spec: KafkaSpec,
+  running: ReadonlySet<string>,
+  warn: Warn,
+): WantedPool[] {
+  const given = pools.map(givenPool)
+  if (given.some((pool) => pool.spec.roles.includes('controller'))) return given
+  const filled = filledPool(spec, given)
+  if (filled === undefined || (!running.has(filled.name) && awaitsPools(kafka, given))) {
+    const lack = given.length === 0 ? 'has no KafkaNodePool' : 'has no pool of controllers'
+    const roles = given.length === 0 ? 'the roles controller and broker' : 'the role controller'
+    throw new RefusedResourceError(
+      `The cluster ${lack}: add a KafkaNodePool with ${roles} and the label ` +
+        `${label.cluster}=${kafka.metadata.name}.`,
+      'InvalidConfigurationException',
+    )
+  }
+  const { replicas, roles, storage } = filled.spec
+  warn({
+    reason: 'KafkaNodePoolFilledIn',
+    message:
+      `No KafkaNodePool has the role controller, so the pool ${filled.name} is filled in: replicas ${replicas}, ` +
+      `roles ${roles.join(' and ')}, storage ${storage.type}. A KafkaNodePool of that name takes its nodes over.`,
+  })
+  return [...given, filled]
+}
+
+function givenPool(resource: KafkaNodePool): WantedPool {
+  const { metadata, spec } = resource
+  if (spec?.storage === undefined || !(spec.replicas >= 0) || !(spec.roles?.length > 0)) {
+    throw new RefusedResourceError(
+      `KafkaNodePool ${metadata.name} needs spec.replicas, spec.storage and at least one of spec.roles.`,
+    )
+  }
+  return { name: metadata.name, resource, spec }
+}
+
+/** Voters cannot be changed later, so none are made up where the `Kafka` says that its own are on their way. */
+function awaitsPools({ metadata, spec }: Kafka, given: readonly WantedPool[]): boolean {
+  const isEnabled = (name: string): boolean => metadata.annotations?.[name] === 'enabled'
+  if (!isEnabled(annotation.nodePools)) return false
+  return given.length === 0 || isEnabled(annotation.kraft) || spec?.['zookeeper'] === undefined
+}
+
+function filledPool(spec: KafkaSpec, given: readonly WantedPool[]): WantedPool | undefined {
+  const isFree = (name: string): boolean => given.every((pool) => pool.name !== name)
+  const pool = (name: string, roles: NodePoolSpec['roles'], from: Partial<NodePoolSpec>) => ({
+    name,
+    resource: undefined,
+    spec: {
+      replicas: from.replicas ?? REPLICAS_DEFAULT,
+      roles,
+      storage: from.storage ?? { type: 'ephemeral' as const },
+    },
+  })
+  const hasOwnNodes = spec.kafka.storage !== undefined || spec.kafka.replicas !== undefined
+  if (hasOwnNodes && isFree('kafka')) return pool('kafka', ['controller', 'broker'], spec.kafka)
+  // Pools of brokers beside ZooKeeper: controllers take its place.
+  const zookeeper = spec['zookeeper'] as Partial<NodePoolSpec> | undefined
+  if (zookeeper === undefined || given.length === 0 || !isFree('controllers')) return undefined
+  return pool('controllers', ['controller'], zookeeper)
+}

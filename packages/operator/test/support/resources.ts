@@ -1,0 +1,80 @@
+/** A cluster `my-cluster` in the namespace `kafka`, of which a test changes what it is about. */
+import { assert } from '@samsa/base'
+import type { ObjectMeta } from '../../src/kube/objects.ts'
+import { addressesOf } from '../../src/model/addresses.ts'
+import { planCluster } from '../../src/model/plan-cluster.ts'
+import type { ClusterFacts, ClusterInput, ClusterPlan } from '../../src/model/plan.ts'
+import { servicesOf } from '../../src/model/services.ts'
+import { defaultModelSettings } from '../../src/model/settings.ts'
+import type { Kafka, KafkaClusterSpec, KafkaSpec } from '../../src/resources/kafka.ts'
+import { label } from '../../src/resources/labels.ts'
+import type { KafkaNodePool, NodePoolSpec } from '../../src/resources/node-pool.ts'
+
+export interface KafkaOverrides extends Partial<
+  Pick<KafkaSpec, 'entityOperator' | 'clusterCa' | 'clientsCa' | 'maintenanceTimeWindows'>
+> {
+  readonly kafka?: Partial<KafkaClusterSpec>
+  readonly [field: string]: unknown
+}
+
+/** With the internal listeners `plain` (9092) and `tls` (9093). Fields of `spec.kafka` replace those of the same name. */
+export function kafkaOf(spec: KafkaOverrides = {}, metadata: Partial<ObjectMeta> = {}): Kafka {
+  return {
+    apiVersion: 'kafka.strimzi.io/v1',
+    kind: 'Kafka',
+    metadata: { name: 'my-cluster', namespace: 'kafka', uid: 'uid-of-my-cluster', ...metadata },
+    spec: {
+      ...spec,
+      kafka: {
+        listeners: [
+          { name: 'plain', port: 9092, type: 'internal', tls: false },
+          { name: 'tls', port: 9093, type: 'internal', tls: true },
+        ],
+        config: { 'default.replication.factor': 1, 'min.insync.replicas': 1 },
+        ...spec.kafka,
+      },
+    },
+  }
+}
+
+/** Three nodes with both roles and a persistent volume each. */
+export function poolOf(
+  name: string,
+  spec: Partial<NodePoolSpec> = {},
+  metadata: Partial<ObjectMeta> = {},
+): KafkaNodePool {
+  return {
+    apiVersion: 'kafka.strimzi.io/v1',
+    kind: 'KafkaNodePool',
+    metadata: { name, namespace: 'kafka', labels: { [label.cluster]: 'my-cluster' }, ...metadata },
+    spec: {
+      replicas: 3,
+      roles: ['controller', 'broker'],
+      storage: { type: 'persistent-claim', size: '10Gi' },
+      ...spec,
+    },
+  }
+}
+
+/** By default of a new `kafkaOf()` with `poolOf('mixed')`. */
+export function planOf(input: Partial<ClusterInput> = {}): ClusterPlan {
+  return planCluster({
+    kafka: kafkaOf(),
+    pools: [poolOf('mixed')],
+    podSets: [],
+    occupiedBrokers: new Set(),
+    settings: defaultModelSettings('samsa:test'),
+    ...input,
+  })
+}
+
+export function factsOf(plan: ClusterPlan, facts: Partial<ClusterFacts> = {}): ClusterFacts {
+  const addresses = addressesOf(plan, servicesOf(plan))
+  assert(addresses.ok, 'the listeners of this plan need no address from Kubernetes')
+  return {
+    clusterId: 'mkZyXMFHSZWrMqbwxxZNxA',
+    addresses: addresses.value,
+    certificateAnnotations: new Map(),
+    ...facts,
+  }
+}
