@@ -29,7 +29,7 @@ export function startClusterOperator(
   context: OperatorContext,
   options: ClusterOperatorOptions,
 ): Controller {
-  const { namespaces, resourceSelector, identity, version } = options
+  const { namespaces, resourceSelector, identity } = options
   const queue = new WorkQueue({
     ...context,
     concurrency: PASSES_AT_ONCE_MAX,
@@ -52,7 +52,7 @@ export function startClusterOperator(
     startWakers(context, queue, namespaces, { kind, labels, resourceOf: clusterOf }),
   )
   countResources(context, 'Kafka', () => kafkas.flatMap((waker) => [...waker.values()]).length)
-  context.logger.log('info', 'the Cluster Operator starts', { identity, version })
+  context.logger.log('info', 'reconciling clusters', { identity })
   return controllerOf(queue, [...kafkas, ...pools, ...objects])
 }
 

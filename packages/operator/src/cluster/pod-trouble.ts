@@ -4,13 +4,14 @@ import type { ContainerStatus, Pod } from '../kube/objects.ts'
 const LAST_WORDS_LENGTH_MAX = 600
 
 /** What keeps a pod from being ready, as a sentence. */
-export function troubleOf({ metadata, status = {} }: Pod): string {
+export function troubleOf({ metadata, spec, status = {} }: Pod): string {
   const pod = `Pod ${metadata.name}`
   if (metadata.deletionTimestamp !== undefined) return `${pod} is being deleted.`
   const scheduled = status.conditions?.find(({ type }) => type === 'PodScheduled')
   if (scheduled?.status === 'False') {
     return sentence(`${pod} cannot be scheduled`, scheduled.message ?? scheduled.reason)
   }
+  if (status.phase === 'Pending' && !spec.nodeName) return `${pod} is not scheduled yet.`
   const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])]
   const troubles = containers.filter(({ ready }) => !ready).map((it) => containerTrouble(pod, it))
   return troubles.find((trouble) => trouble !== undefined) ?? `${pod} is not ready yet.`

@@ -18,6 +18,7 @@ const crashed = container({
 const unpulled = container({ state: { waiting: { reason: 'ErrImagePull', message: 'not found' } } })
 
 test.each<[PodStatus, string]>([
+  [{ phase: 'Pending' }, 'Pod p is not scheduled yet.'],
   [unschedulable, 'Pod p cannot be scheduled: 0/3 nodes are available.'],
   [
     { containerStatuses: crashed },
