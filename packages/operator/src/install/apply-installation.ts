@@ -1,0 +1,83 @@
+import type { Clock } from '@samsa/base'
+import type { KubeApi } from '../kube/api.ts'
+import { definitionKind, namespaceKind } from '../kube/kinds.ts'
+import { httpStatus, KubeError } from '../kube/kube-error.ts'
+import type { Condition, KubeObject } from '../kube/objects.ts'
+import type { Desired } from '../model/plan.ts'
+import { definitionNameOf, definitionObjectOf, unpackDefinitions } from './definitions.ts'
+import type { InstallSettings } from './install-settings.ts'
+import { operatorObjectsOf } from './installation.ts'
+
+const ESTABLISHED_WITHIN_MS = 60_000
+const ASK_EVERY_MS = 100
+
+export interface InstallDoors {
+  readonly api: KubeApi
+  readonly clock: Clock
+  /** A line of progress. */
+  readonly tell: (line: string) => void
+}
+
+interface DefinitionObject extends KubeObject {
+  readonly spec: { readonly versions: readonly { name: string; storage: boolean }[] }
+  readonly status?: { readonly conditions?: readonly Condition[] | null }
+}
+
+/** The operator comes last, when the API server serves its kinds. Rejects with `KubeError`. */
+export async function applyInstallation(
+  doors: InstallDoors,
+  settings: InstallSettings,
+): Promise<void> {
+  await checkWatched(doors.api, settings)
+  const definitions = unpackDefinitions()
+  for (const definition of definitions) {
+    const live = await liveDefinition(doors.api, definitionNameOf(definition.kind))
+    // What was stored stays so: the CRDs that were there cannot come back once a version is stored that they lack.
+    const stored = live?.spec.versions.find(
+      ({ name, storage }) => storage && definition.versions.includes(name),
+    )
+    const object = definitionObjectOf(definition, stored?.name)
+    await apply(doors, { kind: definitionKind, object })
+  }
+  for (const { kind } of definitions) await established(doors, definitionNameOf(kind))
+  doors.tell('The CRDs are established.')
+  for (const desired of operatorObjectsOf(settings)) await apply(doors, desired)
+}
+
+async function checkWatched(
+  api: KubeApi,
+  { namespace, watch = [] }: InstallSettings,
+): Promise<void> {
+  for (const name of watch === '*' ? [] : watch) {
+    if (name === namespace || (await api.get(namespaceKind, { name })) !== undefined) continue
+    throw new KubeError(
+      httpStatus.notFound,
+      `There is no namespace ${name} to watch, so nothing was applied. Make it: kubectl create namespace ${name}`,
+    )
+  }
+}
+
+async function apply({ api, tell }: InstallDoors, { kind, object }: Desired): Promise<void> {
+  await api.apply(kind, object)
+  const { name, namespace } = object.metadata
+  tell(`Applied ${kind.name} ${namespace === undefined ? '' : `${namespace}/`}${name}`)
+}
+
+async function liveDefinition(api: KubeApi, name: string): Promise<DefinitionObject | undefined> {
+  return (await api.get(definitionKind, { name })) as DefinitionObject | undefined
+}
+
+async function established({ api, clock }: InstallDoors, name: string): Promise<void> {
+  const deadlineMs = clock.monotonicMs() + ESTABLISHED_WITHIN_MS
+  for (;;) {
+    const conditions = (await liveDefinition(api, name))?.status?.conditions ?? []
+    if (conditions.some(({ type, status }) => type === 'Established' && status === 'True')) return
+    if (clock.monotonicMs() >= deadlineMs) {
+      throw new KubeError(
+        httpStatus.none,
+        `The CRD ${name} is not established after ${ESTABLISHED_WITHIN_MS / 1000} s. See why: kubectl describe crd ${name}`,
+      )
+    }
+    await new Promise<void>((resolve) => void clock.setTimer(ASK_EVERY_MS, resolve))
+  }
+}

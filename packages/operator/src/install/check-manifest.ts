@@ -1,0 +1,47 @@
+import { failure, type Result, success } from '@samsa/base'
+import type { KubeObject } from '../kube/objects.ts'
+import { type Fault, faultsOf, withoutNulls } from './check-schema.ts'
+import type { Definition } from './definitions.ts'
+import type { Schema } from './schema.ts'
+
+const text: Schema = { type: 'string' }
+const texts: Schema = { type: 'object', additionalProperties: text }
+const anything: Schema = { 'x-kubernetes-preserve-unknown-fields': true }
+
+/** A CRD leaves `metadata` to the API server. */
+const metadata: Schema = {
+  type: 'object',
+  properties: {
+    name: {
+      type: 'string',
+      pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$',
+    },
+    namespace: { type: 'string', pattern: '^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$' },
+    labels: texts,
+    annotations: texts,
+    finalizers: { type: 'array', items: text },
+    generateName: text,
+    uid: text,
+    resourceVersion: text,
+    selfLink: text,
+    creationTimestamp: text,
+    deletionTimestamp: text,
+    generation: { type: 'integer' },
+    deletionGracePeriodSeconds: { type: 'integer' },
+    ownerReferences: anything,
+    managedFields: anything,
+  },
+}
+
+/** What the API server would keep of a new resource, or why it would not. */
+export function checkManifest(
+  { kind, versions, schema: own }: Definition,
+  manifest: KubeObject,
+): Result<KubeObject, readonly Fault[]> {
+  const apiVersion: Schema = { type: 'string', enum: versions.map((one) => `${kind.group}/${one}`) }
+  const schema = { ...own, properties: { ...own.properties, apiVersion, metadata } }
+  const { status: _, ...content } = manifest
+  const object = withoutNulls(schema, content) as KubeObject
+  const faults = faultsOf(schema, object)
+  return faults.length === 0 ? success(object) : failure(faults)
+}

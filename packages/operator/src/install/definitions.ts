@@ -1,0 +1,75 @@
+import { definitionKind, type Kind, typeOf } from '../kube/kinds.ts'
+import type { Fields, KubeObject } from '../kube/objects.ts'
+import { kafkaKind, nodePoolKind, podSetKind, topicKind, userKind } from '../resources/kinds.ts'
+import { label } from '../resources/labels.ts'
+import { packedDefinitions } from './definitions.table.ts'
+import type { Schema } from './schema.ts'
+
+/** One of Strimzi's kinds. All its versions have one schema, so that none loses what was written through another. */
+export interface Definition {
+  readonly kind: Kind
+  readonly names: Fields
+  readonly versions: readonly string[]
+  readonly subresources: Fields
+  readonly columns: readonly Fields[]
+  readonly schema: Schema
+}
+
+type Reference = NonNullable<Schema['type']> | number
+
+interface Packed {
+  readonly resources: readonly (Omit<Definition, 'kind' | 'schema'> & { readonly shape: number })[]
+  readonly shapes: readonly Schema<Reference>[]
+}
+
+export function unpackDefinitions(): Definition[] {
+  const { resources, shapes } = JSON.parse(packedDefinitions) as Packed
+  const schemas: Schema[] = []
+  const resolve = (part: Schema | Reference): Schema => {
+    if (typeof part === 'number') return schemas[part]!
+    return typeof part === 'string' ? { type: part } : part
+  }
+  for (const { items, additionalProperties: others, properties, ...rest } of shapes) {
+    const fields = Object.entries(properties ?? {}).map(([name, part]) => [name, resolve(part)])
+    schemas.push({
+      ...rest,
+      ...(items === undefined ? {} : { items: resolve(items) }),
+      ...(others === undefined ? {} : { additionalProperties: resolve(others) }),
+      ...(properties === undefined ? {} : { properties: Object.fromEntries(fields) }),
+    })
+  }
+  return [kafkaKind, nodePoolKind, topicKind, userKind, podSetKind].map((kind) => {
+    const { shape, ...rest } = resources.find(({ names }) => names['kind'] === kind.name)!
+    return { ...rest, kind, schema: resolve(shape) }
+  })
+}
+
+export function definitionNameOf({ plural, group }: Kind): string {
+  return `${plural}.${group}`
+}
+
+/** The CRD. */
+export function definitionObjectOf(definition: Definition, storedVersion = 'v1'): KubeObject {
+  const { kind, names, versions, subresources, columns, schema } = definition
+  return {
+    ...typeOf(definitionKind),
+    metadata: {
+      name: definitionNameOf(kind),
+      labels: { app: 'strimzi', 'strimzi.io/crd-install': 'true', [label.managed]: 'true' },
+    },
+    spec: {
+      group: kind.group,
+      names,
+      scope: 'Namespaced',
+      conversion: { strategy: 'None' },
+      versions: versions.map((name) => ({
+        name,
+        served: true,
+        storage: name === storedVersion,
+        subresources,
+        additionalPrinterColumns: columns,
+        schema: { openAPIV3Schema: schema },
+      })),
+    },
+  }
+}

@@ -1,0 +1,32 @@
+import { secretKind, typeOf } from '../kube/kinds.ts'
+import type { Secret } from '../kube/objects.ts'
+import { type ComponentType, metadataOf } from '../model/metadata.ts'
+import {
+  authorityCertSecretName,
+  authorityKeySecretName,
+  componentSecretName,
+  trustBundleName,
+} from '../model/names.ts'
+import type { ClusterPlan } from '../model/plan.ts'
+
+/** The Secrets of a cluster, for which no key has to be made. */
+export function emptySecretsOf(plan: ClusterPlan): Secret[] {
+  const { name, spec, nodes } = plan
+  const secrets = (component: ComponentType, names: readonly string[]): Secret[] =>
+    names.map((one) => ({ ...typeOf(secretKind), metadata: metadataOf(plan, component, one) }))
+  const authorities = (['cluster', 'clients'] as const)
+    .filter((role) => spec[`${role}Ca`]?.generateCertificateAuthority !== false)
+    .flatMap((role) => [authorityKeySecretName(name, role), authorityCertSecretName(name, role)])
+  const entities = (['topic', 'user'] as const)
+    .filter((entity) => spec.entityOperator?.[`${entity}Operator`] !== undefined)
+    .map((entity) => componentSecretName(name, `entity-${entity}-operator`))
+  return [
+    ...secrets('certificate-authority', [...authorities, trustBundleName(name)]),
+    ...secrets('kafka', [componentSecretName(name, 'cluster-operator')]),
+    ...secrets('entity-operator', entities),
+    ...secrets(
+      'kafka',
+      nodes.map(({ podName }) => podName),
+    ),
+  ]
+}

@@ -1,0 +1,6 @@
+export { applyInstallation } from './apply-installation.ts'
+export { OPERATOR_NAME } from './install-settings.ts'
+export { installationOf } from './installation.ts'
+export { manifestsText } from './manifests-text.ts'
+export { readManifests } from './read-manifests.ts'
+export { render } from './render.ts'

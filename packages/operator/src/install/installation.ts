@@ -1,0 +1,26 @@
+import { definitionKind, namespaceKind, typeOf } from '../kube/kinds.ts'
+import type { Desired } from '../model/plan.ts'
+import { definitionObjectOf, unpackDefinitions } from './definitions.ts'
+import type { InstallSettings } from './install-settings.ts'
+import { operatorDeploymentOf } from './operator-deployment.ts'
+import { rolesOf } from './roles.ts'
+
+/** In the order in which they are applied. */
+export function installationOf(settings: InstallSettings): Desired[] {
+  const definitions = unpackDefinitions().map((definition) => ({
+    kind: definitionKind,
+    object: definitionObjectOf(definition),
+  }))
+  return [...definitions, ...operatorObjectsOf(settings)]
+}
+
+/** All but the CRDs. */
+export function operatorObjectsOf(settings: InstallSettings): Desired[] {
+  // Without our labels: it may be there already, with other things in it.
+  const namespace = { ...typeOf(namespaceKind), metadata: { name: settings.namespace } }
+  return [
+    ...(settings.namespace === 'default' ? [] : [{ kind: namespaceKind, object: namespace }]),
+    ...rolesOf(settings),
+    operatorDeploymentOf(settings),
+  ]
+}

@@ -1,0 +1,49 @@
+import type { KubeObject } from '../kube/objects.ts'
+import { accessOf } from '../model/access.ts'
+import { addressesOf } from '../model/addresses.ts'
+import { claimsOf } from '../model/claims.ts'
+import { entityOperatorOf } from '../model/entity-operator.ts'
+import { nodeConfigMapsOf } from '../model/node-config.ts'
+import { planCluster } from '../model/plan-cluster.ts'
+import type { ClusterFacts } from '../model/plan.ts'
+import { podSetsOf } from '../model/pod-sets.ts'
+import { servicesOf } from '../model/services.ts'
+import type { ModelSettings } from '../model/settings.ts'
+import type { Kafka } from '../resources/kafka.ts'
+import type { KafkaNodePool } from '../resources/node-pool.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { emptySecretsOf } from './empty-secrets.ts'
+
+const CLUSTER_ID = '<cluster id>'
+
+export interface RenderedCluster {
+  readonly objects: readonly KubeObject[]
+  readonly warnings: readonly string[]
+}
+
+/** As at its first start. Throws `RefusedResourceError`. */
+export function renderCluster(
+  kafka: Kafka,
+  pools: readonly KafkaNodePool[],
+  settings: ModelSettings,
+): RenderedCluster {
+  const plan = planCluster({ kafka, pools, podSets: [], occupiedBrokers: new Set(), settings })
+  const services = servicesOf(plan)
+  const addresses = addressesOf(plan, services)
+  if (!addresses.ok) throw new RefusedResourceError(addresses.failure)
+  const facts: ClusterFacts = {
+    clusterId: CLUSTER_ID,
+    addresses: addresses.value,
+    certificateAnnotations: new Map(),
+  }
+  const objects = [
+    ...accessOf(plan).map(({ object }) => object),
+    ...claimsOf(plan),
+    ...services,
+    ...emptySecretsOf(plan),
+    ...nodeConfigMapsOf(plan, facts),
+    ...podSetsOf(plan, facts),
+    ...entityOperatorOf(plan, facts).map(({ object }) => object),
+  ]
+  return { objects, warnings: plan.warnings.map(({ message }) => message) }
+}

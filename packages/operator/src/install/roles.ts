@@ -1,0 +1,101 @@
+import {
+  claimKind,
+  clusterRoleBindingKind,
+  clusterRoleKind,
+  configMapKind,
+  deploymentKind,
+  disruptionBudgetKind,
+  eventKind,
+  type Kind,
+  kubeNodeKind,
+  leaseKind,
+  networkPolicyKind,
+  podKind,
+  roleBindingKind,
+  roleKind,
+  secretKind,
+  serviceAccountKind,
+  serviceKind,
+  storageClassKind,
+} from '../kube/kinds.ts'
+import type { Fields, ObjectName } from '../kube/objects.ts'
+import type { Desired } from '../model/plan.ts'
+import { kafkaKind, nodePoolKind, podSetKind, topicKind, userKind } from '../resources/kinds.ts'
+import { installed, type InstallSettings, OPERATOR_NAME } from './install-settings.ts'
+
+const read = ['get', 'list', 'watch']
+const manage = [...read, 'create', 'patch', 'delete']
+
+/** One for each group. */
+function rules(verbs: readonly string[], kinds: readonly Kind[], subresource = ''): Fields[] {
+  return [...Map.groupBy(kinds, ({ group }) => group)].map(([group, ofGroup]) => ({
+    apiGroups: [group],
+    resources: ofGroup.map(({ plural }) => `${plural}${subresource}`),
+    verbs,
+  }))
+}
+
+/** Kubernetes lets nobody hand on a right that they lack: those to topics and users, and to update Secrets, are for the Entity Operator. */
+function namespacedRules(): Fields[] {
+  const withStatus = [kafkaKind, nodePoolKind, topicKind, userKind, podSetKind]
+  return [
+    ...rules([...read, 'patch'], [kafkaKind, nodePoolKind]),
+    ...rules([...manage, 'update'], [topicKind, userKind, secretKind]),
+    ...rules(['get', 'patch', 'update'], withStatus, '/status'),
+    ...rules(manage, [podSetKind, podKind, serviceKind, configMapKind, claimKind]),
+    ...rules(manage, [deploymentKind, networkPolicyKind, disruptionBudgetKind]),
+    ...rules(manage, [serviceAccountKind, roleKind, roleBindingKind]),
+    ...rules(['create'], [eventKind]),
+  ]
+}
+
+function globalRules(): Fields[] {
+  return [
+    ...rules(manage, [clusterRoleBindingKind]),
+    ...rules(['get'], [storageClassKind]),
+    ...rules(['get', 'list'], [kubeNodeKind]),
+  ]
+}
+
+/** A right to create cannot be limited to a name. */
+function leaseRules(): Fields[] {
+  const own = rules(['get', 'patch'], [leaseKind])
+  return [
+    ...rules(['create'], [leaseKind]),
+    ...own.map((rule) => ({ ...rule, resourceNames: [OPERATOR_NAME] })),
+  ]
+}
+
+/** The operator's service account, its roles and their bindings. */
+export function rolesOf({ namespace, watch = [namespace] }: InstallSettings): Desired[] {
+  const role = (kind: Kind, name: ObjectName, granted: Fields[]): Desired =>
+    installed(kind, name, { rules: granted })
+  const namespaced = role(
+    clusterRoleKind,
+    { name: `${OPERATOR_NAME}-namespaced` },
+    namespacedRules(),
+  )
+  const global = role(clusterRoleKind, { name: `${OPERATOR_NAME}-global` }, globalRules())
+  const lease = role(roleKind, { name: `${OPERATOR_NAME}-lease`, namespace }, leaseRules())
+  const bind = ({ kind, object: { metadata } }: Desired, within: string | undefined): Desired => {
+    const content = {
+      roleRef: { apiGroup: kind.group, kind: kind.name, name: metadata.name },
+      subjects: [{ kind: serviceAccountKind.name, name: OPERATOR_NAME, namespace }],
+    }
+    // Operators in several namespaces each have their own.
+    return within === undefined
+      ? installed(clusterRoleBindingKind, { name: `${metadata.name}-${namespace}` }, content)
+      : installed(roleBindingKind, { name: metadata.name, namespace: within }, content)
+  }
+  return [
+    installed(serviceAccountKind, { name: OPERATOR_NAME, namespace }),
+    namespaced,
+    global,
+    lease,
+    // Under Strimzi's name, since the operator binds it for its pods with Strimzi's roles as well.
+    role(clusterRoleKind, { name: 'strimzi-kafka-broker' }, rules(['get'], [kubeNodeKind])),
+    bind(global, undefined),
+    bind(lease, namespace),
+    ...(watch === '*' ? [undefined] : watch).map((within) => bind(namespaced, within)),
+  ]
+}

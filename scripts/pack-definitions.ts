@@ -1,0 +1,133 @@
+/**
+ * `node scripts/pack-definitions.ts DIR [--check]`: makes the operator's table of CRDs from Strimzi's, which lie in
+ * DIR/RELEASE/install/cluster-operator. A kind gets one schema, which knows the fields of all releases and versions and
+ * takes what any of them takes. `--check` writes nothing, and fails where the table is stale.
+ */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parse } from 'yaml'
+
+/** Oldest first. Names, columns and subresources are those of the last. */
+const releases = ['0.45.2', '0.51.0', '1.2.0']
+const plurals = ['kafkas', 'kafkanodepools', 'kafkatopics', 'kafkausers', 'strimzipodsets']
+
+interface Schema {
+  readonly type?: string
+  readonly properties?: Readonly<Record<string, Schema>>
+  readonly items?: Schema
+  readonly additionalProperties?: Schema
+  readonly required?: readonly string[]
+  readonly enum?: readonly string[]
+  readonly oneOf?: readonly Schema[]
+  readonly [keyword: string]: unknown
+}
+
+interface Definition {
+  readonly names: object
+  readonly versions: readonly {
+    readonly name: string
+    readonly subresources: object
+    readonly additionalPrinterColumns: readonly object[]
+    readonly schema: { readonly openAPIV3Schema: Schema }
+  }[]
+}
+
+const OPEN = 'x-kubernetes-preserve-unknown-fields'
+const RULES = 'x-kubernetes-validations'
+const merged = ['properties', 'items', 'additionalProperties', 'required', 'enum', 'oneOf', RULES]
+const dropped = ['description', 'example']
+
+/** Each once, and behind those that it refers to. */
+const shapes = new Map<string, number>()
+
+/** The name of a type where there is no more to say, or else the number of a shape. */
+function pack(schemas: readonly Schema[]): string | number {
+  const isOneType = schemas.every(({ type }) => type === schemas[0]!.type)
+  const shape = isOneType ? unionOf(schemas) : { [OPEN]: true }
+  const text = JSON.stringify(shape)
+  const [, type] = /^\{"type":"(\w+)"\}$/.exec(text) ?? []
+  if (type !== undefined) return type
+  if (!shapes.has(text)) shapes.set(text, shapes.size)
+  return shapes.get(text)!
+}
+
+function unionOf(schemas: readonly Schema[]): object {
+  const newest = schemas.at(-1)!
+  const packed = (part: (schema: Schema) => Schema | undefined): string | number | undefined => {
+    const parts = schemas.map(part).filter((one) => one !== undefined)
+    return parts.length === 0 ? undefined : pack(parts)
+  }
+  const all = (part: (schema: Schema) => readonly string[]): string[] => [
+    ...new Set(schemas.toReversed().flatMap(part)),
+  ]
+  const fields = all(({ properties = {} }) => Object.keys(properties))
+  const required = newest.required?.filter((field) =>
+    schemas.every((schema) => schema.required?.includes(field)),
+  )
+  const agreed = Object.entries(newest).filter(
+    ([keyword, value]) =>
+      ![...merged, ...dropped].includes(keyword) &&
+      schemas.every((schema) => JSON.stringify(schema[keyword]) === JSON.stringify(value)),
+  )
+  return {
+    ...Object.fromEntries(agreed),
+    enum: schemas.every((one) => one.enum) ? all((one) => one.enum ?? []) : undefined,
+    required: required?.length === 0 ? undefined : required,
+    // One that requires nothing holds for every value.
+    oneOf: newest.oneOf?.some((choice) => choice.required) === true ? newest.oneOf : undefined,
+    // They are about newer fields, or say what `required` said in older releases.
+    [RULES]: newest[RULES],
+    items: packed((one) => one.items),
+    additionalProperties: packed((one) => one.additionalProperties),
+    properties:
+      fields.length === 0
+        ? undefined
+        : Object.fromEntries(fields.map((name) => [name, packed((one) => one.properties?.[name])])),
+  }
+}
+
+function definitionOf(folder: string, release: string, plural: string): Definition {
+  const install = join(folder, release, 'install/cluster-operator')
+  const file = readdirSync(install).find((name) => name.endsWith(`Crd-${plural.slice(0, -1)}.yaml`))
+  if (file === undefined) throw new Error(`${install} has no CRD for ${plural}`)
+  return (parse(readFileSync(join(install, file), 'utf8')) as { spec: Definition }).spec
+}
+
+function resourceOf(folder: string, plural: string): string {
+  const definitions = releases.map((release) => definitionOf(folder, release, plural))
+  const versions = definitions.flatMap((definition) => definition.versions)
+  const { subresources, additionalPrinterColumns: columns } = versions.at(-1)!
+  const resource = {
+    names: definitions.at(-1)!.names,
+    versions: [...new Set(['v1', ...versions.map(({ name }) => name)])],
+    subresources,
+    columns: columns.map((column) => ({ ...column, description: undefined })),
+    shape: pack(versions.map(({ schema }) => schema.openAPIV3Schema)),
+  }
+  return JSON.stringify(resource)
+}
+
+function tableOf(folder: string): string {
+  const resources = plurals.map((plural) => resourceOf(folder, plural))
+  const json = `{"resources":[\n${resources.join(',\n')}\n],"shapes":[\n${[...shapes.keys()].join(',\n')}\n]}`
+  return `/**
+ * Made by scripts/pack-definitions.ts: do not edit. The shapes are Strimzi's API (copyright Strimzi authors,
+ * Apache-2.0): the union of its CRDs in ${releases.join(', ')}, without their descriptions. In the place of a schema
+ * stands the name of a type, or the number of an earlier shape. It is text, so that it costs nothing until it is parsed.
+ */
+export const packedDefinitions: string = \`${json.replaceAll(/\\|`|\$\{/g, '\\$&')}\`
+`
+}
+
+const [folder, option] = process.argv.slice(2)
+if (folder === undefined || (option ?? '--check') !== '--check') {
+  process.stderr.write('Which folder? node scripts/pack-definitions.ts DIR [--check]\n')
+  process.exit(2)
+}
+const target = new URL('../packages/operator/src/install/definitions.table.ts', import.meta.url)
+const table = tableOf(folder)
+if (option === undefined) writeFileSync(target, table)
+else if (readFileSync(target, 'utf8') !== table) {
+  process.stderr.write(`The table is stale: node scripts/pack-definitions.ts ${folder}\n`)
+  process.exitCode = 1
+}
