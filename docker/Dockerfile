@@ -1,4 +1,4 @@
-# One node of Samsa, broker and controller in one: docs/docker.md.
+# One node of Samsa, broker and controller in one: docs/docker.md. With other arguments it is the operator.
 #   docker build -f docker/Dockerfile -t samsa .
 
 FROM node:24-slim AS build
@@ -19,15 +19,17 @@ RUN mkdir -p /samsa/node_modules \
 # A first node leaves its compiled code behind, with which each container starts faster.
 RUN node /samsa/container.mjs broker start -c docker/server.properties --format -o log.dirs=/tmp/data & \
   while kill -0 $! && [ ! -e /samsa/code/*/broker ]; do sleep 0.1; done; \
-  kill $! && wait $!
+  kill $! && wait $! && chmod -R a+rX /samsa
 
 FROM node:24-slim
 COPY --from=build /samsa /opt/samsa
 COPY docker/server.properties /etc/samsa/
 RUN printf '#!/bin/sh\nexec node /opt/samsa/container.mjs "$@"\n' >/usr/local/bin/samsa \
   && chmod 755 /usr/local/bin/samsa \
-  && install -d -o node -g node /var/lib/kafka/data
-USER node
+  && chmod 755 /etc/samsa && chmod 644 /etc/samsa/server.properties \
+  && install -d -o 1000 -g 0 -m 775 /var/lib/kafka/data
+# A number, since Kubernetes cannot tell from a name that it is not root. Other users get group 0 unless they name one.
+USER 1000
 VOLUME /var/lib/kafka/data
 EXPOSE 9092 29092 9404
 # Engines from 25 on ask every 5 s until the node is ready. The file that tells them where lies in memory:
