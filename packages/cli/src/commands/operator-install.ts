@@ -1,0 +1,85 @@
+import { command, ExitCode, type Command } from '../frame/command.ts'
+import { flag, text, valued } from '../frame/option.ts'
+import { UsageError } from '../frame/usage-error.ts'
+import { imageOption, namespaceOf } from '../operator-options.ts'
+
+export const operatorInstallCommand: Command = command({
+  options: {
+    namespace: valued(
+      {
+        short: 'n',
+        value: 'NS',
+        about: 'where the operator runs',
+        without: "the context's with --apply, else the namespace default",
+      },
+      namespaceOf,
+    ),
+    watch: valued(
+      {
+        value: 'NS,…',
+        about: "namespaces whose clusters it runs, or '*' for all",
+        without: 'its own',
+      },
+      watchedOf,
+    ),
+    ...imageOption,
+    apply: flag({ about: 'apply the objects instead of printing them' }),
+    kubeconfig: text({
+      value: 'FILE',
+      about: 'with --apply: how to reach Kubernetes',
+      without: 'the one that kubectl uses',
+      completes: 'file',
+    }),
+    context: text({
+      value: 'NAME',
+      about: 'with --apply: a context of that file',
+      without: 'its current one',
+    }),
+  },
+  notes: `Prints CRDs, namespace, service account, roles and the Deployment samsa-cluster-operator as YAML. The CRDs
+have Strimzi's names and take the place of Strimzi's own, whose resources stay. Whoever deletes a CRD deletes all
+resources of its kind, and so their clusters.`,
+  examples: [
+    { line: 'samsa operator install --namespace kafka --apply' },
+    { line: "samsa operator install --namespace samsa --watch '*' > operator.yaml" },
+  ],
+
+  async run({ options, terminal }) {
+    const { kubeconfig, context, image, watch } = options
+    if (!options.apply && (kubeconfig ?? context) !== undefined) {
+      throw new UsageError('--kubeconfig and --context count only with --apply.')
+    }
+    const install = await import('@samsa/operator/install')
+    if (!options.apply) {
+      const objects = install.installationOf({
+        namespace: options.namespace ?? 'default',
+        watch,
+        image,
+      })
+      await terminal.print(install.manifestsText(objects.map(({ object }) => object)))
+      return ExitCode.done
+    }
+    const [{ openKubeApi }, { NodeClock }] = await Promise.all([
+      import('@samsa/operator/node'),
+      import('@samsa/base/node'),
+    ])
+    const kube = await openKubeApi({ kubeconfig, context })
+    const namespace = options.namespace ?? kube.namespace
+    try {
+      const tell = (line: string): void => terminal.tell(line)
+      const doors = { api: kube.api, clock: new NodeClock(), tell }
+      await install.applyInstallation(doors, { namespace, watch, image })
+    } finally {
+      kube.close()
+    }
+    terminal.tell(
+      `Installed. To see it start: kubectl -n ${namespace} rollout status deployment/${install.OPERATOR_NAME}`,
+    )
+    return ExitCode.done
+  },
+})
+
+function watchedOf(value: string, label: string): readonly string[] | '*' {
+  if (value === '*') return value
+  return [...new Set(value.split(',').map((name) => namespaceOf(name.trim(), label)))]
+}

@@ -1,0 +1,66 @@
+import { createReadStream } from 'node:fs'
+import { escapeUnprintable } from '@samsa/base'
+import { CommandError } from '../command-error.ts'
+import { command, ExitCode, type Command } from '../frame/command.ts'
+import { valued, words } from '../frame/option.ts'
+import type { Input, Terminal } from '../frame/terminal.ts'
+import { UsageError } from '../frame/usage-error.ts'
+import { imageOption, namespaceOf } from '../operator-options.ts'
+import { reasonOf } from '../system-error.ts'
+
+const FILE_BYTES_MAX = 16 * 1024 * 1024
+
+export const operatorRenderCommand: Command = command({
+  words: {
+    files: words('FILE', 'manifests in YAML or JSON; - for stdin', { completes: 'file' }),
+  },
+  options: {
+    namespace: valued(
+      { short: 'n', value: 'NS', about: 'of resources that name none', fallback: 'default' },
+      namespaceOf,
+    ),
+    ...imageOption,
+  },
+  notes: `Checks each Kafka, KafkaNodePool, KafkaTopic and KafkaUser against its CRD, and prints what the operator makes
+of each Kafka and its pools. Secrets have no contents, and what only a cluster knows has a placeholder: the output is for
+reading, not for applying. Warnings and refusals go to stderr. Exit code 1 when something is refused.`,
+  examples: [
+    { line: 'samsa operator render kafka.yaml pools.yaml' },
+    { line: 'samsa operator render - --namespace kafka < kafka.yaml' },
+  ],
+
+  async run({ words: { files }, options, terminal }) {
+    const install = await import('@samsa/operator/install')
+    const sources = []
+    for (const file of new Set(files)) {
+      sources.push({ name: file === '-' ? 'stdin' : file, text: await textOf(file, terminal) })
+    }
+    const { objects, remarks, refusals } = install.render(sources, options)
+    await terminal.print(install.manifestsText(objects))
+    for (const remark of remarks) terminal.tell(escapeUnprintable(remark))
+    if (refusals.length > 0) throw new CommandError(refusals.map(escapeUnprintable).join('\n'))
+    return ExitCode.done
+  },
+})
+
+async function textOf(file: string, terminal: Terminal): Promise<string> {
+  try {
+    const bytes = await bytesOf(file === '-' ? terminal.input() : createReadStream(file))
+    // What PowerShell writes for `>`.
+    const isUtf16 = bytes[0] === 0xff && bytes[1] === 0xfe
+    return bytes.toString(isUtf16 ? 'utf16le' : 'utf8')
+  } catch (error) {
+    throw new UsageError(`cannot read ${file}: ${reasonOf(error, 'there is no such file')}.`)
+  }
+}
+
+async function bytesOf(input: Input): Promise<Buffer> {
+  const chunks: Uint8Array[] = []
+  let bytes = 0
+  for await (const chunk of input) {
+    bytes += chunk.length
+    if (bytes > FILE_BYTES_MAX) throw new Error(`it is larger than ${FILE_BYTES_MAX} bytes`)
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks)
+}

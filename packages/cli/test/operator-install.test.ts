@@ -1,0 +1,56 @@
+import { execFileSync } from 'node:child_process'
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { readManifests } from '@samsa/operator/install'
+import { expect, test } from 'vitest'
+import { run } from './support/run.ts'
+
+const topic = (spec: string): string =>
+  `apiVersion: kafka.strimzi.io/v1\r\nkind: KafkaTopic\r\nmetadata: {name: a}\r\nspec: ${spec}\r\n`
+
+test('install prints the CRDs first and the Deployment last', async () => {
+  const { code, stdout } = await run(['operator', 'install', '-n', 'ops', '--watch', '*'])
+  const objects = readManifests(stdout, 'stdout')
+  expect(code).toBe(0)
+  expect(objects[0]!.metadata.name).toBe('kafkas.kafka.strimzi.io')
+  expect(objects.at(-1)).toMatchObject({ kind: 'Deployment', metadata: { namespace: 'ops' } })
+})
+
+test.for([
+  [['install', '--watch', 'a,*'], '--watch wants a namespace'],
+  [['install', '--context', 'prod'], 'only with --apply'],
+  [['render', 'no-such-file.yaml'], 'there is no such file'],
+] as const)('operator %j is not understood', async ([words, message]) => {
+  const { code, stdout, stderr } = await run(['operator', ...words])
+  expect([code, stdout]).toEqual([2, ''])
+  expect(stderr).toContain(message)
+})
+
+test('render reads stdin, also as PowerShell writes it, and fails on a refusal', async () => {
+  const render = (text: string): ReturnType<typeof run> =>
+    run(['operator', 'render', '-'], {}, undefined, [Buffer.from(`\uFEFF${text}`, 'utf16le')])
+  expect(await render(topic('{partitions: 1}'))).toMatchObject({ code: 0, stdout: '' })
+  expect(await render(topic('{partitions: 0}'))).toEqual({
+    code: 1,
+    stdout: '',
+    stderr:
+      'samsa operator render: stdin:4: KafkaTopic a: spec.partitions must be at least 1, not 0.\n',
+  })
+})
+
+test("in a container, the scripts of Strimzi's Deployments mean our commands", ({
+  onTestFinished,
+}) => {
+  const folder = mkdtempSync(join(tmpdir(), 'samsa-container-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  for (const file of ['container.mjs', 'prepare.mjs', 'run-bundle.mjs']) {
+    copyFileSync(new URL(`../bin/${file}`, import.meta.url), join(folder, file))
+  }
+  writeFileSync(join(folder, 'samsa.cjs'), "console.log(process.argv.slice(2).join(' '))")
+  const meant = ['cluster', 'topic', 'user'].map((name) => {
+    const words = [join(folder, 'container.mjs'), `/opt/strimzi/bin/${name}_operator_run.sh`]
+    return execFileSync(process.execPath, words, { encoding: 'utf8' }).trim()
+  })
+  expect(meant).toEqual(['operator run', 'operator topics', 'operator users'])
+})
