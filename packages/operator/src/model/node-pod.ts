@@ -23,7 +23,7 @@ import {
 } from './names.ts'
 import { serverConfigOf } from './node-config.ts'
 import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
-import { controlPlanePort, listenerPort, replicationPort } from './services.ts'
+import { controlPlanePort, httpPort, listenerPort, replicationPort } from './services.ts'
 import { KAFKA_VERSION } from './versions.ts'
 import { claimName, dataVolumesOf, isPersistent } from './volumes.ts'
 
@@ -84,7 +84,7 @@ function kafkaContainerOf({ listeners, settings, spec }: ClusterPlan, node: Node
   const open = [
     ...(node.isController ? [controlPlanePort] : []),
     ...(node.isBroker ? [replicationPort, ...listeners.map(listenerPort)] : []),
-    { name: 'tcp-prometheus', port: ports.http },
+    httpPort,
   ]
   const parts = {
     name: 'kafka',

@@ -2,6 +2,7 @@ import type { Listener } from '../resources/kafka.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import { ports } from './names.ts'
 import type { Warn } from './plan.ts'
+import { controlPlanePort, httpPort, listenerPort, replicationPort } from './services.ts'
 
 type Type = Listener['type']
 
@@ -57,7 +58,11 @@ function identityFaultOf(listener: Listener, all: readonly Listener[]): string |
     return `needs a port from ${PORT_MIN} to ${PORT_MAX}, other than ${ports.http} and ${JMX_PORT}`
   }
   const isShared = all.filter((other) => other.name === name || other.port === port).length > 1
-  return isShared ? 'needs a name and a port that no other listener has' : undefined
+  if (isShared) return 'needs a name and a port that no other listener has'
+  const portName = listenerPort(listener).name
+  const named = [controlPlanePort, replicationPort, httpPort, ...all.map(listenerPort)]
+  const isTaken = named.some((other) => other.name === portName && other.port !== port)
+  return isTaken ? `would share the port name ${portName} with another port: rename it` : undefined
 }
 
 function securityFaultOf({

@@ -16,6 +16,7 @@ export interface NamedPort {
 
 export const controlPlanePort: NamedPort = { name: 'tcp-ctrlplane', port: ports.controlPlane }
 export const replicationPort: NamedPort = { name: 'tcp-replication', port: ports.replication }
+export const httpPort: NamedPort = { name: 'tcp-prometheus', port: ports.http }
 
 /** Two listeners keep the names that their ports had in Strimzi's first releases. */
 export function listenerPort({ name, port, type }: Listener): NamedPort {

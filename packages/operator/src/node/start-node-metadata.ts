@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { cp, mkdir, open, readdir, rename, rm } from 'node:fs/promises'
+import { cp, open, readdir, rename, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 
 const METADATA_LOG = '__cluster_metadata-0'
@@ -34,10 +34,8 @@ async function copyLog(source: string, target: string): Promise<void> {
   await cp(join(source, METADATA_LOG), copy, { recursive: true })
   for (const name of await readdir(copy)) await sync(join(copy, name))
   await sync(copy)
-  await mkdir(target, { recursive: true })
   await rename(copy, join(target, METADATA_LOG))
   await sync(target)
-  await sync(dirname(target))
 }
 
 /** Of a file or a folder. */
@@ -48,9 +46,4 @@ export async function sync(path: string): Promise<void> {
   } finally {
     await handle.close()
   }
-}
-
-/** None where there is no such folder. */
-export async function namesIn(folder: string): Promise<string[]> {
-  return existsSync(folder) ? readdir(folder) : []
 }

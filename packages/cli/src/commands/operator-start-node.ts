@@ -1,0 +1,68 @@
+import { join } from 'node:path'
+import { BrokerError, type Logger } from '@samsa/base'
+import type { StaticConfig } from '@samsa/broker'
+import { releaseLevel } from '@samsa/broker/server'
+import { configFiles, mountPaths, prepareVolumes } from '@samsa/operator/node'
+import { CommandError } from '../command-error.ts'
+import { configOf } from '../config-of.ts'
+import { createLogger } from '../create-logger.ts'
+import { formatNew } from '../data-directory.ts'
+import { command, type Command } from '../frame/command.ts'
+import { text } from '../frame/option.ts'
+import { logLevelOption } from '../node-options.ts'
+import { propertiesFileOf } from '../properties-file.ts'
+import { runNode } from '../run-node.ts'
+import { systemError } from '../system-error.ts'
+
+export const operatorStartNodeCommand: Command = command({
+  options: {
+    'config-dir': text({
+      value: 'DIR',
+      about: "where the node's ConfigMap is mounted",
+      without: mountPaths.config,
+    }),
+    'log-level': logLevelOption('info'),
+  },
+  notes: `It formats volumes that are new, and refuses those of Apache Kafka or of another cluster. Variables that begin
+with KAFKA_ are not read: Kubernetes sets such for services.`,
+
+  async run({ options }) {
+    const read = (name: string) =>
+      propertiesFileOf(join(options['config-dir'] ?? mountPaths.config, name))
+    const logger = createLogger(options['log-level'])
+    const file = await read(configFiles.server)
+    const config = configOf({ propertiesText: file.text }, file.path, logger)
+    const clusterId = (await read(configFiles.clusterId)).text.trim()
+    const level = releaseLevel((await read(configFiles.metadataVersion)).text.trim())
+    if (!level.ok) throw new CommandError(`${level.failure}.`)
+    await formatVolumes(config, { clusterId, metadataVersion: level.value }, logger)
+    return runNode({
+      config,
+      logger,
+      readyFile: undefined,
+      onReady: ({ nodeId }, startupMs) =>
+        logger.log('info', 'ready', { node: nodeId, cluster: clusterId, startupMs }),
+    })
+  },
+})
+
+async function formatVolumes(
+  config: StaticConfig,
+  cluster: { readonly clusterId: string; readonly metadataVersion: number },
+  logger: Logger,
+): Promise<void> {
+  const { logDirs, metadataLogDir } = config
+  const format = async (path: string): Promise<void> => {
+    const alone = { ...config, logDirs: [path], metadataLogDir: path }
+    await formatNew({ ...cluster, config: alone, optionOf: () => 'log.dirs' })
+    logger.log('info', 'formatted', { path })
+  }
+  try {
+    await prepareVolumes({ clusterId: cluster.clusterId, format, logDirs, metadataLogDir }, logger)
+  } catch (error) {
+    if (error instanceof BrokerError) throw error
+    const remedy =
+      "Where rights are lacking, set fsGroup in the securityContext of the pod's template."
+    throw systemError(error, `cannot prepare the volumes of ${logDirs.join(', ')}`, remedy)
+  }
+}
