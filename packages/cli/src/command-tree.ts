@@ -147,6 +147,31 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/broker-start.ts')).brokerStartCommand,
   },
   {
+    words: ['operator', 'install'],
+    summary: 'print or apply what runs the operator on Kubernetes',
+    load: async () => (await import('./commands/operator-install.ts')).operatorInstallCommand,
+  },
+  {
+    words: ['operator', 'render'],
+    summary: "print the objects that Strimzi's manifests become, without a cluster",
+    load: async () => (await import('./commands/operator-render.ts')).operatorRenderCommand,
+  },
+  {
+    words: ['operator', 'run'],
+    summary: 'run the Cluster Operator',
+    load: async () => (await import('./commands/operator-run.ts')).operatorRunCommand,
+  },
+  {
+    words: ['operator', 'topics'],
+    summary: 'run the Topic Operator',
+    load: async () => (await import('./commands/operator-topics.ts')).operatorTopicsCommand,
+  },
+  {
+    words: ['operator', 'start-node'],
+    summary: 'start the node of a pod that the operator has made',
+    load: async () => (await import('./commands/operator-start-node.ts')).operatorStartNodeCommand,
+  },
+  {
     words: ['storage', 'format'],
     summary: 'prepare the log directories of a new node',
     load: async () => (await import('./commands/storage.ts')).storageFormatCommand,
