@@ -1,0 +1,114 @@
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { SAMSA_VERSION } from '@samsa/cli/versions'
+import { runProgram, runSamsa } from './run-program.ts'
+
+const kit = process.env['SAMSA_KUBE_KIT']
+const runningDirectory = process.env['SAMSA_KUBE_DIR']
+const givenImage = process.env['SAMSA_KUBE_IMAGE']
+
+/** What real nodes have: SAMSA_KUBE_IMAGE as it is, or else one that is built from the sources. */
+export const image: string = givenImage ?? `samsa:${SAMSA_VERSION}-test`
+
+export interface ClusterNeeds {
+  /** On simulated nodes pods become ready and nothing runs. Real ones need root and a docker daemon. */
+  readonly nodes: 'simulated' | 'real'
+  /** Of nodes: three simulated ones, or one real one, where absent. */
+  readonly count?: number
+}
+
+/** What the kit prints of a cluster. */
+interface Report {
+  readonly dir: string
+  readonly kubeconfig: string
+  /** The real ones. */
+  readonly nodes: readonly { readonly name: string; readonly ip: string }[]
+  readonly with: string
+}
+
+/** Why such a cluster cannot be had here; undefined where it can. */
+export async function whyNoCluster({ nodes }: ClusterNeeds): Promise<string | undefined> {
+  if (kit === undefined) return 'SAMSA_KUBE_KIT is not set'
+  if (nodes === 'real' && process.getuid?.() !== 0) return 'real nodes need root'
+  if (runningDirectory === undefined) return undefined
+  const parts = (await reportOf('status', runningDirectory)).with.split(',')
+  const isFit = parts.includes(nodes === 'real' ? 'node' : 'kwok')
+  return isFit ? undefined : `the cluster in SAMSA_KUBE_DIR has no ${nodes} nodes`
+}
+
+function kube(command: string, directory: string, ...words: readonly string[]): Promise<string> {
+  return runProgram(join(kit!, 'kube'), [command, '--dir', directory, ...words])
+}
+
+async function reportOf(...words: Parameters<typeof kube>): Promise<Report> {
+  return JSON.parse(await kube(...words)) as Report
+}
+
+/** A Kubernetes of the kit: a new one, or the one in SAMSA_KUBE_DIR, whose CRDs tests replace and delete. */
+export class KubeCluster {
+  readonly kubeconfig: string
+  /** The real ones. */
+  readonly nodes: Report['nodes']
+  readonly #directory: string
+
+  private constructor({ dir, kubeconfig, nodes }: Report) {
+    this.kubeconfig = kubeconfig
+    this.nodes = nodes
+    this.#directory = dir
+  }
+
+  static async start({ nodes, count }: ClusterNeeds): Promise<KubeCluster> {
+    if (nodes === 'real' && givenImage === undefined) {
+      await runProgram('docker', ['build', '--file', 'docker/Dockerfile', '--tag', image, '.'])
+    }
+    const parts =
+      nodes === 'real'
+        ? ['--with', 'node', '--nodes', `${count ?? 1}`]
+        : ['--with', 'controllers,scheduler,kwok', '--fake-nodes', `${count ?? 3}`]
+    const directory = runningDirectory ?? (await mkdtemp(join(tmpdir(), 'samsa-kube-')))
+    try {
+      const report = await (runningDirectory === undefined
+        ? reportOf('start', directory, ...parts)
+        : reportOf('status', directory))
+      if (nodes === 'real') await kube('load', directory, image)
+      return new KubeCluster(report)
+    } catch (error) {
+      // The first failure says more than one of stopping what may never have started.
+      await end(directory).catch(() => {})
+      throw error
+    }
+  }
+
+  kubectl(words: readonly string[], input?: string): Promise<string> {
+    const cache = ['--cache-dir', join(this.#directory, 'kubectl-cache')]
+    return runProgram('kubectl', ['--kubeconfig', this.kubeconfig, ...cache, ...words], input)
+  }
+
+  /** `words` as behind `kubectl get`. */
+  async get<Of>(...words: readonly string[]): Promise<Of> {
+    return JSON.parse(await this.kubectl(['get', ...words, '--output', 'json'])) as Of
+  }
+
+  /** `samsa operator install --apply`, with these further options. */
+  async install(...options: readonly string[]): Promise<void> {
+    const target = ['--apply', '--kubeconfig', this.kubeconfig]
+    await runSamsa(['operator', 'install', ...target, '--image', image, ...options])
+  }
+
+  /** A program of this machine that resolves the cluster's names; with real nodes only. */
+  run(...command: readonly string[]): Promise<string> {
+    return kube('run', this.#directory, '--', ...command)
+  }
+
+  stop(): Promise<void> {
+    return end(this.#directory)
+  }
+}
+
+/** A cluster that ran before goes on. */
+async function end(directory: string): Promise<void> {
+  if (runningDirectory !== undefined) return
+  await kube('stop', directory)
+  await rm(directory, { recursive: true, force: true })
+}
