@@ -14,12 +14,8 @@ import { RECHECK_MS, reconcileCluster } from './reconcile-cluster.ts'
 export type { ClusterAdmin } from './cluster-pass.ts'
 
 export interface ClusterOperatorOptions extends PassOptions {
-  /** Undefined stands for all. */
-  readonly namespaces: readonly (string | undefined)[]
   /** The labels of the `Kafka`s that are this operator's; undefined for all. */
   readonly resourceSelector: string | undefined
-  /** Of this process among the operator's replicas. */
-  readonly identity: string
 }
 
 const PASSES_AT_ONCE_MAX = 10

@@ -9,6 +9,10 @@ import type { Inventory } from './inventory.ts'
 export type ClusterAdmin = AdminOf<'describeCluster'>
 
 export interface PassOptions {
+  /** Undefined stands for all. */
+  readonly namespaces: readonly (string | undefined)[]
+  /** Of this process among the operator's replicas: the name of its pod. */
+  readonly identity: string
   readonly settings: ModelSettings
   /** Between two passes over a cluster in which nothing changes. */
   readonly resyncMs: number

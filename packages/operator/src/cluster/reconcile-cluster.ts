@@ -10,6 +10,7 @@ import { Inventory } from './inventory.ts'
 import { failureCondition, OVERDUE, waitCondition } from './kafka-conditions.ts'
 import { reportKafka, reportPause } from './kafka-status.ts'
 import { type ClusterName, listOwn, listPools } from './observe.ts'
+import { findObstacle, reportObstacle } from './other-operator.ts'
 import { reportPools } from './pool-status.ts'
 import { takeSteps } from './steps.ts'
 
@@ -34,7 +35,15 @@ export async function reconcileCluster(
   const start = { context, options, kafka, findings }
   try {
     const { api } = context
-    const [pools, own] = await Promise.all([listPools(api, cluster), listOwn(api, cluster)])
+    const [pools, own, obstacle] = await Promise.all([
+      listPools(api, cluster),
+      listOwn(api, cluster),
+      findObstacle(api, options, cluster, kafka),
+    ])
+    if (obstacle !== undefined) {
+      await reportObstacle(context, kafka, obstacle)
+      return { againMs: Math.min(options.resyncMs, RECHECK_MS) }
+    }
     const pass = { ...start, pools, inventory: new Inventory(api, cluster.name, own) }
     const wait = await takeSteps(pass).catch(async (error: unknown) => {
       if (error instanceof RefusedResourceError) await reportPools(pass)
