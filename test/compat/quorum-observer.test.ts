@@ -22,6 +22,8 @@ const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set'
 
 const OBSERVER_ID = 2
+/** The base offset and the length. */
+const BATCH_PREFIX_BYTES = 12
 /** A topic's records are a few hundred bytes: there are snapshots soon, and the log begins at one. */
 const snapshots = [
   'metadata.log.max.record.bytes.between.snapshots=2000',
@@ -93,6 +95,16 @@ async function metadataOf(
   return { log: Buffer.concat(segments), snapshots: new Map(await ending('.checkpoint')) }
 }
 
+/** By base offset, without one that is still being written. */
+function batchesOf(log: Buffer): Map<bigint, Buffer> {
+  const batches = new Map<bigint, Buffer>()
+  for (let at = 0, end = 0; at + BATCH_PREFIX_BYTES <= log.length; at = end) {
+    end = at + BATCH_PREFIX_BYTES + log.readUInt32BE(at + 8)
+    if (end <= log.length) batches.set(log.readBigInt64BE(at), log.subarray(at, end))
+  }
+  return batches
+}
+
 async function expectSameLog({ folder, samsa }: Followed): Promise<void> {
   const [ours, theirs] = [await metadataOf(samsa.data), await metadataOf(join(folder, 'data'))]
   const [[name, snapshot] = []] = theirs.snapshots
@@ -100,9 +112,11 @@ async function expectSameLog({ folder, samsa }: Followed): Promise<void> {
   // It may have made room for newer ones here.
   const own = ours.snapshots.get(name ?? '')
   if (own !== undefined) expect(snapshot?.equals(own)).toBe(true)
-  expect(theirs.log.length).toBeGreaterThan(0)
-  const [shorter, longer] = [ours.log, theirs.log].sort((a, b) => a.length - b.length)
-  expect(longer!.subarray(longer!.length - shorter!.length).equals(shorter!)).toBe(true)
+  // By offset, since the log goes on growing while the two are read.
+  const [our, their] = [batchesOf(ours.log), batchesOf(theirs.log)]
+  const common = [...their.keys()].filter((offset) => our.has(offset))
+  expect(common).not.toEqual([])
+  expect(common.filter((offset) => !our.get(offset)!.equals(their.get(offset)!))).toEqual([])
 }
 
 beforeAll(async () => {
