@@ -10,6 +10,7 @@ export {
   type KeyScope,
   listenerOnlyKeys,
   loadStaticConfig,
+  loggerNames,
   loneNodeConfig,
   type LoneNodeOptions,
   loneNodeProperties,

@@ -1,4 +1,4 @@
-import type { Logger } from '@samsa/base'
+import type { Logger, LogLevel } from '@samsa/base'
 import type { RunningNode, StaticConfig } from '@samsa/broker'
 import { startRealNode } from '@samsa/broker/server'
 import { askApiVersions } from './ask-api-versions.ts'
@@ -9,6 +9,7 @@ import { startFailure } from './start-failure.ts'
 export interface RunNodeOptions {
   readonly config: StaticConfig
   readonly logger: Logger
+  readonly loggerLevels?: ReadonlyMap<string, LogLevel>
   /** Put in place once the node answers clients, and taken away when it has stopped. */
   readonly readyFile: ReadyFile | undefined
   /** The port of `--port`, where the command has it: what to change when it is in use. */
@@ -25,12 +26,20 @@ export interface RunNodeOptions {
 
 /** `runUntilStopped` for one node, in this thread. */
 export function runNode(options: RunNodeOptions): Promise<number> {
-  const { config, logger, mayLackHttp = false, onStopped, portOption, readyFile } = options
+  const {
+    config,
+    logger,
+    loggerLevels,
+    mayLackHttp = false,
+    onStopped,
+    portOption,
+    readyFile,
+  } = options
   return runUntilStopped({
     logger,
     async start(signal) {
       try {
-        return await startRealNode({ config, logger, mayLackHttp, signal })
+        return await startRealNode({ config, logger, loggerLevels, mayLackHttp, signal })
       } catch (error) {
         throw startFailure(error, config, portOption)
       }

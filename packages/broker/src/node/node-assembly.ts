@@ -1,4 +1,4 @@
-import { NamedLoggers, nodeId } from '@samsa/base'
+import { type LogLevel, NamedLoggers, nodeId } from '@samsa/base'
 import type { Address, Doors, Logger, MemoryPool, Metrics, NodeId, Uuid, Wheel } from '@samsa/base'
 import { openLogManager, type LogDirectory, type LogManager } from '@samsa/log'
 import { checkFeatures } from '@samsa/metadata'
@@ -52,6 +52,7 @@ export interface NodeAssemblyOptions {
   readonly config: StaticConfig
   readonly doors: Doors
   readonly logger: Logger
+  readonly loggerLevels: ReadonlyMap<string, LogLevel>
   readonly tools: BatchTools
   readonly metrics: Metrics
   readonly memory: MemoryPool
@@ -101,6 +102,7 @@ export class NodeAssembly implements RunningNode {
     this.failed = promise
     this.#options = options
     this.#loggers = new NamedLoggers(options.logger, loggerNames)
+    for (const [name, level] of options.loggerLevels) this.#loggers.setLevel(name, level)
     this.#config = new LayeredNodeConfig(options.config, this.#loggers.get('kafka.server'))
     this.#security = new NodeSecurity({
       config: this.#config,

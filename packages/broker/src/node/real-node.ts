@@ -1,4 +1,4 @@
-import type { Logger } from '@samsa/base'
+import type { Logger, LogLevel } from '@samsa/base'
 import { type StaticConfig, valueOrDefault } from '@samsa/config'
 import { createBatchTools, loadNodeAccelerators } from './accelerators.ts'
 import { descriptorsMax, shareDescriptors } from './descriptors.ts'
@@ -11,6 +11,7 @@ export interface RealNodeOptions {
   readonly config: StaticConfig
   readonly logger: Logger
   /** See `StartNodeOptions`. */
+  readonly loggerLevels?: ReadonlyMap<string, LogLevel> | undefined
   readonly mayLackHttp?: boolean
   readonly signal?: AbortSignal
 }

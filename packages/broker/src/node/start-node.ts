@@ -1,5 +1,5 @@
 import { createMemoryPool, createMetrics, Wheel } from '@samsa/base'
-import type { Clock, Doors, Logger, MemoryPool, Metrics } from '@samsa/base'
+import type { Clock, Doors, Logger, LogLevel, MemoryPool, Metrics } from '@samsa/base'
 import type { BatchTools } from '@samsa/protocol'
 import type { StaticConfig } from '@samsa/config'
 import type { ProcessStats } from '../metrics/process-facts.ts'
@@ -13,6 +13,8 @@ export interface StartNodeOptions {
   readonly config: StaticConfig
   readonly doors: Doors
   readonly logger: Logger
+  /** Of those in `loggerNames` that begin at another level than `logger`. */
+  readonly loggerLevels?: ReadonlyMap<string, LogLevel> | undefined
   readonly tools: BatchTools
   readonly metrics?: Metrics
   /** Where frames and reads live; a test gives a poisoning one and looks at what is left in it. */
@@ -48,6 +50,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     config,
     doors,
     logger,
+    loggerLevels: options.loggerLevels ?? new Map(),
     tools,
     metrics: options.metrics ?? createMetrics(),
     memory: options.memory ?? createMemoryPool({ later: laterBy(wheel, doors.clock) }),

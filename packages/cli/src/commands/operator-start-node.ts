@@ -9,6 +9,7 @@ import { createLogger } from '../create-logger.ts'
 import { formatNew } from '../data-directory.ts'
 import { command, type Command } from '../frame/command.ts'
 import { text } from '../frame/option.ts'
+import { loggerLevelsOption } from '../logger-levels-option.ts'
 import { logLevelOption } from '../node-options.ts'
 import { propertiesFileOf } from '../properties-file.ts'
 import { runNode } from '../run-node.ts'
@@ -22,6 +23,7 @@ export const operatorStartNodeCommand: Command = command({
       without: mountPaths.config,
     }),
     'log-level': logLevelOption('info'),
+    logger: loggerLevelsOption,
   },
   notes: `It formats volumes that are new, and refuses those of Apache Kafka or of another cluster. Variables that begin
 with KAFKA_ are not read: Kubernetes sets such for services.`,
@@ -39,6 +41,7 @@ with KAFKA_ are not read: Kubernetes sets such for services.`,
     return runNode({
       config,
       logger,
+      loggerLevels: options.logger,
       readyFile: undefined,
       onReady: ({ nodeId }, startupMs) =>
         logger.log('info', 'ready', { node: nodeId, cluster: clusterId, startupMs }),

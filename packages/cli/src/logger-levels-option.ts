@@ -1,0 +1,20 @@
+import { type LogLevel, logLevels } from '@samsa/base'
+import { loggerNames } from '@samsa/broker'
+import type { Option } from './frame/option.ts'
+import { UsageError } from './frame/usage-error.ts'
+
+export const loggerLevelsOption: Option<ReadonlyMap<string, LogLevel>> = {
+  kind: 'many',
+  value: 'NAME=LEVEL',
+  about: 'another level for one logger and those below it, as kafka.controller=debug',
+  read: (texts, label) => new Map(texts.map((text) => loggerLevelOf(text, label))),
+}
+
+function loggerLevelOf(text: string, label: string): [string, LogLevel] {
+  const name = loggerNames.find((one) => text.startsWith(`${one}=`))
+  const level = logLevels.find((one) => text === `${name}=${one}`)
+  if (name !== undefined && level !== undefined) return [name, level]
+  throw new UsageError(
+    `${label} wants one of ${loggerNames.join(', ')}, then = and one of ${logLevels.join(', ')}, got "${text}".`,
+  )
+}
