@@ -1,7 +1,5 @@
 import type { ContainerStatus, Pod } from '../kube/objects.ts'
-
-/** Kubernetes keeps up to 4 KiB of a container's last words; the end says most. */
-const LAST_WORDS_LENGTH_MAX = 600
+import { failureIn } from './last-words.ts'
 
 /** What keeps a pod from being ready, as a sentence. */
 export function troubleOf({ metadata, spec, status = {} }: Pod): string {
@@ -26,7 +24,7 @@ function containerTrouble(pod: string, container: ContainerStatus): string | und
   }
   const end = state.terminated ?? lastState?.terminated
   if (end === undefined || end.exitCode === 0) return undefined
-  const words = end.message?.trim().slice(-LAST_WORDS_LENGTH_MAX) || end.reason
+  const words = failureIn(end.message ?? '') || end.reason
   return sentence(`${pod}: its container ${name} ended with code ${end.exitCode}`, words)
 }
 

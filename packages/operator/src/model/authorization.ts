@@ -14,9 +14,10 @@ const COMPONENTS: readonly Component[] = [
 export function checkAuthorization({ authorization }: KafkaClusterSpec): void {
   if (authorization === undefined) return
   const { authorizerClass, superUsers = [], type } = authorization
-  if (type !== 'simple' && authorizerClass !== STANDARD_AUTHORIZER) {
+  if (type === 'custom' && authorizerClass !== STANDARD_AUTHORIZER) {
     throw new RefusedResourceError(
-      `spec.kafka.authorization has the type ${type}, which needs Java classes: use simple.`,
+      `spec.kafka.authorization.authorizerClass is ${authorizerClass ?? 'missing'}, and Samsa runs no Java classes: ` +
+        `use the type simple, or ${STANDARD_AUTHORIZER}.`,
     )
   }
   // `super.users` has no way to escape its separator or a placeholder.

@@ -37,11 +37,16 @@ export function checkLabels({ kafka, pools, spec }: ClusterPlan): void {
     ...pools.map(({ resource }) => resource),
     ...templates.flatMap((sections) => Object.values(sections ?? {})),
   ]
-  const reserved = owners
-    .flatMap((owner) => Object.keys(owner?.metadata?.labels ?? {}))
+  const ofServices = spec.kafka.listeners.flatMap(({ configuration = {} }) => [
+    configuration.bootstrap?.labels,
+    configuration['perBrokerLabelsTemplate'],
+    ...(configuration.brokers ?? []).map(({ labels }) => labels),
+  ])
+  const reserved = [...owners.map((owner) => owner?.metadata?.labels), ...ofServices]
+    .flatMap((labels) => Object.keys(labels ?? {}))
     .find((key) => key.startsWith('strimzi.io/') && key !== label.cluster)
   if (reserved === undefined) return
   throw new RefusedResourceError(
-    `Labels below strimzi.io/ are the operator's own: remove ${reserved} from the Kafka, its pools and their templates.`,
+    `Labels below strimzi.io/ are the operator's own: remove ${reserved} from the Kafka, its listeners, its pools and their templates.`,
   )
 }

@@ -1,6 +1,7 @@
 /** What the pods of nodes and of the Entity Operator have in common. */
 import type { Container, Fields, Pod } from '../kube/objects.ts'
 import type { JvmOptions, Probe, ResourceTemplate } from '../resources/shared.ts'
+import { checkPod } from './check-pod.ts'
 import type { ModelSettings } from './settings.ts'
 
 export interface Named extends Fields {
@@ -21,6 +22,8 @@ export interface PodParts extends Fields {
   readonly volumes: readonly Named[]
 }
 
+export const HEAP_VARIABLE = 'NODE_OPTIONS'
+
 const USER_ID = 1000
 const MEBIBYTE = 2 ** 20
 const HEAP_MEBIBYTES_MIN = 64
@@ -33,6 +36,14 @@ const POD_FIELDS: ReadonlySet<string> = new Set(
     /\s+/,
   ),
 )
+
+export const PROBE_FIELDS: readonly string[] = [
+  'initialDelaySeconds',
+  'timeoutSeconds',
+  'periodSeconds',
+  'successThreshold',
+  'failureThreshold',
+]
 
 /** In any registry, since many mirror them. */
 export function isStrimziImage(image: string): boolean {
@@ -76,17 +87,17 @@ function heapLimitOf(jvmOptions: JvmOptions | undefined): Named[] {
   if (number === undefined) return []
   const mebibytes = Number(number) * (unit === 'g' ? 1024 : unit === 'm' ? 1 : 1 / MEBIBYTE)
   const limit = Math.max(Math.floor(mebibytes), HEAP_MEBIBYTES_MIN)
-  return [{ name: 'NODE_OPTIONS', value: `--max-old-space-size=${limit}` }]
+  return [{ name: HEAP_VARIABLE, value: `--max-old-space-size=${limit}` }]
 }
 
-/** Without a template it meets the restricted standard of pod security. */
+/** Without a template it meets the restricted standard of pod security. Throws `RefusedResourceError`. */
 export function podSpecOf(
   settings: ModelSettings,
   parts: PodParts,
   template: ResourceTemplate | undefined,
 ): Pod['spec'] {
   const sizeLimit = template?.['tmpDirSizeLimit'] ?? '5Mi'
-  return {
+  const spec = {
     restartPolicy: 'Always',
     terminationGracePeriodSeconds: 30,
     enableServiceLinks: false,
@@ -108,16 +119,24 @@ export function podSpecOf(
       ...listIn(template, 'volumes'),
     ],
   }
+  checkPod(spec)
+  return spec
 }
 
 export function livenessProbe(path: string, port: number, given: Probe | undefined): Fields {
   const timing = { initialDelaySeconds: 30, periodSeconds: 10, timeoutSeconds: 5 }
-  return { httpGet: { path, port }, ...timing, ...given }
+  return { httpGet: { path, port }, ...timing, ...timingOf(given) }
 }
 
 /** Asked each second from the start, since every step of a roll waits for it. */
 export function readinessProbe(path: string, port: number, given: Probe | undefined): Fields {
-  return { httpGet: { path, port }, periodSeconds: 1, timeoutSeconds: 5, ...given }
+  return { httpGet: { path, port }, periodSeconds: 1, timeoutSeconds: 5, ...timingOf(given) }
+}
+
+function timingOf(probe: Probe | undefined): Probe {
+  return Object.fromEntries(
+    Object.entries(probe ?? {}).filter(([key]) => PROBE_FIELDS.includes(key)),
+  )
 }
 
 export function secretVolume(name: string, secretName: string): Named {

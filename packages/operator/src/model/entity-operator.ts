@@ -17,6 +17,7 @@ import {
   readinessProbe,
   secretVolume,
 } from './containers.ts'
+import { operatorLogArguments } from './logging.ts'
 import { metadataOf, selectorLabels } from './metadata.ts'
 import {
   bootstrapServiceName,
@@ -134,7 +135,7 @@ function topicContainerOf(plan: ClusterPlan, topics: EntityContainerSpec): Conta
   const parts = {
     name: 'topic-operator',
     image: topics.image,
-    args: ['operator', 'topics'],
+    args: ['operator', 'topics', ...operatorLogArguments(topics.logging)],
     ports: [{ name: 'healthcheck-to', containerPort: HEALTH_PORT, protocol: 'TCP' }],
     env: Object.entries(variables).map(([name, value]) => ({ name, value })),
     jvmOptions: topics.jvmOptions,

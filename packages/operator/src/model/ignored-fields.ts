@@ -1,36 +1,73 @@
-import { isStrimziImage } from './containers.ts'
+import type { Fields } from '../kube/objects.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { type Fate, fateIn, type GivenField } from './field-fate.ts'
+import { kafkaFate, nodePoolFate } from './field-fates.table.ts'
 import type { ClusterPlan, Warn } from './plan.ts'
 
-export function warnOfIgnoredFields({ listeners, settings, spec }: ClusterPlan, warn: Warn): void {
-  const fields: readonly (readonly [path: string, value: unknown])[] = [
-    ['spec.zookeeper', spec['zookeeper']],
-    ['spec.cruiseControl', spec['cruiseControl']],
-    ['spec.kafkaExporter', spec['kafkaExporter']],
-    ['spec.kafka.rack', spec.kafka.rack],
-    ['spec.kafka.logging', spec.kafka.logging],
-    ['spec.entityOperator.userOperator', spec.entityOperator?.userOperator],
-    ...listeners.flatMap(({ name, configuration }) =>
-      ['brokerCertChainAndKey', 'advertisedPortTemplate'].map(
-        (option) => [`${option} of the listener ${name}`, configuration?.[option]] as const,
-      ),
+/** A field that is not honoured. */
+interface Finding {
+  readonly path: string
+  /** Undefined where the table lacks the field: Strimzi's CRDs may be newer than this operator. */
+  readonly fate: Fate | undefined
+}
+
+/** For each cause: a status is for people, and has to fit into its resource. */
+const PATHS_NAMED_MAX = 20
+
+/** Holds the `Kafka` and its pools against the table of fields. Throws `RefusedResourceError`. */
+export function checkFields(plan: ClusterPlan, warn: Warn): void {
+  const ofSpec = (fate: Fate, value: unknown): Finding[] =>
+    findingsOf('spec', fate, { value, owner: {}, plan })
+  const findings = [
+    ...ofSpec(kafkaFate, plan.spec),
+    ...plan.pools.flatMap(({ name, resource }) =>
+      ofSpec(nodePoolFate, resource?.spec).map(({ path, fate }) => ({
+        path: `${path} of the pool ${name}`,
+        fate,
+      })),
     ),
   ]
-  const ignored = fields.filter(([, value]) => value !== undefined).map(([path]) => path)
-  if (ignored.length > 0) {
-    warn({
-      reason: 'IgnoredFields',
-      message: `These fields have no effect, and the rest is made without them: ${ignored.join(', ')}.`,
+  const refusals = findings.filter(({ fate }) => fate?.outcome === 'refused')
+  const refusal = refusals.find(({ path }) => path.endsWith('.type')) ?? refusals[0]
+  if (refusal !== undefined) throw new RefusedResourceError(`${refusal.path} ${refusal.fate?.why}.`)
+
+  const byCause = Map.groupBy(findings, ({ fate }) => fate?.why)
+  const unknown = byCause.get(undefined)
+  byCause.delete(undefined)
+  if (byCause.size > 0) {
+    const told = [...byCause].map(([why, group]) => `${pathsText(group)} (${why})`)
+    warn({ reason: 'IgnoredFields', message: `These fields have no effect: ${told.join('; ')}.` })
+  }
+  if (unknown === undefined) return
+  warn({
+    reason: 'UnknownFields',
+    message: `This version of Samsa does not know these fields, so they have no effect: ${pathsText(unknown)}.`,
+  })
+}
+
+function findingsOf(path: string, listed: Fate | undefined, given: GivenField): Finding[] {
+  const { value, plan } = given
+  if (value === undefined || value === null) return []
+  const fate = listed?.instead?.(given) ?? listed
+  if (fate?.outcome !== 'honoured') return [{ path, fate }]
+  const { fields, items } = fate
+  const owner = value as Fields
+  if (items !== undefined) {
+    return (value as readonly Fields[]).flatMap((item, at) => {
+      const name = typeof item['name'] === 'string' ? item['name'] : at
+      return findingsOf(`${path}[${name}]`, items, { value: item, owner, plan })
     })
   }
-  const images = [
-    ['spec.kafka.image', spec.kafka.image],
-    ['spec.entityOperator.topicOperator.image', spec.entityOperator?.topicOperator?.image],
-  ] as const
-  for (const [path, image] of images) {
-    if (image === undefined || !isStrimziImage(image)) continue
-    warn({
-      reason: 'IgnoredImage',
-      message: `${path} names an image of Strimzi, and ${settings.image} runs in its place: remove the field.`,
-    })
-  }
+  if (fields === undefined) return []
+  return Object.keys(owner)
+    .sort()
+    .flatMap((name) =>
+      findingsOf(`${path}.${name}`, fateIn(fields, name), { value: owner[name], owner, plan }),
+    )
+}
+
+function pathsText(findings: readonly Finding[]): string {
+  const named = findings.slice(0, PATHS_NAMED_MAX).map(({ path }) => path)
+  const rest = findings.length - named.length
+  return named.join(', ') + (rest > 0 ? ` and ${rest} more` : '')
 }

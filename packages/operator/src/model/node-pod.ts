@@ -11,6 +11,7 @@ import {
   readinessProbe,
   secretVolume,
 } from './containers.ts'
+import { nodeLogArguments } from './logging.ts'
 import { poolMetadataOf } from './metadata.ts'
 import {
   brokersServiceName,
@@ -89,7 +90,7 @@ function kafkaContainerOf({ listeners, settings, spec }: ClusterPlan, node: Node
   const parts = {
     name: 'kafka',
     image: spec.kafka.image,
-    args: ['operator', 'start-node'],
+    args: ['operator', 'start-node', ...nodeLogArguments(spec.kafka.logging)],
     ports: open.map(({ name, port }) => ({ name, containerPort: port, protocol: 'TCP' })),
     env: [],
     jvmOptions,

@@ -3,7 +3,7 @@ import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import { checkAuthorization } from './authorization.ts'
 import { checkLabels, checkNames } from './check-names.ts'
 import { checkQuorum, checkReplication } from './check-nodes.ts'
-import { warnOfIgnoredFields } from './ignored-fields.ts'
+import { checkFields } from './ignored-fields.ts'
 import { podName } from './names.ts'
 import { planListeners } from './plan-listeners.ts'
 import { planPools } from './plan-pools.ts'
@@ -42,13 +42,13 @@ export function planCluster(input: ClusterInput): ClusterPlan {
     warnings,
   }
   checkNames(plan)
+  checkFields(plan, warn)
+  checkAuthorization(spec.kafka)
   checkLabels(plan)
   checkQuorum(plan, rememberedVoters(podSets), warn)
   checkUserConfig(spec.kafka, warn)
   checkReplication(plan, warn)
-  checkAuthorization(spec.kafka)
   checkWatchedNamespace(plan)
-  warnOfIgnoredFields(plan, warn)
   return plan
 }
 

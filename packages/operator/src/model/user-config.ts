@@ -2,6 +2,7 @@
 import { loadStaticConfig } from '@samsa/config'
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { warnOfIdleKeys } from './idle-config.ts'
 import type { Warn } from './plan.ts'
 import { propertiesText, type Property } from './properties.ts'
 
@@ -70,9 +71,5 @@ export function checkUserConfig(spec: KafkaClusterSpec, warn: Warn): void {
   const { unusedKeys, warnings } = loaded.value
   const idle = new Set([...unusedKeys, ...warnings.map(({ key }) => key)])
   const ignored = known.map(([key]) => key).filter((key) => idle.has(key))
-  if (ignored.length === 0) return
-  warn({
-    reason: 'IgnoredConfiguration',
-    message: `These keys of spec.kafka.config have no effect in Samsa, and can be removed: ${ignored.join(', ')}.`,
-  })
+  warnOfIdleKeys(ignored, warn)
 }

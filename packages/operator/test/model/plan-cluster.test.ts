@@ -191,7 +191,7 @@ test.for<[string, string, Partial<ClusterInput>]>([
     }),
   ],
   ['IgnoredFields', 'spec.cruiseControl', { kafka: kafkaOf({ cruiseControl: {} }) }],
-  ['IgnoredImage', 'spec.kafka.image', withKafka({ image: 'example.com/strimzi/kafka:1' })],
+  ['IgnoredFields', 'spec.kafka.image', withKafka({ image: 'example.com/strimzi/kafka:1' })],
   [
     'InvalidNodeIds',
     'next-node-ids',

@@ -1,0 +1,35 @@
+/** Kubernetes keeps up to 4 KiB of a container's last words. */
+const LENGTH_MAX = 600
+/** With which the command line tells why it ends. */
+const COMMAND_PREFIX = /^samsa( [a-z-]+)+: /
+
+/** Why a container has ended, from the end of its log, whose first line may be cut. Empty where it does not say. */
+export function failureIn(log: string): string {
+  const lines = log.split('\n').map((line) => line.trim())
+  const told = lines.filter((line) => COMMAND_PREFIX.test(line))
+  if (told.length > 0) {
+    return told
+      .map((line) => line.replace(COMMAND_PREFIX, ''))
+      .join(' ')
+      .slice(0, LENGTH_MAX)
+  }
+  const fatal = lines.map(fatalErrorOf).findLast((error) => error !== undefined)
+  if (fatal !== undefined) return fatal.slice(0, LENGTH_MAX)
+  return lines
+    .filter((line) => line !== '' && !line.startsWith('{') && !line.endsWith('}'))
+    .join(' ')
+    .slice(-LENGTH_MAX)
+}
+
+/** Of Node, as when the heap is full, or of a node that has failed while it ran. */
+function fatalErrorOf(line: string): string | undefined {
+  if (line.startsWith('FATAL ERROR: ')) return line.slice('FATAL ERROR: '.length)
+  if (!line.startsWith('{')) return undefined
+  try {
+    const { level, error, msg } = JSON.parse(line) as Readonly<Record<string, unknown>>
+    const text = typeof error === 'string' ? error : msg
+    return level === 'fatal' && typeof text === 'string' ? text : undefined
+  } catch {
+    return undefined
+  }
+}

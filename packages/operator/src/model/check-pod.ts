@@ -1,0 +1,41 @@
+import type { Container, Fields, Pod } from '../kube/objects.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+
+const listIn = (owner: Fields, field: string): readonly Fields[] =>
+  (owner[field] ?? []) as readonly Fields[]
+
+/** Kubernetes would turn such a pod down only after the one that runs has made way for it. */
+export function checkPod(spec: Pod['spec']): void {
+  const volumes = listIn(spec, 'volumes').map(({ name }) => String(name))
+  const twice = repeatedIn(volumes)
+  if (twice !== undefined) {
+    throw new RefusedResourceError(
+      `A pod would have two volumes named ${twice}: rename the one in template.pod.`,
+    )
+  }
+  const containers = [...listIn(spec, 'initContainers'), ...spec.containers] as Container[]
+  for (const container of containers) {
+    const fault = faultOf(container, volumes)
+    if (fault !== undefined) {
+      throw new RefusedResourceError(`The container ${container.name} ${fault}.`)
+    }
+  }
+}
+
+function faultOf(container: Container, volumes: readonly string[]): string | undefined {
+  const mounts = listIn(container, 'volumeMounts')
+  const lacking = mounts.map(({ name }) => String(name)).find((name) => !volumes.includes(name))
+  if (lacking !== undefined) {
+    return `would mount the volume ${lacking}, which its pod lacks: add it to template.pod.volumes`
+  }
+  const path = repeatedIn(mounts.map(({ mountPath }) => String(mountPath)))
+  if (path !== undefined) return `would have two volumes at ${path}: mount yours below /mnt`
+  const probe = ['livenessProbe', 'startupProbe'].find(
+    (name) => ((container[name] as Fields | undefined)?.['successThreshold'] ?? 1) !== 1,
+  )
+  return probe && `needs 1 as the successThreshold of its ${probe}: remove that field`
+}
+
+function repeatedIn(texts: readonly string[]): string | undefined {
+  return texts.find((text, at) => texts.indexOf(text) < at)
+}

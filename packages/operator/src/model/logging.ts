@@ -1,0 +1,84 @@
+/** `logging` of the type inline, whose keys are lines of a file for log4j 1 or 2. */
+import { type LogLevel, logLevels, ROOT_LOGGER } from '@samsa/base'
+import { loggerNames } from '@samsa/config'
+import type { Labels } from '../kube/objects.ts'
+import type { Logging } from '../resources/shared.ts'
+
+export interface LogLevels {
+  /** By logger. */
+  readonly levels: ReadonlyMap<string, LogLevel>
+  /** Why a key has no effect. */
+  readonly unused: ReadonlyMap<string, string>
+}
+
+const ROOT_KEY = /^(kafka\.root\.logger\.level|log4j\.rootLogger|rootLogger(\.level)?)$/
+
+/** log4j 2 sets levels by ids. These have a name in Strimzi's own file, so a manifest need not give one. */
+const NAMES_OF_IDS: ReadonlyMap<string, string> = new Map([
+  ['kafka', 'kafka'],
+  ['controller', 'kafka.controller'],
+  ['authorizer', 'kafka.authorizer.logger'],
+  ['requestlogger', 'kafka.request.logger'],
+])
+
+export function nodeLogLevels(loggers: Labels): LogLevels {
+  return levelsOf(loggers, [ROOT_LOGGER, ...loggerNames])
+}
+
+export function operatorLogLevels(loggers: Labels): LogLevels {
+  return levelsOf(loggers, [ROOT_LOGGER])
+}
+
+/** For `samsa operator start-node`. */
+export function nodeLogArguments(logging: Logging | undefined): string[] {
+  return argumentsOf(nodeLogLevels(inlineLoggersOf(logging)))
+}
+
+/** For the Topic Operator and the User Operator. */
+export function operatorLogArguments(logging: Logging | undefined): string[] {
+  return argumentsOf(operatorLogLevels(inlineLoggersOf(logging)))
+}
+
+function inlineLoggersOf(logging: Logging | undefined): Labels {
+  return (logging?.type === 'inline' && logging.loggers) || {}
+}
+
+function argumentsOf({ levels }: LogLevels): string[] {
+  return [...levels].flatMap(([name, level]) =>
+    name === ROOT_LOGGER ? ['--log-level', level] : ['--logger', `${name}=${level}`],
+  )
+}
+
+function levelsOf(loggers: Labels, known: readonly string[]): LogLevels {
+  const levels = new Map<string, LogLevel>()
+  const unused = new Map<string, string>()
+  for (const key of Object.keys(loggers).sort()) {
+    const name = loggerOf(key, loggers)
+    const level = levelOf(String(loggers[key]))
+    if (name === undefined) unused.set(key, 'only levels can be set')
+    else if (!known.includes(name)) unused.set(key, `the loggers are ${known.join(', ')}`)
+    else if (key.startsWith('logger.') && key.endsWith('.name')) continue
+    else if (level === undefined) unused.set(key, `the levels are ${logLevels.join(', ')}`)
+    else levels.set(name, level)
+  }
+  return { levels, unused }
+}
+
+/** Undefined for a key that is about something else, as an appender or a layout. */
+function loggerOf(key: string, loggers: Labels): string | undefined {
+  if (ROOT_KEY.test(key)) return ROOT_LOGGER
+  const id = /^logger\.([^.]+)\.(level|name)$/.exec(key)?.[1]
+  const name =
+    id === undefined
+      ? /^log4j\.logger\.(.+)$/.exec(key)?.[1]
+      : (loggers[`logger.${id}.name`] ?? NAMES_OF_IDS.get(id) ?? id)
+  // Kafka's newer parts lie in packages below org.apache.
+  return name?.replace(/^org\.apache\.(?=kafka\.)/, '')
+}
+
+/** Appenders may follow it: `INFO, CONSOLE`. */
+function levelOf(value: string): LogLevel | undefined {
+  const word = value.split(',')[0]!.trim().toLowerCase()
+  const name = word === 'off' ? 'fatal' : word === 'all' ? 'trace' : word
+  return logLevels.find((level) => level === name)
+}
