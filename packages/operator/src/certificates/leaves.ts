@@ -93,6 +93,7 @@ function hostsOf(
     `${own}.${settings.dnsDomain}`,
     ...served.flatMap((listener) => [
       ...(addresses.get(listener.name)?.bootstrap.map(({ host }) => host) ?? []),
+      ...(addresses.get(listener.name)?.bootstrapAliases ?? []),
       ...(listener.configuration?.bootstrap?.alternativeNames ?? []),
       addresses.get(listener.name)?.brokers.get(node.id)?.host ?? own,
     ]),

@@ -1,4 +1,4 @@
-import { type KubeObject, nameOfKey } from '../kube/objects.ts'
+import { keyOf, type KubeObject, nameOfKey } from '../kube/objects.ts'
 import { controllerOf, isWatched, startWakers, type Waker } from '../pod-sets/wakers.ts'
 import { kafkaKind, nodePoolKind } from '../resources/kinds.ts'
 import { label, managedSelector } from '../resources/labels.ts'
@@ -7,6 +7,7 @@ import { countResources, measured } from '../runtime/metrics.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import { type Pass, WorkQueue } from '../runtime/work-queue.ts'
 import type { PassOptions } from './cluster-pass.ts'
+import { clustersWithInitBinding, removeInitBinding } from './init-binding.ts'
 import { type ClusterName, watchedKinds } from './observe.ts'
 import { reportPoolsWithoutKafka } from './pool-status.ts'
 import { RECHECK_MS, reconcileCluster } from './reconcile-cluster.ts'
@@ -47,9 +48,27 @@ export function startClusterOperator(
   const objects = watchedKinds.flatMap((kind) =>
     startWakers(context, queue, namespaces, { kind, labels, resourceOf: clusterOf }),
   )
+  void wakeBoundClusters(context, queue, namespaces)
   countResources(context, 'Kafka', () => kafkas.flatMap((waker) => [...waker.values()]).length)
   context.logger.log('info', 'reconciling clusters', { identity })
   return controllerOf(queue, [...kafkas, ...pools, ...objects])
+}
+
+/** No watch tells of a `Kafka` that was deleted before this start, and has left its ClusterRoleBinding. */
+async function wakeBoundClusters(
+  { api, logger }: OperatorContext,
+  queue: WorkQueue,
+  namespaces: readonly (string | undefined)[],
+): Promise<void> {
+  try {
+    for (const cluster of await clustersWithInitBinding(api)) {
+      if (namespaces.some((one) => one === undefined || one === cluster.namespace)) {
+        queue.add(keyOf(cluster))
+      }
+    }
+  } catch (error) {
+    logger.log('warn', 'cannot look for bindings of deleted clusters', { reason: String(error) })
+  }
 }
 
 async function reconcile(
@@ -61,6 +80,7 @@ async function reconcile(
   const kafka = cluster.name === '' ? undefined : await context.api.get(kafkaKind, cluster)
   if (kafka === undefined) {
     await reportPoolsWithoutKafka(context, cluster)
+    if (cluster.name !== '') await removeInitBinding(context.api, cluster)
     return {}
   }
   // Not selected, or so new that its own event is still to come.

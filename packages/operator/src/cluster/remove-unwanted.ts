@@ -1,11 +1,13 @@
 import { givenSecretNames } from '../certificates/plan-certificates.ts'
 import { claimKind, configMapKind, podKind, secretKind } from '../kube/kinds.ts'
 import type { Pod } from '../kube/objects.ts'
+import { needsInitBinding } from '../model/init-container.ts'
 import type { ClusterPlan, Desired } from '../model/plan.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import { annotation } from '../resources/labels.ts'
 import { allEnded } from './all-ended.ts'
 import type { ClusterPass, Wait } from './cluster-pass.ts'
+import { removeInitBinding } from './init-binding.ts'
 import { authoritySecretNames } from './needed-names.ts'
 
 /** Deletes what we have made and this pass has not applied, so it comes after all steps that apply. */
@@ -20,6 +22,7 @@ export async function removeUnwanted(
   const pods = [...inventory.observed(podKind), ...listed]
   const free = unwanted.filter((one) => !pods.some((pod) => isUsedBy(pod, one)))
   await allEnded(free.map(({ kind, object }) => context.api.delete(kind, object.metadata)))
+  if (!needsInitBinding(plan)) await removeInitBinding(context.api, plan)
   const user = pods.find((pod) => unwanted.some((one) => isUsedBy(pod, one)))
   return user && { message: `Pod ${user.metadata.name} is being removed.` }
 }

@@ -1,7 +1,7 @@
 import type { CertificatePlan } from '../certificates/certificate-plan.ts'
 import { claimKind, configMapKind, deploymentKind, podKind, serviceKind } from '../kube/kinds.ts'
 import { accessOf } from '../model/access.ts'
-import { addressesOf, listenerStatusOf } from '../model/addresses.ts'
+import { addressesOf } from '../model/addresses.ts'
 import { claimsOf } from '../model/claims.ts'
 import { entityOperatorOf } from '../model/entity-operator.ts'
 import { nodeConfigMapsOf } from '../model/node-config.ts'
@@ -17,6 +17,7 @@ import { awaitEntityOperator, awaitNodes } from './await-pods.ts'
 import { settleClusterId } from './cluster-id.ts'
 import type { ClusterPass, Wait } from './cluster-pass.ts'
 import { ofKind, placeOf } from './inventory.ts'
+import { listenerStatusOf } from './listener-status.ts'
 import { laterPlacesOf } from './needed-names.ts'
 import { removeUnwanted } from './remove-unwanted.ts'
 
@@ -41,7 +42,9 @@ export async function takeSteps(pass: ClusterPass): Promise<Wait | undefined> {
   const addresses = found.value
   const certificates = await step('certificates', () => applyCertificates(pass, plan, addresses))
   findings.warnings.push(...certificates.warnings)
-  findings.listeners = listenerStatusOf(plan, addresses, certificates.listenerCertificates)
+  findings.listeners = await step('listeners', () =>
+    listenerStatusOf(pass, plan, addresses, certificates.listenerCertificates),
+  )
 
   const facts = { clusterId, addresses, certificateAnnotations: certificates.annotations }
   await step('config maps', () => inventory.apply(configMapKind, nodeConfigMapsOf(plan, facts)))

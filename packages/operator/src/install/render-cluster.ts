@@ -1,6 +1,6 @@
 import type { KubeObject } from '../kube/objects.ts'
 import { accessOf } from '../model/access.ts'
-import { addressesOf } from '../model/addresses.ts'
+import { addressesSoFar } from '../model/addresses.ts'
 import { claimsOf } from '../model/claims.ts'
 import { entityOperatorOf } from '../model/entity-operator.ts'
 import { nodeConfigMapsOf } from '../model/node-config.ts'
@@ -11,7 +11,6 @@ import { servicesOf } from '../model/services.ts'
 import type { ModelSettings } from '../model/settings.ts'
 import type { Kafka } from '../resources/kafka.ts'
 import type { KafkaNodePool } from '../resources/node-pool.ts'
-import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import { emptySecretsOf } from './empty-secrets.ts'
 
 const CLUSTER_ID = '<cluster id>'
@@ -29,11 +28,9 @@ export function renderCluster(
 ): RenderedCluster {
   const plan = planCluster({ kafka, pools, podSets: [], occupiedBrokers: new Set(), settings })
   const services = servicesOf(plan)
-  const addresses = addressesOf(plan, services)
-  if (!addresses.ok) throw new RefusedResourceError(addresses.failure)
   const facts: ClusterFacts = {
     clusterId: CLUSTER_ID,
-    addresses: addresses.value,
+    addresses: addressesSoFar(plan, services).addresses,
     certificateAnnotations: new Map(),
   }
   const objects = [

@@ -19,6 +19,7 @@ import {
   storageClassKind,
 } from '../kube/kinds.ts'
 import type { Fields, ObjectName } from '../kube/objects.ts'
+import { INIT_ROLE } from '../model/names.ts'
 import type { Desired } from '../model/plan.ts'
 import { kafkaKind, nodePoolKind, podSetKind, topicKind, userKind } from '../resources/kinds.ts'
 import { installed, type InstallSettings, OPERATOR_NAME } from './install-settings.ts'
@@ -93,7 +94,7 @@ export function rolesOf({ namespace, watch = [namespace] }: InstallSettings): De
     global,
     lease,
     // Under Strimzi's name, since the operator binds it for its pods with Strimzi's roles as well.
-    role(clusterRoleKind, { name: 'strimzi-kafka-broker' }, rules(['get'], [kubeNodeKind])),
+    role(clusterRoleKind, { name: INIT_ROLE }, rules(['get'], [kubeNodeKind])),
     bind(global, undefined),
     bind(lease, namespace),
     ...(watch === '*' ? [undefined] : watch).map((within) => bind(namespaced, within)),

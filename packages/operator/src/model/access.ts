@@ -7,6 +7,7 @@ import {
 } from '../kube/kinds.ts'
 import type { Fields, ObjectMeta } from '../kube/objects.ts'
 import { label } from '../resources/labels.ts'
+import { initBindingOf } from './init-container.ts'
 import { type ComponentType, metadataOf, selectorLabels } from './metadata.ts'
 import { kafkaName, ports } from './names.ts'
 import type { ClusterPlan, Desired } from './plan.ts'
@@ -19,6 +20,7 @@ export function accessOf(plan: ClusterPlan): Desired[] {
   const unavailableMax = Number(budget?.['maxUnavailable'] ?? 1)
   return [
     desired(serviceAccountKind, metadataOf(plan, 'kafka', name, serviceAccount?.metadata)),
+    ...initBindingOf(plan),
     ...networkPolicyOf(plan, 'kafka', `${plan.name}-network-policy-kafka`, ingressOf(plan)),
     ...(settings.makesDisruptionBudgets
       ? [

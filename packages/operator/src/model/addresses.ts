@@ -1,56 +1,126 @@
-import { addressText, type Result, success } from '@samsa/base'
+import { failure, type Result, success } from '@samsa/base'
 import type { Service } from '../kube/objects.ts'
-import type { Listener, ListenerStatus } from '../resources/kafka.ts'
-import { bootstrapServiceName, forNode, podHost } from './names.ts'
-import type { ClusterPlan, ListenerAddresses, NodePlan } from './plan.ts'
+import type { Listener } from '../resources/kafka.ts'
+import { hasBootstrapService, overrideOf } from './broker-services.ts'
+import {
+  bootstrapServiceName,
+  brokerServiceName,
+  forNode,
+  listenerBootstrapName,
+  podHost,
+} from './names.ts'
+import type { BrokerAddress, ClusterPlan, ListenerAddresses, NodePlan } from './plan.ts'
+import { portOfTemplate } from './port-template.ts'
 
-/**
- * By the listeners' names. The failure says which address Kubernetes has yet to give to one of the live services;
- * internal listeners need none, since theirs follow from names.
- */
+type Addresses = ReadonlyMap<string, ListenerAddresses>
+
+/** What Kubernetes gives to services, by their names. */
+interface Allocations {
+  readonly balancerOf: (service: string) => string
+  readonly nodePortOf: (service: string) => number | string
+}
+
+const NAMED_SERVICES_MAX = 10
+
+/** By the listeners' names. The failure says what Kubernetes has yet to give to the live services. */
 export function addressesOf(
   plan: ClusterPlan,
-  _services: readonly Service[],
-): Result<ReadonlyMap<string, ListenerAddresses>, string> {
-  return success(
-    new Map(plan.listeners.map((listener) => [listener.name, internalAddresses(plan, listener)])),
+  services: readonly Service[],
+): Result<Addresses, string> {
+  const { addresses, missing } = addressesSoFar(plan, services)
+  if (missing.length === 0) return success(addresses)
+  const named = missing.slice(0, NAMED_SERVICES_MAX)
+  const more = missing.length > named.length ? ` and ${missing.length - named.length} more` : ''
+  return failure(
+    `Kubernetes has yet to give out ${named.join(', ')}${more}. If this lasts, see the events of these ` +
+      'Services; where nothing provides load balancers, use the type nodeport.',
   )
 }
 
-function internalAddresses(plan: ClusterPlan, listener: Listener): ListenerAddresses {
-  const { name, namespace, nodes, settings } = plan
-  const { configuration = {}, port } = listener
-  const { advertisedHostTemplate: template, brokers = [], useServiceDnsDomain } = configuration
-  const domain = useServiceDnsDomain === true ? `.${settings.dnsDomain}` : ''
-  const addressOf = (node: NodePlan) => {
-    const override = brokers.find(({ broker }) => broker === node.id)
-    const usual = template ?? podHost(name, namespace, node.podName) + domain
-    return {
-      host: override?.advertisedHost ?? forNode(usual, node),
-      port: override?.advertisedPort ?? port,
-    }
+/** With `<what is missing>` in the place of each thing that is. */
+export function addressesSoFar(
+  plan: ClusterPlan,
+  services: readonly Service[],
+): { readonly addresses: Addresses; readonly missing: readonly string[] } {
+  const byName = new Map(services.map((service) => [service.metadata.name, service]))
+  const missing: string[] = []
+  const placeholder = (what: string): string => {
+    missing.push(`the ${what}`)
+    return `<${what}>`
   }
+  const allocations: Allocations = {
+    balancerOf(name) {
+      const [first] = byName.get(name)?.status?.loadBalancer?.ingress ?? []
+      return first?.hostname || first?.ip || placeholder(`address of the load balancer ${name}`)
+    },
+    nodePortOf: (name) =>
+      byName.get(name)?.spec.ports[0]?.nodePort || placeholder(`node port of ${name}`),
+  }
+  const brokers = plan.nodes.filter(({ isBroker }) => isBroker)
+  const entries = plan.listeners.map((listener): [string, ListenerAddresses] => [
+    listener.name,
+    {
+      ...bootstrapOf(plan, listener, allocations),
+      brokers: new Map(
+        brokers.map((node) => {
+          const usual = usualAddressOf(plan, listener, node, allocations)
+          return [node.id, { ...usual, ...advertisedOf(listener, node) }]
+        }),
+      ),
+    },
+  ])
+  return { addresses: new Map(entries), missing }
+}
+
+function bootstrapOf(
+  plan: ClusterPlan,
+  listener: Listener,
+  { balancerOf, nodePortOf }: Allocations,
+): Omit<ListenerAddresses, 'brokers'> {
+  const { name, namespace, settings } = plan
+  const { port, type } = listener
+  const service =
+    type === 'internal' ? bootstrapServiceName(name) : listenerBootstrapName(name, listener)
+  if (type === 'nodeport') return { bootstrap: [], bootstrapNodePort: nodePortOf(service) }
+  if (type === 'loadbalancer') {
+    return { bootstrap: hasBootstrapService(listener) ? [{ host: balancerOf(service), port }] : [] }
+  }
+  const host = `${service}.${namespace}.svc`
   return {
-    bootstrap: [{ host: `${bootstrapServiceName(name)}.${namespace}.svc${domain}`, port }],
-    brokers: new Map(
-      nodes.filter(({ isBroker }) => isBroker).map((node) => [node.id, addressOf(node)]),
-    ),
+    bootstrap: [{ host: host + domainOf(plan, listener), port }],
+    bootstrapAliases: [service, `${service}.${namespace}`, host, `${host}.${settings.dnsDomain}`],
   }
 }
 
-/** `certificates` are what clients trust, by the names of listeners with TLS. */
-export function listenerStatusOf(
+function usualAddressOf(
   plan: ClusterPlan,
-  addresses: ReadonlyMap<string, ListenerAddresses>,
-  certificates: ReadonlyMap<string, readonly string[]>,
-): ListenerStatus[] {
-  return plan.listeners.map(({ name }) => {
-    const bootstrap = addresses.get(name)?.bootstrap ?? []
-    return {
-      name,
-      addresses: bootstrap,
-      bootstrapServers: bootstrap.map(addressText).join(','),
-      certificates: certificates.get(name),
-    }
-  })
+  listener: Listener,
+  node: NodePlan,
+  { balancerOf, nodePortOf }: Allocations,
+): BrokerAddress {
+  const { name, namespace } = plan
+  const { port, type } = listener
+  const service = brokerServiceName(name, listener, node)
+  if (type === 'nodeport') return { host: undefined, port: nodePortOf(service) }
+  if (type === 'loadbalancer') return { host: balancerOf(service), port }
+  const host =
+    type === 'internal' ? podHost(name, namespace, node.podName) : `${service}.${namespace}.svc`
+  return { host: host + domainOf(plan, listener), port }
+}
+
+/** What the listener's configuration puts in the place of a broker's usual address. */
+export function advertisedOf(
+  listener: Listener,
+  node: NodePlan,
+): { readonly host?: string; readonly port?: number } {
+  const { advertisedHostTemplate: hosts, advertisedPortTemplate: ports } =
+    listener.configuration ?? {}
+  const override = overrideOf(listener, node)
+  const host = override?.advertisedHost ?? (hosts && forNode(hosts, node))
+  const port = override?.advertisedPort || (ports ? portOfTemplate(ports, node.id) : undefined)
+  return { ...(host ? { host } : {}), ...(port === undefined ? {} : { port }) }
+}
+
+function domainOf({ settings }: ClusterPlan, { configuration }: Listener): string {
+  return configuration?.useServiceDnsDomain === true ? `.${settings.dnsDomain}` : ''
 }

@@ -1,12 +1,18 @@
 /** The listeners in a node's `server.config`. */
-import { addressText, assert } from '@samsa/base'
+import { assert } from '@samsa/base'
 import type { Listener } from '../resources/kafka.ts'
-import { type AuthorityRole, mountPaths, podHost, ports } from './names.ts'
+import { fileIn } from './config-providers.ts'
+import { allowedUrlProperties, customProperties, protocolOf } from './custom-authentication.ts'
+import {
+  type AuthorityRole,
+  initFiles,
+  listenerCertificateKey,
+  mountPaths,
+  podHost,
+  ports,
+} from './names.ts'
 import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
 import type { Property } from './properties.ts'
-
-/** The config provider that reads mounted Secrets. */
-export const FILES_PROVIDER = 'strimzidir'
 
 const CONTROL_PLANE = `CONTROLPLANE-${ports.controlPlane}`
 const REPLICATION = `REPLICATION-${ports.replication}`
@@ -30,7 +36,7 @@ export function listenerProperties(
     port,
     advertised: `${podHost(plan.name, plan.namespace, node.podName)}:${port}`,
     protocol: 'SSL',
-    properties: [...keystoreOf(node), ...trustOf('cluster')],
+    properties: [...keystoreOf(node.podName), ...trustOf('cluster')],
   })
   const controlPlane = inner(CONTROL_PLANE, ports.controlPlane)
   const ofBroker = node.isBroker
@@ -54,38 +60,53 @@ export function listenerProperties(
         value,
       ]),
     ),
+    ...allowedUrlProperties(known.flatMap(({ properties }) => properties)),
   ]
 }
 
 function clientEndpoint(listener: Listener, node: NodePlan, facts: ClusterFacts): Endpoint {
   const { authentication, configuration, name, port, tls } = listener
-  const address = facts.addresses.get(name)?.brokers.get(node.id)
-  assert(address?.host !== undefined, `the listener ${name} has a host for broker ${node.id}`)
   const hasScram = authentication?.type === 'scram-sha-512'
+  const hasOwnCertificate = configuration?.brokerCertChainAndKey !== undefined
   const limit = (key: string, value: number | undefined): Property[] =>
     value === undefined ? [] : [[key, String(value)]]
   return {
     name: `${name.toUpperCase()}-${port}`,
     port,
-    advertised: addressText({ host: address.host, port: address.port }),
-    protocol: `${hasScram ? 'SASL_' : ''}${tls ? 'SSL' : 'PLAINTEXT'}`,
+    advertised: advertisedText(listener, node, facts),
+    protocol: protocolOf(listener),
     properties: [
-      ...(tls ? keystoreOf(node) : []),
+      ...(tls
+        ? keystoreOf(hasOwnCertificate ? listenerCertificateKey(listener) : node.podName)
+        : []),
       ...(authentication?.type === 'tls' ? trustOf('clients') : []),
       ...(hasScram ? [['sasl.enabled.mechanisms', 'SCRAM-SHA-512'] as const] : []),
+      ...customProperties(listener),
       ...limit('max.connections', configuration?.maxConnections),
       ...limit('max.connection.creation.rate', configuration?.maxConnectionCreationRate),
     ],
   }
 }
 
-const fileIn = (folder: string, name: string): string => `\${${FILES_PROVIDER}:${folder}:${name}}`
+function advertisedText(
+  { configuration, name }: Listener,
+  node: NodePlan,
+  facts: ClusterFacts,
+): string {
+  const address = facts.addresses.get(name)?.brokers.get(node.id)
+  assert(address !== undefined, `the listener ${name} has an address for broker ${node.id}`)
+  const { host, port } = address
+  if (host !== undefined) return `${host.includes(':') ? `[${host}]` : host}:${port}`
+  const file = initFiles.address(configuration?.preferredNodePortAddressType)
+  return `${fileIn(mountPaths.init, file)}:${port}`
+}
 
-function keystoreOf({ podName }: NodePlan): Property[] {
+/** `file` is in the node's Secret, with `.crt` and `.key`. */
+function keystoreOf(file: string): Property[] {
   return [
     ['ssl.keystore.type', 'PEM'],
-    ['ssl.keystore.certificate.chain', fileIn(mountPaths.certificates, `${podName}.crt`)],
-    ['ssl.keystore.key', fileIn(mountPaths.certificates, `${podName}.key`)],
+    ['ssl.keystore.certificate.chain', fileIn(mountPaths.certificates, `${file}.crt`)],
+    ['ssl.keystore.key', fileIn(mountPaths.certificates, `${file}.key`)],
   ]
 }
 

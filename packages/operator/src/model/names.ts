@@ -21,6 +21,36 @@ export function podHost(cluster: string, namespace: string, pod: string): string
   return `${pod}.${brokersServiceName(cluster)}.${namespace}.svc`
 }
 
+interface ListenerName {
+  readonly name: string
+  readonly port: number
+}
+
+/** Of a listener that is not internal. */
+export function listenerBootstrapName(cluster: string, listener: ListenerName): string {
+  return `${cluster}-kafka-${listener.name}-bootstrap`
+}
+
+/** The listener `external` on 9094 keeps the names from the time when a cluster had one such listener. */
+export function brokerServiceName(
+  cluster: string,
+  { name, port }: ListenerName,
+  node: { readonly id: number; readonly pool: { readonly name: string } },
+): string {
+  const infix = name === 'external' && port === 9094 ? '' : `-${name}`
+  return `${podSetName(cluster, node.pool.name)}${infix}-${node.id}`
+}
+
+/** The ClusterRole that may read Kubernetes' Nodes. */
+export const INIT_ROLE = 'strimzi-kafka-broker'
+
+export function initBindingName(cluster: {
+  readonly name: string
+  readonly namespace: string
+}): string {
+  return `strimzi-${cluster.namespace}-${cluster.name}-kafka-init`
+}
+
 /** Holds `ca.key`. */
 export const authorityKeySecretName = (cluster: string, role: AuthorityRole): string =>
   `${cluster}-${role}-ca`
@@ -46,18 +76,22 @@ export const ORGANIZATION = 'io.strimzi'
 export const principalOf = (commonName: string): string => `User:CN=${commonName},O=${ORGANIZATION}`
 
 /** With `.crt` and `.key` in a node's Secret, beside `POD.crt` and `POD.key`: a listener's own certificate. */
-export function listenerCertificateKey(listener: {
-  readonly name: string
-  readonly port: number
-}): string {
+export function listenerCertificateKey(listener: ListenerName): string {
   return `${listener.name}-${listener.port}`
 }
 
-/** Where a node's pod has its ConfigMap, its Secret and the trust bundle. */
+/** Where a node's pod has its ConfigMap, its Secret, the trust bundle and the findings of its init container. */
 export const mountPaths = {
   config: '/opt/kafka/custom-config',
   certificates: '/opt/kafka/broker-certs',
   trustBundle: '/opt/kafka/ca-certs',
+  init: '/opt/kafka/init',
+} as const
+
+/** What the init container writes. An address is asked for with the type that a listener prefers. */
+export const initFiles = {
+  rack: 'rack.id',
+  address: (preferred: string | undefined): string => `address.${preferred ?? 'default'}`,
 } as const
 
 /** The keys of a node's ConfigMap. */

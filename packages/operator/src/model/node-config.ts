@@ -1,15 +1,15 @@
 import { configMapKind, typeOf } from '../kube/kinds.ts'
 import type { ConfigMap } from '../kube/objects.ts'
 import { authorizationProperties } from './authorization.ts'
-import { FILES_PROVIDER, listenerProperties } from './listener-config.ts'
+import { providerProperties } from './config-providers.ts'
+import { listenerProperties } from './listener-config.ts'
 import { poolMetadataOf } from './metadata.ts'
-import { configFiles, mountPaths, podHost, ports } from './names.ts'
+import { configFiles, podHost, ports } from './names.ts'
 import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
 import { propertiesText, type Property } from './properties.ts'
+import { rackProperties } from './rack.ts'
 import { userConfigOf } from './user-config.ts'
 import { dataVolumesOf, logDirectory, metadataVolumeOf } from './volumes.ts'
-
-const PROVIDERS = 'config.providers'
 
 /** One for each node, named as its pod: what `samsa operator start-node` reads. */
 export function nodeConfigMapsOf(plan: ClusterPlan, facts: ClusterFacts): ConfigMap[] {
@@ -30,11 +30,12 @@ export function serverConfigOf(plan: ClusterPlan, node: NodePlan, facts: Cluster
   return propertiesText(
     new Map([
       ...identityOf(plan, node),
+      ...rackProperties(plan, node),
       ...listenerProperties(plan, node, facts),
       ...authorizationProperties(plan),
       ['samsa.http.address', String(ports.http)],
       ...given,
-      ...providersOf(given.get(PROVIDERS)),
+      ...providerProperties(given),
     ]),
   )
 }
@@ -52,15 +53,5 @@ function identityOf({ name, namespace, nodes }: ClusterPlan, node: NodePlan): Pr
     ['controller.quorum.voters', voters.join(',')],
     ['log.dirs', directories.join(',')],
     ['metadata.log.dir', logDirectory(metadataVolumeOf(storage), node.id)],
-  ]
-}
-
-/** Ours, beside those that the user lists. */
-function providersOf(given: string | undefined): Property[] {
-  const prefix = `${PROVIDERS}.${FILES_PROVIDER}`
-  return [
-    [PROVIDERS, given ? `${given},${FILES_PROVIDER}` : FILES_PROVIDER],
-    [`${prefix}.class`, 'org.apache.kafka.common.config.provider.DirectoryConfigProvider'],
-    [`${prefix}.param.allowed.paths`, `${mountPaths.certificates},${mountPaths.trustBundle}`],
   ]
 }

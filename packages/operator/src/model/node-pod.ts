@@ -11,6 +11,7 @@ import {
   readinessProbe,
   secretVolume,
 } from './containers.ts'
+import { initPartsOf } from './init-container.ts'
 import { nodeLogArguments } from './logging.ts'
 import { poolMetadataOf } from './metadata.ts'
 import {
@@ -24,7 +25,8 @@ import {
 } from './names.ts'
 import { serverConfigOf } from './node-config.ts'
 import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
-import { controlPlanePort, httpPort, listenerPort, replicationPort } from './services.ts'
+import { controlPlanePort, httpPort, listenerPort, replicationPort } from './ports.ts'
+import { affinityOf } from './rack.ts'
 import { KAFKA_VERSION } from './versions.ts'
 import { claimName, dataVolumesOf, isPersistent } from './volumes.ts'
 
@@ -53,13 +55,16 @@ export function nodePodOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts
       },
     },
   )
+  const init = initPartsOf(plan, node)
   const parts = {
     hostname: podName,
     subdomain: brokersServiceName(plan.name),
     serviceAccountName: kafkaName(plan.name),
     automountServiceAccountToken: false,
-    containers: [kafkaContainerOf(plan, node)],
-    volumes: volumesOf(plan, node),
+    affinity: affinityOf(plan, node),
+    initContainers: init.containers,
+    containers: [kafkaContainerOf(plan, node, init.mounts)],
+    volumes: [...volumesOf(plan, node), ...init.volumes],
   }
   const spec = podSpecOf(plan.settings, parts, template)
   const annotations = {
@@ -80,7 +85,11 @@ function labelsOf(plan: ClusterPlan, { isBroker, isController, podName, pool }: 
   }
 }
 
-function kafkaContainerOf({ listeners, settings, spec }: ClusterPlan, node: NodePlan): Container {
+function kafkaContainerOf(
+  { listeners, settings, spec }: ClusterPlan,
+  node: NodePlan,
+  initMounts: readonly Named[],
+): Container {
   const { jvmOptions, resources, storage, template } = node.pool.spec
   const open = [
     ...(node.isController ? [controlPlanePort] : []),
@@ -103,6 +112,7 @@ function kafkaContainerOf({ listeners, settings, spec }: ClusterPlan, node: Node
       { name: CONFIG_VOLUME, mountPath: mountPaths.config, readOnly: true },
       { name: CERTIFICATES_VOLUME, mountPath: mountPaths.certificates, readOnly: true },
       { name: TRUST_VOLUME, mountPath: mountPaths.trustBundle, readOnly: true },
+      ...initMounts,
     ],
   }
   return containerOf(settings, parts, template?.['kafkaContainer'])

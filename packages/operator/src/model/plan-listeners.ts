@@ -1,15 +1,16 @@
 import type { Listener } from '../resources/kafka.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { customFaultOf, OAUTH_ADVICE } from './custom-authentication.ts'
 import { ports } from './names.ts'
 import type { Warn } from './plan.ts'
-import { controlPlanePort, httpPort, listenerPort, replicationPort } from './services.ts'
+import { controlPlanePort, httpPort, listenerPort, PORT_MAX, replicationPort } from './ports.ts'
 
 type Type = Listener['type']
 
-const MADE: readonly Type[] = ['internal']
+const MADE: readonly Type[] = ['internal', 'nodeport', 'loadbalancer', 'cluster-ip']
 const ROUTED: readonly Type[] = ['route', 'tlsroute', 'ingress']
+const EXTERNAL: readonly Type[] = ['nodeport', 'loadbalancer', 'cluster-ip', ...ROUTED]
 const PORT_MIN = 9092
-const PORT_MAX = 65_535
 const JMX_PORT = 9999
 
 /** Options of `configuration`, its `bootstrap` and its `brokers` that only some types have. */
@@ -24,6 +25,14 @@ const TYPES_OF_OPTIONS: Readonly<Record<string, readonly Type[]>> = {
   preferredNodePortAddressType: ['nodeport'],
   nodePort: ['nodeport'],
   externalIPs: ['nodeport'],
+  createBootstrapService: ['loadbalancer'],
+  ipFamilyPolicy: EXTERNAL,
+  ipFamilies: EXTERNAL,
+  publishNotReadyAddresses: EXTERNAL,
+  labels: EXTERNAL,
+  annotations: EXTERNAL,
+  perBrokerLabelsTemplate: EXTERNAL,
+  perBrokerAnnotationsTemplate: EXTERNAL,
   host: ROUTED,
   hostTemplate: ROUTED,
   parentRefs: ['tlsroute'],
@@ -36,7 +45,10 @@ export function planListeners(given: readonly Listener[] | undefined, warn: Warn
   }
   for (const listener of given) {
     const fault =
-      identityFaultOf(listener, given) ?? securityFaultOf(listener) ?? optionFaultOf(listener)
+      identityFaultOf(listener, given) ??
+      securityFaultOf(listener) ??
+      optionFaultOf(listener) ??
+      (MADE.includes(listener.type) ? customFaultOf(listener, warn) : undefined)
     if (fault !== undefined) {
       throw new RefusedResourceError(
         `The listener ${listener.name} in spec.kafka.listeners ${fault}.`,
@@ -72,13 +84,22 @@ function securityFaultOf({
   type,
 }: Listener): string | undefined {
   const login = authentication?.type
-  if (MADE.includes(type) && (login === 'custom' || login === 'oauth')) {
-    return `has authentication of type ${login}, which needs Java classes: use tls or scram-sha-512`
+  if (MADE.includes(type) && login === 'oauth') {
+    return `has authentication of type oauth, which needs Strimzi's Java classes: ${OAUTH_ADVICE}`
   }
   if (tls) return undefined
   if (ROUTED.includes(type)) return `needs tls: true for the type ${type}`
   if (login === 'tls') return 'needs tls: true for authentication of type tls'
   return configuration?.brokerCertChainAndKey && 'needs tls: true for brokerCertChainAndKey'
+}
+
+/** An option that asks for nothing is no fault on any type. */
+function isIdle(key: string, value: unknown): boolean {
+  if (typeof value === 'object') return Object.keys(value ?? {}).length === 0
+  return (
+    value === undefined ||
+    value === ['createBootstrapService', 'allocateLoadBalancerNodePorts'].includes(key)
+  )
 }
 
 function optionFaultOf({ configuration = {}, type }: Listener): string | undefined {
@@ -87,7 +108,7 @@ function optionFaultOf({ configuration = {}, type }: Listener): string | undefin
     .flatMap((options) => Object.entries(options))
     .find(
       ([key, value]) =>
-        value !== false &&
+        !isIdle(key, value) &&
         Object.hasOwn(TYPES_OF_OPTIONS, key) &&
         TYPES_OF_OPTIONS[key]?.includes(type) === false,
     )

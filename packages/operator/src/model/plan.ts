@@ -57,15 +57,21 @@ export interface NodePlan {
   readonly isController: boolean
 }
 
-/** Where clients reach a listener. */
+/** Where clients reach a listener. A port is text only as a placeholder, where there is no cluster to give one. */
 export interface ListenerAddresses {
-  /** Empty for node ports, whose hosts are known once pods are scheduled. */
+  /** Empty for node ports, whose hosts are known once pods are scheduled, and without a bootstrap service. */
   readonly bootstrap: readonly Address[]
-  /** By node id. The host is undefined where the pod finds it itself: that of its Kubernetes node. */
-  readonly brokers: ReadonlyMap<
-    number,
-    { readonly host: string | undefined; readonly port: number }
-  >
+  /** All names that the bootstrap service has in the cluster's DNS. */
+  readonly bootstrapAliases?: readonly string[]
+  readonly bootstrapNodePort?: number | string
+  /** By node id. */
+  readonly brokers: ReadonlyMap<number, BrokerAddress>
+}
+
+export interface BrokerAddress {
+  /** Undefined where the pod finds it itself: that of its Kubernetes node. */
+  readonly host: string | undefined
+  readonly port: number | string
 }
 
 export interface ClusterFacts {

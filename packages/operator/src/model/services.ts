@@ -1,34 +1,24 @@
 import { serviceKind, typeOf } from '../kube/kinds.ts'
-import type { Fields, Service, ServicePort } from '../kube/objects.ts'
+import type { Fields, Service } from '../kube/objects.ts'
 import type { Listener } from '../resources/kafka.ts'
 import { label } from '../resources/labels.ts'
 import type { ResourceTemplate } from '../resources/shared.ts'
+import { listenerServicesOf } from './broker-services.ts'
 import { metadataOf, selectorLabels } from './metadata.ts'
-import { bootstrapServiceName, brokersServiceName, ports } from './names.ts'
+import { bootstrapServiceName, brokersServiceName } from './names.ts'
 import type { ClusterPlan } from './plan.ts'
+import { controlPlanePort, listenerPort, replicationPort, servicePort } from './ports.ts'
 
 const DISCOVERY = 'strimzi.io/discovery'
 
-export interface NamedPort {
-  readonly name: string
-  readonly port: number
-}
-
-export const controlPlanePort: NamedPort = { name: 'tcp-ctrlplane', port: ports.controlPlane }
-export const replicationPort: NamedPort = { name: 'tcp-replication', port: ports.replication }
-export const httpPort: NamedPort = { name: 'tcp-prometheus', port: ports.http }
-
-/** Two listeners keep the names that their ports had in Strimzi's first releases. */
-export function listenerPort({ name, port, type }: Listener): NamedPort {
-  const isInternal = type === 'internal'
-  if (isInternal && name === 'plain' && port === 9092) return { name: 'tcp-clients', port }
-  if (isInternal && name === 'tls' && port === 9093) return { name: 'tcp-clientstls', port }
-  return { name: `tcp-${name}`, port }
-}
-
 export function servicesOf(plan: ClusterPlan): Service[] {
   const internal = plan.listeners.filter(({ type }) => type === 'internal')
-  return [bootstrapService(plan, internal), brokersService(plan, internal)]
+  const others = plan.listeners.filter(({ type }) => type !== 'internal')
+  return [
+    bootstrapService(plan, internal),
+    brokersService(plan, internal),
+    ...others.flatMap((listener) => listenerServicesOf(plan, listener)),
+  ]
 }
 
 function bootstrapService(plan: ClusterPlan, listeners: readonly Listener[]): Service {
@@ -71,10 +61,6 @@ function brokersService(plan: ClusterPlan, listeners: readonly Listener[]): Serv
       ...familiesOf(template),
     },
   }
-}
-
-function servicePort({ name, port }: NamedPort): ServicePort {
-  return { name, port, targetPort: port, protocol: 'TCP' }
 }
 
 function familiesOf(template: ResourceTemplate | undefined): Fields {

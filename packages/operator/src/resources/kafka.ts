@@ -28,6 +28,7 @@ export interface KafkaClusterSpec extends Fields {
     readonly authorizerClass?: string
     readonly supportsAdminApi?: boolean
   }
+  readonly brokerRackInitImage?: string
   readonly rack?: {
     readonly type?: 'topology-label' | 'environment-variable'
     readonly topologyKey?: string
@@ -78,6 +79,12 @@ export interface ListenerConfiguration extends Fields {
   readonly useServiceDnsDomain?: boolean
   /** With `{nodeId}` and `{nodePodName}`. */
   readonly advertisedHostTemplate?: string
+  /** Arithmetic over `{nodeId}`. */
+  readonly advertisedPortTemplate?: string
+  readonly perBrokerLabelsTemplate?: Labels
+  readonly perBrokerAnnotationsTemplate?: Labels
+  readonly createBootstrapService?: boolean
+  readonly finalizers?: readonly string[]
   readonly maxConnections?: number
   readonly maxConnectionCreationRate?: number
   readonly preferredNodePortAddressType?: NodeAddressType

@@ -78,7 +78,7 @@ test("a user's text stays one key and one value, and forbidden keys are left out
 
 test("a user's config providers stand beside the operator's", () => {
   expect(givenOf({ config: { 'config.providers': 'env' } })['config.providers']).toBe(
-    'env,strimzidir',
+    'env,strimzidir,strimzienv',
   )
 })
 

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Deployment, Pod } from '../../src/kube/objects.ts'
 import { accessOf } from '../../src/model/access.ts'
-import { listenerStatusOf } from '../../src/model/addresses.ts'
 import { claimsOf } from '../../src/model/claims.ts'
 import { entityOperatorOf } from '../../src/model/entity-operator.ts'
 import type { ClusterFacts, ClusterInput } from '../../src/model/plan.ts'
@@ -108,11 +107,8 @@ test("a listener's addresses follow its configuration", () => {
     { host: 'my-cluster-mixed-0.my-cluster-kafka-brokers.kafka.svc.cluster.local', port: 9092 },
     { host: 'one.example.com', port: 1 },
   ])
-  expect(listenerStatusOf(plan, addresses, new Map([['a', ['PEM']]]))).toMatchObject([
-    {
-      bootstrapServers: 'my-cluster-kafka-bootstrap.kafka.svc.cluster.local:9092',
-      certificates: ['PEM'],
-    },
+  expect(addresses.get('a')?.bootstrap).toEqual([
+    { host: 'my-cluster-kafka-bootstrap.kafka.svc.cluster.local', port: 9092 },
   ])
 })
 

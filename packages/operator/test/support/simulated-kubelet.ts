@@ -17,6 +17,7 @@ import {
   type Pod,
 } from '../../src/kube/objects.ts'
 import { canonicalJson, digestOf } from '../../src/runtime/digest.ts'
+import { SimulatedNetwork } from './simulated-network.ts'
 
 export type PodStatus = NonNullable<Pod['status']>
 
@@ -36,11 +37,13 @@ interface Volume {
 
 /** Kubelets and Kubernetes' own controllers, as far as the operator sees them. Nothing happens between two steps. */
 export class SimulatedKubelet {
+  readonly network: SimulatedNetwork
   readonly #api: KubeApi
   readonly #held = new Map<string, PodStatus>()
 
   constructor(api: KubeApi) {
     this.#api = api
+    this.network = new SimulatedNetwork(api)
   }
 
   /** Pods of this name have this status from the next step on, until `release`. */
@@ -54,6 +57,7 @@ export class SimulatedKubelet {
 
   /** Binds claims, makes pods ready whose volumes exist, and takes each Deployment one step on. */
   async step(): Promise<void> {
+    await this.network.step()
     for (const claim of await this.#all(claimKind)) {
       await this.#report(claimKind, claim, {
         phase: 'Bound',
@@ -83,6 +87,8 @@ export class SimulatedKubelet {
     const has = async (kind: Kind, source: Source | undefined): Promise<boolean> => {
       if (source === undefined || source.optional === true) return true
       const name = source.name ?? source.secretName ?? source.claimName ?? ''
+      // Kubernetes puts it into each namespace.
+      if (name === 'kube-root-ca.crt') return true
       return (await this.#api.get(kind, { name, namespace })) !== undefined
     }
     const checks = volumes

@@ -1,0 +1,92 @@
+/** The services of listeners that are not internal: one to bootstrap from, and one for each broker. */
+import { serviceKind, typeOf } from '../kube/kinds.ts'
+import type { Fields, Labels, ObjectMeta, Service } from '../kube/objects.ts'
+import type { BrokerOverride, Listener, ServiceOverride } from '../resources/kafka.ts'
+import { label } from '../resources/labels.ts'
+import { metadataOf, poolMetadataOf, selectorLabels } from './metadata.ts'
+import { brokerServiceName, forNode, listenerBootstrapName } from './names.ts'
+import type { ClusterPlan, NodePlan } from './plan.ts'
+import { listenerPort, servicePort } from './ports.ts'
+
+const SERVICE_TYPES: Partial<Record<Listener['type'], string>> = {
+  'cluster-ip': 'ClusterIP',
+  loadbalancer: 'LoadBalancer',
+  nodeport: 'NodePort',
+}
+
+export function listenerServicesOf(plan: ClusterPlan, listener: Listener): Service[] {
+  const brokers = plan.nodes.filter(({ isBroker }) => isBroker)
+  return [
+    ...(hasBootstrapService(listener) ? [bootstrapService(plan, listener)] : []),
+    ...brokers.map((node) => brokerService(plan, listener, node)),
+  ]
+}
+
+export function hasBootstrapService({ configuration }: Listener): boolean {
+  return configuration?.createBootstrapService !== false
+}
+
+export function overrideOf(listener: Listener, node: NodePlan): BrokerOverride | undefined {
+  return listener.configuration?.brokers?.find(({ broker }) => broker === node.id)
+}
+
+function bootstrapService(plan: ClusterPlan, listener: Listener): Service {
+  const template = plan.spec.kafka.template?.['externalBootstrapService']
+  const override = listener.configuration?.bootstrap
+  const name = listenerBootstrapName(plan.name, listener)
+  const metadata = metadataOf(plan, 'kafka', name, template?.metadata, override)
+  const selector = { ...selectorLabels(plan, 'kafka'), [label.brokerRole]: 'true' }
+  return serviceOf(listener, metadata, selector, override)
+}
+
+function brokerService(plan: ClusterPlan, listener: Listener, node: NodePlan): Service {
+  const { perBrokerAnnotationsTemplate, perBrokerLabelsTemplate } = listener.configuration ?? {}
+  const filled = (values: Labels = {}): Labels =>
+    Object.fromEntries(Object.entries(values).map(([key, value]) => [key, forNode(value, node)]))
+  const override = overrideOf(listener, node)
+  const metadata = poolMetadataOf(
+    plan,
+    node.pool,
+    brokerServiceName(plan.name, listener, node),
+    node.pool.spec.template?.['perPodService']?.metadata,
+    { labels: filled(perBrokerLabelsTemplate), annotations: filled(perBrokerAnnotationsTemplate) },
+    override,
+  )
+  const selector = {
+    ...selectorLabels(plan, 'kafka'),
+    [label.poolName]: node.pool.name,
+    'statefulset.kubernetes.io/pod-name': node.podName,
+  }
+  return serviceOf(listener, metadata, selector, override)
+}
+
+/** A node port that is not named here is Kubernetes' own field, which an apply leaves as it is. */
+function serviceOf(
+  listener: Listener,
+  metadata: ObjectMeta,
+  selector: Labels,
+  { externalIPs, loadBalancerIP, nodePort }: ServiceOverride = {},
+): Service {
+  const { configuration: options = {}, type } = listener
+  const ofBalancer: Fields = {
+    loadBalancerIP,
+    loadBalancerClass: options['class'],
+    loadBalancerSourceRanges: options['loadBalancerSourceRanges'],
+    allocateLoadBalancerNodePorts: options['allocateLoadBalancerNodePorts'],
+  }
+  return {
+    ...typeOf(serviceKind),
+    metadata: { ...metadata, finalizers: options.finalizers },
+    spec: {
+      type: SERVICE_TYPES[type]!,
+      selector,
+      ports: [{ ...servicePort(listenerPort(listener)), nodePort }],
+      externalIPs,
+      externalTrafficPolicy: options['externalTrafficPolicy'],
+      publishNotReadyAddresses: options['publishNotReadyAddresses'],
+      ipFamilyPolicy: options['ipFamilyPolicy'],
+      ipFamilies: options['ipFamilies'],
+      ...(type === 'loadbalancer' ? ofBalancer : {}),
+    },
+  }
+}

@@ -1,0 +1,55 @@
+import type { Listener } from '../resources/kafka.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { advertisedOf } from './addresses.ts'
+import { brokerServiceName, listenerBootstrapName } from './names.ts'
+import type { ClusterPlan } from './plan.ts'
+import { PORT_MAX } from './ports.ts'
+
+const SERVICE_NAME_LENGTH_MAX = 63
+
+/** What can be wrong with a listener only together with the brokers, or with other listeners. */
+export function checkListenerAddresses(plan: ClusterPlan): void {
+  for (const listener of plan.listeners) {
+    const fault =
+      nameFaultOf(plan, listener) ?? portFaultOf(plan, listener) ?? nodePortFaultOf(plan, listener)
+    if (fault === undefined) continue
+    throw new RefusedResourceError(
+      `The listener ${listener.name} in spec.kafka.listeners ${fault}.`,
+    )
+  }
+}
+
+function nameFaultOf({ name, nodes }: ClusterPlan, listener: Listener): string | undefined {
+  if (listener.type === 'internal') return undefined
+  const brokers = nodes.filter(({ isBroker }) => isBroker)
+  const service = [
+    listenerBootstrapName(name, listener),
+    ...brokers.map((node) => brokerServiceName(name, listener, node)),
+  ].find(({ length }) => length > SERVICE_NAME_LENGTH_MAX)
+  return (
+    service &&
+    `needs the Service ${service}, whose name has more than ${SERVICE_NAME_LENGTH_MAX} characters: shorten the listener's name`
+  )
+}
+
+function portFaultOf({ nodes }: ClusterPlan, listener: Listener): string | undefined {
+  for (const node of nodes.filter(({ isBroker }) => isBroker)) {
+    const { port } = advertisedOf(listener, node)
+    if (port === undefined || (port >= 1 && port <= PORT_MAX)) continue
+    return Number.isNaN(port)
+      ? 'has an advertisedPortTemplate that cannot be read: write whole numbers and {nodeId} with +, - and *, such as 9000 + {nodeId}'
+      : `advertises the port ${port} for broker ${node.id}: keep it from 1 to ${PORT_MAX}`
+  }
+  return undefined
+}
+
+function nodePortFaultOf({ listeners }: ClusterPlan, listener: Listener): string | undefined {
+  const all = listeners.flatMap(nodePortsOf)
+  const shared = nodePortsOf(listener).find((port) => all.indexOf(port) !== all.lastIndexOf(port))
+  if (shared === undefined) return undefined
+  return `has the nodePort ${shared}, which is named twice: give each Service its own`
+}
+
+function nodePortsOf({ configuration: { bootstrap, brokers = [] } = {} }: Listener): number[] {
+  return [bootstrap, ...brokers].flatMap((override) => override?.nodePort || [])
+}

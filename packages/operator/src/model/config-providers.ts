@@ -1,0 +1,22 @@
+/** How a node's `server.config` names what only its pod has: mounted files and variables. */
+import { mountPaths } from './names.ts'
+import type { Property } from './properties.ts'
+
+const PROVIDERS = 'config.providers'
+const FILES = 'strimzidir'
+const VARIABLES = 'strimzienv'
+const PACKAGE = 'org.apache.kafka.common.config.provider'
+
+export const fileIn = (folder: string, name: string): string => `\${${FILES}:${folder}:${name}}`
+export const variableNamed = (name: string): string => `\${${VARIABLES}:${name}}`
+
+/** Ours, beside those that the user's configuration lists. */
+export function providerProperties(given: ReadonlyMap<string, string>): Property[] {
+  const { certificates, init, trustBundle } = mountPaths
+  return [
+    [PROVIDERS, [given.get(PROVIDERS), FILES, VARIABLES].filter(Boolean).join(',')],
+    [`${PROVIDERS}.${FILES}.class`, `${PACKAGE}.DirectoryConfigProvider`],
+    [`${PROVIDERS}.${FILES}.param.allowed.paths`, [certificates, trustBundle, init].join(',')],
+    [`${PROVIDERS}.${VARIABLES}.class`, `${PACKAGE}.EnvVarConfigProvider`],
+  ]
+}

@@ -1,0 +1,113 @@
+/** A listener's authentication of type `custom`: its `listenerConfig` holds Kafka's own keys. */
+import { loadStaticConfig } from '@samsa/config'
+import { ALLOWED_URLS_KEY } from '@samsa/security'
+import type { Listener } from '../resources/kafka.ts'
+import type { Warn } from './plan.ts'
+import { propertiesText, type Property } from './properties.ts'
+
+const JWKS_URL_KEY = 'sasl.oauthbearer.jwks.endpoint.url'
+const PLACEHOLDER = /\$\{[^{}]*:[^{}]*\}/g
+const TRIAL_PREFIX = 'listener.name.trial.'
+
+export const OAUTH_ADVICE: string =
+  'for OAuth write type: custom, sasl: true, and in listenerConfig sasl.enabled.mechanisms: OAUTHBEARER, ' +
+  `${JWKS_URL_KEY}, sasl.oauthbearer.expected.issuer and sasl.oauthbearer.expected.audience`
+
+export function protocolOf(listener: Listener): string {
+  return `${usesSasl(listener) ? 'SASL_' : ''}${listener.tls ? 'SSL' : 'PLAINTEXT'}`
+}
+
+function usesSasl({ authentication }: Listener): boolean {
+  const { sasl = false, type } = authentication ?? {}
+  return type === 'scram-sha-512' || (type === 'custom' && sasl)
+}
+
+/** Without the listener's prefix, in order. Its certificate is the operator's to set. */
+export function customProperties(listener: Listener): Property[] {
+  return Object.entries(listenerConfigOf(listener))
+    .filter(([key]) => !key.startsWith('ssl.keystore.'))
+    .map(([key, value]): Property => [key, [value].flat().join(',')])
+    .sort(([one], [other]) => (one < other ? -1 : 1))
+}
+
+function listenerConfigOf({ authentication }: Listener): Readonly<Record<string, unknown>> {
+  return (authentication?.type === 'custom' && authentication.listenerConfig) || {}
+}
+
+/** A node calls only the OAuth providers that are listed. Whoever writes the `Kafka` may choose them. */
+export function allowedUrlProperties(properties: readonly Property[]): Property[] {
+  const urls = properties.filter(([key]) => /\boauthbearer\.\w+\.endpoint\.url$/.test(key))
+  if (urls.length === 0) return []
+  return [[ALLOWED_URLS_KEY, [...new Set(urls.map(([, url]) => url.trim()))].join(',')]]
+}
+
+/** What would keep a node from starting, as the end of a sentence about the listener. */
+export function customFaultOf(listener: Listener, warn: Warn): string | undefined {
+  if (listener.authentication?.type !== 'custom') return undefined
+  const given = listenerConfigOf(listener)
+  const nested = Object.keys(given).find((key) =>
+    [given[key]].flat().some((value) => typeof value === 'object'),
+  )
+  if (nested !== undefined) return `needs text, a number, true or false for ${nested}`
+  const properties = customProperties(listener)
+  const foreign = properties.find(
+    ([key, value]) => key.endsWith('.class') && !/^\s*(org\.apache\.kafka\.|$)/.test(value),
+  )
+  if (foreign !== undefined) {
+    return `has a class in ${foreign[0]} that is not Kafka's own, and no Java class is loaded: use PLAIN or SCRAM without it; ${OAUTH_ADVICE}`
+  }
+  const { faults, idle } = tryOnNode(listener, properties)
+  if (faults.length > 0) {
+    return `has a listenerConfig with which no node starts. ${faults.join(' ').replace(/\.$/, '')}`
+  }
+  const kept = new Map(properties)
+  const ignored = Object.keys(given).filter((key) => !kept.has(key) || idle.includes(key))
+  if (ignored.length > 0) {
+    warn({
+      reason: 'IgnoredListenerConfiguration',
+      message: `These keys in the listenerConfig of the listener ${listener.name} have no effect, and can be removed: ${ignored.join(', ')}.`,
+    })
+  }
+  const hasOauth =
+    usesSasl(listener) && kept.get('sasl.enabled.mechanisms')?.includes('OAUTHBEARER')
+  if (hasOauth && !properties.some(([key]) => key.endsWith(JWKS_URL_KEY))) {
+    warn({
+      reason: 'UnsignedTokens',
+      message: `The listener ${listener.name} takes unsigned OAuth tokens, so any client can be any user: set ${JWKS_URL_KEY} in its listenerConfig.`,
+    })
+  }
+  return undefined
+}
+
+function tryOnNode(
+  listener: Listener,
+  properties: readonly Property[],
+): { readonly faults: readonly string[]; readonly idle: readonly string[] } {
+  // What a config provider gives is known only in the pod; within a JAAS value any text does for it.
+  const known = properties.flatMap(([key, value]): Property[] => {
+    const isWithinJaas = key.endsWith('sasl.jaas.config') && !value.trim().startsWith('$')
+    if (value.search(PLACEHOLDER) >= 0 && !isWithinJaas) return []
+    return [[TRIAL_PREFIX + key, value.replaceAll(PLACEHOLDER, 'text')]]
+  })
+  const loaded = loadStaticConfig({
+    propertiesText: propertiesText([
+      ['node.id', '0'],
+      ['process.roles', 'broker'],
+      ['listeners', 'INNER://localhost:9091,TRIAL://localhost:9092'],
+      ['listener.security.protocol.map', `CONTROLLER:SSL,INNER:SSL,TRIAL:${protocolOf(listener)}`],
+      ['inter.broker.listener.name', 'INNER'],
+      ['controller.listener.names', 'CONTROLLER'],
+      ['controller.quorum.voters', '1@localhost:9090'],
+      ...known,
+      ...allowedUrlProperties(known),
+    ]),
+  })
+  const plain = (text: string): string => text.replaceAll(TRIAL_PREFIX, '')
+  if (loaded.ok) {
+    const { unusedKeys, warnings } = loaded.value
+    return { faults: [], idle: [...unusedKeys, ...warnings.map(({ key }) => key)].map(plain) }
+  }
+  const isWhole = known.length === properties.length
+  const certain = loaded.failure.filter(({ key }) => isWhole || known.some(([one]) => one === key))
+  return { faults: certain.map(({ message }) => plain(message)), idle: [] }
+}

@@ -1,0 +1,27 @@
+/** The ports of a node, under the names that they have in pods and services. */
+import type { ServicePort } from '../kube/objects.ts'
+import type { Listener } from '../resources/kafka.ts'
+import { ports } from './names.ts'
+
+export const PORT_MAX = 65_535
+
+export interface NamedPort {
+  readonly name: string
+  readonly port: number
+}
+
+export const controlPlanePort: NamedPort = { name: 'tcp-ctrlplane', port: ports.controlPlane }
+export const replicationPort: NamedPort = { name: 'tcp-replication', port: ports.replication }
+export const httpPort: NamedPort = { name: 'tcp-prometheus', port: ports.http }
+
+/** Two listeners keep the names that their ports had in Strimzi's first releases. */
+export function listenerPort({ name, port, type }: Listener): NamedPort {
+  const isInternal = type === 'internal'
+  if (isInternal && name === 'plain' && port === 9092) return { name: 'tcp-clients', port }
+  if (isInternal && name === 'tls' && port === 9093) return { name: 'tcp-clientstls', port }
+  return { name: `tcp-${name}`, port }
+}
+
+export function servicePort({ name, port }: NamedPort): ServicePort {
+  return { name, port, targetPort: port, protocol: 'TCP' }
+}

@@ -1,0 +1,58 @@
+import type { KubeApi } from '../../src/kube/api.ts'
+import { kubeNodeKind, podKind, serviceKind, typeOf } from '../../src/kube/kinds.ts'
+import { hasStatus, httpStatus } from '../../src/kube/kube-error.ts'
+import type { Service } from '../../src/kube/objects.ts'
+
+const NODE_PORT_FIRST = 31_000
+
+/** What gives node ports and the addresses of load balancers to services. */
+export class SimulatedNetwork {
+  /** Services of these names get no load balancer. */
+  readonly withheld: Set<string> = new Set()
+  readonly #api: KubeApi
+  /** By uid: a service keeps what it was given. */
+  readonly #numbers = new Map<string | undefined, number>()
+
+  constructor(api: KubeApi) {
+    this.#api = api
+  }
+
+  async step(): Promise<void> {
+    for (const service of (await this.#api.list(serviceKind, {})).items) {
+      await this.#serve(service).catch((error: unknown) => {
+        if (!hasStatus(error, httpStatus.notFound)) throw error
+      })
+    }
+  }
+
+  /** Puts a pod on a Kubernetes Node, which is made where there is none of that name. */
+  async schedule(
+    pod: { readonly name: string; readonly namespace: string },
+    name: string,
+    address: string,
+  ): Promise<void> {
+    const machine = { ...typeOf(kubeNodeKind), metadata: { name } }
+    const addresses = [{ type: 'InternalIP', address }]
+    await this.#api.setStatus(kubeNodeKind, await this.#api.apply(kubeNodeKind, machine), {
+      addresses,
+    })
+    await this.#api.patch(podKind, pod, { spec: { nodeName: name } })
+  }
+
+  async #serve(service: Service): Promise<void> {
+    const { metadata, spec, status } = service
+    if (spec.type === 'NodePort' && spec.ports[0]?.nodePort === undefined) {
+      const ports = [{ ...spec.ports[0], nodePort: NODE_PORT_FIRST + this.#numberOf(service) }]
+      await this.#api.patch(serviceKind, metadata, { spec: { ports } })
+    }
+    if (spec.type === 'LoadBalancer' && !status && !this.withheld.has(metadata.name)) {
+      const ip = spec['loadBalancerIP'] ?? `192.0.2.${1 + this.#numberOf(service)}`
+      await this.#api.setStatus(serviceKind, service, { loadBalancer: { ingress: [{ ip }] } })
+    }
+  }
+
+  #numberOf({ metadata: { uid } }: Service): number {
+    if (!this.#numbers.has(uid)) this.#numbers.set(uid, this.#numbers.size)
+    return this.#numbers.get(uid)!
+  }
+}
