@@ -167,9 +167,19 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/operator-topics.ts')).operatorTopicsCommand,
   },
   {
+    words: ['operator', 'users'],
+    summary: 'run the User Operator',
+    load: async () => (await import('./commands/operator-users.ts')).operatorUsersCommand,
+  },
+  {
     words: ['operator', 'start-node'],
     summary: 'start the node of a pod that the operator has made',
     load: async () => (await import('./commands/operator-start-node.ts')).operatorStartNodeCommand,
+  },
+  {
+    words: ['operator', 'init-node'],
+    summary: 'find the rack and the address of such a pod',
+    load: async () => (await import('./commands/operator-init-node.ts')).operatorInitNodeCommand,
   },
   {
     words: ['storage', 'format'],

@@ -1,43 +1,34 @@
 import {
   deploymentKind,
   disruptionBudgetKind,
+  type Kind,
   roleBindingKind,
   roleKind,
+  secretKind,
   serviceAccountKind,
 } from '../kube/kinds.ts'
-import type { Container, Fields, ObjectMeta } from '../kube/objects.ts'
-import type { EntityContainerSpec } from '../resources/kafka.ts'
-import { topicKind } from '../resources/kinds.ts'
-import { label } from '../resources/labels.ts'
+import type { Fields, ObjectMeta } from '../kube/objects.ts'
+import { topicKind, userKind } from '../resources/kinds.ts'
 import { desired, ingressRule, networkPolicyOf } from './access.ts'
-import {
-  containerOf,
-  livenessProbe,
-  podSpecOf,
-  readinessProbe,
-  secretVolume,
-} from './containers.ts'
-import { operatorLogArguments } from './logging.ts'
+import { podSpecOf } from './containers.ts'
+import { entitiesOf, type Entity, entityContainerOf, entityVolumesOf } from './entity-containers.ts'
 import { metadataOf, selectorLabels } from './metadata.ts'
-import {
-  bootstrapServiceName,
-  componentSecretName,
-  entityOperatorName,
-  ports,
-  trustBundleName,
-} from './names.ts'
+import { authorityCertSecretName, authorityKeySecretName, entityOperatorName } from './names.ts'
 import type { ClusterFacts, ClusterPlan, Desired } from './plan.ts'
 
 const COMPONENT = 'entity-operator'
-const HEALTH_PORT = 8080
-const INTERVAL_SECONDS_DEFAULT = 120
-const certificates = { name: 'eto-certs', mountPath: '/etc/eto-certs', readOnly: true }
-const trust = { name: 'ca-certs', mountPath: '/etc/cluster-ca-certs', readOnly: true }
 
-/** The Deployment comes last, after all that its pod needs. Empty where the `Kafka` has no Topic Operator. */
+/** What one of the two operators may do in one namespace. */
+interface Grant {
+  readonly is: Entity['is']
+  readonly namespace: string
+  readonly rules: readonly Fields[]
+}
+
+/** The Deployment comes last, after all that its pod needs. Empty where the `Kafka` asks for neither operator. */
 export function entityOperatorOf(plan: ClusterPlan, facts: ClusterFacts): Desired[] {
-  const topics = plan.spec.entityOperator?.topicOperator
-  if (topics === undefined) return []
+  const entities = entitiesOf(plan)
+  if (entities.length === 0) return []
   const name = entityOperatorName(plan.name)
   const selector = { matchLabels: selectorLabels(plan, COMPONENT) }
   const maxUnavailable =
@@ -45,10 +36,12 @@ export function entityOperatorOf(plan: ClusterPlan, facts: ClusterFacts): Desire
   const budget = desired(disruptionBudgetKind, sectionMetadata(plan, 'podDisruptionBudget'), {
     spec: { selector, maxUnavailable },
   })
+  const ingress = entities.map(({ port }) => ingressRule(port))
+  const grants = entities.flatMap((entity) => grantsOf(plan, entity))
   return [
     desired(serviceAccountKind, sectionMetadata(plan, 'serviceAccount')),
-    ...rightsOf(plan, topics.watchedNamespace || plan.namespace),
-    ...networkPolicyOf(plan, COMPONENT, name, [ingressRule(HEALTH_PORT)]),
+    ...rightsOf(plan, grants),
+    ...networkPolicyOf(plan, COMPONENT, name, ingress),
     ...(plan.settings.makesDisruptionBudgets ? [budget] : []),
     desired(deploymentKind, sectionMetadata(plan, 'deployment'), {
       spec: {
@@ -56,7 +49,7 @@ export function entityOperatorOf(plan: ClusterPlan, facts: ClusterFacts): Desire
         // Two would work against each other.
         strategy: { type: 'Recreate' },
         selector,
-        template: podTemplateOf(plan, topics, facts),
+        template: podTemplateOf(plan, facts),
       },
     }),
   ]
@@ -70,87 +63,64 @@ function sectionMetadata(
   return metadataOf(plan, COMPONENT, name, plan.spec.entityOperator?.template?.[section]?.metadata)
 }
 
-function rightsOf(plan: ClusterPlan, namespace: string): Desired[] {
-  const name = entityOperatorName(plan.name)
-  // Kubernetes would delete an object whose owner is in another namespace.
-  const placed = (metadata: ObjectMeta): ObjectMeta =>
-    namespace === plan.namespace ? metadata : { ...metadata, namespace, ownerReferences: undefined }
-  const rule = (part: string, verbs: readonly string[]): Fields => ({
-    apiGroups: [topicKind.group],
-    resources: [topicKind.plural + part],
+function grantsOf(plan: ClusterPlan, { is, namespace }: Entity): Grant[] {
+  const rule = ({ group, plural }: Kind, verbs: readonly string[], part = ''): Fields => ({
+    apiGroups: [group],
+    resources: [plural + part],
     verbs,
   })
-  const bindingName = `${plan.name}-entity-topic-operator-role`
-  return [
-    desired(roleKind, placed(sectionMetadata(plan, 'entityOperatorRole')), {
-      rules: [
-        rule('', ['get', 'list', 'watch', 'create', 'patch', 'update', 'delete']),
-        rule('/status', ['get', 'patch', 'update']),
-      ],
-    }),
-    desired(
-      roleBindingKind,
-      placed(sectionMetadata(plan, 'topicOperatorRoleBinding', bindingName)),
-      {
-        roleRef: { apiGroup: roleKind.group, kind: roleKind.name, name },
-        subjects: [{ kind: serviceAccountKind.name, name, namespace: plan.namespace }],
-      },
-    ),
-  ]
+  const read = ['get', 'list', 'watch']
+  const status = rule(is === 'topic' ? topicKind : userKind, ['get', 'patch', 'update'], '/status')
+  if (is === 'topic') {
+    const topics = rule(topicKind, [...read, 'create', 'patch', 'update', 'delete'])
+    return [{ is, namespace, rules: [topics, status] }]
+  }
+  const secrets = rule(secretKind, [...read, 'create', 'patch', 'delete'])
+  const watched = { is, namespace, rules: [rule(userKind, read), status, secrets] }
+  if (namespace === plan.namespace) return [watched]
+  const resourceNames = [authorityCertSecretName, authorityKeySecretName].map((nameOf) =>
+    nameOf(plan.name, 'clients'),
+  )
+  const authority = { ...rule(secretKind, ['get']), resourceNames }
+  return [watched, { is, namespace: plan.namespace, rules: [authority] }]
 }
 
-function podTemplateOf(
-  plan: ClusterPlan,
-  topics: EntityContainerSpec,
-  facts: ClusterFacts,
-): Fields {
+/** One Role in each namespace, and a binding for each operator that works there. */
+function rightsOf(plan: ClusterPlan, grants: readonly Grant[]): Desired[] {
+  const name = entityOperatorName(plan.name)
+  const binding = {
+    roleRef: { apiGroup: roleKind.group, kind: roleKind.name, name },
+    subjects: [{ kind: serviceAccountKind.name, name, namespace: plan.namespace }],
+  }
+  return [...Map.groupBy(grants, ({ namespace }) => namespace)].flatMap(([namespace, here]) => {
+    // Kubernetes would delete an object whose owner is in another namespace.
+    const away = namespace === plan.namespace ? {} : { namespace, ownerReferences: undefined }
+    const placed = (section: string, own: string): ObjectMeta => ({
+      ...sectionMetadata(plan, section, own),
+      ...away,
+    })
+    const rules = here.flatMap((grant) => grant.rules)
+    return [
+      desired(roleKind, placed('entityOperatorRole', name), { rules }),
+      ...here.map(({ is }) => {
+        const own = `${plan.name}-entity-${is}-operator-role`
+        return desired(roleBindingKind, placed(`${is}OperatorRoleBinding`, own), binding)
+      }),
+    ]
+  })
+}
+
+function podTemplateOf(plan: ClusterPlan, facts: ClusterFacts): Fields {
   const name = entityOperatorName(plan.name)
   const template = plan.spec.entityOperator?.template?.['pod']
+  const certificates = facts.certificateAnnotations.get(name) ?? {}
   const { labels, annotations } = metadataOf(plan, COMPONENT, name, template?.metadata, {
-    annotations: facts.certificateAnnotations.get(name) ?? {},
+    annotations: certificates,
   })
   const parts = {
     serviceAccountName: name,
-    containers: [topicContainerOf(plan, topics)],
-    volumes: [
-      secretVolume(certificates.name, componentSecretName(plan.name, 'entity-topic-operator')),
-      secretVolume(trust.name, trustBundleName(plan.name)),
-    ],
+    containers: entitiesOf(plan).map((entity) => entityContainerOf(plan, entity, certificates)),
+    volumes: entityVolumesOf(plan),
   }
   return { metadata: { labels, annotations }, spec: podSpecOf(plan.settings, parts, template) }
-}
-
-function topicContainerOf(plan: ClusterPlan, topics: EntityContainerSpec): Container {
-  const { reconciliationIntervalSeconds = INTERVAL_SECONDS_DEFAULT, startupProbe } = topics
-  const { reconciliationIntervalMs = reconciliationIntervalSeconds * 1000 } = topics
-  const variables = {
-    STRIMZI_NAMESPACE: topics.watchedNamespace || plan.namespace,
-    STRIMZI_RESOURCE_LABELS: `${label.cluster}=${plan.name}`,
-    STRIMZI_KAFKA_BOOTSTRAP_SERVERS: `${bootstrapServiceName(plan.name)}.${plan.namespace}.svc:${ports.replication}`,
-    STRIMZI_FULL_RECONCILIATION_INTERVAL_MS: String(reconciliationIntervalMs),
-    SAMSA_TLS_TRUSTED_FILE: `${trust.mountPath}/cluster-ca.crt`,
-    SAMSA_TLS_CERTIFICATE_FILE: `${certificates.mountPath}/entity-operator.crt`,
-    SAMSA_TLS_KEY_FILE: `${certificates.mountPath}/entity-operator.key`,
-  }
-  const parts = {
-    name: 'topic-operator',
-    image: topics.image,
-    args: ['operator', 'topics', ...operatorLogArguments(topics.logging)],
-    ports: [{ name: 'healthcheck-to', containerPort: HEALTH_PORT, protocol: 'TCP' }],
-    env: Object.entries(variables).map(([name, value]) => ({ name, value })),
-    jvmOptions: topics.jvmOptions,
-    resources: topics.resources,
-    startupProbe: startupProbe && {
-      httpGet: { path: '/healthy', port: HEALTH_PORT },
-      ...startupProbe,
-    },
-    livenessProbe: livenessProbe('/healthy', HEALTH_PORT, topics.livenessProbe),
-    readinessProbe: readinessProbe('/ready', HEALTH_PORT, topics.readinessProbe),
-    volumeMounts: [certificates, trust],
-  }
-  return containerOf(
-    plan.settings,
-    parts,
-    plan.spec.entityOperator?.template?.['topicOperatorContainer'],
-  )
 }

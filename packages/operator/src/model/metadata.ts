@@ -51,7 +51,7 @@ export function metadataOf(
   }
 }
 
-function labelValue(text: string): string {
+export function labelValue(text: string): string {
   return text.slice(0, LABEL_LENGTH_MAX).replace(/[-._]+$/, '')
 }
 

@@ -1,13 +1,16 @@
 import type { Warning } from '../runtime/conditions.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import { checkAuthorization } from './authorization.ts'
+import { checkListenerAddresses } from './check-listener-addresses.ts'
 import { checkLabels, checkNames } from './check-names.ts'
 import { checkQuorum, checkReplication } from './check-nodes.ts'
+import { entitiesOf } from './entity-containers.ts'
 import { checkFields } from './ignored-fields.ts'
 import { podName } from './names.ts'
 import { planListeners } from './plan-listeners.ts'
 import { planPools } from './plan-pools.ts'
 import type { ClusterInput, ClusterPlan, NodePlan, PoolPlan, Warn } from './plan.ts'
+import { checkRack } from './rack.ts'
 import { rememberedPools, rememberedVoters } from './remembered-pools.ts'
 import { checkUserConfig } from './user-config.ts'
 import { planMetadataVersion } from './versions.ts'
@@ -42,9 +45,11 @@ export function planCluster(input: ClusterInput): ClusterPlan {
     warnings,
   }
   checkNames(plan)
+  checkLabels(plan)
+  checkListenerAddresses(plan)
+  checkRack(spec.kafka)
   checkFields(plan, warn)
   checkAuthorization(spec.kafka)
-  checkLabels(plan)
   checkQuorum(plan, rememberedVoters(podSets), warn)
   checkUserConfig(spec.kafka, warn)
   checkReplication(plan, warn)
@@ -63,11 +68,11 @@ function nodesOf(cluster: string, pool: PoolPlan): NodePlan[] {
 }
 
 /** Whoever may write a `Kafka` would get rights in any namespace (CVE-2026-55225). */
-function checkWatchedNamespace({ namespace, settings, spec }: ClusterPlan): void {
-  const watched = spec.entityOperator?.topicOperator?.watchedNamespace || namespace
-  if (watched === namespace || settings.allowsWatchedNamespace) return
+function checkWatchedNamespace(plan: ClusterPlan): void {
+  const away = entitiesOf(plan).find(({ namespace }) => namespace !== plan.namespace)
+  if (away === undefined || plan.settings.allowsWatchedNamespace) return
   throw new RefusedResourceError(
-    `spec.entityOperator.topicOperator.watchedNamespace names another namespace, ${watched}: remove it, or set ` +
+    `spec.entityOperator.${away.is}Operator.watchedNamespace names another namespace, ${away.namespace}: remove it, or set ` +
       'STRIMZI_ENTITY_OPERATOR_WATCHED_NAMESPACE_ENABLED=true for the Cluster Operator.',
   )
 }

@@ -19,6 +19,9 @@ export interface ModelSettings {
   readonly excludedLabels: RegExp
 }
 
+export const excludedLabelsDefault: RegExp =
+  /^(app\.kubernetes\.io\/(?!part-of).*|kustomize\.toolkit\.fluxcd\.io.*)$/
+
 export function defaultModelSettings(image: string): ModelSettings {
   return {
     image,
@@ -31,6 +34,6 @@ export function defaultModelSettings(image: string): ModelSettings {
     makesDisruptionBudgets: true,
     makesPkcs12: true,
     allowsWatchedNamespace: false,
-    excludedLabels: /^(app\.kubernetes\.io\/(?!part-of).*|kustomize\.toolkit\.fluxcd\.io.*)$/,
+    excludedLabels: excludedLabelsDefault,
   }
 }

@@ -9,7 +9,7 @@ const TOO_EARLY: readonly string[] = [UNKNOWN_TOPIC, 'TOPIC_ALREADY_EXISTS']
 const PASSING: readonly string[] = ['INVALID_REPLICATION_FACTOR', 'INVALID_PARTITIONS']
 
 /** The same words each time, so that no status is written twice. The client's own vary, and go to the log. */
-const AWAY = 'Kafka cannot be reached. The operator keeps trying; its log has the cause.'
+export const AWAY = 'Kafka cannot be reached. The operator keeps trying; its log has the cause.'
 
 export function isRefusal(error: ClientError, errorName: string): boolean {
   return error instanceof RefusedError && error.errorName === errorName

@@ -1,0 +1,89 @@
+/** What a KafkaUser asks of Kafka, and whose a user of Kafka is. No I/O. */
+import type { Acl } from '@samsa/client'
+import type { AclRule, KafkaUser } from '../resources/user.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+
+/** Of one name, whether it logs in as `name` or as `CN=name`. */
+export interface Access {
+  /** The one of the two that has it all. */
+  readonly username: string
+  readonly acls: readonly Acl[]
+  /** By Kafka's keys. */
+  readonly quotas: Readonly<Record<string, number>>
+  /** Null: it has no SCRAM credential. Undefined: not known, and the credential stays as it is. */
+  readonly password: string | null | undefined
+}
+
+export const PRINCIPAL_PREFIX = 'User:'
+/** X.509's limit for a common name. */
+const COMMON_NAME_LENGTH_MAX = 64
+const quotaKeys = [
+  ['producerByteRate', 'producer_byte_rate'],
+  ['consumerByteRate', 'consumer_byte_rate'],
+  ['requestPercentage', 'request_percentage'],
+  ['controllerMutationRate', 'controller_mutation_rate'],
+] as const
+
+export function noAccess(name: string): Access {
+  return { username: name, acls: [], quotas: {}, password: null }
+}
+
+export function usernameOf({ metadata, spec }: KafkaUser): string {
+  return spec?.authentication?.type.startsWith('tls') ? `CN=${metadata.name}` : metadata.name
+}
+
+/** The name of its KafkaUser. Undefined for those that stand for many, and for a subject with more than a common name. */
+export function resourceNameOf(username: string): string | undefined {
+  const name = username.replace(/^CN=(?=[^,]*$)/, '')
+  return ['', '*', 'ANONYMOUS'].includes(name) || name.includes('CN=') ? undefined : name
+}
+
+/** Without the password, which is the Secret's. Throws `RefusedResourceError`. */
+export function accessOf(user: KafkaUser): Access {
+  const { authentication, authorization, quotas = {} } = user.spec ?? {}
+  const { length } = user.metadata.name
+  if (authentication?.type === 'tls' && length > COMMON_NAME_LENGTH_MAX) {
+    throw new RefusedResourceError(
+      `metadata.name has ${length} characters, and a certificate has room for ${COMMON_NAME_LENGTH_MAX}. Give the KafkaUser a shorter name.`,
+    )
+  }
+  const username = usernameOf(user)
+  return {
+    username,
+    acls: (authorization?.acls ?? []).flatMap((rule, at) =>
+      aclsOf(rule, username, `spec.authorization.acls[${at}]`),
+    ),
+    quotas: Object.fromEntries(
+      quotaKeys.flatMap(([field, key]) =>
+        quotas[field] === undefined ? [] : [[key, quotas[field]]],
+      ),
+    ),
+    password: authentication?.type === 'scram-sha-512' ? undefined : null,
+  }
+}
+
+function aclsOf(rule: AclRule, username: string, path: string): Acl[] {
+  const { resource, host = '*', type = 'allow', operation, operations = [] } = rule
+  if (operation !== undefined && operations.length > 0) {
+    throw new RefusedResourceError(`${path} has both operation and operations: keep operations.`)
+  }
+  const named = operation === undefined ? operations : [operation]
+  if (named.length === 0) {
+    throw new RefusedResourceError(`${path} has no operations: name at least one, such as Read.`)
+  }
+  const isCluster = resource.type === 'cluster'
+  const resourceName = isCluster ? 'kafka-cluster' : resource.name
+  if (!resourceName) {
+    throw new RefusedResourceError(`${path}.resource has no name: give it one, or "*" for all.`)
+  }
+  return named.map((name) => ({
+    resourceType: resource.type,
+    resourceName,
+    patternType: resource.patternType === 'prefix' && !isCluster ? 'prefixed' : 'literal',
+    principal: PRINCIPAL_PREFIX + username,
+    host,
+    // The CRD allows only Kafka's names, with a capital.
+    operation: name.replace(/^./, (first) => first.toLowerCase()) as Acl['operation'],
+    permission: type,
+  }))
+}

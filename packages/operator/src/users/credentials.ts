@@ -1,0 +1,88 @@
+/** The data of a user's Secret. What it has stays while it serves. No I/O. */
+import type { Random, TlsIdentity } from '@samsa/base'
+import { loginModules } from '@samsa/security'
+import { issueCertificate, keystoreOf } from '@samsa/security/issuing'
+import { isInWindow } from '../certificates/maintenance-window.ts'
+import { createPassword } from '../certificates/password.ts'
+import { certificatesOf, identityOf, isIssuedBy, ownCertificateOf } from '../certificates/pem.ts'
+import { isDue, lifetimeOf } from '../certificates/renewal.ts'
+import type { Labels, Secret } from '../kube/objects.ts'
+import { secretData, secretText } from '../kube/secret-data.ts'
+import { annotation } from '../resources/labels.ts'
+import type { KafkaUser } from '../resources/user.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import type { UserOperatorSettings } from '../runtime/settings-users.ts'
+import { type ClientsAuthority, NO_AUTHORITY } from './clients-authority.ts'
+
+export interface CertificateInput {
+  readonly user: KafkaUser
+  readonly live: Secret | undefined
+  readonly authority: ClientsAuthority
+  readonly settings: UserOperatorSettings
+  readonly nowMs: number
+  readonly random: Random
+}
+
+const escapes: Labels = { '\n': 'n', '\r': 'r' }
+
+export function scramData(username: string, password: string): Labels {
+  // JAAS has no \u, which JSON would write.
+  const quoted = password.replaceAll(/["\\\n\r]/g, (sign) => `\\${escapes[sign] ?? sign}`)
+  const jaas = `${loginModules['SCRAM-SHA-512']} required username="${username}" password="${quoted}";`
+  return secretData({ password, 'sasl.jaas.config': jaas })
+}
+
+/** Throws `RefusedResourceError`. */
+export function certificateData(input: CertificateInput): Labels {
+  const { user, live, authority, settings, nowMs, random } = input
+  const { validityDays = settings.validityDays, renewalDays = settings.renewalDays } =
+    user.spec?.authentication ?? {}
+  const lifetime = lifetimeOf({ validityDays, renewalDays }, 'spec.authentication')
+  const kept = identityOf(
+    secretText(live, 'user.key'),
+    certificatesOf(secretText(live, 'user.crt')),
+  )
+  if (!authority.isTrusted) {
+    if (kept !== undefined) return live!.data!
+    throw new RefusedResourceError(
+      'The clients authority has changed. The certificate is issued once all brokers have been restarted to trust it.',
+      NO_AUTHORITY,
+    )
+  }
+  const renewal = { ...lifetime, nowMs, isInWindow: isInWindow(settings.maintenanceWindows, nowMs) }
+  const isKept =
+    kept !== undefined &&
+    live?.metadata.annotations?.[annotation.forceRenew] !== 'true' &&
+    secretText(live, 'ca.crt') === String(authority.certificate) &&
+    isIssuedBy(ownCertificateOf(kept), authority.certificate) &&
+    !isDue(ownCertificateOf(kept), renewal)
+  const { key, chain } = isKept ? kept : issue(input, validityDays)
+  const data = secretData({
+    'ca.crt': String(authority.certificate),
+    'user.crt': chain[0]!,
+    'user.key': key,
+  })
+  if (!settings.makesPkcs12) return data
+  const password = secretText(live, 'user.password')
+  const store = live?.data?.['user.p12']
+  if (isKept && password && store) {
+    return { ...data, 'user.p12': store, ...secretData({ 'user.password': password }) }
+  }
+  // The password outlives a renewal: applications often have a copy of it.
+  const next = password || createPassword(random)
+  const identity = { key, chain: [chain[0]!, ...authority.identity.chain] }
+  const made = keystoreOf(identity, user.metadata.name, next)
+  return { ...data, ...secretData({ 'user.p12': made, 'user.password': next }) }
+}
+
+function issue({ user, authority, nowMs }: CertificateInput, days: number): TlsIdentity {
+  try {
+    const subject = { CN: user.metadata.name }
+    return issueCertificate(authority.identity, { subject, usages: ['client'], nowMs, days })
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error
+    throw new RefusedResourceError(
+      `No certificate can be issued: ${error.message}. Check spec.authentication and the clients authority.`,
+    )
+  }
+}

@@ -1,0 +1,130 @@
+import { failure, type Logger } from '@samsa/base'
+import { type Acl, ClientError, type Outcome, RefusedError } from '@samsa/client'
+import type { AdminOf } from '../runtime/context.ts'
+import { type AccessChanges, changesOf, type LiveAccess, nothingLive } from './access-changes.ts'
+import { type Access, PRINCIPAL_PREFIX, resourceNameOf } from './access.ts'
+
+export type UserAdmin = AdminOf<
+  | 'describeAcls'
+  | 'createAcls'
+  | 'deleteAcls'
+  | 'describeClientQuotas'
+  | 'alterClientQuotas'
+  | 'describeScramCredentials'
+  | 'alterScramCredentials'
+>
+
+export interface LiveUsers {
+  /** By the names that their KafkaUsers would have. */
+  readonly byName: ReadonlyMap<string, LiveAccess>
+  readonly hasAuthorizer: boolean
+}
+
+const mechanism = 'SCRAM-SHA-512'
+
+/** Reads and changes users in Kafka, with one request for all that need the same. */
+export class KafkaUsers {
+  readonly #admin: UserAdmin
+  readonly #managesAcls: boolean
+  readonly #logger: Logger
+  /** Kafka does not say which password a credential is of, so each is set once after a start. */
+  readonly #knownPasswords = new Map<string, string>()
+
+  constructor(admin: UserAdmin, managesAcls: boolean, logger: Logger) {
+    this.#admin = admin
+    this.#managesAcls = managesAcls
+    this.#logger = logger
+  }
+
+  /** Rejects with `ClientError`. */
+  async describe(): Promise<LiveUsers> {
+    const [acls, quotas, credentials] = await Promise.all([
+      this.#describeAcls(),
+      this.#admin.describeClientQuotas({ types: ['user'], isStrict: true }),
+      this.#admin.describeScramCredentials(),
+    ])
+    const byName = new Map<string, LiveAccess>()
+    const liveOf = (username: string): LiveAccess | undefined => {
+      const name = resourceNameOf(username)
+      if (name === undefined) return undefined
+      if (!byName.has(name)) byName.set(name, nothingLive())
+      return byName.get(name)
+    }
+    for (const acl of acls ?? []) {
+      if (!acl.principal.startsWith(PRINCIPAL_PREFIX)) continue
+      liveOf(acl.principal.slice(PRINCIPAL_PREFIX.length))?.acls.push(acl)
+    }
+    for (const { entity, quotas: values } of quotas) {
+      if (typeof entity.user === 'string') liveOf(entity.user)?.quotas.set(entity.user, values)
+    }
+    for (const { user, ...credential } of credentials) {
+      if (credential.mechanism === mechanism) liveOf(user)?.credentials.push(user)
+    }
+    return { byName, hasAuthorizer: acls !== undefined }
+  }
+
+  /** Resolves with the first failure of each name that has one. */
+  async converge(
+    wanted: ReadonlyMap<string, Access>,
+    live: LiveUsers,
+  ): Promise<ReadonlyMap<string, ClientError>> {
+    const changes = [...wanted].map(([name, access]) => {
+      const possible = live.hasAuthorizer ? access : { ...access, acls: [] }
+      const present = live.byName.get(name) ?? nothingLive()
+      return { name, ...changesOf(possible, present, this.#knownPasswords.get(name)) }
+    })
+    const failures = new Map<string, ClientError>()
+    const send = async <Item>(
+      what: string,
+      itemsOf: (one: AccessChanges & { readonly name: string }) => readonly Item[],
+      request: (items: Item[]) => Promise<readonly Outcome<unknown>[]>,
+    ): Promise<void> => {
+      const asked = changes.flatMap((one) => itemsOf(one).map((item) => ({ ...one, item })))
+      if (asked.length === 0) return
+      const outcomes = await request(asked.map(({ item }) => item)).catch((error: unknown) => {
+        if (!(error instanceof ClientError)) throw error
+        return asked.map(() => failure(error))
+      })
+      const done = new Set<string>()
+      for (const [at, { name }] of asked.entries()) {
+        const outcome = outcomes[at]!
+        if (outcome.ok) done.add(name)
+        else if (!failures.has(name)) failures.set(name, outcome.failure)
+      }
+      for (const user of done) this.#logger.log('info', what, { user })
+    }
+    const admin = this.#admin
+    // Creations first: a rule that is rewritten is never missing in between.
+    await send('created ACLs', (one) => one.newAcls, admin.createAcls.bind(admin))
+    await send(
+      'deleted ACLs',
+      (one) => (failures.has(one.name) ? [] : one.oldAcls),
+      (acls) => admin.deleteAcls(acls),
+    )
+    await send('changed quotas', (one) => one.quotas, admin.alterClientQuotas.bind(admin))
+    await send('changed a credential', (one) => one.passwords, this.#setPasswords.bind(this))
+    return failures
+  }
+
+  async #setPasswords(changes: AccessChanges['passwords']): Promise<Outcome<void>[]> {
+    // A request without an answer may have been carried out.
+    for (const { user } of changes) this.#knownPasswords.delete(user)
+    const outcomes = await this.#admin.alterScramCredentials(
+      changes.map((change) => ({ ...change, mechanism })),
+    )
+    return changes.map(({ user, password }) => {
+      const outcome = outcomes.get(user)!
+      if (outcome.ok && password !== null) this.#knownPasswords.set(user, password)
+      return outcome
+    })
+  }
+
+  async #describeAcls(): Promise<readonly Acl[] | undefined> {
+    try {
+      return this.#managesAcls ? await this.#admin.describeAcls() : undefined
+    } catch (error) {
+      if (error instanceof RefusedError && error.errorName === 'SECURITY_DISABLED') return undefined
+      throw error
+    }
+  }
+}

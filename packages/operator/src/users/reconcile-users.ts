@@ -1,0 +1,122 @@
+import { hasStatus, httpStatus } from '../kube/kube-error.ts'
+import { secretText } from '../kube/secret-data.ts'
+import { userKind } from '../resources/kinds.ts'
+import type { KafkaUser } from '../resources/user.ts'
+import type { OperatorContext } from '../runtime/context.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import type { UserOperatorSettings } from '../runtime/settings-users.ts'
+import { writeStatus } from '../runtime/write-status.ts'
+import { type Access, accessOf, noAccess } from './access.ts'
+import { type ClientsAuthority, readClientsAuthority } from './clients-authority.ts'
+import type { KafkaUsers, LiveUsers } from './kafka-users.ts'
+import { settleSecret } from './settle-secret.ts'
+import { isPaused, statusOf } from './user-status.ts'
+
+/** What the passes of one User Operator work with. */
+export interface UserWork {
+  readonly context: OperatorContext
+  readonly settings: UserOperatorSettings
+  readonly kafka: KafkaUsers
+  /** As the watch tells it; undefined for one that is being deleted. */
+  readonly resourceOf: (name: string) => KafkaUser | undefined
+}
+
+const PARALLEL_USERS_MAX = 8
+const NO_AUTHORIZER =
+  'spec.authorization has ACLs, and the cluster has no authorizer that would enforce them. Set spec.kafka.authorization.type: simple in the Kafka, or remove the ACLs. A User Operator that runs alone also needs STRIMZI_ACLS_ADMIN_API_SUPPORTED=true.'
+
+/**
+ * One pass over some names, with or without a KafkaUser; resolves with the first failure of each that has one. The
+ * Secret is written before Kafka, so that no credential is of a password that nobody has.
+ */
+export async function reconcileUsers(
+  work: UserWork,
+  names: readonly string[],
+): Promise<ReadonlyMap<string, Error>> {
+  const { context, settings } = work
+  const users = names.flatMap((name) => work.resourceOf(name) ?? [])
+  const strangers = names.filter((name) => work.resourceOf(name) === undefined)
+  const failures = new Map<string, Error>()
+  const fail = (name: string, error: unknown): void => {
+    if (failures.has(name)) return
+    const failure = error instanceof Error ? error : new Error(String(error))
+    failures.set(name, failure)
+    if (failure instanceof RefusedResourceError || hasStatus(error, httpStatus.conflict)) return
+    context.logger.log('warn', 'reconciliation failed', { user: name, reason: failure.message })
+  }
+  const forEachUser = async (act: (user: KafkaUser, name: string) => Promise<void>) => {
+    const left = users.values()
+    const take = async (): Promise<void> => {
+      for (const user of left) {
+        const { name } = user.metadata
+        await act(user, name).catch((error: unknown) => fail(name, error))
+      }
+    }
+    await Promise.all(Array.from({ length: PARALLEL_USERS_MAX }, take))
+  }
+
+  let read: Promise<ClientsAuthority> | undefined
+  const authority = () => (read ??= readClientsAuthority(context.api, settings.authority))
+  const wanted = new Map<string, Access>()
+  const secrets = new Map<string, string>()
+  await forEachUser(async (user, name) => {
+    if (isPaused(user)) return
+    const access = accessOf(user)
+    // A right that is taken away goes also where the Secret cannot be written.
+    wanted.set(name, access)
+    const secret = await settleSecret({ context, settings, authority }, user)
+    if (secret !== undefined) secrets.set(name, secret.metadata.name)
+    wanted.set(name, { ...access, password: secretText(secret, 'password') ?? null })
+  })
+
+  try {
+    for (const [name, error] of await converge(work, wanted, strangers)) fail(name, error)
+  } catch (error) {
+    for (const name of [...wanted.keys(), ...strangers]) fail(name, error)
+  }
+
+  await forEachUser(async (user, name) => {
+    const status = statusOf(user, secrets.get(name), failures.get(name))
+    if (status !== undefined) await writeStatus(context, userKind, user, status)
+  })
+  return failures
+}
+
+async function converge(
+  work: UserWork,
+  wanted: ReadonlyMap<string, Access>,
+  strangers: readonly string[],
+): Promise<ReadonlyMap<string, Error>> {
+  if (wanted.size + strangers.length === 0) return new Map()
+  const live = await work.kafka.describe()
+  const gone = await confirmedGone(work, removable(work.settings, live, strangers))
+  const all = new Map([...wanted, ...gone.map((name) => [name, noAccess(name)] as const)])
+  const unenforced = [...wanted].filter(([, { acls }]) => acls.length > 0 && !live.hasAuthorizer)
+  return new Map<string, Error>([
+    ...unenforced.map(([name]) => [name, new RefusedResourceError(NO_AUTHORIZER)] as const),
+    ...(await work.kafka.converge(all, live)),
+  ])
+}
+
+/** Of names without a KafkaUser, those that have something in Kafka and may not keep it. */
+export function removable(
+  { ignoredUsers, ownUser }: UserOperatorSettings,
+  live: LiveUsers,
+  names: readonly string[],
+): string[] {
+  const isIgnored = (name: string): boolean =>
+    name === ownUser || [name, `CN=${name}`].some((username) => ignoredUsers?.test(username))
+  return names.filter((name) => live.byName.has(name) && !isIgnored(name))
+}
+
+/** A removal locks applications out, so the API server has to confirm what the watch has told. */
+async function confirmedGone(
+  { context, settings: { namespace, labels } }: UserWork,
+  names: readonly string[],
+): Promise<string[]> {
+  if (names.length === 0) return []
+  const { items } = await context.api.list(userKind, { namespace, labels })
+  const living = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+  const present = new Set(living.map(({ metadata }) => metadata.name))
+  return names.filter((name) => !present.has(name))
+}

@@ -1,0 +1,112 @@
+import type { Timer } from '@samsa/base'
+import { secretKind } from '../kube/kinds.ts'
+import { keyOf, type Secret } from '../kube/objects.ts'
+import { userKind } from '../resources/kinds.ts'
+import { label, managedSelector } from '../resources/labels.ts'
+import type { KafkaUser } from '../resources/user.ts'
+import { BatchQueue } from '../runtime/batch-queue.ts'
+import type { Controller, OperatorContext } from '../runtime/context.ts'
+import { Informer } from '../runtime/informer.ts'
+import { countResources, measured } from '../runtime/metrics.ts'
+import type { UserOperatorSettings } from '../runtime/settings-users.ts'
+import { KafkaUsers, type UserAdmin } from './kafka-users.ts'
+import { reconcileUsers, removable, type UserWork } from './reconcile-users.ts'
+
+const BATCHING = { concurrency: 4, batchKeysMax: 100, lingerMs: 100 } as const
+/** In the queue, among the names of users: look in Kafka for those that have no KafkaUser. */
+const SWEEP = ''
+
+/** Makes Secrets, credentials, ACLs and quotas as KafkaUsers say. The caller closes `admin`. */
+export function startUserOperator(
+  context: OperatorContext,
+  settings: UserOperatorSettings,
+  admin: UserAdmin,
+): Controller {
+  const { namespace, labels } = settings
+  const queue: BatchQueue = new BatchQueue({
+    ...context,
+    ...BATCHING,
+    reconcile: async (keys) => {
+      const names = keys.filter((key) => key !== SWEEP)
+      const failed = await measuredBatch(work, names)
+      const isOpen = keys.includes(SWEEP) && !(await sweep(work, queue))
+      return isOpen ? [...failed, SWEEP] : failed
+    },
+  })
+  const users = new Informer<KafkaUser>(context, {
+    kind: userKind,
+    scope: { namespace, labels },
+    keep: (user) => user,
+    onChange: (current, previous) => queue.add((current ?? previous)!.metadata.name),
+  })
+  const work: UserWork = {
+    context,
+    settings,
+    kafka: new KafkaUsers(admin, settings.managesAcls, context.logger),
+    resourceOf: (name) => {
+      const user = users.get(keyOf({ namespace, name }))
+      return user?.metadata.deletionTimestamp === undefined ? user : undefined
+    },
+  }
+  const secrets = new Informer<Secret>(context, {
+    kind: secretKind,
+    scope: { namespace, labels: `${managedSelector},${label.kind}=${userKind.name}` },
+    keep: ({ apiVersion, kind, metadata: { name, resourceVersion } }) => ({
+      apiVersion,
+      kind,
+      metadata: { name, namespace, resourceVersion },
+    }),
+    onChange: (current, previous) => {
+      const name = (current ?? previous)!.metadata.name.slice(settings.secretPrefix.length)
+      if (work.resourceOf(name) !== undefined) queue.add(name)
+    },
+  })
+  countResources(context, userKind.name, () => [...users.values()].length)
+
+  const resyncLater = (): Timer =>
+    context.clock.setTimer(settings.resyncMs, () => {
+      for (const { metadata } of users.values()) queue.add(metadata.name)
+      void users.synced.then(() => queue.add(SWEEP))
+      resync = resyncLater()
+    })
+  let resync = resyncLater()
+  void users.synced.then(() => queue.add(SWEEP))
+
+  return {
+    synced: Promise.all([users.synced, secrets.synced]).then(() => {}),
+    stop: () => {
+      users.stop()
+      secrets.stop()
+      resync.cancel()
+      return queue.stop()
+    },
+  }
+}
+
+/** Each name counts as one reconciliation, which takes as long as its batch. Resolves with those that failed. */
+async function measuredBatch(work: UserWork, names: readonly string[]): Promise<string[]> {
+  const batch = reconcileUsers(work, names)
+  await Promise.allSettled(
+    names.map((name) =>
+      measured(work.context, userKind.name, work.settings.namespace, async () => {
+        const failure = (await batch).get(name)
+        if (failure !== undefined) throw failure
+      }),
+    ),
+  )
+  return [...(await batch).keys()]
+}
+
+/** Resolves with whether Kafka has answered. */
+async function sweep(work: UserWork, queue: BatchQueue): Promise<boolean> {
+  try {
+    const live = await work.kafka.describe()
+    const strangers = [...live.byName.keys()].filter((name) => work.resourceOf(name) === undefined)
+    for (const name of removable(work.settings, live, strangers)) queue.add(name)
+    return true
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error)
+    work.context.logger.log('warn', 'cannot list the users of Kafka', { reason })
+    return false
+  }
+}

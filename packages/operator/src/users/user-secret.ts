@@ -1,0 +1,89 @@
+/** A user's Secret as an object: whose it is, and what has to change in it. No I/O. */
+import { secretKind, typeOf } from '../kube/kinds.ts'
+import { type Fields, type Labels, ownerReferenceTo, type Secret } from '../kube/objects.ts'
+import { labelValue } from '../model/metadata.ts'
+import { userKind } from '../resources/kinds.ts'
+import { annotation, label } from '../resources/labels.ts'
+import type { KafkaUser } from '../resources/user.ts'
+import type { UserOperatorSettings } from '../runtime/settings-users.ts'
+
+/** The labels and annotations that came from the KafkaUser, with commas: those of others stay when these go. */
+const GIVEN_LABELS = 'samsa/given-labels'
+const GIVEN_ANNOTATIONS = 'samsa/given-annotations'
+
+export function secretNameOf(user: KafkaUser, { secretPrefix }: UserOperatorSettings): string {
+  return secretPrefix + user.metadata.name
+}
+
+export function isSecretOf(user: KafkaUser, { metadata }: Secret): boolean {
+  const isOwned = metadata.ownerReferences?.some(({ uid }) => uid === user.metadata.uid) ?? false
+  return isOwned && metadata.labels?.[label.managed] === 'true'
+}
+
+export function secretOf(user: KafkaUser, settings: UserOperatorSettings, data: Labels): Secret {
+  const { name, namespace, labels: inherited = {} } = user.metadata
+  const template = user.spec?.template?.secret?.metadata
+  const labels = {
+    ...Object.fromEntries(
+      Object.entries(inherited).filter(([key]) => !settings.excludedLabels.test(key)),
+    ),
+    ...template?.labels,
+  }
+  // From a template it would ask for a new certificate in every pass.
+  const { [annotation.forceRenew]: _, ...annotations } = template?.annotations ?? {}
+  const keysOf = (given: Labels): string => Object.keys(given).sort().join()
+  return {
+    ...typeOf(secretKind),
+    metadata: {
+      name: secretNameOf(user, settings),
+      namespace,
+      labels: {
+        'app.kubernetes.io/name': 'strimzi-user-operator',
+        'app.kubernetes.io/instance': labelValue(name),
+        'app.kubernetes.io/part-of': labelValue(`strimzi-${name}`),
+        'app.kubernetes.io/managed-by': 'strimzi-user-operator',
+        ...labels,
+        [label.kind]: userKind.name,
+        [label.managed]: 'true',
+      },
+      annotations: {
+        ...annotations,
+        [GIVEN_LABELS]: keysOf(labels),
+        [GIVEN_ANNOTATIONS]: keysOf(annotations),
+      },
+      ownerReferences: [ownerReferenceTo(user)],
+    },
+    type: 'Opaque',
+    data,
+  }
+}
+
+/** A merge patch for this very version of `live`; undefined where nothing differs. */
+export function secretPatch(wanted: Secret, live: Secret): Fields | undefined {
+  const { labels, annotations, resourceVersion } = live.metadata
+  const listed = (name: string): string[] => annotations?.[name]?.split(',') ?? []
+  const data = difference(wanted.data, live.data, Object.keys(live.data ?? {}))
+  // Taken back in the write that fulfils it, so that it is fulfilled once.
+  const fulfilled = 'user.crt' in data ? [annotation.forceRenew] : []
+  const metadata = {
+    labels: difference(wanted.metadata.labels, labels, listed(GIVEN_LABELS)),
+    annotations: difference(wanted.metadata.annotations, annotations, [
+      ...listed(GIVEN_ANNOTATIONS),
+      ...fulfilled,
+    ]),
+  }
+  const isSame = [data, ...Object.values(metadata)].every((it) => Object.keys(it).length === 0)
+  return isSame ? undefined : { metadata: { ...metadata, resourceVersion }, data }
+}
+
+function difference(
+  wanted: Labels | undefined = {},
+  live: Labels | undefined = {},
+  removable: readonly string[],
+): Fields {
+  const gone = removable.filter((key) => Object.hasOwn(live, key) && !Object.hasOwn(wanted, key))
+  return Object.fromEntries<string | null>([
+    ...gone.map((key) => [key, null] as const),
+    ...Object.entries(wanted).filter(([key, value]) => live[key] !== value),
+  ])
+}

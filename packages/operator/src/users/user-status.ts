@@ -1,0 +1,38 @@
+/** What a KafkaUser's status says. No I/O. */
+import { ClientError, RefusedError } from '@samsa/client'
+import { hasStatus, httpStatus } from '../kube/kube-error.ts'
+import type { Condition } from '../kube/objects.ts'
+import { annotation } from '../resources/labels.ts'
+import type { KafkaUser } from '../resources/user.ts'
+import { notReady, paused, ready } from '../runtime/conditions.ts'
+import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
+import { AWAY } from '../topics/kafka-failures.ts'
+import { usernameOf } from './access.ts'
+
+export function isPaused({ metadata }: KafkaUser): boolean {
+  return metadata.annotations?.[annotation.pauseReconciliation]?.toLowerCase() === 'true'
+}
+
+/** Undefined where the failure says nothing of the user: another write came first, or the operator is stopping. */
+export function statusOf(
+  user: KafkaUser,
+  secret: string | undefined,
+  failure: Error | undefined,
+): KafkaUser['status'] {
+  if (isPaused(user)) return { ...user.status, conditions: [paused] }
+  if (hasStatus(failure, httpStatus.conflict)) return undefined
+  if (failure instanceof ClientError && failure.code === 'CLIENT_CLOSED') return undefined
+  return {
+    observedGeneration: user.metadata.generation,
+    username: usernameOf(user),
+    secret,
+    conditions: [failure === undefined ? ready : conditionOf(failure)],
+  }
+}
+
+function conditionOf(failure: Error): Condition {
+  if (failure instanceof RefusedResourceError) return notReady(failure.reason, failure.message)
+  if (failure instanceof RefusedError) return notReady('KafkaError', failure.message)
+  if (failure instanceof ClientError) return notReady('KafkaError', AWAY)
+  return notReady(failure.name, failure.message)
+}
