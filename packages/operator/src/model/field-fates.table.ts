@@ -1,6 +1,7 @@
 /** What becomes of each field of `Kafka` and `KafkaNodePool`, in all generations of their schemas. */
 import type { Labels } from '../kube/objects.ts'
 import { isStrimziImage, PROBE_FIELDS } from './containers.ts'
+import { OAUTH_ADVICE } from './custom-authentication.ts'
 import {
   all,
   exceptTypes,
@@ -82,7 +83,7 @@ const storage = section({
   volumes: forType('jbod', listOf(section({ ...volumeFields, ...all('id kraftMetadata') }))),
 })
 
-const oauth = refused('asks for OAuth, which Samsa lacks: use tls or scram-sha-512')
+const oauth = refused(`needs Strimzi's Java classes: ${OAUTH_ADVICE}`)
 
 const authentication = section({
   type: exceptValues({ oauth }),
@@ -133,7 +134,8 @@ const outsideAuthorizer = refused('asks for Keycloak or OPA, which Samsa lacks: 
 const authorization = section({
   type: exceptValues(all('keycloak opa', outsideAuthorizer)),
   superUsers: honoured,
-  ...all('authorizerClass supportsAdminApi', forType('custom')),
+  authorizerClass: forType('custom'),
+  supportsAdminApi: exceptValues({ true: honoured }, warned('ACLs can always be managed')),
   ...all(
     `allowOnError clientId connectTimeoutSeconds delegateToKafkaAcls disableTlsHostnameVerification enableMetrics
     expireAfterMs grantsAlwaysLatest grantsGcPeriodSeconds grantsMaxIdleTimeSeconds grantsRefreshPeriodSeconds
@@ -142,6 +144,20 @@ const authorization = section({
     forType('keycloak opa', outsideAuthorizer),
   ),
 })
+
+const rack = exceptTypes(
+  {
+    'environment-variable': section({
+      ...all('type envVarName'),
+      topologyKey: warned('only for the type topology-label'),
+    }),
+  },
+  section({
+    type: honoured,
+    topologyKey: honoured,
+    envVarName: warned('only for the type environment-variable'),
+  }),
+)
 
 const noQuotaPlugin = warned(
   "Strimzi's quota plugin is Java, so nothing is limited: use the type kafka",
@@ -190,7 +206,7 @@ const kafka = section({
   ...all('image brokerRackInitImage', image),
   listeners: listOf(listener),
   authorization,
-  rack: section(all('type topologyKey envVarName')),
+  rack,
   ...all('livenessProbe readinessProbe', probe),
   jvmOptions,
   jmxOptions: noJmx,

@@ -1,7 +1,7 @@
-import { deploymentKind } from '../kube/kinds.ts'
-import type { Pod } from '../kube/objects.ts'
-import { HEAP_VARIABLE, type Named } from './containers.ts'
-import { entityOperatorOf } from './entity-operator.ts'
+import type { Container } from '../kube/objects.ts'
+import { HEAP_VARIABLE, listIn } from './containers.ts'
+import { entitiesOf, entityContainerOf } from './entity-containers.ts'
+import { initPartsOf } from './init-container.ts'
 import type { ClusterPlan } from './plan.ts'
 
 /** Whether the operator gives a container this variable itself, so that a template cannot. */
@@ -10,12 +10,19 @@ export function isOwnVariable(plan: ClusterPlan, container: string, variable: st
     const hasHeapLimit = plan.pools.some(({ spec }) => spec.jvmOptions?.['-Xmx'] !== undefined)
     return variable === HEAP_VARIABLE && hasHeapLimit
   }
+  return containersWithoutTemplates(plan)
+    .filter(({ name }) => name === container)
+    .some((one) => listIn(one, 'env').some(({ name }) => name === variable))
+}
+
+function containersWithoutTemplates(plan: ClusterPlan): Container[] {
   const entityOperator = { ...plan.spec.entityOperator, template: {} }
-  const facts = { clusterId: '', addresses: new Map(), certificateAnnotations: new Map() }
-  const made = entityOperatorOf({ ...plan, spec: { ...plan.spec, entityOperator } }, facts)
-  const deployment = made.find(({ kind }) => kind === deploymentKind)?.object as
-    | { readonly spec?: { readonly template: Pod } }
-    | undefined
-  const found = deployment?.spec?.template.spec.containers.find(({ name }) => name === container)
-  return ((found?.['env'] ?? []) as readonly Named[]).some(({ name }) => name === variable)
+  const bare = { ...plan, spec: { ...plan.spec, entityOperator } }
+  return [
+    ...entitiesOf(bare).map((entity) => entityContainerOf(bare, entity, {})),
+    ...plan.nodes.flatMap((node) => {
+      const pool = { ...node.pool, spec: { ...node.pool.spec, template: {} } }
+      return initPartsOf(bare, { ...node, pool }).containers ?? []
+    }),
+  ]
 }

@@ -70,6 +70,7 @@ test('a pool says that its Kafka is missing, or its label, until that is mended'
   await story.apply({ ...pool('dual'), metadata: named('dual') })
   expect(conditions()?.[0]?.message).toMatch(/^The pool has no label strimzi.io\/cluster/)
   await story.apply(pool('dual'))
+  expect(conditions()?.[0]?.reason).toBe('KafkaNotFound')
   expect(conditions()?.[0]?.message).toMatch(/^There is no Kafka my in namespace kafka/)
   await story.apply(kafka())
   expect(conditions()).toEqual([])

@@ -221,7 +221,7 @@ test.for<[string, Partial<ClusterInput>]>([
   ['type oauth', withListener({ authentication: { type: 'oauth' } })],
   ['has nodePort', withListener({ configuration: { bootstrap: { nodePort: 30_000 } } })],
   ['write a host name', withListener({ configuration: { advertisedHostTemplate: 'a,b' } })],
-  ['type opa', withKafka({ authorization: { type: 'opa' } })],
+  ['Keycloak or OPA', withKafka({ authorization: { type: 'opa' } })],
   ['one user an entry', withKafka({ authorization: { type: 'simple', superUsers: ['a;User:b'] } })],
   ['number of brokers (3)', withKafka({ config: { 'default.replication.factor': 4 } })],
   ['num.partitions', withKafka({ config: { 'num.partitions': 'many' } })],

@@ -1,0 +1,86 @@
+/** `UPDATE_GOLDEN=1` writes manifests/outcomes.txt anew. */
+import { writeFileSync } from 'node:fs'
+import { loadStaticConfig } from '@samsa/config'
+import { expect, test } from 'vitest'
+import { renderCluster } from '../../src/install/render-cluster.ts'
+import type { ConfigMap } from '../../src/kube/objects.ts'
+import { configFiles } from '../../src/model/names.ts'
+import { defaultModelSettings } from '../../src/model/settings.ts'
+import type { Kafka } from '../../src/resources/kafka.ts'
+import { label } from '../../src/resources/labels.ts'
+import { RefusedResourceError } from '../../src/runtime/refused-resource-error.ts'
+import {
+  type Example,
+  expectedOutcomes,
+  madeOutcome,
+  outcomesPath,
+  refusedOutcome,
+  strimziExamples,
+  usersExamples,
+} from '../support/examples.ts'
+import { planOf } from '../support/resources.ts'
+
+const reference = process.env['SAMSA_REFERENCE']
+const settings = defaultModelSettings('samsa:test')
+/** Of all warnings of a cluster together. */
+const WARNINGS_LENGTH_MAX = 1200
+
+function outcomeOf(manifest: Kafka, { name, objects }: Example): string {
+  const kafka = { ...manifest, metadata: { ...manifest.metadata, namespace: 'kafka', uid: 'uid' } }
+  const pools = objects.filter(
+    ({ kind, metadata }) =>
+      kind === 'KafkaNodePool' && metadata.labels?.[label.cluster] === kafka.metadata.name,
+  )
+  try {
+    const { warnings } = planOf({ kafka, pools })
+    const made = renderCluster(kafka, pools, settings).objects
+    const maps = made.filter(({ kind }) => kind === 'ConfigMap') as ConfigMap[]
+    expect(maps, name).not.toEqual([])
+    expect(maps.flatMap(faultsOf), name).toEqual([])
+    const text = warnings.map(({ message }) => message).join('')
+    expect(text.length, `${name}: ${text}`).toBeLessThan(WARNINGS_LENGTH_MAX)
+    return madeOutcome(warnings)
+  } catch (error) {
+    if (error instanceof RefusedResourceError) return refusedOutcome(error.reason, error.message)
+    throw error
+  }
+}
+
+/** What config providers give is known only in the pod. */
+function faultsOf({ data }: ConfigMap): string[] {
+  const propertiesText = data![configFiles.server]!.replaceAll(/\$\{[^}]*\}/g, 'given')
+  const loaded = loadStaticConfig({ propertiesText })
+  return loaded.ok ? [] : loaded.failure.map(({ message }) => message)
+}
+
+function outcomesOf(examples: readonly Example[]): Map<string, string> {
+  return new Map(
+    examples.flatMap((example) =>
+      example.objects
+        .filter(({ kind }) => kind === 'Kafka')
+        .map(
+          (kafka) => [`${example.name} ${kafka.metadata.name}`, outcomeOf(kafka, example)] as const,
+        ),
+    ),
+  )
+}
+
+function tableOf(outcomes: ReadonlyMap<string, string>): string {
+  const groups = Map.groupBy(outcomes.keys(), (cluster) => outcomes.get(cluster)!)
+  const paragraphs = [...groups].map(([outcome, clusters]) => [outcome, ...clusters].join('\n  '))
+  return `${paragraphs.sort().join('\n\n')}\n`
+}
+
+test("Strimzi's examples end as the table says, with configs that load and few warnings", ({
+  skip,
+}) => {
+  skip(reference === undefined, 'SAMSA_REFERENCE is not set')
+  const outcomes = outcomesOf([...strimziExamples(reference!), ...usersExamples()])
+  if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync(outcomesPath, tableOf(outcomes))
+  expect(outcomes).toEqual(expectedOutcomes())
+})
+
+test("users' manifests of v1beta2 end as the table says", () => {
+  const expected = [...expectedOutcomes()].filter(([cluster]) => cluster.startsWith('users/'))
+  expect(outcomesOf(usersExamples())).toEqual(new Map(expected))
+})

@@ -1,0 +1,182 @@
+import { expect, test } from 'vitest'
+import { unpackDefinitions } from '../../src/install/definitions.ts'
+import { type FieldPath, pathText } from '../../src/install/field-path.ts'
+import { renderCluster } from '../../src/install/render-cluster.ts'
+import type { Schema } from '../../src/install/schema.ts'
+import type { Fate } from '../../src/model/field-fate.ts'
+import { kafkaFate, nodePoolFate } from '../../src/model/field-fates.table.ts'
+import { defaultModelSettings } from '../../src/model/settings.ts'
+import { annotation } from '../../src/resources/labels.ts'
+import { RefusedResourceError } from '../../src/runtime/refused-resource-error.ts'
+import { kafkaOf, poolOf } from '../support/resources.ts'
+
+interface Field {
+  /** Begins with `Kafka` or `KafkaNodePool`, which stand for their `spec`. */
+  readonly path: FieldPath
+  readonly schema: Schema | undefined
+  readonly fate: Fate | undefined
+}
+
+/** Those of the schema and those of the table, as deep as the table goes. */
+function fieldsOf(field: Field): Field[] {
+  const { path, schema, fate } = field
+  if (fate?.items !== undefined) {
+    return fieldsOf({ path: [...path, 0], schema: schema?.items, fate: fate.items })
+  }
+  if (fate?.fields === undefined) return [field]
+  return Object.keys({ ...schema?.properties, ...fate.fields }).flatMap((name) =>
+    fieldsOf({
+      path: [...path, name],
+      schema: schema?.properties?.[name],
+      fate: fate.fields?.[name],
+    }),
+  )
+}
+
+const fields = unpackDefinitions()
+  .slice(0, 2)
+  .flatMap(({ kind, schema }) => {
+    const fate = kind.name === 'Kafka' ? kafkaFate : nodePoolFate
+    return fieldsOf({ path: [kind.name], schema: schema.properties?.['spec'], fate })
+  })
+
+const textOf = ({ path }: Field): string => pathText(path)
+
+test('each field of the schemas has a fate, and each fate a field', () => {
+  expect(fields.length).toBeGreaterThan(300)
+  expect(fields.filter(({ fate }) => fate === undefined).map(textOf)).toEqual([])
+  expect(fields.filter(({ schema }) => schema === undefined).map(textOf)).toEqual([])
+})
+
+test('only fields of OAuth, Keycloak and OPA are refused', () => {
+  const owners = fields
+    .filter(({ fate }) => fate?.outcome === 'refused')
+    .map(({ path }) => pathText(path.slice(0, -1)))
+  expect(new Set(owners)).toEqual(
+    new Set(['Kafka.kafka.listeners[0].authentication', 'Kafka.kafka.authorization']),
+  )
+})
+
+/** Honoured, and not to be seen in the objects of the model. */
+const ELSEWHERE: readonly (readonly [RegExp, where: string])[] = [
+  [/^Kafka\.(clusterCa|clientsCa|maintenanceTimeWindows)/, 'certificates/'],
+  [/\.(clusterCaCert|brokerCertChainAndKey|alternativeNames)\b/, 'certificates/'],
+  [/\.quotas\./, 'the pass sets them in the running cluster'],
+  [/^Kafka\.kafka\.version$/, 'it is checked, and all versions run on one image'],
+  [/\.authorization\.(type|authorizerClass)$/, 'there is one authorizer'],
+  [/\.logging\.type$/, 'the other type is warned of'],
+  [/\.storage\.kraftMetadata$/, 'the only volume has the metadata anyway'],
+]
+
+const LISTENER = 'Kafka.kafka.listeners.0'
+const claim = { type: 'persistent-claim', size: '1Gi' }
+const jbod = { type: 'jbod', volumes: [1, 0].map((id) => ({ ...claim, id })) }
+const volumes = [{ name: 'mine', emptyDir: {} }]
+const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+
+/** What has to stand beside a field for it to count, by paths with dots. `$` is the field's owner. */
+const BESIDE: readonly (readonly [RegExp, Readonly<Record<string, unknown>>])[] = [
+  [/^Kafka\.kafka\.(replicas|storage)/, { KafkaNodePool: undefined, 'Kafka.kafka.storage': claim }],
+  [/^Kafka\.kafka\.storage\.volumes/, { 'Kafka.kafka.storage': jbod }],
+  [/^KafkaNodePool\.storage\.volumes/, { 'KafkaNodePool.storage': jbod }],
+  [/\.sizeLimit$/, { '$.type': 'ephemeral' }],
+  [/volumes\[0\]\.sizeLimit$/, { '$.id': 2 }],
+  [/^KafkaNodePool\.roles/, { Other: poolOf('other', { replicas: 1 }).spec }],
+  [/\.configuration\.|Service\./, { [`${LISTENER}.type`]: 'loadbalancer' }],
+  [/\.(nodePort|externalIPs|preferredNodePortAddressType)$/, { [`${LISTENER}.type`]: 'nodeport' }],
+  [/\.useServiceDnsDomain$/, { [`${LISTENER}.type`]: 'internal' }],
+  [/\.brokers\[0\]/, { '$.broker': 0 }],
+  [/\.brokers\[0\]\.broker$/, { '$.advertisedPort': 1234 }],
+  [/\.(sasl|listenerConfig)$/, { '$.type': 'custom' }],
+  [/\.sasl$/, { '$.listenerConfig': { 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' } }],
+  [/\.authorization\./, { '$.type': 'custom', '$.authorizerClass': STANDARD_AUTHORIZER }],
+  [/rack|Rack|initContainer|clusterRoleBinding/, { 'Kafka.kafka.rack': { topologyKey: 'zone' } }],
+  [/\.rack\.type$/, { '$.envVarName': 'RACK' }],
+  [/^Kafka\.entityOperator/, { 'Kafka.entityOperator': { topicOperator: {}, userOperator: {} } }],
+  [/\.loggers$/, { '$.type': 'inline' }],
+  [/\.volumeMounts$/, { 'Kafka.kafka.template.pod': { volumes } }],
+  [/\.volumeMounts$/, { 'Kafka.entityOperator.template.pod': { volumes } }],
+]
+
+/** Where any value of the schema's type will not do. */
+const SAMPLES: Readonly<Record<string, readonly unknown[]>> = {
+  metadataVersion: ['4.1'],
+  config: [{ 'num.partitions': 2 }],
+  port: [9095],
+  nodePort: [30_000],
+  size: ['2Gi'],
+  '-Xmx': ['1g'],
+  successThreshold: [1],
+  roles: [['broker']],
+  loggers: [{ 'rootLogger.level': 'DEBUG' }],
+  listenerConfig: [{ 'ssl.client.auth': 'required' }],
+  advertisedPortTemplate: ['9000 + {nodeId}'],
+  volumeMounts: [[{ name: 'mine', mountPath: '/mnt/mine' }]],
+}
+
+function samplesOf(schema: Schema): readonly unknown[] {
+  if (schema.enum !== undefined) return schema.enum
+  if (schema.type === 'boolean') return [true, false]
+  if (schema.type === 'integer' || schema.type === 'number') return [7, 0]
+  if (schema.type === 'array') return samplesOf(schema.items!).map((item) => [item])
+  return schema.type === 'object' ? [{ name: 'sample' }] : ['sample']
+}
+
+function withValue(tree: unknown, [step, ...rest]: FieldPath, value: unknown): unknown {
+  if (step === undefined) return value
+  const isList = /^\d+$/.test(String(step))
+  const copy = (isList ? [...((tree ?? []) as unknown[])] : { ...(tree as object) }) as Record<
+    string,
+    unknown
+  >
+  copy[step] = withValue(copy[step], rest, value)
+  return copy
+}
+
+const settings = { ...defaultModelSettings('samsa:test'), allowsWatchedNamespace: true }
+/** These repeat a pool's spec, whether or not it has an effect. */
+const ECHOES: readonly string[] = [annotation.storage, annotation.poolSpec]
+
+/** Undefined where it is refused. */
+function madeOf(specs: unknown): string | undefined {
+  const { Kafka, ...pools } = JSON.parse(JSON.stringify(specs)) as Record<string, never>
+  try {
+    const { objects } = renderCluster(
+      { ...kafkaOf(), spec: Kafka! },
+      Object.entries(pools).map(([name, spec]) => poolOf(name.toLowerCase(), spec)),
+      settings,
+    )
+    return JSON.stringify(objects, (key, value: unknown) => (ECHOES.includes(key) ? '' : value))
+  } catch (error) {
+    if (error instanceof RefusedResourceError) return undefined
+    throw error
+  }
+}
+
+function hasEffect(field: Field): boolean {
+  const { path, schema } = field
+  let specs: unknown = {
+    Kafka: { kafka: { listeners: [{ name: 'one', port: 9093, type: 'internal', tls: true }] } },
+    KafkaNodePool: poolOf('', { replicas: 1 }).spec,
+  }
+  for (const [, beside] of BESIDE.filter(([pattern]) => pattern.test(textOf(field)))) {
+    for (const [place, value] of Object.entries(beside)) {
+      specs = withValue(specs, place.replace('$', path.slice(0, -1).join('.')).split('.'), value)
+    }
+  }
+  const given = path.reduce((tree, step) => (tree as Record<string, unknown>)?.[step], specs)
+  const made = new Set<string | undefined>([undefined])
+  const samples = SAMPLES[path.at(-1)!] ?? samplesOf(schema!)
+  // An absent item would leave a hole in its list.
+  const first = given ?? (path.at(-1) === 0 ? { name: 'other' } : undefined)
+  return [first, ...samples].some(
+    (value) => made.add(madeOf(withValue(specs, path, value))).size > 2,
+  )
+}
+
+test('each honoured field changes what the model makes', () => {
+  const honoured = fields
+    .filter(({ fate }) => fate?.outcome === 'honoured')
+    .filter((field) => !ELSEWHERE.some(([pattern]) => pattern.test(textOf(field))))
+  expect(honoured.filter((field) => !hasEffect(field)).map(textOf)).toEqual([])
+})

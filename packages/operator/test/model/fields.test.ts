@@ -1,0 +1,179 @@
+import { expect, test } from 'vitest'
+import { failureCondition } from '../../src/cluster/kafka-conditions.ts'
+import { failureIn } from '../../src/cluster/last-words.ts'
+import { renderCluster } from '../../src/install/render-cluster.ts'
+import type { Labels } from '../../src/kube/objects.ts'
+import { nodeLogArguments, operatorLogArguments } from '../../src/model/logging.ts'
+import { defaultModelSettings } from '../../src/model/settings.ts'
+import { kafkaOf, type KafkaOverrides, planOf, poolOf } from '../support/resources.ts'
+
+const inline = (loggers: Labels) => ({ type: 'inline' as const, loggers })
+const ofKafka = (kafka: object): KafkaOverrides => ({ kafka })
+const listener = { name: 'one', port: 9093, type: 'internal', tls: true }
+
+function warningsOf(spec: KafkaOverrides, pool: object = {}): string[] {
+  const { warnings } = planOf({ kafka: kafkaOf(spec), pools: [poolOf('mixed', pool)] })
+  return warnings.map(({ reason, message }) => `${reason}: ${message}`)
+}
+
+test('fields without effect share one warning, in which each cause is told once', () => {
+  const spec = { kafka: { jvmOptions: { '-Xms': '1g', '-Xmx': '1g' } }, zookeeper: {} }
+  expect(warningsOf(spec, { jvmOptions: { gcLoggingEnabled: true } })).toEqual([
+    'IgnoredFields: These fields have no effect: spec.kafka.jvmOptions.-Xms, spec.jvmOptions.gcLoggingEnabled of ' +
+      'the pool mixed (Samsa runs no Java); spec.zookeeper (Samsa needs no ZooKeeper).',
+  ])
+})
+
+test('fields of a newer CRD are named, at any depth', () => {
+  const spec = { ...ofKafka({ listeners: [{ ...listener, novel: 1 }] }), constructor: {} }
+  expect(warningsOf(spec, { template: { pod: { novel: 1 } } })).toEqual([
+    'UnknownFields: This version of Samsa does not know these fields, so they have no effect: spec.constructor, ' +
+      'spec.kafka.listeners[one].novel, spec.template.pod.novel of the pool mixed.',
+  ])
+})
+
+test('of very many fields with one cause the rest is counted', () => {
+  const loggers = Array.from({ length: 25 }, (_, at) => [`log4j.logger.x${at}`, 'INFO'] as const)
+  const logging = inline(Object.fromEntries(loggers))
+  expect(warningsOf({ kafka: { logging } })).toEqual([expect.stringContaining(' and 5 more (')])
+})
+
+const variable = (name: string) => ({ env: [{ name, value: 'x' }] })
+
+test.for<[string, KafkaOverrides]>([
+  ['spec.kafka.replicas (the node pools', ofKafka({ replicas: 3 })],
+  ['spec.kafka.logging (files of log4j', ofKafka({ logging: { type: 'external' } })],
+  [
+    'logger.io.x (the loggers are root, kafka,',
+    ofKafka({ logging: inline({ 'log4j.logger.io.x': 'INFO' }) }),
+  ],
+  [
+    'rootLogger.level (the levels are',
+    ofKafka({ logging: inline({ 'rootLogger.level': 'LOUD' }) }),
+  ],
+  ['monitorInterval (only levels', ofKafka({ logging: inline({ monitorInterval: '30' }) })],
+  [
+    'metricsConfig (its rules are not read',
+    ofKafka({ metricsConfig: { type: 'jmxPrometheusExporter' } }),
+  ],
+  ['not as by its reporter', ofKafka({ metricsConfig: { type: 'strimziMetricsReporter' } })],
+  ['spec.kafka.quotas (Strimzi', ofKafka({ quotas: { type: 'strimzi', producerByteRate: 1 } })],
+  ['spec.kafka.tieredStorage (', ofKafka({ tieredStorage: { type: 'custom' } })],
+  ['rack.envVarName (only for', ofKafka({ rack: { topologyKey: 'zone', envVarName: 'RACK' } })],
+  [
+    'env[NODE_NAME] (the operator sets',
+    ofKafka({ rack: { topologyKey: 'zone' }, template: { initContainer: variable('NODE_NAME') } }),
+  ],
+  ['url (not for the type simple)', ofKafka({ authorization: { type: 'simple', url: 'x' } })],
+  [
+    'env[NODE_OPTIONS] (the operator sets',
+    ofKafka({
+      jvmOptions: { '-Xmx': '1g' },
+      template: { kafkaContainer: variable('NODE_OPTIONS') },
+    }),
+  ],
+  [
+    'env[STRIMZI_NAMESPACE] (the operator sets',
+    {
+      entityOperator: {
+        topicOperator: {},
+        template: { topicOperatorContainer: variable('STRIMZI_NAMESPACE') },
+      },
+    },
+  ],
+])('a warning says "%s"', ([words, spec]) => {
+  expect(warningsOf(spec)).toEqual([expect.stringContaining(words)])
+})
+
+test('values that ask for what Samsa does anyway are not warned of', () => {
+  const authorizerClass = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+  const kafka = {
+    jvmOptions: { gcLoggingEnabled: false },
+    authorization: { type: 'custom', authorizerClass },
+    logging: inline({ 'logger.a.name': 'kafka.log', 'logger.a.level': 'WARN' }),
+    template: { kafkaContainer: variable('NODE_OPTIONS') },
+  }
+  expect(warningsOf(ofKafka(kafka))).toEqual([])
+})
+
+test('keys of transactions may stay, and the warning says that there are none yet', () => {
+  const config = { ...kafkaOf().spec?.kafka.config, 'transaction.state.log.min.isr': 2 }
+  expect(warningsOf({ kafka: { config } })).toEqual([
+    expect.stringMatching(
+      /^NoTransactions: Samsa has no transactions yet.*can stay.*log\.min\.isr\.$/,
+    ),
+  ])
+})
+
+test.for<[Labels, string]>([
+  [{ 'kafka.root.logger.level': 'DEBUG' }, '--log-level debug'],
+  [{ 'log4j.rootLogger': 'WARN, CONSOLE' }, '--log-level warn'],
+  [{ 'rootLogger.level': 'OFF' }, '--log-level fatal'],
+  [{ 'log4j.logger.kafka.request.logger': 'ALL' }, '--logger kafka.request.logger=trace'],
+  [{ 'logger.authorizer.level': 'debug' }, '--logger kafka.authorizer.logger=debug'],
+  [
+    { 'logger.a.name': 'org.apache.kafka.controller', 'logger.a.level': 'TRACE' },
+    '--logger kafka.controller=trace',
+  ],
+  [{ 'log4j.logger.io.strimzi': 'INFO', 'rootLogger.level': 'LOUD' }, ''],
+])('the loggers %j start a node with "%s"', ([loggers, line]) => {
+  expect(nodeLogArguments(inline(loggers)).join(' ')).toBe(line)
+})
+
+test('the Topic and User Operator have the root logger alone', () => {
+  const logging = inline({ 'rootLogger.level': 'DEBUG', 'logger.kafka.level': 'INFO' })
+  expect(operatorLogArguments(logging)).toEqual(['--log-level', 'debug'])
+})
+
+const mounting = (name: string, mountPath: string) => ({
+  template: { kafkaContainer: { volumeMounts: [{ name, mountPath }] } },
+})
+const reserved = { bootstrap: { labels: { 'strimzi.io/kind': 'x' } } }
+
+test.for<[string, object]>([
+  ['authorization.type asks for Keycloak', { authorization: { clientId: 'x', type: 'keycloak' } }],
+  ['authorizerClass is a.B', { authorization: { type: 'custom', authorizerClass: 'a.B' } }],
+  [
+    'remove strimzi.io/kind',
+    { listeners: [{ ...listener, type: 'nodeport', configuration: reserved }] },
+  ],
+  ['two volumes named data', { template: { pod: { volumes: [{ name: 'data' }] } } }],
+  ['the volume mine, which its pod lacks', mounting('mine', '/mnt')],
+  ['two volumes at /tmp', mounting('data', '/tmp')],
+  ['successThreshold of its livenessProbe', { livenessProbe: { successThreshold: 2 } }],
+])('a refusal says "%s"', ([words, kafka]) => {
+  const settings = defaultModelSettings('samsa:test')
+  expect(() => renderCluster(kafkaOf(ofKafka(kafka)), [poolOf('mixed')], settings)).toThrow(words)
+})
+
+const entry = (level: string, rest: object): string => JSON.stringify({ level, ...rest })
+const log = `T10:00Z","msg":"cut"}\n${entry('info', { msg: 'formatted' })}\n`
+
+test.for([
+  [
+    'samsa operator start-node: No room.\nsamsa operator start-node: Free some.',
+    'No room. Free some.',
+  ],
+  ['samsa operator topics: TypeError: x\n    at f (a.js:1)', 'TypeError: x'],
+  [`${entry('fatal', { error: 'No disk.', msg: 'failed' })}\n${entry('info', {})}`, 'No disk.'],
+  ['<--- Last few GCs --->\nFATAL ERROR: Reached heap limit\n 1: 0xe3', 'Reached heap limit'],
+  ['exec format error', 'exec format error'],
+  ['', ''],
+] as const)('of a log that ends with %j the status has %j', ([end, failure]) => {
+  expect(failureIn(log + end)).toBe(failure)
+})
+
+test.for<[string, () => unknown]>([
+  ['InvalidConfigurationException', () => planOf({ pools: [] })],
+  ['UnsupportedKafkaVersionException', () => warningsOf(ofKafka({ version: '9.0.0' }))],
+  ['InvalidResourceException', () => warningsOf(ofKafka({ listeners: [] }))],
+])('a refusal has the reason %s, as under Strimzi', ([reason, plan]) => {
+  expect(plan).toThrow(expect.objectContaining({ reason }))
+})
+
+test('a failure that is no refusal names its step', () => {
+  expect(failureCondition('plan', new Error('a bug'))).toMatchObject({
+    reason: 'ReconciliationException',
+    message: 'The step "plan" failed: a bug',
+  })
+})

@@ -1,0 +1,86 @@
+/** Manifests that others have written: Strimzi's examples, and some as users keep them. */
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { readManifests } from '../../src/install/read-manifests.ts'
+import type { KubeApi } from '../../src/kube/api.ts'
+import type { Condition, KubeObject } from '../../src/kube/objects.ts'
+import { kafkaKind } from '../../src/resources/kinds.ts'
+
+export interface Example {
+  /** `1.2.0/kafka/kafka-jbod.yaml`. */
+  readonly name: string
+  /** Only those of the kinds that Samsa runs. */
+  readonly objects: readonly KubeObject[]
+}
+
+const RELEASES = ['1.2.0', '0.48.0', '0.45.2']
+const KINDS = /^Kafka(NodePool|Topic|User)?$/
+const manifests = fileURLToPath(new URL('../model/manifests/', import.meta.url))
+
+export const outcomesPath: string = join(manifests, 'outcomes.txt')
+
+/** `reference` is the folder in SAMSA_REFERENCE. */
+export function strimziExamples(reference: string): Example[] {
+  return RELEASES.flatMap((release) => {
+    const folder = join(reference, 'strimzi', release, 'examples')
+    return globSync('**/*.yaml', { cwd: folder })
+      .sort()
+      .map((file) => ({ name: `${release}/${file}`, objects: objectsIn(join(folder, file)) }))
+      .filter(({ objects }) => objects.length > 0)
+  })
+}
+
+export function usersExamples(): Example[] {
+  const sets = [['kafka'], ['kafka', 'kafka-node-pool', 'kafka-topic']]
+  return sets.map((files) => ({
+    name: `users/${files.join('+')}`,
+    objects: files.flatMap((file) => objectsIn(join(manifests, `${file}.yaml`))),
+  }))
+}
+
+function objectsIn(path: string): KubeObject[] {
+  const text = readFileSync(path, 'utf8')
+  if (!/^kind: Kafka(Topic|User)?$|^kind: KafkaNodePool$/m.test(text)) return []
+  return readManifests(text, path).filter(({ kind }) => KINDS.test(kind))
+}
+
+/** `made: KafkaVersion NoTransactions`. */
+export function madeOutcome(warnings: readonly { readonly reason?: string | undefined }[]): string {
+  const reasons = [...new Set(warnings.map(({ reason }) => reason ?? ''))].sort()
+  return reasons.length === 0 ? 'made' : `made: ${reasons.join(' ')}`
+}
+
+/** With the message up to its first comma, after which comes advice. */
+export function refusedOutcome(reason: string, message: string): string {
+  return `refused: ${reason}: ${message.split(', ')[0]}`
+}
+
+/** As the statuses tell them, by the names of the `Kafka`s. One that is still to come begins with `waits`. */
+export async function reportedOutcomes(
+  api: KubeApi,
+  namespace: string,
+): Promise<Map<string, string>> {
+  const { items } = await api.list(kafkaKind, { namespace })
+  return new Map(
+    items.map(({ metadata, status }) => [metadata.name, outcomeOf(status?.conditions ?? [])]),
+  )
+}
+
+function outcomeOf(conditions: readonly Condition[]): string {
+  const { type, reason = '', message = '' } = conditions.find((one) => one.type !== 'Warning') ?? {}
+  if (type === 'Ready') return madeOutcome(conditions.filter((one) => one.type === 'Warning'))
+  const isRefused = /^(Invalid|Unsupported)/.test(reason)
+  return isRefused ? refusedOutcome(reason, message) : `waits: ${reason}: ${message}`
+}
+
+/** By the name of an example, a space and the name of a `Kafka` in it. */
+export function expectedOutcomes(): Map<string, string> {
+  const paragraphs = readFileSync(outcomesPath, 'utf8').trim().split('\n\n')
+  return new Map(
+    paragraphs.flatMap((paragraph) => {
+      const [outcome = '', ...clusters] = paragraph.split('\n')
+      return clusters.map((cluster) => [cluster.trim(), outcome] as const)
+    }),
+  )
+}
