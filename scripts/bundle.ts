@@ -12,17 +12,18 @@ import { scriptOptions } from './bundle/options.ts'
 interface Binary {
   readonly entry: string
   readonly bundle: string
-  /** Programs of its threads, which it finds beside itself, by the names that they have there. */
-  readonly threads: Readonly<Record<string, string>>
+  /** Programs that lie beside it, by their names there: those of its threads, and the container's operator. */
+  readonly companions: Readonly<Record<string, string>>
 }
 
 const binaries: readonly Binary[] = [
   {
     entry: 'packages/cli/src/main.ts',
     bundle: 'packages/cli/dist/samsa.cjs',
-    threads: {
+    companions: {
       'compute-worker': 'packages/broker/src/node/compute-worker.ts',
       'node-worker': 'packages/broker/src/node/node-worker.ts',
+      operator: 'packages/cli/src/operator-main.ts',
     },
   },
 ]
@@ -50,14 +51,14 @@ function inputsOf(sources: readonly string[]): string {
   return [...settings, ...manifests, ...ours].join('\n')
 }
 
-async function bundleOne({ entry, bundle, threads }: Binary): Promise<void> {
+async function bundleOne({ entry, bundle, companions }: Binary): Promise<void> {
   const started = new Date()
   const out = join(root, bundle)
   const name = basename(bundle, '.cjs')
   const { outputFiles, metafile } = await build({
     ...scriptOptions,
     absWorkingDir: root,
-    entryPoints: { ...threads, [name]: entry },
+    entryPoints: { ...companions, [name]: entry },
     outdir: dirname(bundle),
     write: false,
     metafile: true,

@@ -60,6 +60,7 @@ beforeEach(() => {
     'packages/broker/package.json': '{"type": "module"}',
     'packages/broker/src/node/compute-worker.ts': "export const served: string = 'tasks'\n",
     'packages/broker/src/node/node-worker.ts': "export const served: string = 'a node'\n",
+    'packages/cli/src/operator-main.ts': "export const served: string = 'clusters'\n",
     'pnpm-lock.yaml': '',
     'package.json': '{"type": "module"}',
   })

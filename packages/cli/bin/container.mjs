@@ -2,6 +2,7 @@
 // program asks for them once it runs a node: until then they end it here.
 import { constants } from 'node:os'
 import { fileURLToPath } from 'node:url'
+import v8 from 'node:v8'
 import { prepare } from './prepare.mjs'
 import { runBundle } from './run-bundle.mjs'
 
@@ -20,12 +21,19 @@ const strimziScripts = new Map([
 const operator = strimziScripts.get(process.argv[2])
 if (operator !== undefined) process.argv.splice(2, 1, 'operator', operator)
 
-// The image has the compiled code of a broker, and a pod's node is one.
-const isPodNode = process.argv[2] === 'operator' && process.argv[3] === 'start-node'
+const word = process.argv[2] === 'operator' ? process.argv[3] : undefined
+const isOperator = ['run', 'topics', 'users', 'init-node'].includes(word)
 
 prepare()
+if (isOperator) {
+  // Operators mostly wait. Optimising compilers and a growing young generation would cost them 12 MB for nothing.
+  for (const flag of ['--no-turbofan', '--no-maglev', '--semi-space-growth-factor=1']) {
+    v8.setFlagsFromString(flag)
+  }
+}
 runBundle(
-  fileURLToPath(new URL('samsa.cjs', import.meta.url)),
+  fileURLToPath(new URL(isOperator ? 'operator.cjs' : 'samsa.cjs', import.meta.url)),
   [fileURLToPath(new URL('code', import.meta.url))],
-  isPodNode ? 'broker' : undefined,
+  // The image has the compiled code of a broker, and a pod's node is one.
+  word === 'start-node' ? 'broker' : undefined,
 )

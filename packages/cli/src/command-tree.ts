@@ -1,4 +1,5 @@
 import type { CommandEntry } from './frame/command.ts'
+import { operatorProcesses } from './operator-processes.ts'
 
 /** Every command, in the order in which help lists them. */
 export const commands: readonly CommandEntry[] = [
@@ -156,30 +157,11 @@ export const commands: readonly CommandEntry[] = [
     summary: "print the objects that Strimzi's manifests become, without a cluster",
     load: async () => (await import('./commands/operator-render.ts')).operatorRenderCommand,
   },
-  {
-    words: ['operator', 'run'],
-    summary: 'run the Cluster Operator',
-    load: async () => (await import('./commands/operator-run.ts')).operatorRunCommand,
-  },
-  {
-    words: ['operator', 'topics'],
-    summary: 'run the Topic Operator',
-    load: async () => (await import('./commands/operator-topics.ts')).operatorTopicsCommand,
-  },
-  {
-    words: ['operator', 'users'],
-    summary: 'run the User Operator',
-    load: async () => (await import('./commands/operator-users.ts')).operatorUsersCommand,
-  },
+  ...operatorProcesses,
   {
     words: ['operator', 'start-node'],
     summary: 'start the node of a pod that the operator has made',
     load: async () => (await import('./commands/operator-start-node.ts')).operatorStartNodeCommand,
-  },
-  {
-    words: ['operator', 'init-node'],
-    summary: 'find the rack and the address of such a pod',
-    load: async () => (await import('./commands/operator-init-node.ts')).operatorInitNodeCommand,
   },
   {
     words: ['storage', 'format'],

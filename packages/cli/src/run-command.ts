@@ -1,10 +1,9 @@
-import { BrokerError, escapeUnprintable, nearestName } from '@samsa/base'
+import { escapeUnprintable, nearestName } from '@samsa/base'
 import { commandGroup, commands, findCommand } from './command-tree.ts'
 import { ExitCode, type CommandEntry } from './frame/command.ts'
-import { commandHelp, overview } from './frame/help.ts'
-import { parseCommandLine } from './frame/parse.ts'
+import { overview } from './frame/help.ts'
+import { runEntry } from './frame/run-entry.ts'
 import type { Terminal } from './frame/terminal.ts'
-import { UsageError } from './frame/usage-error.ts'
 
 function isHelp(word: string | undefined): boolean {
   return word === 'help' || word === '--help' || word === '-h'
@@ -30,27 +29,6 @@ export async function runCommand(argv: readonly string[], terminal: Terminal): P
   const found = findCommand(isVersion(first) ? ['version', ...others] : argv)
   if (found === undefined) return withoutCommand(argv, terminal)
   return runEntry(found.entry, found.rest, terminal)
-}
-
-async function runEntry(
-  entry: CommandEntry,
-  argv: readonly string[],
-  terminal: Terminal,
-): Promise<number> {
-  const command = await entry.load()
-  const name = entry.words.join(' ')
-  const end = argv.indexOf('--')
-  const beforeEnd = end < 0 ? argv : argv.slice(0, end)
-  if (beforeEnd.includes('--help') || beforeEnd.includes('-h')) {
-    await terminal.print(commandHelp(name, entry.summary, command, terminal.columns))
-    return ExitCode.done
-  }
-  try {
-    const given = parseCommandLine(command, argv, terminal.environment)
-    return await command.run({ ...given, terminal })
-  } catch (error) {
-    return report(error, name, terminal)
-  }
 }
 
 /** Asked for, help is all there is to do; otherwise a command is missing. */
@@ -97,23 +75,4 @@ function nearestCommand(name: string, entries: readonly CommandEntry[]): string 
     meant.set(words[0] ?? '', words[0] ?? '')
   }
   return meant.get(name) ?? meant.get(nearestName(name, meant.keys()) ?? '')
-}
-
-/**
- * What the world did is told in one sentence, or a line for each; a bug of ours with its stack. Names in it, which
- * may be anybody's, cannot steer the terminal.
- */
-function report(error: unknown, name: string, terminal: Terminal): number {
-  if (error instanceof UsageError) {
-    terminal.tell(`samsa ${name}: ${escapeUnprintable(error.message)} See samsa ${name} --help.`)
-    return ExitCode.usage
-  }
-  const text = error instanceof BrokerError ? error.message : (error as Error).stack
-  const lines = (text ?? String(error)).split('\n')
-  terminal.tell(
-    error instanceof BrokerError
-      ? lines.map((line) => `samsa ${name}: ${escapeUnprintable(line)}`).join('\n')
-      : `samsa ${name}: ${lines.join('\n')}`,
-  )
-  return ExitCode.failed
 }
