@@ -19,7 +19,7 @@ export const operatorTopicsCommand: Command = command({
   },
   notes: `Other settings are the environment variables of Strimzi's Topic Operator, such as STRIMZI_KAFKA_BOOTSTRAP_SERVERS and STRIMZI_RESOURCE_LABELS. The log names those that have no effect here.
 
-SAMSA_TLS_TRUSTED_FILE, SAMSA_TLS_CERTIFICATE_FILE and SAMSA_TLS_KEY_FILE name PEM files for mutual TLS. With --command-config, TLS and the login come from that file alone.`,
+SAMSA_TLS_TRUSTED_FILE, SAMSA_TLS_CERTIFICATE_FILE and SAMSA_TLS_KEY_FILE name PEM files for mutual TLS; STRIMZI_TLS_TRUSTED_CERTS_SECRET_NAME and STRIMZI_TLS_SECRET_NAME name Secrets for the same. With --command-config, TLS and the login come from that file alone.`,
   examples: [
     { line: 'samsa operator topics --namespace kafka --command-config client.properties' },
   ],

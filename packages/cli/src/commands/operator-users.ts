@@ -21,7 +21,7 @@ export const operatorUsersCommand: Command = command({
 
 Users that have no KafkaUser lose their ACLs, quotas and SCRAM-SHA-512 credential, unless STRIMZI_IGNORED_USERS_PATTERN matches their name.
 
-SAMSA_TLS_TRUSTED_FILE, SAMSA_TLS_CERTIFICATE_FILE and SAMSA_TLS_KEY_FILE name PEM files for mutual TLS. With --command-config, TLS and the login come from that file alone.`,
+SAMSA_TLS_TRUSTED_FILE, SAMSA_TLS_CERTIFICATE_FILE and SAMSA_TLS_KEY_FILE name PEM files for mutual TLS; STRIMZI_CLUSTER_CA_CERT_SECRET_NAME and STRIMZI_EO_KEY_SECRET_NAME name Secrets for the same. With --command-config, TLS and the login come from that file alone.`,
   examples: [{ line: 'samsa operator users --namespace kafka --command-config client.properties' }],
 
   async run({ options, terminal }) {

@@ -11,6 +11,7 @@ import { clustersWithInitBinding, removeInitBinding } from './init-binding.ts'
 import { type ClusterName, watchedKinds } from './observe.ts'
 import { reportPoolsWithoutKafka } from './pool-status.ts'
 import { RECHECK_MS, reconcileCluster } from './reconcile-cluster.ts'
+import { releaseTopics } from './release-topics.ts'
 
 export type { ClusterAdmin } from './cluster-pass.ts'
 
@@ -79,6 +80,7 @@ async function reconcile(
 ): Promise<Pass> {
   const kafka = cluster.name === '' ? undefined : await context.api.get(kafkaKind, cluster)
   if (kafka === undefined) {
+    await releaseTopics(context, cluster)
     await reportPoolsWithoutKafka(context, cluster)
     if (cluster.name !== '') await removeInitBinding(context.api, cluster)
     return {}

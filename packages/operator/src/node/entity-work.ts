@@ -6,6 +6,7 @@ import type { Controller, OperatorContext } from '../runtime/context.ts'
 import type { Variables } from '../runtime/settings.ts'
 import { readKafkaSecurity } from './kafka-security.ts'
 import type { ProcessOptions, Work } from './operator-process.ts'
+import type { PemTexts } from './tls-secrets.ts'
 
 const BOOTSTRAP = 'STRIMZI_KAFKA_BOOTSTRAP_SERVERS'
 const limits = { connectMsMax: 5000, requestMsMax: 15_000, operationMsMax: 15_000 } as const
@@ -26,6 +27,7 @@ export async function entityWork(
   variables: Variables,
   file: CommandConfig | undefined,
   usualClientId: string,
+  readSecrets: () => Promise<PemTexts>,
   start: (context: OperatorContext, admin: Admin) => Controller,
 ): Promise<Work> {
   const doors = createNodeDoors()
@@ -34,7 +36,8 @@ export async function entityWork(
     (named.length > 0 ? named : file?.bootstrap) ??
     variables.refuse(BOOTSTRAP, 'HOST:PORT of a broker')
   const clientId = variables.text('STRIMZI_CLIENT_ID') ?? file?.clientId ?? usualClientId
-  const security = file?.security ?? (await readKafkaSecurity(variables, doors))
+  const security =
+    file?.security ?? (await readKafkaSecurity(variables, doors, await readSecrets()))
   return {
     start(context) {
       const admin = new Admin({ ...doors, ...limits, bootstrap, clientId, security })

@@ -10,10 +10,17 @@ import {
 import { SettingsError } from '../runtime/settings-error.ts'
 import type { Variables } from '../runtime/settings.ts'
 import { readSettingFile } from './read-setting-file.ts'
+import type { PemTexts } from './tls-secrets.ts'
 
 const PROTOCOL = 'STRIMZI_SECURITY_PROTOCOL'
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
+
+/** Not passed over like other variables without effect, since they may hold the login. */
+const javaVariables = [
+  'STRIMZI_KAFKA_ADMIN_CLIENT_CONFIGURATION',
+  'STRIMZI_SASL_CUSTOM_CONFIG_JSON',
+]
 
 /** By the keys of Kafka's client. */
 const pemFiles = [
@@ -33,10 +40,17 @@ const tlsVariables = [
 export async function readKafkaSecurity(
   variables: Variables,
   doors: Doors,
+  fromSecrets: PemTexts = new Map(),
 ): Promise<ClientSecurity> {
+  const unusable = javaVariables.find((name) => variables.text(name) !== undefined)
+  if (unusable !== undefined) {
+    throw new SettingsError(
+      `${unusable} is not read here. Put the client's properties into a file, and name it with --command-config.`,
+    )
+  }
   const protocol = variables.choice(PROTOCOL, protocols)
   const hasFiles = pemFiles.some(([, name]) => variables.text(name) !== undefined)
-  const wantsTls = variables.flag('STRIMZI_TLS_ENABLED', false) || hasFiles
+  const wantsTls = variables.flag('STRIMZI_TLS_ENABLED', false) || hasFiles || fromSecrets.size > 0
   const wantsLogin = variables.flag('STRIMZI_SASL_ENABLED', false)
   const hasTls = protocol?.endsWith('SSL') ?? wantsTls
   const hasLogin = protocol?.startsWith('SASL') ?? wantsLogin
@@ -47,7 +61,7 @@ export async function readKafkaSecurity(
   const readFile = async (path: string): Promise<Uint8Array> => readSmallFileSync(path)
   const sources = { ...doors, readFile, nowMs: doors.clock.wallMs() }
   const tls = hasTls
-    ? await readTlsSettings(await tlsProperties(variables), 'client', sources)
+    ? await readTlsSettings(await tlsProperties(variables, fromSecrets), 'client', sources)
     : undefined
   return {
     tls: tls && (() => tls),
@@ -55,17 +69,25 @@ export async function readKafkaSecurity(
   }
 }
 
-async function tlsProperties(variables: Variables): Promise<SecurityProperties> {
+async function tlsProperties(
+  variables: Variables,
+  fromSecrets: PemTexts,
+): Promise<SecurityProperties> {
   const values = new Map<string, string | undefined>(
     tlsVariables.map(([key, name]) => [key, variables.exact(name)]),
   )
-  for (const [key, name] of pemFiles) {
-    const path = variables.text(name)
-    if (path === undefined) continue
-    values.set(key, await readSettingFile(path, `the file of ${name}`))
-    values.set(key.replace(/(store)\..*/, '$1.type'), 'PEM')
-  }
   const names = new Map<string, string>([...pemFiles, ...tlsVariables])
+  const texts = new Map(fromSecrets)
+  for (const [key, variable] of pemFiles) {
+    const path = variables.text(variable)
+    if (path === undefined) continue
+    texts.set(key, { variable, text: await readSettingFile(path, `the file of ${variable}`) })
+  }
+  for (const [key, { variable, text }] of texts) {
+    values.set(key, text)
+    values.set(key.replace(/(store)\..*/, '$1.type'), 'PEM')
+    names.set(key, variable)
+  }
   return { get: (key) => values.get(key), nameOf: (key) => names.get(key) ?? key }
 }
 

@@ -1,6 +1,7 @@
-import { failure, type Logger } from '@samsa/base'
-import { type Acl, ClientError, type Outcome, RefusedError } from '@samsa/client'
+import { failure, type Logger, success } from '@samsa/base'
+import { type Acl, ClientError, type Outcome } from '@samsa/client'
 import type { AdminOf } from '../runtime/context.ts'
+import { isRefusal } from '../topics/kafka-failures.ts'
 import { type AccessChanges, changesOf, type LiveAccess, nothingLive } from './access-changes.ts'
 import { type Access, PRINCIPAL_PREFIX, resourceNameOf } from './access.ts'
 
@@ -115,7 +116,9 @@ export class KafkaUsers {
     return changes.map(({ user, password }) => {
       const outcome = outcomes.get(user)!
       if (outcome.ok && password !== null) this.#knownPasswords.set(user, password)
-      return outcome
+      // The broker that described it had not heard of its removal yet.
+      const isGone = !outcome.ok && isRefusal(outcome.failure, 'RESOURCE_NOT_FOUND')
+      return isGone ? success(undefined) : outcome
     })
   }
 
@@ -123,7 +126,7 @@ export class KafkaUsers {
     try {
       return this.#managesAcls ? await this.#admin.describeAcls() : undefined
     } catch (error) {
-      if (error instanceof RefusedError && error.errorName === 'SECURITY_DISABLED') return undefined
+      if (error instanceof ClientError && isRefusal(error, 'SECURITY_DISABLED')) return undefined
       throw error
     }
   }

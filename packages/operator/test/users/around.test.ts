@@ -1,0 +1,127 @@
+import { createNodeDoors } from '@samsa/base/node'
+import { createAuthority, issueCertificate } from '@samsa/security/issuing'
+import { ManualClock } from '@samsa/testkit/by-hand'
+import { expect, test } from 'vitest'
+import { secretKind, typeOf } from '../../src/kube/kinds.ts'
+import type { Deployment } from '../../src/kube/objects.ts'
+import { secretData } from '../../src/kube/secret-data.ts'
+import { entityOperatorOf } from '../../src/model/entity-operator.ts'
+import { defaultModelSettings } from '../../src/model/settings.ts'
+import { readKafkaSecurity } from '../../src/node/kafka-security.ts'
+import { readTlsSecrets } from '../../src/node/tls-secrets.ts'
+import type { EntityOperatorSpec } from '../../src/resources/kafka.ts'
+import { kafkaKind, topicKind } from '../../src/resources/kinds.ts'
+import { readUserSettings } from '../../src/runtime/settings-users.ts'
+import { type Environment, Variables } from '../../src/runtime/settings.ts'
+import { named, readyStory } from '../cluster/fixture.ts'
+import { MemoryApi } from '../support/memory-api.ts'
+import { factsOf, kafkaOf, planOf } from '../support/resources.ts'
+
+function objectsOf(entityOperator: EntityOperatorSpec, allowsWatchedNamespace = true) {
+  const kafka = kafkaOf({ entityOperator, maintenanceTimeWindows: ['* * 1 * * ?', '* * 2 * * ?'] })
+  const settings = { ...defaultModelSettings('samsa:test'), allowsWatchedNamespace }
+  const plan = planOf({ kafka, settings })
+  const annotations = { 'strimzi.io/clients-ca-cert-generation': '3' }
+  const certificateAnnotations = new Map([['my-cluster-entity-operator', annotations]])
+  return entityOperatorOf(plan, { ...factsOf(plan), certificateAnnotations }).map((it) => it.object)
+}
+
+const containersOf = (spec: EntityOperatorSpec) =>
+  (objectsOf(spec).at(-1) as Deployment | undefined)?.spec.template.spec.containers ?? []
+
+test('the Entity Operator has the containers that are asked for, and is not made without one', () => {
+  const names = (spec: EntityOperatorSpec) => containersOf(spec).map(({ name }) => name)
+  expect(objectsOf({})).toEqual([])
+  expect(names({ userOperator: {} })).toEqual(['user-operator'])
+  expect(names({ userOperator: {}, topicOperator: {} })).toEqual([
+    'topic-operator',
+    'user-operator',
+  ])
+})
+
+test('the User Operator reads from its container what the Kafka says', () => {
+  const [container] = containersOf({ userOperator: { secretPrefix: 'p-', watchedNamespace: 'a' } })
+  const env = container!['env'] as { name: string; value: string }[]
+  const variables = new Variables(Object.fromEntries(env.map(({ name, value }) => [name, value])))
+  expect(readUserSettings(variables, 'home')).toMatchObject({
+    namespace: 'a',
+    labels: 'strimzi.io/cluster=my-cluster',
+    secretPrefix: 'p-',
+    managesAcls: false,
+    maintenanceWindows: ['* * 1 * * ?', '* * 2 * * ?'],
+    authority: { namespace: 'kafka', trustedGeneration: 3 },
+  })
+})
+
+test('a User Operator that watches another namespace needs leave, and at home may read its authority alone', () => {
+  const spec = { userOperator: { watchedNamespace: 'apps' } }
+  expect(() => objectsOf(spec, false)).toThrow(/userOperator.*WATCHED_NAMESPACE_ENABLED/)
+  const rights = objectsOf(spec).filter(({ kind }) => kind.startsWith('Role'))
+  expect(rights.map(({ kind, metadata }) => `${kind} ${metadata.namespace}`)).toEqual([
+    'Role apps',
+    'RoleBinding apps',
+    'Role kafka',
+    'RoleBinding kafka',
+  ])
+  expect(rights[2]!['rules']).toMatchObject([
+    { verbs: ['get'], resourceNames: ['my-cluster-clients-ca-cert', 'my-cluster-clients-ca'] },
+  ])
+})
+
+test.each([
+  ['STRIMZI_CA_VALIDITY', '30'],
+  ['STRIMZI_CA_RENEWAL', 'soon'],
+  ['STRIMZI_MAINTENANCE_TIME_WINDOWS', 'at night'],
+  ['STRIMZI_IGNORED_USERS_PATTERN', '('],
+])('a bad %s is refused by its name', (name, value) => {
+  expect(() => readUserSettings(new Variables({ [name]: value }), 'home')).toThrow(name)
+})
+
+test('TLS towards Kafka may come from Secrets, and what is missing is named with its variable', async () => {
+  const [api, nowMs] = [new MemoryApi(new ManualClock()), Date.now()]
+  const authority = createAuthority({ subject: { CN: 'ca' }, nowMs })
+  const { key, chain } = issueCertificate(authority, { subject: { CN: 'me' }, nowMs })
+  const secrets = {
+    ca: { 'ca.crt': authority.chain[0]!, 'ca.password': 'x' },
+    me: { 'user.crt': chain[0]!, 'user.key': key },
+  }
+  for (const [name, values] of Object.entries(secrets)) {
+    await api.create(secretKind, {
+      ...typeOf(secretKind),
+      metadata: named(name),
+      data: secretData(values),
+    })
+  }
+  const names = {
+    namespace: 'NS',
+    trustedSecret: 'CA',
+    ownSecret: 'OWN',
+    keyName: 'KEY',
+    certificateName: 'CERT',
+  }
+  const securityOf = async (environment: Environment) => {
+    const variables = new Variables(environment)
+    const texts = await readTlsSecrets(api, variables, names, 'kafka')
+    return readKafkaSecurity(variables, createNodeDoors(), texts)
+  }
+  const { tls } = await securityOf({ CA: 'ca', OWN: 'me', KEY: 'user.key', CERT: 'user.crt' })
+  expect(tls!()).toMatchObject({ identity: { key }, trusted: authority.chain })
+  await expect(securityOf({ OWN: 'me' })).rejects.toThrow('has no entity-operator.key; KEY')
+  await expect(securityOf({ CA: 'ca', NS: 'b' })).rejects.toThrow('b/ca, which CA names, does not')
+  const java = { STRIMZI_KAFKA_ADMIN_CLIENT_CONFIGURATION: 'security.protocol=SSL' }
+  await expect(securityOf(java)).rejects.toThrow('--command-config')
+})
+
+test("a cluster's KafkaTopics lose the operator's finalizer when its Kafka is gone, and no others do", async () => {
+  const story = await readyStory()
+  const finalizers = ['strimzi.io/topic-operator', 'example.com/other']
+  for (const name of ['another', 'my']) {
+    const metadata = { ...named(name), finalizers, labels: { 'strimzi.io/cluster': name } }
+    await story.api.create(topicKind, { ...typeOf(topicKind), metadata })
+  }
+  const held = () => story.api.all(topicKind).map(({ metadata }) => metadata.finalizers)
+  await story.pass(120_000)
+  expect(held()).toEqual([finalizers, finalizers])
+  await story.remove(kafkaKind, 'my')
+  expect(held()).toEqual([finalizers, ['example.com/other']])
+})
