@@ -1,0 +1,40 @@
+import { BrokerError } from '@samsa/base'
+import { initNode, mountPaths, openKubeApi } from '@samsa/operator/node'
+import { CommandError } from '../command-error.ts'
+import { createLogger } from '../create-logger.ts'
+import { command, type Command } from '../frame/command.ts'
+import { text } from '../frame/option.ts'
+import { systemError } from '../system-error.ts'
+
+export const operatorInitNodeCommand: Command = command({
+  options: {
+    'output-dir': text({
+      value: 'DIR',
+      about: "where the node's container reads the findings",
+      without: mountPaths.init,
+    }),
+  },
+  notes: `It runs as the init container kafka-init. NODE_NAME names the pod's Kubernetes Node, RACK_TOPOLOGY_KEY the label that holds the rack, and EXTERNAL_ADDRESS=TRUE asks for the addresses that node ports are reached at.`,
+
+  async run({ options, terminal: { environment } }) {
+    const nodeName = environment['NODE_NAME']
+    if (!nodeName) throw new CommandError("set NODE_NAME to the name of the pod's Kubernetes Node.")
+    const directory = options['output-dir'] ?? mountPaths.init
+    const { api, close } = await openKubeApi({}, environment)
+    try {
+      const findings = await initNode(api, {
+        nodeName,
+        topologyKey: environment['RACK_TOPOLOGY_KEY'] || undefined,
+        wantsAddress: environment['EXTERNAL_ADDRESS']?.toUpperCase() === 'TRUE',
+        directory,
+      })
+      createLogger('info').log('info', 'read the Kubernetes Node', { nodeName, ...findings })
+      return 0
+    } catch (error) {
+      if (error instanceof BrokerError) throw error
+      throw systemError(error, `cannot write to ${directory}`, 'Mount an emptyDir volume there.')
+    } finally {
+      close()
+    }
+  },
+})
