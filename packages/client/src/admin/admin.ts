@@ -9,7 +9,14 @@ import { ClientError } from '../errors.ts'
 import type { OffsetToCommit } from '../group/group-offsets.ts'
 import { type Acl, type AclFilter, createAcls, deleteAcls, describeAcls } from './acls.ts'
 import {
+  electPreferredLeaders,
+  type FeatureUpdate,
+  unregisterBroker,
+  updateFeatures,
+} from './cluster-changes.ts'
+import {
   type ClusterDescription,
+  type ClusterQuery,
   describeCluster,
   describeFeatures,
   describeQuorum,
@@ -250,8 +257,23 @@ export class Admin {
     return alterScramCredentials(this.#cluster, changes)
   }
 
-  describeCluster(): Promise<ClusterDescription> {
-    return describeCluster(this.#cluster)
+  describeCluster(query?: ClusterQuery): Promise<ClusterDescription> {
+    return describeCluster(this.#cluster, query)
+  }
+
+  /** For a broker that is gone for good. One that is not registered is a success. */
+  unregisterBroker(brokerId: number): Promise<void> {
+    return unregisterBroker(this.#cluster, brokerId)
+  }
+
+  /** In the order given. A partition that its first replica leads already is a success. */
+  electPreferredLeaders(partitions: readonly TopicPartition[]): Promise<readonly Outcome<void>[]> {
+    return electPreferredLeaders(this.#cluster, partitions)
+  }
+
+  /** All change, or none. Rejects with `RefusedError`, which has the controller's reason. */
+  updateFeatures(updates: readonly FeatureUpdate[]): Promise<void> {
+    return updateFeatures(this.#cluster, updates)
   }
 
   describeQuorum(): Promise<QuorumDescription> {

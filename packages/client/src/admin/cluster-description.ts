@@ -24,20 +24,32 @@ export interface BrokerDescription {
   readonly port: number
   /** Absent where it has none. */
   readonly rack?: string
+  /** Registered, but serving no clients. Absent for all others. */
+  readonly isFenced?: true
 }
 
-export function describeCluster(cluster: Cluster): Promise<ClusterDescription> {
+export interface ClusterQuery {
+  /** Needs Kafka 4.0 or later (KIP-1073); older brokers leave them out. */
+  readonly includesFenced?: boolean
+}
+
+export function describeCluster(
+  cluster: Cluster,
+  { includesFenced = false }: ClusterQuery = {},
+): Promise<ClusterDescription> {
   return withRetries('DescribeCluster', cluster.settings, async () => {
     const connection = await cluster.anyBroker()
-    const version = connection.versionOf(describeClusterApi, 1)
-    const response = await connection.send(describeClusterApi, version, describeClusterRequest())
+    const version = connection.versionOf(describeClusterApi, includesFenced ? 2 : 1)
+    const request = describeClusterRequest({ includeFencedBrokers: version >= 2 })
+    const response = await connection.send(describeClusterApi, version, request)
     ensureAccepted('DescribeCluster', response.errorCode)
     const { clusterId, controllerId } = response
-    const brokers = response.brokers.map(({ brokerId, host, port, rack }) => ({
+    const brokers = response.brokers.map(({ brokerId, host, port, rack, isFenced }) => ({
       nodeId: brokerId,
       host,
       port,
       ...(rack === null ? {} : { rack }),
+      ...(isFenced && { isFenced }),
     }))
     return {
       clusterId,

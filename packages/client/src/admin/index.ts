@@ -1,8 +1,10 @@
 export type { Acl, AclFilter } from './acls.ts'
 export { Admin } from './admin.ts'
+export type { FeatureUpdate } from './cluster-changes.ts'
 export type {
   BrokerDescription,
   ClusterDescription,
+  ClusterQuery,
   FeatureDescription,
   QuorumDescription,
   QuorumReplica,

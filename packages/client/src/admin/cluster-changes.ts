@@ -1,0 +1,83 @@
+import type { TopicPartition } from '@samsa/base'
+import {
+  electLeadersApi,
+  electLeadersRequest,
+  ErrorCode,
+  unregisterBrokerApi,
+  unregisterBrokerRequest,
+  updateFeaturesApi,
+  updateFeaturesRequest,
+} from '@samsa/protocol'
+import type { Cluster } from '../cluster/cluster.ts'
+import { ensureAccepted, withRetries } from '../cluster/retry.ts'
+import { answered, answersByPartition, byTopic } from './answers.ts'
+import { type Outcome, valueOf } from './outcome.ts'
+
+export interface FeatureUpdate {
+  /** `metadata.version`, for one. */
+  readonly name: string
+  readonly level: number
+  /** Needed for a lower level. One that would lose metadata is refused all the same. */
+  readonly isDowngrade?: boolean
+}
+
+const UPGRADE = 1
+const SAFE_DOWNGRADE = 2
+const PREFERRED = 0
+
+export function updateFeatures(cluster: Cluster, updates: readonly FeatureUpdate[]): Promise<void> {
+  const featureUpdates = updates.map(({ name, level, isDowngrade = false }) => ({
+    feature: name,
+    maxVersionLevel: level,
+    allowDowngrade: false,
+    upgradeType: isDowngrade ? SAFE_DOWNGRADE : UPGRADE,
+    unknownTaggedFields: null,
+  }))
+  return withRetries('UpdateFeatures', cluster.settings, async () => {
+    const connection = await cluster.anyBroker()
+    const version = connection.versionOf(updateFeaturesApi)
+    const request = updateFeaturesRequest({ featureUpdates })
+    const response = await connection.send(updateFeaturesApi, version, request)
+    for (const told of [response, ...response.results]) {
+      valueOf(answered('UpdateFeatures', told, () => undefined))
+    }
+  })
+}
+
+export function unregisterBroker(cluster: Cluster, brokerId: number): Promise<void> {
+  return withRetries('UnregisterBroker', cluster.settings, async () => {
+    const connection = await cluster.anyBroker()
+    const version = connection.versionOf(unregisterBrokerApi)
+    const request = unregisterBrokerRequest({ brokerId })
+    const response = await connection.send(unregisterBrokerApi, version, request)
+    if (response.errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED) return
+    valueOf(answered(`UnregisterBroker of ${brokerId}`, response, () => undefined))
+  })
+}
+
+export function electPreferredLeaders(
+  cluster: Cluster,
+  partitions: readonly TopicPartition[],
+): Promise<readonly Outcome<void>[]> {
+  const topicPartitions = byTopic(partitions, (topic, ofTopic) => ({
+    topic,
+    partitions: ofTopic.map(({ partition }) => partition),
+    unknownTaggedFields: null,
+  }))
+  return withRetries('ElectLeaders', cluster.settings, async () => {
+    const connection = await cluster.anyBroker()
+    const version = connection.versionOf(electLeadersApi)
+    const request = electLeadersRequest({ electionType: PREFERRED, topicPartitions })
+    const response = await connection.send(electLeadersApi, version, request)
+    ensureAccepted('ElectLeaders', response.errorCode)
+    const told = response.replicaElectionResults.map(({ topic, partitionResult }) => ({
+      name: topic,
+      partitions: partitionResult.map(({ partitionId, errorCode, errorMessage }) => ({
+        partitionIndex: partitionId,
+        errorCode: errorCode === ErrorCode.ELECTION_NOT_NEEDED ? ErrorCode.NONE : errorCode,
+        errorMessage,
+      })),
+    }))
+    return answersByPartition('ElectLeaders', partitions, told, () => undefined)
+  })
+}
