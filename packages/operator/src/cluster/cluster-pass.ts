@@ -1,3 +1,4 @@
+import type { Address } from '@samsa/base'
 import type { ClusterPlan } from '../model/plan.ts'
 import type { ModelSettings } from '../model/settings.ts'
 import type { Kafka, KafkaStatus } from '../resources/kafka.ts'
@@ -6,7 +7,20 @@ import type { Warning } from '../runtime/conditions.ts'
 import type { AdminOf, ConnectAdmin, OperatorContext } from '../runtime/context.ts'
 import type { Inventory } from './inventory.ts'
 
-export type ClusterAdmin = AdminOf<'describeCluster'>
+export type ClusterAdmin = AdminOf<
+  | 'describeCluster'
+  | 'describeQuorum'
+  | 'listTopics'
+  | 'describeLogDirs'
+  | 'electPreferredLeaders'
+  | 'unregisterBroker'
+  | 'describeConfigs'
+  | 'alterConfigs'
+  | 'describeClientQuotas'
+  | 'alterClientQuotas'
+  | 'describeFeatures'
+  | 'updateFeatures'
+>
 
 export interface PassOptions {
   /** Undefined stands for all. */
@@ -21,6 +35,8 @@ export interface PassOptions {
   /** Of the operator, for the status. */
   readonly version: string
   readonly connect: ConnectAdmin<ClusterAdmin>
+  /** Whether the node whose probes have this address says that it is recovering its logs. */
+  readonly isRecovering: (address: Address) => Promise<boolean>
 }
 
 /** What the steps of one pass share. It ends with the pass. */
@@ -43,7 +59,21 @@ export interface Findings {
   plan?: ClusterPlan
   listeners?: KafkaStatus['listeners']
   kafkaVersion?: string | undefined
+  /** As the cluster has it. */
+  metadataVersion?: string
+  /** Brokers or volumes stay for their replicas, and no watch tells when those have moved. */
+  isHeldBack?: boolean
   readonly warnings: Warning[]
+}
+
+/** Takes a step under a name, which the status tells should it fail. */
+export function stepperOf({
+  findings,
+}: ClusterPass): <Value>(name: string, take: () => Value) => Value {
+  return (name, take) => {
+    findings.step = name
+    return take()
+  }
 }
 
 /** Why a pass ends before the cluster is ready. */

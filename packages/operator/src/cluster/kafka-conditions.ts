@@ -7,7 +7,7 @@ import type { ClusterPass, Wait } from './cluster-pass.ts'
 
 const CREATING = 'Creating'
 /** Of a cluster that has been ready before. */
-const RECONCILING = 'Reconciling'
+export const RECONCILING = 'Reconciling'
 export const OVERDUE = 'TimeoutException'
 
 export const creating: Condition = notReady(CREATING, 'Kafka cluster is being deployed')

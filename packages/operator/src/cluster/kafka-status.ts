@@ -21,12 +21,11 @@ export async function reportKafka(
   const versions = {
     operatorLastSuccessfulVersion: options.version,
     kafkaVersion: findings.kafkaVersion,
-    // A cluster keeps the one with which its volumes were formatted.
-    kafkaMetadataVersion: previous.kafkaMetadataVersion ?? plan?.metadataVersion,
   }
   const status: KafkaStatus = {
     ...previous,
     ...(condition.type === 'Ready' ? versions : {}),
+    kafkaMetadataVersion: findings.metadataVersion ?? previous.kafkaMetadataVersion,
     conditions: [...warnings.map(warningCondition), condition],
     observedGeneration: kafka.metadata.generation,
     listeners: listeners ?? previous.listeners,

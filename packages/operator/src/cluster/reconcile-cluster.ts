@@ -68,7 +68,7 @@ async function report(pass: ClusterPass, wait: Wait | undefined): Promise<Pass> 
   const condition = wait === undefined ? ready : waitCondition(pass, wait)
   await reportPools(pass)
   await reportKafka(pass, condition)
-  if (wait === undefined) return { againMs: resyncMs }
-  const isSoon = wait.isPolled === true && condition.reason !== OVERDUE
+  if (wait === undefined && pass.findings.isHeldBack !== true) return { againMs: resyncMs }
+  const isSoon = wait?.isPolled === true && condition.reason !== OVERDUE
   return { againMs: Math.min(resyncMs, isSoon ? POLL_MS : RECHECK_MS) }
 }

@@ -1,36 +1,39 @@
 import type { CertificatePlan } from '../certificates/certificate-plan.ts'
 import { claimKind, configMapKind, deploymentKind, podKind, serviceKind } from '../kube/kinds.ts'
+import type { PersistentVolumeClaim } from '../kube/objects.ts'
 import { accessOf } from '../model/access.ts'
 import { addressesOf } from '../model/addresses.ts'
 import { claimsOf } from '../model/claims.ts'
 import { entityOperatorOf } from '../model/entity-operator.ts'
 import { nodeConfigMapsOf } from '../model/node-config.ts'
-import { planCluster } from '../model/plan-cluster.ts'
 import type { ClusterPlan, Desired } from '../model/plan.ts'
 import { podSetsOf } from '../model/pod-sets.ts'
 import { servicesOf } from '../model/services.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import { annotation } from '../resources/labels.ts'
 import { applyCertificates } from './apply-certificates.ts'
-import { awaitBrokers } from './await-brokers.ts'
-import { awaitEntityOperator, awaitNodes } from './await-pods.ts'
+import { askerOf } from './ask-cluster.ts'
+import { awaitEntityOperator } from './await-pods.ts'
 import { settleClusterId } from './cluster-id.ts'
-import type { ClusterPass, Wait } from './cluster-pass.ts'
+import { type ClusterPass, stepperOf, type Wait } from './cluster-pass.ts'
+import { guardedPlanOf } from './guarded-plan.ts'
 import { ofKind, placeOf } from './inventory.ts'
 import { listenerStatusOf } from './listener-status.ts'
 import { laterPlacesOf } from './needed-names.ts'
 import { removeUnwanted } from './remove-unwanted.ts'
+import { resizeClaims } from './resize-claims.ts'
+import { settleNodes } from './settle-nodes.ts'
+import { unregisterBrokers } from './unregister-brokers.ts'
 
 /** The steps of a pass, in their order. Resolves to what the cluster waits for, or to undefined where it is ready. */
 export async function takeSteps(pass: ClusterPass): Promise<Wait | undefined> {
   const { inventory, findings } = pass
-  const step = <Value>(name: string, take: () => Value): Value => {
-    findings.step = name
-    return take()
-  }
+  const step = stepperOf(pass)
 
-  const plan = step('plan', () => planOf(pass))
-  const groundwork = step('plan', () => groundworkOf(plan))
+  const plan = await step('plan', () => guardedPlanOf(pass))
+  findings.warnings.push(...plan.warnings)
+  const claims = await step('claim sizes', () => resizeClaims(pass, claimsOf(plan)))
+  const groundwork = step('plan', () => groundworkOf(plan, claims))
   const places = [...laterPlacesOf(plan), ...groundwork.map(placeOf)]
   await step('names', () => inventory.refuseForeign(places))
   const clusterId = await step('cluster id', () => settleClusterId(pass))
@@ -51,39 +54,28 @@ export async function takeSteps(pass: ClusterPass): Promise<Wait | undefined> {
   const sets = await step('pod sets', () => inventory.apply(podSetKind, podSetsOf(plan, facts)))
   findings.kafkaVersion = sets[0]?.metadata.annotations?.[annotation.kafkaVersion]
 
-  // Steps that disturb nodes belong here: all that a pod needs is written, and nothing is removed yet.
-  const pods = inventory.observed(podKind)
-  const nodesWait =
-    step('pods', () => awaitNodes(sets, pods)) ??
-    (await step('brokers', () => awaitBrokers(pass, plan, certificates.operatorTls)))
+  // All that a pod needs is written, and nothing is removed yet.
+  const ask = askerOf(pass, plan, certificates.operatorTls)
+  const nodesWait = await settleNodes(pass, plan, sets, ask)
   if (nodesWait !== undefined) return nodesWait
 
-  // Steps that change the running cluster belong here: all its nodes are current, and answer.
+  // After the nodes, in each phase of a new key too: it has to trust what they show, and they what it shows.
   const made = await step('Entity Operator', () =>
     inventory.applyAll(entityOperatorOf(plan, facts)),
   )
   const [deployment] = ofKind(deploymentKind, made)
-  const removalWait = await step('removal', () => removeUnwanted(pass, plan))
+  const removalWait =
+    (await step('removal', () => removeUnwanted(pass, plan))) ??
+    (await step('unregistering', () => unregisterBrokers(pass, plan, ask)))
+  const pods = inventory.observed(podKind)
   return removalWait ?? awaitEntityOperator(plan.name, deployment, pods) ?? awaitKey(certificates)
 }
 
-function planOf({ kafka, pools, inventory, options, findings }: ClusterPass): ClusterPlan {
-  const plan = planCluster({
-    kafka,
-    pools,
-    podSets: inventory.observed(podSetKind),
-    occupiedBrokers: new Set(),
-    settings: options.settings,
-  })
-  findings.warnings.push(...plan.warnings)
-  return plan
-}
-
 /** The objects that need nothing but the plan. */
-function groundworkOf(plan: ClusterPlan): Desired[] {
+function groundworkOf(plan: ClusterPlan, claims: readonly PersistentVolumeClaim[]): Desired[] {
   return [
     ...accessOf(plan),
-    ...claimsOf(plan).map((object) => ({ kind: claimKind, object })),
+    ...claims.map((object) => ({ kind: claimKind, object })),
     ...servicesOf(plan).map((object) => ({ kind: serviceKind, object })),
   ]
 }

@@ -37,10 +37,11 @@ function faultOf(storage: Storage): string | undefined {
 export function storageInEffect(
   { name, spec }: WantedPool,
   remembered: RememberedPool | undefined,
+  occupancy: string | undefined,
   warn: Warn,
 ): Storage {
   if (remembered?.storage === undefined || remembered.nodeIds.length === 0) return spec.storage
-  const obstacle = obstacleOf(remembered.storage, spec.storage)
+  const obstacle = obstacleOf(remembered.storage, spec.storage) ?? occupancy
   if (obstacle === undefined) return spec.storage
   warn({
     reason: 'KafkaStorage',

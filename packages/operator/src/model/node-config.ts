@@ -3,6 +3,7 @@ import type { ConfigMap } from '../kube/objects.ts'
 import { authorizationProperties } from './authorization.ts'
 import { providerProperties } from './config-providers.ts'
 import { listenerProperties } from './listener-config.ts'
+import { keysWithoutRestart } from './live-config.ts'
 import { poolMetadataOf } from './metadata.ts'
 import { configFiles, podHost, ports } from './names.ts'
 import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
@@ -26,9 +27,19 @@ export function nodeConfigMapsOf(plan: ClusterPlan, facts: ClusterFacts): Config
 
 /** It names no other broker, so that adding one restarts none. */
 export function serverConfigOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts): string {
+  return propertiesText(propertiesOf(plan, node, facts))
+}
+
+/** The part of `serverConfigOf` for whose change the node has to start anew. */
+export function restartConfigOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts): string {
+  const spared = keysWithoutRestart(plan.spec.kafka, node)
+  return propertiesText(propertiesOf(plan, node, facts).filter(([key]) => !spared.has(key)))
+}
+
+function propertiesOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts): Property[] {
   const given = userConfigOf(plan.spec.kafka)
-  return propertiesText(
-    new Map([
+  return [
+    ...new Map([
       ...identityOf(plan, node),
       ...rackProperties(plan, node),
       ...listenerProperties(plan, node, facts),
@@ -37,7 +48,7 @@ export function serverConfigOf(plan: ClusterPlan, node: NodePlan, facts: Cluster
       ...given,
       ...providerProperties(given),
     ]),
-  )
+  ]
 }
 
 function identityOf({ name, namespace, nodes }: ClusterPlan, node: NodePlan): Property[] {

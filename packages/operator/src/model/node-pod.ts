@@ -23,7 +23,7 @@ import {
   ports,
   trustBundleName,
 } from './names.ts'
-import { serverConfigOf } from './node-config.ts'
+import { restartConfigOf } from './node-config.ts'
 import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
 import { controlPlanePort, httpPort, listenerPort, replicationPort } from './ports.ts'
 import { affinityOf } from './rack.ts'
@@ -49,7 +49,7 @@ export function nodePodOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts
         ...facts.certificateAnnotations.get(podName),
         [annotation.kafkaVersion]: KAFKA_VERSION,
         [annotation.configurationHash]: digestOf([
-          serverConfigOf(plan, node, facts),
+          restartConfigOf(plan, node, facts),
           facts.clusterId,
         ]),
       },

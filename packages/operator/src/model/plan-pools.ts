@@ -22,7 +22,8 @@ export function planPools(
   )
   const planned = wanted.map((pool, at): PoolPlan => {
     checkStorage(pool)
-    const storage = storageInEffect(pool, remembered.get(pool.name), warn)
+    const occupancy = input.occupiedStorage?.get(pool.name)
+    const storage = storageInEffect(pool, remembered.get(pool.name), occupancy, warn)
     const { resources = spec.kafka.resources, jvmOptions = spec.kafka.jvmOptions } = pool.spec
     const template = { ...spec.kafka.template, ...pool.spec.template }
     return {
@@ -37,7 +38,7 @@ export function planPools(
   const keep = (pool: PoolPlan): PoolPlan => {
     const brokers = remembered.get(pool.name)?.brokerIds ?? []
     const occupied = brokers.filter((id) => input.occupiedBrokers.has(id))
-    return withBrokers(pool, occupied, warn)
+    return withBrokers(pool, occupied, input.occupancyDoubt, warn)
   }
   const kept = deleted.map(keep).filter(({ nodeIds }) => nodeIds.length > 0)
   return [...planned.map(keep), ...kept].sort(byName)
@@ -63,16 +64,26 @@ function deletedPool(name: string, remembered: RememberedPool): PoolPlan {
 }
 
 /** Undoes what would take away the brokers of `occupied`. */
-function withBrokers(pool: PoolPlan, occupied: readonly number[], warn: Warn): PoolPlan {
+function withBrokers(
+  pool: PoolPlan,
+  occupied: readonly number[],
+  doubt: string | undefined,
+  warn: Warn,
+): PoolPlan {
   const { name, spec } = pool
   const hasRole = spec.roles.includes('broker')
   const staying = occupied.filter((id) => !hasRole || !pool.nodeIds.includes(id))
   if (staying.length === 0) return pool
+  const ids = staying.join(', ')
+  const why =
+    doubt === undefined
+      ? `they have partitions: ${ids}. Move the partitions to other brokers`
+      : `they may have partitions: ${ids}. ${doubt} Wait until the cluster answers`
   warn({
     reason: 'ScaleDownPreventionCheck',
     message:
-      `Brokers of the pool ${name} stay because they have partitions: ${staying.join(', ')}. Move the partitions ` +
-      `to other brokers, or give them up with the annotation ${annotation.skipScaleDownCheck}=true on the Kafka.`,
+      `Brokers of the pool ${name} stay because ${why}, ` +
+      `or give them up with the annotation ${annotation.skipScaleDownCheck}=true on the Kafka.`,
   })
   const nodeIds = [...new Set([...pool.nodeIds, ...staying])].sort((one, other) => one - other)
   const roles = hasRole ? spec.roles : [...spec.roles, 'broker' as const]

@@ -19,6 +19,10 @@ export interface ClusterInput {
   readonly podSets: readonly StrimziPodSet[]
   /** Brokers that stay brokers whatever their pools say, since they have partitions. */
   readonly occupiedBrokers: ReadonlySet<number>
+  /** Where they only may have some: a sentence that says why the cluster could not tell. */
+  readonly occupancyDoubt?: string | undefined
+  /** By the names of pools that keep the storage they have: which replicas a volume would take with it. */
+  readonly occupiedStorage?: ReadonlyMap<string, string>
   readonly settings: ModelSettings
 }
 

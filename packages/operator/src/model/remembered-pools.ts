@@ -25,8 +25,12 @@ export function rememberedPools(
       {
         nodeIds: pods.map(nodeIdOf),
         brokerIds: pods.filter((pod) => has(pod, label.brokerRole)).map(nodeIdOf),
-        storage: parsed(metadata.annotations?.[annotation.storage]) as Storage | undefined,
-        podFields: parsed(metadata.annotations?.[annotation.poolSpec]) as PodFields | undefined,
+        storage: parsedAnnotation(metadata.annotations?.[annotation.storage]) as
+          | Storage
+          | undefined,
+        podFields: parsedAnnotation(metadata.annotations?.[annotation.poolSpec]) as
+          | PodFields
+          | undefined,
       },
     ]),
   )
@@ -45,12 +49,12 @@ export function rememberedVoters(podSets: readonly StrimziPodSet[]): ReadonlySet
 
 const has = (pod: Pod, role: string): boolean => pod.metadata.labels?.[role] === 'true'
 
-function nodeIdOf({ metadata: { name } }: Pod): number {
+export function nodeIdOf({ metadata: { name } }: Pod): number {
   return Number(name.slice(name.lastIndexOf('-') + 1))
 }
 
 /** An annotation that somebody has damaged remembers nothing. */
-function parsed(json: string | undefined): unknown {
+export function parsedAnnotation(json: string | undefined): unknown {
   try {
     return JSON.parse(json ?? 'null') ?? undefined
   } catch {

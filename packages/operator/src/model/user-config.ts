@@ -52,10 +52,14 @@ function textOf(key: string, value: unknown): string {
   )
 }
 
+/** What a config provider gives is known only in the pod. */
+export function hasPlaceholder(value: string): boolean {
+  return /\$\{.*:.*\}/.test(value)
+}
+
 /** Refuses here what would keep a node from starting, before any pod is replaced for it. */
 export function checkUserConfig(spec: KafkaClusterSpec, warn: Warn): void {
-  // What a config provider gives is known only in the pod.
-  const known = [...userConfigOf(spec)].filter(([, value]) => !/\$\{.*:.*\}/.test(value))
+  const known = [...userConfigOf(spec)].filter(([, value]) => !hasPlaceholder(value))
   const loaded = loadStaticConfig({ propertiesText: propertiesText([...TRIAL_NODE, ...known]) })
   if (!loaded.ok) {
     const faults = loaded.failure.map(({ message }) => message).join(' ')

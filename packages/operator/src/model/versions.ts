@@ -13,6 +13,17 @@ const LEVELS: readonly string[] =
     ' ',
   )
 
+const OLDEST_FEATURE_LEVEL = 17
+
+/** Of a version that `planMetadataVersion` has given. */
+export function featureLevelOf(metadataVersion: string): number {
+  return OLDEST_FEATURE_LEVEL + LEVELS.indexOf(metadataVersion)
+}
+
+export function metadataVersionOf(featureLevel: number): string {
+  return LEVELS[featureLevel - OLDEST_FEATURE_LEVEL] ?? `level ${featureLevel}`
+}
+
 /** The `metadata.version` that the cluster is to have; `spec.kafka.version` is checked on the way. */
 export function planMetadataVersion(spec: KafkaClusterSpec, warn: Warn): string {
   const { version = KAFKA_VERSION, metadataVersion = NEWEST } = spec

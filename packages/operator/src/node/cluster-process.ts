@@ -4,6 +4,7 @@ import { startPodSetController } from '../pod-sets/pod-set-controller.ts'
 import type { Controller } from '../runtime/context.ts'
 import { readClusterSettings } from '../runtime/settings-cluster.ts'
 import { nodeAdminConnector } from './admin-connector.ts'
+import { isNodeRecovering } from './node-recovery.ts'
 import { type ProcessOptions, type RunningOperator, startProcess } from './operator-process.ts'
 import { ownImage } from './own-image.ts'
 
@@ -34,6 +35,7 @@ export function startClusterProcess(
           version,
           identity,
           connect: nodeAdminConnector(),
+          isRecovering: isNodeRecovering,
         })
         return together([podSets, clusters])
       },

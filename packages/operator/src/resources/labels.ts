@@ -44,6 +44,8 @@ export const annotation = {
   voters: 'samsa/voters',
   /** On a StrimziPodSet, as JSON: what its pods need of their pool, should that be deleted. */
   poolSpec: 'samsa/pool-spec',
+  /** On a StrimziPodSet, as JSON: the dynamic configs and quotas that the operator has set in Kafka. */
+  liveSettings: 'samsa/live-settings',
   /** The digest of the object as it was last applied. */
   appliedHash: 'samsa/applied-hash',
 } as const

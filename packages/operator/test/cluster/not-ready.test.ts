@@ -1,4 +1,6 @@
+import { ClientError } from '@samsa/client'
 import { expect, test } from 'vitest'
+import type { ClusterAdmin } from '../../src/cluster/cluster-pass.ts'
 import { troubleOf } from '../../src/cluster/pod-trouble.ts'
 import { deploymentKind, podKind, typeOf } from '../../src/kube/kinds.ts'
 import { httpStatus } from '../../src/kube/kube-error.ts'
@@ -66,7 +68,8 @@ test('brokers that never answer are given up on, and the status says so', async 
   const story = new Story({
     connect: () => {
       const { promise, reject } = Promise.withResolvers<never>()
-      return { describeCluster: () => promise, close: () => reject(new Error('closed')) }
+      const close = (): void => reject(new ClientError('CLIENT_CLOSED', 'closed'))
+      return { describeCluster: () => promise, close } as unknown as ClusterAdmin
     },
   })
   await story.apply(pool('dual'), kafka())
@@ -75,16 +78,18 @@ test('brokers that never answer are given up on, and the status says so', async 
   await Promise.all([story.stopOperator(), story.clock.advance(5000)])
 })
 
-test('a cluster whose pod is older than its spec is not ready, and keeps its addresses', async () => {
+test('a cluster whose pod is being restarted is not ready, and keeps its addresses', async () => {
   const story = await readyStory()
   const { listeners } = story.status()!
+  story.kubelet.hold('my-dual-0')
   await story.change(nodePoolKind, 'dual', { spec: { resources: { limits: { memory: '1Gi' } } } })
   expect(story.condition()).toMatchObject({
     reason: 'Reconciling',
-    message: 'Pod my-dual-0 needs a restart to take up a change.',
+    message: 'Pod my-dual-0 is not ready yet.',
   })
   expect(story.status()?.listeners).toEqual(listeners)
-  await story.remove(podKind, 'my-dual-0')
+  story.kubelet.release('my-dual-0')
+  await story.settle()
   expect(story.condition()?.type).toBe('Ready')
 })
 

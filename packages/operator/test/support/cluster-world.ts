@@ -26,7 +26,7 @@ export class ClusterWorld {
 
   /** `api` stands between the operator and the server, for a test that makes calls fail. */
   startOperator(options: Partial<ClusterOperatorOptions> = {}, api: KubeApi = this.api): void {
-    const context = { ...this.context, api }
+    const context = { ...this.context, api: this.kafka.guarded(api) }
     const all: ClusterOperatorOptions = {
       namespaces: [undefined],
       resourceSelector: undefined,
@@ -36,6 +36,7 @@ export class ClusterWorld {
       version: '0.1.0',
       identity: 'operator-0',
       connect: this.kafka.connect,
+      isRecovering: this.kafka.isRecovering,
       ...options,
     }
     this.#controllers = [startClusterOperator(context, all), startPodSetController(context, all)]
@@ -53,6 +54,7 @@ export class ClusterWorld {
       await this.kubelet.step()
       await turn()
       await this.clock.advance(ROUND_MS)
+      if (this.kafka.harms.length > 0) throw new Error(this.kafka.harms.join(' '))
       if (this.api.writes.length === before) return
     }
     throw new Error(`the world does not come to rest: ${this.api.writes.slice(-5).join(', ')}`)

@@ -1,44 +1,27 @@
 import type { Address, Clock } from '@samsa/base'
-import { ClientError, type PartitionDescription, type TopicDescription } from '@samsa/client'
-import { testUuid } from '@samsa/testkit/by-hand'
+import { ClientError } from '@samsa/client'
+import type { ClusterAdmin } from '../../src/cluster/cluster-pass.ts'
 import type { KubeApi } from '../../src/kube/api.ts'
 import { configMapKind, podKind } from '../../src/kube/kinds.ts'
 import { isPodReady, keyOf, type ObjectName } from '../../src/kube/objects.ts'
 import { selectorOf } from '../../src/kube/selector.ts'
 import { podHost, ports } from '../../src/model/names.ts'
+import { nodeIdOf } from '../../src/model/remembered-pools.ts'
+import { featureLevelOf } from '../../src/model/versions.ts'
 import { podSetKind } from '../../src/resources/kinds.ts'
 import { label } from '../../src/resources/labels.ts'
-import type { AdminOf } from '../../src/runtime/context.ts'
+import { interceptedApi } from './intercepted-api.ts'
+import {
+  adminOf,
+  ClusterMemory,
+  inSyncMinOf,
+  type SimulatedNode,
+  type SimulatedTopic,
+  topicsOf,
+  type View,
+} from './simulated-admin.ts'
 
-export type SimulatedAdmin = AdminOf<'describeCluster' | 'describeQuorum' | 'listTopics'>
-
-interface SimulatedNode {
-  readonly id: number
-  readonly podName: string
-  readonly host: string
-  readonly isBroker: boolean
-  readonly isController: boolean
-  readonly isUp: boolean
-}
-
-/** For each partition its brokers. */
-type Replicas = readonly (readonly number[])[]
-
-/** What pods do not tell of a cluster. */
-interface Memory {
-  leaderId: number
-  leaderEpoch: number
-  readonly topics: Map<string, Replicas>
-  readonly fenced: Set<number>
-}
-
-/** The nodes of a cluster, of which one broker answers. */
-interface View {
-  readonly cluster: ObjectName
-  readonly nodes: readonly SimulatedNode[]
-  readonly asked: SimulatedNode
-  readonly memory: Memory
-}
+export type SimulatedAdmin = ClusterAdmin
 
 /**
  * Every cluster whose pod sets `api` has. A node is up while its pod is ready, and in sync while it is up. Nobody
@@ -47,59 +30,116 @@ interface View {
 export class SimulatedKafka {
   /** Clients that were made and not closed. */
   openClients = 0
+  /** A sentence for each restart that has broken a quorum or `min.insync.replicas`. */
+  readonly harms: string[] = []
+  /** Names of pods whose nodes say that they are recovering their logs. */
+  readonly recovering: Set<string> = new Set()
   readonly #api: KubeApi
   readonly #clock: Clock
-  readonly #memories = new Map<string, Memory>()
+  readonly #memories = new Map<string, ClusterMemory>()
 
   constructor(api: KubeApi, clock: Clock) {
     this.#api = api
     this.#clock = clock
   }
 
-  setTopic(cluster: ObjectName, topic: string, replicas: Replicas): void {
-    this.#memoryOf(cluster).topics.set(topic, replicas)
+  setTopic(
+    cluster: ObjectName,
+    topic: string,
+    replicas: SimulatedTopic['replicas'],
+    inSyncMin?: number,
+  ): void {
+    this.memoryOf(cluster).topics.set(topic, { replicas, inSyncMin })
   }
 
   /** The brokers that the cluster leaves out although their pods are ready: add and delete. */
   fencedOf(cluster: ObjectName): Set<number> {
-    return this.#memoryOf(cluster).fenced
+    return this.memoryOf(cluster).fenced
+  }
+
+  memoryOf(cluster: ObjectName): ClusterMemory {
+    const memory = this.#memories.get(keyOf(cluster)) ?? new ClusterMemory()
+    this.#memories.set(keyOf(cluster), memory)
+    return memory
   }
 
   readonly connect = (bootstrap: readonly Address[]): SimulatedAdmin => {
     let isOpen = true
     this.openClients++
-    return {
-      describeCluster: async () => this.#describeCluster(await this.#reach(bootstrap)),
-      describeQuorum: async () => this.#describeQuorum(await this.#reach(bootstrap)),
-      listTopics: async () => topicsOf(await this.#reach(bootstrap)),
-      close: () => {
+    return adminOf(
+      () => this.#reach(bootstrap),
+      () => {
         if (isOpen) this.openClients--
         isOpen = false
       },
+    )
+  }
+
+  readonly isRecovering = async ({ host }: Address): Promise<boolean> =>
+    this.recovering.has(host.split('.')[0]!)
+
+  /** `api`, with an eye on the pods that are deleted through it. */
+  guarded(api: KubeApi): KubeApi {
+    return {
+      ...interceptedApi(api, () => {}),
+      delete: async (kind, name) => {
+        const harms = kind === podKind ? await this.#harmsOf(name) : []
+        await api.delete(kind, name)
+        this.harms.push(...harms)
+      },
     }
+  }
+
+  /** A pod that its set no longer lists is given up, not restarted. */
+  async #harmsOf({ name, namespace = '' }: ObjectName): Promise<string[]> {
+    const pod = await this.#api.get(podKind, { name, namespace })
+    const { [label.cluster]: cluster = '', [label.controllerName]: set = '' } =
+      pod?.metadata.labels ?? {}
+    const listed = (await this.#api.get(podSetKind, { name: set, namespace }))?.spec.pods ?? []
+    const nodes = await this.#nodesOf(cluster, namespace)
+    const node = nodes.find(({ podName, isUp }) => podName === name && isUp)
+    if (node === undefined || listed.every(({ metadata }) => metadata.name !== name)) return []
+    const memory = this.memoryOf({ name: cluster, namespace })
+    const voters = nodes.filter(({ isController }) => isController)
+    const left = voters.filter(({ id, isUp }) => isUp && id !== node.id && !memory.lagging.has(id))
+    const losesQuorum = node.isController && voters.length > 2 && left.length * 2 <= voters.length
+    const broken = topicsOf({ nodes, memory }).filter(({ name: topic, partitions }) => {
+      const min = inSyncMinOf(memory, topic)
+      return partitions.some(
+        ({ replicas, inSyncReplicas: inSync }) =>
+          replicas.length > min && inSync.length <= min && inSync.includes(node.id),
+      )
+    })
+    memory.displaced.add(node.id)
+    return [
+      ...(losesQuorum ? [`Deleting ${name} has cost the quorum its majority.`] : []),
+      ...broken.map((topic) => `Deleting ${name} has left ${topic.name} below its minimum.`),
+    ]
   }
 
   async #reach(bootstrap: readonly Address[]): Promise<View> {
     const [, name = '', namespace = ''] =
       /\.(.+)-kafka-brokers\.([^.]+)\.svc$/.exec(bootstrap[0]?.host ?? '') ?? []
     const nodes = await this.#nodesOf(name, namespace)
-    const asked = nodes.find(
-      ({ host, isBroker, isUp }) =>
-        isBroker &&
-        isUp &&
-        bootstrap.some((it) => it.host === host && it.port === ports.replication),
+    const brokers = nodes.filter(({ isBroker, isUp }) => isBroker && isUp)
+    const [asked] = bootstrap.flatMap(({ host, port }) =>
+      brokers.filter((broker) => broker.host === host && port === ports.replication),
     )
     const voters = nodes.filter(({ isController }) => isController)
     const up = voters.filter(({ isUp }) => isUp)
     if (asked === undefined || up.length * 2 <= voters.length) {
       throw new ClientError('CLIENT_TIMED_OUT', 'No broker has answered.')
     }
-    const memory = this.#memoryOf({ name, namespace })
+    const memory = this.memoryOf({ name, namespace })
     if (!up.some(({ id }) => id === memory.leaderId)) {
       memory.leaderId = up[0]!.id
       memory.leaderEpoch++
     }
-    return { cluster: { name, namespace }, nodes, asked, memory }
+    for (const { id } of brokers) memory.registered.add(id)
+    const files = (await this.#api.get(configMapKind, { name: asked.podName, namespace }))?.data
+    memory.featureLevel ??= featureLevelOf(files?.['metadata.version'] ?? '')
+    const clusterId = files?.['cluster.id'] ?? ''
+    return { nodes, asked, memory, clusterId, nowMs: this.#clock.wallMs() }
   }
 
   /** A node has the roles with which its pod was made. */
@@ -110,7 +150,7 @@ export class SimulatedKafka {
     const pods = [...sets.flatMap(({ spec }) => spec.pods), ...live]
     return [...new Map(pods.map((pod) => [pod.metadata.name, pod]))]
       .map(([podName, pod]) => ({
-        id: Number(podName.slice(podName.lastIndexOf('-') + 1)),
+        id: nodeIdOf(pod),
         podName,
         host: podHost(cluster, namespace, podName),
         isBroker: pod.metadata.labels?.[label.brokerRole] === 'true',
@@ -120,65 +160,4 @@ export class SimulatedKafka {
       .filter(({ isBroker, isController }) => isBroker || isController)
       .sort((one, other) => one.id - other.id)
   }
-
-  async #describeCluster(view: View): ReturnType<SimulatedAdmin['describeCluster']> {
-    const { cluster, asked } = view
-    const config = await this.#api.get(configMapKind, { ...cluster, name: asked.podName })
-    return {
-      clusterId: config?.data?.['cluster.id'] ?? '',
-      controllerId: asked.id,
-      brokers: brokersOf(view).map(({ id, host }) => ({
-        nodeId: id,
-        host,
-        port: ports.replication,
-      })),
-    }
-  }
-
-  #describeQuorum({ nodes, memory }: View): Awaited<ReturnType<SimulatedAdmin['describeQuorum']>> {
-    const highWatermark = 100
-    const replicasOf = (members: readonly SimulatedNode[]) =>
-      members.map(({ id, isUp }) => ({
-        replicaId: id,
-        logEndOffset: isUp ? highWatermark : -1,
-        lastFetchTimestamp: isUp ? this.#clock.wallMs() : -1,
-        lastCaughtUpTimestamp: isUp ? this.#clock.wallMs() : -1,
-      }))
-    return {
-      leaderId: memory.leaderId,
-      leaderEpoch: memory.leaderEpoch,
-      highWatermark,
-      voters: replicasOf(nodes.filter(({ isController }) => isController)),
-      observers: replicasOf(nodes.filter(({ isController, isUp }) => !isController && isUp)),
-    }
-  }
-
-  #memoryOf(cluster: ObjectName): Memory {
-    const fresh = { leaderId: -1, leaderEpoch: 0, topics: new Map(), fenced: new Set<number>() }
-    const memory = this.#memories.get(keyOf(cluster)) ?? fresh
-    this.#memories.set(keyOf(cluster), memory)
-    return memory
-  }
-}
-
-function brokersOf({ nodes, memory }: View): SimulatedNode[] {
-  return nodes.filter(({ id, isBroker, isUp }) => isBroker && isUp && !memory.fenced.has(id))
-}
-
-function topicsOf(view: View): TopicDescription[] {
-  const up = new Set(brokersOf(view).map(({ id }) => id))
-  const partitionOf = (replicas: readonly number[], partition: number): PartitionDescription => ({
-    partition,
-    leaderId: replicas.find((id) => up.has(id)) ?? -1,
-    leaderEpoch: 0,
-    replicas,
-    inSyncReplicas: replicas.filter((id) => up.has(id)),
-    offlineReplicas: replicas.filter((id) => !up.has(id)),
-  })
-  return [...view.memory.topics].map(([name, replicas], at) => ({
-    name,
-    topicId: testUuid(at + 1),
-    isInternal: name.startsWith('__'),
-    partitions: replicas.map(partitionOf),
-  }))
 }

@@ -1,0 +1,37 @@
+import type { Warn } from '../model/plan.ts'
+import type { KafkaClusterSpec } from '../resources/kafka.ts'
+import type { ClusterAdmin } from './cluster-pass.ts'
+import { reasonOf } from './live-configs.ts'
+
+const DEFAULT_USER = { user: null } as const
+const KEYS = [
+  ['producerByteRate', 'producer_byte_rate'],
+  ['consumerByteRate', 'consumer_byte_rate'],
+  ['requestPercentage', 'request_percentage'],
+  ['controllerMutationRate', 'controller_mutation_rate'],
+] as const
+
+/** Makes the default user's quotas those of `spec.kafka.quotas`, or none. Resolves to whether any remain ours. */
+export async function applyDefaultQuotas(
+  admin: ClusterAdmin,
+  { quotas }: KafkaClusterSpec,
+  warn: Warn,
+): Promise<boolean> {
+  const given = quotas?.type === 'kafka' ? quotas : undefined
+  const [found] = await admin.describeClientQuotas({ entity: DEFAULT_USER, isStrict: true })
+  const differing = KEYS.filter(([field, key]) => given?.[field] !== found?.quotas[key])
+  if (differing.length === 0) return given !== undefined
+  const set = differing.flatMap(([field, key]) => {
+    const value = given?.[field]
+    return value === undefined ? [] : [[key, value] as const]
+  })
+  const remove = differing.filter(([field]) => given?.[field] === undefined).map(([, key]) => key)
+  const change = { entity: DEFAULT_USER, set: Object.fromEntries(set), remove }
+  const outcome = (await admin.alterClientQuotas([change]))[0]!
+  if (outcome.ok) return given !== undefined
+  warn({
+    reason: 'QuotasRefused',
+    message: `The cluster refuses spec.kafka.quotas: ${reasonOf(outcome.failure)}. Correct them.`,
+  })
+  return true
+}

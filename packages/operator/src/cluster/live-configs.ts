@@ -1,0 +1,87 @@
+import { RefusedError, valueOf } from '@samsa/client'
+import type { Pod } from '../kube/objects.ts'
+import { liveConfigOf, valueWithout } from '../model/live-config.ts'
+import type { KafkaClusterSpec } from '../resources/kafka.ts'
+import { userConfigOf } from '../model/user-config.ts'
+import type { Warn } from '../model/plan.ts'
+import type { ClusterAdmin } from './cluster-pass.ts'
+import type { LiveRecord } from './live-record.ts'
+
+const ALL_BROKERS = { type: 'broker', name: '' } as const
+/** Kafka does not let it be removed (KIP-966), so it is set to its default. */
+const IN_SYNC_MIN = 'min.insync.replicas'
+
+export interface LiveConfigInput {
+  readonly spec: KafkaClusterSpec
+  readonly recorded: LiveRecord['configs']
+  /** Of the nodes. */
+  readonly pods: readonly Pod[]
+}
+
+/** A value, or undefined to remove the key. */
+type Change = readonly [key: string, value: string | undefined]
+
+/**
+ * Makes the defaults of all brokers follow the spec, and resolves to what is to stay recorded. A node keeps what it
+ * has read from its file, so a key that has left the spec is held at its default until all pods are newer than that.
+ */
+export async function applyLiveConfigs(
+  admin: ClusterAdmin,
+  { spec, recorded, pods }: LiveConfigInput,
+  warn: Warn,
+): Promise<LiveRecord['configs']> {
+  if (Object.keys(recorded).length === 0) return recorded
+  const [live, given] = [liveConfigOf(spec), userConfigOf(spec)]
+  const isInFile = (leftAt: string | null): boolean =>
+    leftAt === null || pods.some(({ metadata }) => (metadata.creationTimestamp ?? '') <= leftAt)
+  const wanted = Object.entries(recorded).map(([key, leftAt]): Change => {
+    if (leftAt === null) return [key, live.get(key)]
+    const needsDefault = !given.has(key) && (isInFile(leftAt) || key === IN_SYNC_MIN)
+    return [key, needsDefault ? valueWithout(key, spec) : undefined]
+  })
+  const entries = valueOf((await admin.describeConfigs([ALL_BROKERS]))[0]!)
+  const current = new Map(entries.map(({ name, value }) => [name, value]))
+  const changes = wanted.filter(([key, value]) => value === undefined || current.get(key) !== value)
+  const refused = await refusalsOf(admin, changes)
+  if (refused.size > 0) {
+    const reasons = [...refused].map(([key, reason]) => `${key} (${reason})`).join(', ')
+    warn({
+      reason: 'ConfigurationRefused',
+      message: `The cluster refuses these changes of spec.kafka.config, and goes on as before: ${reasons}. Correct them.`,
+    })
+  }
+  const kept = Object.entries(recorded).filter(
+    ([key, leftAt]) => isInFile(leftAt) || refused.has(key),
+  )
+  return Object.fromEntries(kept)
+}
+
+/** All together, since values may depend on each other; where that is refused, each alone. */
+async function refusalsOf(
+  admin: ClusterAdmin,
+  changes: readonly Change[],
+): Promise<ReadonlyMap<string, string>> {
+  const refused = new Map<string, string>()
+  if (changes.length === 0 || (await alter(admin, changes)) === undefined) return refused
+  for (const change of changes) {
+    const reason = await alter(admin, [change])
+    if (reason !== undefined) refused.set(change[0], reason)
+  }
+  return refused
+}
+
+async function alter(admin: ClusterAdmin, changes: readonly Change[]): Promise<string | undefined> {
+  const set = changes.flatMap(([key, value]) =>
+    value === undefined ? [] : [[key, value] as const],
+  )
+  const remove = changes.filter(([, value]) => value === undefined).map(([key]) => key)
+  const change = { ...ALL_BROKERS, set: Object.fromEntries(set), remove }
+  const outcome = (await admin.alterConfigs([change]))[0]!
+  return outcome.ok ? undefined : reasonOf(outcome.failure)
+}
+
+/** Kafka's reason for a refusal. Any other error is thrown on. */
+export function reasonOf(error: unknown): string {
+  if (error instanceof RefusedError) return error.reason
+  throw error
+}

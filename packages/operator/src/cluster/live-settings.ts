@@ -1,0 +1,27 @@
+import { podKind } from '../kube/kinds.ts'
+import type { ClusterPlan, Warn } from '../model/plan.ts'
+import { label } from '../resources/labels.ts'
+import { type Ask, brokersOf } from './ask-cluster.ts'
+import type { ClusterPass, Wait } from './cluster-pass.ts'
+import { applyDefaultQuotas } from './default-quotas.ts'
+import { applyLiveConfigs } from './live-configs.ts'
+import type { RecordedLive } from './live-record.ts'
+
+/** Dynamic configs and default quotas. What the cluster refuses is a warning. */
+export async function applyLiveSettings(
+  { inventory, findings }: ClusterPass,
+  plan: ClusterPlan,
+  { record, replace }: RecordedLive,
+  ask: Ask,
+): Promise<Wait | undefined> {
+  const spec = plan.spec.kafka
+  const warn: Warn = (warning) => void findings.warnings.push(warning)
+  const pods = inventory.observed(podKind).filter((pod) => pod.metadata.labels?.[label.poolName])
+  const answer = await ask(brokersOf(plan), async (admin) => ({
+    configs: await applyLiveConfigs(admin, { spec, recorded: record.configs, pods }, warn),
+    hasQuotas: record.hasQuotas && (await applyDefaultQuotas(admin, spec, warn)),
+  }))
+  if (!answer.ok) return { message: answer.failure.message, isPolled: true }
+  await replace(answer.value)
+  return undefined
+}

@@ -1,0 +1,78 @@
+import { claimKind, storageClassKind } from '../kube/kinds.ts'
+import { hasStatus, httpStatus } from '../kube/kube-error.ts'
+import type { PersistentVolumeClaim } from '../kube/objects.ts'
+import { bytesOf } from '../model/quantity.ts'
+import type { ClusterPass } from './cluster-pass.ts'
+
+const NAMED_CLAIMS_MAX = 5
+
+/**
+ * Lets claims grow that can, and resolves to `wanted` with the sizes that they have now. So applying them never fails
+ * for a size: not for one that somebody has raised by hand, nor for one that Kubernetes refuses.
+ */
+export async function resizeClaims(
+  pass: ClusterPass,
+  wanted: readonly PersistentVolumeClaim[],
+): Promise<PersistentVolumeClaim[]> {
+  const live = new Map(pass.inventory.observed(claimKind).map((one) => [one.metadata.name, one]))
+  const sized: PersistentVolumeClaim[] = []
+  const troubles: string[] = []
+  for (const claim of wanted) {
+    const found = live.get(claim.metadata.name) ?? claim
+    const size = sizeOf(claim)
+    // Kubernetes resizes only bound claims; binding wakes the pass that does it.
+    const isDue = bytesOf(size) > bytesOf(sizeOf(found)) && found.status?.phase === 'Bound'
+    const obstacle = isDue ? await grow(pass, found, size) : undefined
+    if (obstacle !== undefined)
+      troubles.push(`${found.metadata.name} at ${sizeOf(found)} (${obstacle})`)
+    const isAsWanted = isDue ? obstacle === undefined : bytesOf(size) === bytesOf(sizeOf(found))
+    const resources = { requests: { storage: isAsWanted ? size : sizeOf(found) } }
+    sized.push({ ...claim, spec: { ...claim.spec, resources } })
+  }
+  if (troubles.length > 0) pass.findings.warnings.push(warningOf(troubles))
+  return sized
+}
+
+const sizeOf = ({ spec }: PersistentVolumeClaim): string => spec.resources.requests.storage
+
+/** Resolves to why it cannot. */
+async function grow(
+  pass: ClusterPass,
+  { metadata, spec: { storageClassName } }: PersistentVolumeClaim,
+  storage: string,
+): Promise<string | undefined> {
+  if (!storageClassName) return 'it has no storage class'
+  if (!(await mayExpand(pass, storageClassName))) {
+    return `the storage class ${storageClassName} does not have allowVolumeExpansion`
+  }
+  try {
+    await pass.context.api.patch(claimKind, metadata, {
+      spec: { resources: { requests: { storage } } },
+    })
+    return undefined
+  } catch (error) {
+    const isRefused = hasStatus(error, httpStatus.forbidden) || hasStatus(error, httpStatus.invalid)
+    if (isRefused) return error.message
+    throw error
+  }
+}
+
+/** An operator with rights in one namespace cannot read classes, and leaves it to the API server. */
+async function mayExpand({ context }: ClusterPass, name: string): Promise<boolean> {
+  try {
+    return (await context.api.get(storageClassKind, { name }))?.allowVolumeExpansion === true
+  } catch (error) {
+    if (hasStatus(error, httpStatus.forbidden)) return true
+    throw error
+  }
+}
+
+function warningOf(troubles: readonly string[]): { reason: string; message: string } {
+  const untold = troubles.length - NAMED_CLAIMS_MAX
+  const told =
+    troubles.slice(0, NAMED_CLAIMS_MAX).join(', ') + (untold > 0 ? ` and ${untold} more` : '')
+  return {
+    reason: 'PvcResizingWarning',
+    message: `These claims cannot grow, and stay: ${told}. Allow it, or move the partitions to a new pool.`,
+  }
+}

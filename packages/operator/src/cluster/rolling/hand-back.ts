@@ -1,0 +1,23 @@
+import type { ClusterPlan } from '../../model/plan.ts'
+import { userConfigOf } from '../../model/user-config.ts'
+import type { Ask } from '../ask-cluster.ts'
+import type { Health } from '../health.ts'
+import type { RollNode } from './roll-nodes.ts'
+
+/**
+ * Lets `brokers` lead again where they are the preferred replica. Where that fails the roll goes on: the controller
+ * does the same within `leader.imbalance.check.interval.seconds`.
+ */
+export async function handLeadershipBack(
+  plan: ClusterPlan,
+  ask: Ask,
+  brokers: readonly RollNode[],
+  { partitions }: Health,
+): Promise<void> {
+  const isAutomatic = userConfigOf(plan.spec.kafka).get('auto.leader.rebalance.enable')
+  if (isAutomatic?.toLowerCase() === 'false') return
+  const displaced = partitions.filter(({ replicas: [preferred], leaderId, inSyncReplicas }) =>
+    brokers.some(({ id }) => id === preferred && id !== leaderId && inSyncReplicas.includes(id)),
+  )
+  if (displaced.length > 0) await ask(brokers, (admin) => admin.electPreferredLeaders(displaced))
+}

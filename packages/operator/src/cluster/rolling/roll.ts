@@ -1,0 +1,127 @@
+import { claimKind, podKind } from '../../kube/kinds.ts'
+import { isPodReady, type Pod } from '../../kube/objects.ts'
+import { selectorOf } from '../../kube/selector.ts'
+import { podHost, ports } from '../../model/names.ts'
+import type { ClusterPlan } from '../../model/plan.ts'
+import { userConfigOf } from '../../model/user-config.ts'
+import type { StrimziPodSet } from '../../resources/pod-set.ts'
+import { digestOf } from '../../runtime/digest.ts'
+import type { Ask } from '../ask-cluster.ts'
+import type { ClusterPass, Wait } from '../cluster-pass.ts'
+import { askHealth } from '../health.ts'
+import { RECONCILING } from '../kafka-conditions.ts'
+import { ownLabels } from '../observe.ts'
+import { handLeadershipBack } from './hand-back.ts'
+import { handDownManualRoll } from './manual-roll.ts'
+import { nextRestart, type RollView } from './next-restart.ts'
+import { returnObstacle, youngestBrokers } from './obstacles.ts'
+import { restartPod } from './restart-pod.ts'
+import { type RollNode, rollNodesOf } from './roll-nodes.ts'
+
+const FETCH_TIMEOUT_MS_DEFAULT = 2000
+
+export interface RollWait extends Wait {
+  /** The cluster answers, and what it says holds the roll up. */
+  readonly isHeldUp?: boolean
+}
+
+/** Restarts at most one pod. Undefined where none is due, or where the pods show what is waited for. */
+export async function rollOn(
+  pass: ClusterPass,
+  plan: ClusterPlan,
+  sets: readonly StrimziPodSet[],
+  ask: Ask,
+): Promise<RollWait | undefined> {
+  const handedDown = await handDownManualRoll(pass, plan, sets)
+  if (handedDown !== undefined) return handedDown
+  const nodes = await withRecovery(pass, plan, nodesOf(pass, sets))
+  const timeout = userConfigOf(plan.spec.kafka).get('controller.quorum.fetch.timeout.ms')
+  const voterLagMsMax = Number(timeout) || FETCH_TIMEOUT_MS_DEFAULT
+  const unasked: RollView = { nodes, health: undefined, voterLagMsMax }
+  const needsAnswer = nextRestart(unasked).kind === 'ask'
+  const health = needsAnswer ? await askHealth(ask, witnessesOf(nodes)) : undefined
+  const step = nextRestart({ ...unasked, health })
+  if (step.kind === 'wait') {
+    return { message: step.message, isPolled: true, isHeldUp: health?.ok === true }
+  }
+  if (step.kind !== 'restart') return undefined
+  const { podName, reasons } = step.node
+  if (health?.ok) {
+    const returned = youngestBrokers(nodes).filter((broker) => broker !== step.node)
+    await handLeadershipBack(plan, ask, returned, health.value)
+  }
+  const pods = pass.inventory.observed(podKind)
+  if (await havePodsChanged(pass, plan, pods)) {
+    return { message: `Pod ${podName} is about to be restarted.`, isPolled: true }
+  }
+  const pod = pods.find(({ metadata }) => metadata.name === podName)!
+  return { message: await restartPod(pass, pod, reasons[0]!) }
+}
+
+/** Rule 6 for the last pod of a roll. A cluster that is ready, or has waited too long, is not held up by it. */
+export async function finishRoll(
+  pass: ClusterPass,
+  plan: ClusterPlan,
+  sets: readonly StrimziPodSet[],
+  ask: Ask,
+): Promise<RollWait | undefined> {
+  if (!pass.findings.status?.conditions?.some(({ reason }) => reason === RECONCILING))
+    return undefined
+  const nodes = nodesOf(pass, sets).filter(({ state }) => state === 'ready')
+  const health = await askHealth(ask, witnessesOf(nodes))
+  if (!health.ok) return { message: health.failure.message, isPolled: true }
+  const returned = youngestBrokers(nodes)
+  const obstacle = returned.map((broker) => returnObstacle(broker, health.value)).find(Boolean)
+  if (obstacle !== undefined) {
+    return { message: `All pods are ready, but ${obstacle}.`, isPolled: true, isHeldUp: true }
+  }
+  await handLeadershipBack(plan, ask, returned, health.value)
+  return undefined
+}
+
+function nodesOf({ inventory }: ClusterPass, sets: readonly StrimziPodSet[]): RollNode[] {
+  const listed = sets.flatMap(({ spec }) => spec.pods)
+  const [pods, claims] = [inventory.observed(podKind), inventory.observed(claimKind)]
+  return rollNodesOf({ listed, pods, claims })
+}
+
+function withRecovery(
+  { options }: ClusterPass,
+  { name, namespace }: ClusterPlan,
+  nodes: readonly RollNode[],
+): Promise<RollNode[]> {
+  return Promise.all(
+    nodes.map(async (node): Promise<RollNode> => {
+      if (node.state !== 'unready' || node.reasons.length === 0) return node
+      const address = { host: podHost(name, namespace, node.podName), port: ports.http }
+      return (await options.isRecovering(address)) ? { ...node, state: 'recovering' } : node
+    }),
+  )
+}
+
+/** Ready ones first, and of those the youngest: it cannot have missed its own restart. */
+function witnessesOf(nodes: readonly RollNode[]): RollNode[] {
+  const brokers = nodes.filter(({ isBroker }) => isBroker)
+  const ready = brokers.filter(({ state }) => state === 'ready')
+  return [
+    ...ready.sort(
+      (one, other) => Number(one.since < other.since) - Number(one.since > other.since),
+    ),
+    ...brokers.filter(({ state }) => state === 'unready'),
+  ]
+}
+
+/** Asking the cluster may take seconds, in which an eviction or a crash can have taken another pod. */
+async function havePodsChanged(
+  { context }: ClusterPass,
+  { name, namespace }: ClusterPlan,
+  before: readonly Pod[],
+): Promise<boolean> {
+  const { items } = await context.api.list(podKind, {
+    namespace,
+    labels: selectorOf(ownLabels(name)),
+  })
+  const digest = (pods: readonly Pod[]): string =>
+    digestOf(pods.map((pod) => [pod.metadata.uid, pod.metadata.deletionTimestamp, isPodReady(pod)]))
+  return digest(items) !== digest(before)
+}

@@ -1,0 +1,26 @@
+import type { ClusterPlan } from '../model/plan.ts'
+import { type Ask, brokersOf } from './ask-cluster.ts'
+import type { ClusterPass, Wait } from './cluster-pass.ts'
+
+/** Once their pods are gone. The cluster itself remembers which they are, however long ago they left. */
+export async function unregisterBrokers(
+  { context }: ClusterPass,
+  plan: ClusterPlan,
+  ask: Ask,
+): Promise<Wait | undefined> {
+  const brokers = brokersOf(plan)
+  const answer = await ask(brokers, async (admin) => {
+    const { brokers: registered } = await admin.describeCluster({ includesFenced: true })
+    const gone = registered.filter(({ nodeId }) => brokers.every(({ id }) => id !== nodeId))
+    for (const { nodeId } of gone.filter(({ isFenced }) => isFenced)) {
+      await admin.unregisterBroker(nodeId)
+      const resource = `${plan.namespace}/${plan.name}`
+      context.logger.log('info', 'unregistered a broker', { resource, nodeId })
+    }
+    return gone.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId)
+  })
+  if (!answer.ok) return { message: answer.failure.message, isPolled: true }
+  if (answer.value.length === 0) return undefined
+  const message = `These brokers are in no pool, and the cluster still counts on them: ${answer.value.join(', ')}.`
+  return { message, isPolled: true }
+}

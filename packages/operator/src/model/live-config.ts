@@ -1,0 +1,43 @@
+/** Which keys of `spec.kafka.config` change while nodes run, and which need a restart. */
+import { findBrokerKey, isChangeable, topicKeys } from '@samsa/config'
+import type { KafkaClusterSpec } from '../resources/kafka.ts'
+import type { NodePlan } from './plan.ts'
+import { hasPlaceholder, userConfigOf } from './user-config.ts'
+
+/** Families of keys that only the broker of a node reads. The key tables do not tell roles apart. */
+const BROKER_PREFIXES: readonly string[] =
+  'auto.create.topics. group. log.cleaner. log.retention. log.roll. offsets. replica. share. transaction.'.split(
+    ' ',
+  )
+
+/** Set as defaults of all brokers. Config providers and what they give are read only from the file. */
+export function liveConfigOf(spec: KafkaClusterSpec): ReadonlyMap<string, string> {
+  const isLive = ([key, value]: readonly [string, string]): boolean =>
+    isChangeable(key) &&
+    findBrokerKey(key)?.update === 'cluster-wide' &&
+    key !== 'config.providers' &&
+    !hasPlaceholder(value)
+  return new Map([...userConfigOf(spec)].filter(isLive))
+}
+
+/** The user's keys whose change does not restart `node`. They are in its file all the same, for its next start. */
+export function keysWithoutRestart(spec: KafkaClusterSpec, node: NodePlan): ReadonlySet<string> {
+  const isForBrokers = (key: string): boolean => BROKER_PREFIXES.some((one) => key.startsWith(one))
+  const others = node.isBroker ? [] : [...userConfigOf(spec).keys()].filter(isForBrokers)
+  return new Set([...liveConfigOf(spec).keys(), ...others])
+}
+
+/** What counts in a node whose file lacks `key`: its default, or the same in coarser units (`log.retention.hours`). */
+export function valueWithout(key: string, spec: KafkaClusterSpec): string | undefined {
+  const own = findBrokerKey(key)?.defaultText
+  if (own !== null) return own
+  const config = userConfigOf(spec)
+  const behind = [...topicKeys.values()].find(({ fallbacks }) => fallbacks[0]?.name === key)
+  for (const { name, times } of behind?.fallbacks ?? []) {
+    const text = (config.get(name) ?? findBrokerKey(name)?.defaultText)?.trim()
+    if (text === undefined) continue
+    if (!/^-?\d+$/.test(text)) return undefined
+    return text.startsWith('-') ? '-1' : String(BigInt(text) * BigInt(times))
+  }
+  return behind?.defaultText ?? undefined
+}

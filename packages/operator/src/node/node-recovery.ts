@@ -1,0 +1,17 @@
+import { get } from 'node:http'
+import { text } from 'node:stream/consumers'
+import type { Address } from '@samsa/base'
+
+const ANSWER_MS_MAX = 3000
+
+/** Whether a node says at `/readyz` that it is loading its logs. One that does not answer is not. */
+export function isNodeRecovering({ host, port }: Address): Promise<boolean> {
+  const signal = AbortSignal.timeout(ANSWER_MS_MAX)
+  return new Promise<string>((resolve, reject) => {
+    const options = { host, port, path: '/readyz', agent: false, signal }
+    get(options, (response) => resolve(text(response))).on('error', reject)
+  }).then(
+    (body) => /"reason":"(loading logs|opening partitions)/.test(body),
+    () => false,
+  )
+}
