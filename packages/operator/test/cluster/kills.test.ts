@@ -1,0 +1,48 @@
+/** With SAMSA_KILL_EVERYWHERE=1 before every call in every state, which takes minutes; else at seeded calls. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { diesBeforeEveryCall, diesByChance, neverDies } from '../stories/fates.ts'
+import { expectedRestarts, withoutEntityOperator } from '../stories/player.ts'
+import { simulatedPlayer } from '../stories/simulated-stage.ts'
+import { stories } from '../stories/stories.ts'
+import { ClusterWorld } from '../support/cluster-world.ts'
+
+const isEverywhere = process.env['SAMSA_KILL_EVERYWHERE'] === '1'
+const SEED = 1
+const SETTLINGS_MAX = 30
+const TEST_MS_MAX = 900_000
+
+function inMemory(): ReturnType<typeof simulatedPlayer> {
+  const world = new ClusterWorld()
+  const until = async (what: string, holds: () => Promise<boolean>): Promise<void> => {
+    for (let settlings = 0; settlings < SETTLINGS_MAX; settlings++) {
+      await world.settle()
+      if (await holds()) return
+    }
+    throw new Error(`it never ends: ${what}`)
+  }
+  return simulatedPlayer(world.context, world.kafka, { namespace: 'stories', until })
+}
+
+let calm: ReturnType<typeof inMemory>
+let killed: ReturnType<typeof inMemory>
+
+beforeAll(() => void ([calm, killed] = [inMemory(), inMemory()]))
+afterAll(() => Promise.all([calm.operator.stop(), killed.operator.stop()]))
+
+test.for(stories.map((story, at) => [story.name, story, SEED + at] as const))(
+  'however often the operator is killed, the end is the same when %s',
+  { timeout: TEST_MS_MAX },
+  async ([, story, seed]) => {
+    const { player, operator } = killed
+    operator.fate = neverDies
+    await Promise.all([calm.player.prepare(story), player.prepare(story)])
+    const wanted = await calm.player.play(story)
+    expect(withoutEntityOperator(wanted.restarts)).toEqual(expectedRestarts(story))
+
+    operator.deaths.length = 0
+    operator.fate = isEverywhere ? diesBeforeEveryCall('after each write') : diesByChance(seed)
+    expect(await player.play(story)).toEqual(wanted)
+    expect(operator.deaths).not.toEqual([])
+    console.log(`${operator.deaths.length} kills`)
+  },
+)

@@ -1,0 +1,5 @@
+export { diesBeforeEveryCall, neverDies } from './fates.ts'
+export * from './player.ts'
+export { simulatedPlayer } from './simulated-stage.ts'
+export { brokerPods, CLUSTER, clusterPods, named, readKafka, type Stage } from './stage.ts'
+export * from './stories.ts'

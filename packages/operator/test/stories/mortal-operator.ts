@@ -1,0 +1,141 @@
+import {
+  type ClusterOperatorOptions,
+  startClusterOperator,
+} from '../../src/cluster/cluster-operator.ts'
+import type { KubeApi, Scope, Watch } from '../../src/kube/api.ts'
+import type { Kind } from '../../src/kube/kinds.ts'
+import { httpStatus, KubeError } from '../../src/kube/kube-error.ts'
+import type { ObjectName } from '../../src/kube/objects.ts'
+import { defaultModelSettings } from '../../src/model/settings.ts'
+import { startPodSetController } from '../../src/pod-sets/pod-set-controller.ts'
+import type { Controller, OperatorContext } from '../../src/runtime/context.ts'
+import { type Call, type Fate, neverDies } from './fates.ts'
+
+type Connect = ClusterOperatorOptions['connect']
+
+/**
+ * The Cluster Operator with its pod set controller. Where its fate says so, a call is not sent, those under way lose
+ * their answers, all later ones fail, and a new operator starts.
+ */
+export class MortalOperator {
+  fate: Fate = neverDies
+  /** The calls before which it has died. */
+  readonly deaths: Call[] = []
+  /** By the monotonic clock. */
+  lastCallMs = 0
+  readonly #context: OperatorContext
+  readonly #options: ClusterOperatorOptions
+  #controllers: readonly Controller[] = []
+  #restart: Promise<void> = Promise.resolve()
+
+  constructor(context: OperatorContext, namespace: string, connect: Connect) {
+    this.#context = context
+    this.#options = {
+      namespaces: [namespace],
+      resourceSelector: undefined,
+      settings: defaultModelSettings('samsa:test'),
+      resyncMs: 120_000,
+      operationMsMax: 300_000,
+      version: '0.1.0',
+      identity: 'operator-0',
+      connect,
+      isRecovering: async () => false,
+    }
+    this.#start()
+  }
+
+  async stop(): Promise<void> {
+    this.fate = neverDies
+    await this.#restart
+    await this.#end()
+  }
+
+  async #end(): Promise<void> {
+    await Promise.all(this.#controllers.map((controller) => controller.stop()))
+  }
+
+  #start(): void {
+    const life = new Life((call) => {
+      this.lastCallMs = this.#context.clock.monotonicMs()
+      if (!this.fate(call)) return false
+      this.deaths.push(call)
+      // Not at once: the first calls come while the controllers are being made.
+      this.#restart = Promise.resolve()
+        .then(() => this.#end())
+        .then(() => this.#start())
+      return true
+    })
+    const context = { ...this.#context, api: mortalApi(this.#context.api, life) }
+    const options = { ...this.#options, connect: mortalConnect(this.#options.connect, life) }
+    this.#controllers = [
+      startClusterOperator(context, options),
+      startPodSetController(context, options),
+    ]
+  }
+}
+
+class Life {
+  readonly #fate: Fate
+  #isOver = false
+
+  constructor(fate: Fate) {
+    this.#fate = fate
+  }
+
+  /** Throws where the life is over, or ends here. */
+  before(call: Call): void {
+    this.#isOver ||= this.#fate(call)
+    this.#check()
+  }
+
+  async send<Answer>(call: Call, ask: () => Promise<Answer>): Promise<Answer> {
+    this.before(call)
+    return ask().finally(() => this.#check())
+  }
+
+  #check(): void {
+    if (this.#isOver) throw new KubeError(httpStatus.none, 'the operator has been killed')
+  }
+}
+
+function mortalApi(api: KubeApi, life: Life): KubeApi {
+  const reading = (verb: string, kind: Kind, what: string | undefined): Call => ({
+    text: `${verb} ${kind.name} ${what ?? ''}`,
+    isWrite: false,
+  })
+  const write = <Answer>(verb: string, kind: Kind, of: ObjectName, ask: () => Promise<Answer>) => {
+    // An event has a new name each time.
+    const name = kind.name === 'Event' ? '' : of.name
+    return life.send({ text: `${verb} ${kind.name} ${name}`, isWrite: true }, ask)
+  }
+  const watch = (kind: Kind, { labels }: Scope, open: () => Watch): Watch => {
+    life.before(reading('watch', kind, labels))
+    return open()
+  }
+  return {
+    watch: (kind, scope, ...rest) => watch(kind, scope, () => api.watch(kind, scope, ...rest)),
+    get: (kind, of) => life.send(reading('get', kind, of.name), () => api.get(kind, of)),
+    list: (kind, of) => life.send(reading('list', kind, of.labels), () => api.list(kind, of)),
+    create: (kind, of) => write('create', kind, of.metadata, () => api.create(kind, of)),
+    apply: (kind, of) => write('apply', kind, of.metadata, () => api.apply(kind, of)),
+    patch: (kind, of, patch) => write('patch', kind, of, () => api.patch(kind, of, patch)),
+    setStatus: (kind, of, status) =>
+      write('status', kind, of.metadata, () => api.setStatus(kind, of, status)),
+    delete: (kind, of) => write('delete', kind, of, () => api.delete(kind, of)),
+  }
+}
+
+function mortalConnect(connect: Connect, life: Life): Connect {
+  return (...target) =>
+    new Proxy(connect(...target), {
+      get(admin, method: string) {
+        const member = Reflect.get(admin, method) as (...words: unknown[]) => Promise<unknown>
+        if (method === 'close') return member.bind(admin)
+        const isWrite = !/^(describe|list)/.test(method)
+        return (...words: unknown[]) =>
+          life.send({ text: `${method} ${JSON.stringify(words)}`, isWrite }, () =>
+            member.apply(admin, words),
+          )
+      },
+    })
+}

@@ -1,0 +1,85 @@
+import { podKind } from '../../src/kube/kinds.ts'
+import type { Pod } from '../../src/kube/objects.ts'
+import { label, managedSelector } from '../../src/resources/labels.ts'
+import { endStateOf, stableNameOf } from './end-state.ts'
+import { CLUSTER, isInOrder, readKafka, type Stage } from './stage.ts'
+import { FIRST_POOL, type Story } from './stories.ts'
+
+export interface End {
+  readonly objects: Record<string, unknown>
+  /** By pod; those that were not restarted are left out. */
+  readonly restarts: Record<string, number>
+}
+
+/** Plays stories on one stage. */
+export class Player {
+  readonly stage: Stage
+  readonly #played = new Set<Story>()
+
+  constructor(stage: Stage) {
+    this.stage = stage
+  }
+
+  /** Plays what `story` needs and has not been played, so that a test can run alone. */
+  async prepare({ after }: Story): Promise<void> {
+    if (after === undefined || this.#played.has(after)) return
+    await this.prepare(after)
+    await this.play(after)
+  }
+
+  async play(story: Story): Promise<End> {
+    const { stage } = this
+    this.#played.add(story)
+    const restarts = await restartsDuring(stage, async () => {
+      await story.begin(stage)
+      await awaitOrder(stage, story.name, () => story.isOver(stage))
+    })
+    return { objects: await endStateOf(stage), restarts }
+  }
+}
+
+/** Rejects with the conditions of the `Kafka`. */
+export async function awaitOrder(
+  stage: Stage,
+  what: string,
+  holds: () => Promise<boolean>,
+): Promise<void> {
+  try {
+    await stage.until(what, async () => (await isInOrder(stage)) && holds())
+  } catch (cause) {
+    const conditions = JSON.stringify((await readKafka(stage))?.status?.conditions)
+    throw new Error(`${String(cause)}; the conditions: ${conditions}`, { cause })
+  }
+}
+
+/** How often a pod took the place of another while `act` ran. */
+export async function restartsDuring(
+  { api, namespace }: Stage,
+  act: () => Promise<unknown>,
+): Promise<End['restarts']> {
+  const scope = { namespace, labels: `${managedSelector},${label.cluster}=${CLUSTER}` }
+  const { items, resourceVersion } = await api.list(podKind, scope)
+  const seen = new Map(items.map((pod): [string, Pod] => [pod.metadata.uid!, pod]))
+  const watch = api.watch(podKind, scope, resourceVersion, (event) => {
+    if (event.type === 'ADDED') seen.set(event.object.metadata.uid!, event.object)
+  })
+  const ended = Promise.allSettled([watch.ended])
+  await act().finally(() => watch.close())
+  await ended
+  const lives = [...Map.groupBy(seen.values(), stableNameOf)]
+  return Object.fromEntries(
+    lives.filter(([, pods]) => pods.length > 1).map(([name, pods]) => [name, pods.length - 1]),
+  )
+}
+
+/** What a story says of the restarts of nodes. */
+export function expectedRestarts({ restarts }: Pick<Story, 'restarts'>): End['restarts'] {
+  const pods = restarts === 0 ? [] : [0, 1, 2].map((id) => `${CLUSTER}-${FIRST_POOL}-${id}`)
+  return Object.fromEntries(pods.map((pod) => [pod, restarts]))
+}
+
+export function withoutEntityOperator(restarts: End['restarts']): End['restarts'] {
+  return Object.fromEntries(
+    Object.entries(restarts).filter(([pod]) => !pod.endsWith('-entity-operator')),
+  )
+}

@@ -1,0 +1,31 @@
+import { configMapKind } from '../../src/kube/kinds.ts'
+import { configFiles } from '../../src/model/names.ts'
+import type { OperatorContext } from '../../src/runtime/context.ts'
+import type { SimulatedKafka } from '../support/simulated-kafka.ts'
+import { MortalOperator } from './mortal-operator.ts'
+import { Player } from './player.ts'
+import { CLUSTER, type Stage } from './stage.ts'
+
+/** A player whose operator runs in this process, and talks to `kafka`. */
+export function simulatedPlayer(
+  context: OperatorContext,
+  kafka: SimulatedKafka,
+  { namespace, until }: Pick<Stage, 'namespace' | 'until'>,
+): { readonly player: Player; readonly operator: MortalOperator } {
+  const { api } = context
+  const cluster = { name: CLUSTER, namespace }
+  // With a topic, each step of a roll has replicas to wait for.
+  kafka.setTopic(cluster, 'orders', [[0, 1, 2]], 2)
+  const valuesOf: Stage['valuesOf'] = (brokers, key, kind) =>
+    Promise.all(
+      brokers.map(async ({ metadata }) => {
+        if (kind === 'dynamic') return kafka.memoryOf(cluster).configs.get(key)
+        const lines = (await api.get(configMapKind, metadata))?.data?.[configFiles.server]
+        return lines?.split(`\n${key}=`)[1]?.split('\n')[0]
+      }),
+    )
+  return {
+    player: new Player({ api, namespace, until, valuesOf }),
+    operator: new MortalOperator({ ...context, api: kafka.guarded(api) }, namespace, kafka.connect),
+  }
+}

@@ -1,0 +1,128 @@
+/** What users do to a cluster of three nodes with both roles. */
+import { secretKind } from '../../src/kube/kinds.ts'
+import { authorityCertSecretName, authorityKeySecretName } from '../../src/model/names.ts'
+import { kafkaKind, nodePoolKind, podSetKind } from '../../src/resources/kinds.ts'
+import { annotation } from '../../src/resources/labels.ts'
+import { kafkaOf, poolOf } from '../support/resources.ts'
+import { brokerPods, CLUSTER, clusterPods, type ConfigKind, named, type Stage } from './stage.ts'
+
+export interface Story {
+  readonly name: string
+  /** The one that has to be played before. */
+  readonly after?: Story
+  /** How often each of the first three nodes is restarted. */
+  readonly restarts: number
+  begin(stage: Stage): Promise<unknown>
+  /** Asked while the cluster is in order, which it also is before the operator has seen the beginning. */
+  isOver(stage: Stage): Promise<boolean>
+}
+
+export const FIRST_POOL = 'dual-role'
+const storage = { type: 'persistent-claim', size: '1Gi', deleteClaim: true } as const
+
+const hasBrokers = async (stage: Stage, count: number): Promise<boolean> =>
+  (await brokerPods(stage)).length === count
+
+export const creation: Story = {
+  name: 'a cluster is made',
+  restarts: 0,
+  async begin({ api, namespace }) {
+    await api.create(nodePoolKind, poolOf(FIRST_POOL, { storage }, { namespace }))
+    const config = { 'default.replication.factor': 3, 'min.insync.replicas': 2 }
+    const spec = { kafka: { config }, entityOperator: { topicOperator: {}, userOperator: {} } }
+    const kafka = kafkaOf(spec)
+    await api.create(kafkaKind, { ...kafka, metadata: { name: CLUSTER, namespace } })
+  },
+  isOver: (stage) => hasBrokers(stage, 3),
+}
+
+function configChange(kind: ConfigKind, key: string, value: string): Story {
+  const patch = { spec: { kafka: { config: { [key]: value } } } }
+  return {
+    name: `a ${kind} config is changed`,
+    after: creation,
+    restarts: kind === 'static' ? 1 : 0,
+    begin: (stage) => stage.api.patch(kafkaKind, named(stage, CLUSTER), patch),
+    async isOver(stage) {
+      const values = await stage.valuesOf(await brokerPods(stage), key, kind)
+      return values.every((live) => live === value)
+    },
+  }
+}
+
+export const dynamicConfig: Story = configChange('dynamic', 'message.max.bytes', '2000000')
+
+export const staticConfig: Story = configChange('static', 'auto.create.topics.enable', 'false')
+
+const firstSet = `${CLUSTER}-${FIRST_POOL}`
+
+const manualRoll: Story = {
+  name: 'a roll is asked for',
+  after: creation,
+  restarts: 1,
+  begin: (stage) =>
+    stage.api.patch(podSetKind, named(stage, firstSet), request(annotation.manualRollingUpdate)),
+  async isOver(stage) {
+    const set = await stage.api.get(podSetKind, named(stage, firstSet))
+    return [set!, ...(await clusterPods(stage))].every(
+      ({ metadata }) => metadata.annotations?.[annotation.manualRollingUpdate] !== 'true',
+    )
+  },
+}
+
+/** By a second pool, since the voters are static. */
+export const scaleUp: Story = {
+  name: 'two brokers are added',
+  after: creation,
+  restarts: 0,
+  begin: ({ api, namespace }) =>
+    api.create(
+      nodePoolKind,
+      poolOf('brokers', { replicas: 2, roles: ['broker'], storage }, { namespace }),
+    ),
+  isOver: (stage) => hasBrokers(stage, 5),
+}
+
+export const scaleDown: Story = {
+  name: 'two empty brokers are removed',
+  after: scaleUp,
+  restarts: 0,
+  begin: (stage) =>
+    stage.api.patch(nodePoolKind, named(stage, 'brokers'), { spec: { replicas: 0 } }),
+  isOver: (stage) => hasBrokers(stage, 3),
+}
+
+export const keyReplacement: Story = {
+  name: 'the key of the cluster authority is replaced',
+  after: creation,
+  restarts: 3,
+  begin(stage) {
+    const name = named(stage, authorityKeySecretName(CLUSTER, 'cluster'))
+    return stage.api.patch(secretKind, name, request(annotation.forceReplace))
+  },
+  async isOver(stage) {
+    const name = named(stage, authorityCertSecretName(CLUSTER, 'cluster'))
+    const files = Object.keys((await stage.api.get(secretKind, name))?.data ?? {})
+    const marks = (await clusterPods(stage)).map(({ metadata }) => metadata.annotations ?? {})
+    return (
+      files.filter((file) => file.endsWith('.crt')).length === 1 &&
+      marks.every((mark) => Number(mark[annotation.clusterCaKeyGeneration]) > 0) &&
+      new Set(marks.map((mark) => mark[annotation.trustHash])).size === 1
+    )
+  },
+}
+
+/** They can be played in this order on one stage. */
+export const stories: readonly Story[] = [
+  creation,
+  dynamicConfig,
+  staticConfig,
+  manualRoll,
+  scaleUp,
+  scaleDown,
+  keyReplacement,
+]
+
+function request(name: string): { metadata: object } {
+  return { metadata: { annotations: { [name]: 'true' } } }
+}

@@ -1,0 +1,75 @@
+/** Two clusters on real nodes live through the same stories. The operator of one is killed ten times. */
+import { type OpenKubeApi, openKubeApi } from '@samsa/operator/node'
+import {
+  expectedRestarts,
+  Player,
+  type Stage,
+  stories,
+  withoutEntityOperator,
+} from '@samsa/operator/test-support'
+import { SeededRandom } from '@samsa/testkit/seeded-random'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { askBrokers } from './support/ask-brokers.ts'
+import { OperatorProcess } from './support/operator-process.ts'
+import { print } from './support/print.ts'
+import { useCluster } from './support/use-cluster.ts'
+import { holdsQuietly, waitUntil } from './support/wait-until.ts'
+
+interface Side {
+  readonly player: Player
+  readonly operator: OperatorProcess
+}
+
+const SEED = Number(process.env['SAMSA_KILL_SEED'] ?? 1)
+/** For each story in its order: ten in all, and more where it is long. */
+const KILLS = [2, 1, 1, 1, 1, 1, 3]
+/** Of the calm operator's calls: how often a pass is woken varies, and a chosen call has to come. */
+const CERTAIN_SHARE = 0.75
+const cluster = useCluster({ nodes: 'real' })
+const sides: Side[] = []
+let kube: OpenKubeApi | undefined
+
+async function sideOf(name: string, { api }: OpenKubeApi): Promise<Side> {
+  const namespace = await cluster().newNamespace(name)
+  const operator = await OperatorProcess.start(cluster(), namespace)
+  const until: Stage['until'] = (what, holds) =>
+    waitUntil(what, () => holdsQuietly(holds, () => performance.now() - operator.lastCallMs))
+  return { operator, player: new Player({ api, namespace, until, valuesOf: askBrokers }) }
+}
+
+beforeAll(async () => {
+  if (!cluster.isThere()) return
+  await cluster().define()
+  kube = await openKubeApi({ kubeconfig: cluster().kubeconfig })
+  sides.push(await sideOf('calm', kube))
+  sides.push(await sideOf('killed', kube))
+  for (const { player } of sides) await player.stage.until('the operator runs', async () => true)
+})
+
+afterAll(async () => {
+  await Promise.all(sides.map(({ operator }) => operator.stop()))
+  kube?.close()
+})
+
+test.for(stories.map((story, at) => [story.name, story, at] as const))(
+  'after SIGKILL at seeded calls, the operator comes to the same end when %s',
+  async ([name, story, at]) => {
+    const [calm, { player, operator }] = sides as [Side, Side]
+    operator.fatalCalls.clear()
+    await Promise.all([calm.player.prepare(story), player.prepare(story)])
+    const callsBefore = calm.operator.calls
+    const wanted = await calm.player.play(story)
+    const calls = calm.operator.calls - callsBefore
+
+    const random = new SeededRandom(SEED * stories.length + at)
+    while (operator.fatalCalls.size < KILLS[at]!) {
+      operator.fatalCalls.add(operator.calls + Math.ceil(random.fraction() * calls * CERTAIN_SHARE))
+    }
+    const end = await player.play(story)
+    const deaths = operator.deaths.splice(0)
+    print(`${name}: ${calls} calls; killed before ${deaths.join(', ')}`)
+    expect(withoutEntityOperator(wanted.restarts)).toEqual(expectedRestarts(story))
+    expect(end).toEqual(wanted)
+    expect(deaths).toHaveLength(KILLS[at]!)
+  },
+)

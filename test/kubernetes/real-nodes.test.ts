@@ -1,0 +1,236 @@
+/** Strimzi's own example on real nodes, with the operator in its pod. Each test makes what it needs and is not there. */
+import { join } from 'node:path'
+import { Admin, valueOf } from '@samsa/client'
+import { type OpenKubeApi, openKubeApi } from '@samsa/operator/node'
+import {
+  awaitOrder,
+  brokerPods,
+  CLUSTER,
+  dynamicConfig,
+  expectedRestarts,
+  keyReplacement,
+  type Pod,
+  readKafka,
+  restartsDuring,
+  scaleDown,
+  scaleUp,
+  type Stage,
+  staticConfig,
+  type Story,
+  withoutEntityOperator,
+} from '@samsa/operator/test-support'
+import { afterAll, beforeEach, expect, test } from 'vitest'
+import { CheckedLoad } from './support/checked-load.ts'
+import { clientPod } from './support/client-pod.ts'
+import { askBrokers } from './support/ask-brokers.ts'
+import { type OutsideClient, outsideClient } from './support/outside-client.ts'
+import { print, secondsText } from './support/print.ts'
+import { useCluster } from './support/use-cluster.ts'
+import { waitUntil } from './support/wait-until.ts'
+
+const EXAMPLE = 'strimzi/1.2.0/examples/kafka/kafka-with-dual-role-nodes.yaml'
+const USER = 'shop'
+const PARTITIONS = 6
+const PATIENT = { timeout: 120_000, interval: 200 }
+const reference = process.env['SAMSA_REFERENCE']
+const cluster = useCluster({ nodes: 'real', count: 2 })
+let kube: OpenKubeApi | undefined
+let stage: Stage
+let outside: OutsideClient | undefined
+let admin: Admin
+let loads = 0
+
+function kubectl(line: string, ...words: readonly string[]): Promise<string> {
+  return cluster().kubectl(['--namespace', stage.namespace, ...line.split(' '), ...words])
+}
+
+function once(make: () => Promise<void>): () => Promise<void> {
+  let made: Promise<void> | undefined
+  return () => (made ??= make())
+}
+
+async function timed(what: string, act: () => Promise<unknown>): Promise<void> {
+  const startMs = performance.now()
+  await act()
+  print(`${what}: ${secondsText(performance.now() - startMs)}`)
+}
+
+async function applyReady(kind: string, name: string, spec: object): Promise<void> {
+  const metadata = { name, namespace: stage.namespace, labels: { 'strimzi.io/cluster': CLUSTER } }
+  await cluster().apply({ apiVersion: 'kafka.strimzi.io/v1', kind, metadata, spec })
+  await kubectl(`wait ${kind}/${name} --for condition=Ready --timeout 2m`)
+}
+
+const example = once(async () => {
+  const namespace = await cluster().newNamespace('example')
+  kube = await openKubeApi({ kubeconfig: cluster().kubeconfig })
+  stage = { api: kube.api, namespace, until: waitUntil, valuesOf: askBrokers }
+  await cluster().install('--namespace', namespace)
+  await kubectl('rollout status deployment/samsa-cluster-operator --timeout 2m')
+  await timed('from apply to Ready (aim: 15 s)', async () => {
+    await kubectl('apply -f', join(reference!, EXAMPLE))
+    await awaitOrder(stage, 'the example is Ready', async () => true)
+  })
+})
+
+const securedExample = once(async () => {
+  await example()
+  const mutual = { tls: true, authentication: { type: 'tls' } }
+  const listeners = [
+    { name: 'plain', port: 9092, type: 'internal', tls: false },
+    { name: 'tls', port: 9093, type: 'internal', ...mutual },
+    { name: 'outside', port: 9094, type: 'nodeport', ...mutual },
+  ]
+  // Over `plain`, stories ask each broker for its config.
+  const authorization = { type: 'simple', superUsers: ['ANONYMOUS'] }
+  const patch = JSON.stringify({ spec: { kafka: { listeners, authorization } } })
+  await timed('a node port, mutual TLS and authorization', async () => {
+    await kubectl(`patch kafka ${CLUSTER} --type merge --patch`, patch)
+    await awaitOrder(stage, 'the listeners are changed', async () => true)
+  })
+  const acls = ['topic', 'group'].map((type) => ({
+    resource: { type, name: `${USER}-`, patternType: 'prefix' },
+    operations: ['All'],
+  }))
+  const rights = { authentication: { type: 'tls' }, authorization: { type: 'simple', acls } }
+  await applyReady('KafkaUser', USER, rights)
+  outside = await outsideClient(stage, 'outside', USER)
+  admin = new Admin(outside.options)
+})
+
+/** On a new topic, through the node port. Resolves to the restarts of nodes. */
+async function underLoad(act: (topic: string) => Promise<unknown>): Promise<object> {
+  await securedExample()
+  const topic = `${USER}-load-${++loads}`
+  // On the first three brokers, whatever others there are.
+  const assignment = Array.from({ length: PARTITIONS }, (_, at) =>
+    [at, at + 1, at + 2].map((id) => id % 3),
+  )
+  await admin.createTopic({ name: topic, assignment })
+  const load = new CheckedLoad(outside!.options, topic, PARTITIONS)
+  const [outcome] = await Promise.allSettled([
+    restartsDuring(stage, async () => {
+      await load.progress()
+      await act(topic)
+      await load.progress()
+    }),
+  ])
+  const { errors, anomalies, figures, longestWaitMs } = await load.finish()
+  print(`  ${figures.keptRecords} records; the longest wait was ${secondsText(longestWaitMs)}`)
+  if (outcome.status === 'rejected') throw outcome.reason
+  expect({ errors: [...new Set(errors)], anomalies }).toEqual({ errors: [], anomalies: [] })
+  expect(figures.unreadRecords).toBe(0)
+  return withoutEntityOperator(outcome.value)
+}
+
+function play(story: Story, aim = ''): Promise<void> {
+  return timed(story.name + aim, async () => {
+    await story.begin(stage)
+    await awaitOrder(stage, story.name, () => story.isOver(stage))
+  })
+}
+
+async function topicConfig(name: string, key: string): Promise<string | null | undefined> {
+  const [outcome] = await admin.describeConfigs([{ type: 'topic', name }])
+  return valueOf(outcome!).find((entry) => entry.name === key)?.value
+}
+
+beforeEach(({ skip }) => skip(reference === undefined, 'SAMSA_REFERENCE is not set'))
+
+afterAll(async () => {
+  if (outside !== undefined) admin.close()
+  await outside?.close()
+  // Once the Topic Operator is gone, the finalizers of its topics would keep the namespace.
+  if (kube !== undefined) await kubectl('delete kafkatopics --all --timeout 1m')
+  kube?.close()
+})
+
+test("Strimzi's example becomes Ready, and nothing runs as root or can write to its image", async () => {
+  await example()
+  const { items } = await cluster().get<{ items: Pod[] }>('pods', '--namespace', stage.namespace)
+  expect(items).toHaveLength(5)
+  for (const { metadata, spec } of items) {
+    for (const { name } of spec.containers) {
+      const look = ['sh', '-c', "grep ^Uid /proc/1/status; grep ' / ' /proc/1/mounts"]
+      const seen = await kubectl(`exec ${metadata.name} --container ${name} --`, ...look)
+      expect(seen, name).toMatch(/^Uid:(\s+1000){4}\n\S+ \/ \S+ ro,/)
+    }
+  }
+})
+
+test('with a KafkaUser, a client outside and one inside read what the other writes, within its rights', async () => {
+  await underLoad(async (topic) => {
+    const script = `samsa consume ${topic} --partition 0 --count 3 | samsa produce ${USER}-copy
+      samsa consume ${USER}-copy --exit
+      samsa produce forbidden /etc/hostname 2>/dev/null || echo refused`
+    await applyReady('KafkaTopic', `${USER}-copy`, { partitions: 1 })
+    await cluster().apply(clientPod(stage.namespace, 'inside', USER, script))
+    const phase = (): Promise<string> => kubectl('get pod inside --output jsonpath={.status.phase}')
+    await expect.poll(phase, PATIENT).toMatch(/Succeeded|Failed/)
+    expect(await kubectl('logs inside')).toBe('0\n6\n12\nrefused')
+    expect(await admin.endOffset({ topic: `${USER}-copy`, partition: 0 })).toBe(3)
+  })
+})
+
+test('under load, a topic follows its resource, and what is changed in Kafka is put back', async () => {
+  const key = 'retention.ms'
+  const restarts = await underLoad(async (name) => {
+    const retention = (): Promise<unknown> => topicConfig(name, key)
+    await applyReady('KafkaTopic', name, { partitions: PARTITIONS, config: { [key]: 3_600_000 } })
+    await timed('a topic is changed in its resource', async () => {
+      const spec = { partitions: PARTITIONS + 2, config: { [key]: 7_200_000 } }
+      await applyReady('KafkaTopic', name, spec)
+      await expect.poll(retention, PATIENT).toBe('7200000')
+    })
+    const partitions = async (): Promise<unknown> => (await admin.describeTopic(name)).partitions
+    await expect.poll(partitions, PATIENT).toHaveLength(PARTITIONS + 2)
+
+    const set = { [key]: '86400000' }
+    valueOf((await admin.alterConfigs([{ type: 'topic', name, set }]))[0]!)
+    await expect.poll(retention, PATIENT).toBe(set[key])
+    await timed('a topic that was changed in Kafka is put back (at the next full pass)', () =>
+      waitUntil('the topic is put back', async () => (await retention()) === '7200000'),
+    )
+  })
+  expect(restarts).toEqual({})
+})
+
+test('under load, a dynamic config reaches every broker without a restart', async () => {
+  expect(await underLoad(() => play(dynamicConfig))).toEqual({})
+})
+
+test('under load, a static config restarts each node once', async () => {
+  const restarts = await underLoad(() => play(staticConfig, ' (aim: 30 s)'))
+  expect(restarts).toEqual(expectedRestarts(staticConfig))
+})
+
+test('under load, three brokers become five, stay five while a new one has a partition, and become three', async () => {
+  const isRefused = async (): Promise<boolean> =>
+    (await readKafka(stage))!.status!.conditions!.some(
+      ({ reason }) => reason === 'ScaleDownPreventionCheck',
+    )
+  const brokers = async (): Promise<number> => (await admin.describeCluster()).brokers.length
+  const restarts = await underLoad(async () => {
+    await play(scaleUp)
+    await expect.poll(brokers, PATIENT).toBe(5)
+    await admin.createTopic({ name: `${USER}-pinned`, assignment: [[3, 4]] })
+    await scaleDown.begin(stage)
+    await awaitOrder(stage, 'the removal is refused', isRefused)
+    expect(await brokerPods(stage)).toHaveLength(5)
+
+    await admin.deleteTopic(`${USER}-pinned`)
+    await play(scaleDown)
+    await expect.poll(brokers, PATIENT).toBe(3)
+    expect(await isRefused()).toBe(false)
+  })
+  expect(restarts).toEqual({})
+})
+
+test('under load, the key of the cluster authority is replaced in three rolls', async () => {
+  await securedExample()
+  const trusted = (): unknown => outside!.options.security!.tls!().trusted
+  const before = trusted()
+  expect(await underLoad(() => play(keyReplacement))).toEqual(expectedRestarts(keyReplacement))
+  expect(trusted()).toHaveLength(1)
+  expect(trusted()).not.toEqual(before)
+})

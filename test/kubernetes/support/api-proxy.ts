@@ -1,0 +1,72 @@
+import { randomUUID } from 'node:crypto'
+import { once } from 'node:events'
+import { writeFile } from 'node:fs/promises'
+import type { IncomingMessage } from 'node:http'
+import { Agent, createServer, request } from 'node:https'
+import type { AddressInfo } from 'node:net'
+import { pipeline } from 'node:stream'
+import { createAuthority, issueCertificate } from '@samsa/security/issuing'
+import type { KubeCluster } from './kube-cluster.ts'
+
+type Entry = Readonly<Record<string, string>>
+
+interface Kubeconfig {
+  readonly clusters: readonly [{ readonly cluster: Entry }]
+  readonly users: readonly [{ readonly user: Entry }]
+}
+
+const HOST = '127.0.0.1'
+
+/**
+ * Stands before the cluster's API server for whoever uses the kubeconfig that it writes to `path`. A call that `admits`
+ * refuses is not passed on, and gets no answer. Resolves to what closes the proxy.
+ */
+export async function startApiProxy(
+  cluster: KubeCluster,
+  path: string,
+  admits: (call: IncomingMessage) => boolean,
+): Promise<() => void> {
+  const { server: target, agent } = await upstreamOf(cluster)
+  const nowMs = Date.now()
+  const authority = createAuthority({ subject: { CN: 'authority' }, nowMs })
+  const own = issueCertificate(authority, { subject: { CN: 'proxy' }, hosts: [HOST], nowMs })
+  const token = randomUUID()
+  const server = createServer({ key: own.key, cert: own.chain[0] }, (call, response) => {
+    const { authorization, host: _, ...headers } = call.headers
+    if (authorization !== `Bearer ${token}`) return void response.writeHead(401).end()
+    if (!admits(call)) return
+    const sent = request(target, { path: call.url, method: call.method, headers, agent })
+    sent.on('error', () => response.destroy())
+    sent.on('response', (answer) => {
+      response.writeHead(answer.statusCode!, answer.headers).flushHeaders()
+      pipeline(answer, response, () => {})
+    })
+    pipeline(call, sent, () => {})
+  })
+  await once(server.listen(0, HOST), 'listening')
+  const reach = {
+    server: `https://${HOST}:${(server.address() as AddressInfo).port}`,
+    'certificate-authority-data': btoa(authority.chain[0]!),
+  }
+  const name = 'proxy'
+  const config = {
+    clusters: [{ name, cluster: reach }],
+    users: [{ name, user: { token } }],
+    contexts: [{ name, context: { cluster: name, user: name } }],
+    'current-context': name,
+  }
+  await writeFile(path, JSON.stringify(config), { mode: 0o600 })
+  return () => {
+    server.close().closeAllConnections()
+    agent.destroy()
+  }
+}
+
+async function upstreamOf(cluster: KubeCluster): Promise<{ server: string; agent: Agent }> {
+  const text = await cluster.kubectl(['config', 'view', '--flatten', '--output', 'json'])
+  const { clusters, users } = JSON.parse(text) as Kubeconfig
+  const entry = { ...clusters[0].cluster, ...users[0].user }
+  const pem = (key: string): string => atob(entry[`${key}-data`]!)
+  const [ca, cert, key] = ['certificate-authority', 'client-certificate', 'client-key'].map(pem)
+  return { server: entry['server']!, agent: new Agent({ keepAlive: true, ca, cert, key }) }
+}

@@ -1,0 +1,66 @@
+import type { ChildProcess } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtemp, rm } from 'node:fs/promises'
+import type { IncomingMessage } from 'node:http'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { startApiProxy } from './api-proxy.ts'
+import { image, type KubeCluster } from './kube-cluster.ts'
+
+const samsa = fileURLToPath(new URL('../../../packages/cli/bin/samsa.mjs', import.meta.url))
+
+/** `samsa operator run` on this machine, behind a proxy that counts its calls. Once killed, it is started again. */
+export class OperatorProcess {
+  /** Of all its lives. */
+  calls = 0
+  /** By `performance.now()`; infinite while it starts. */
+  lastCallMs: number = Infinity
+  /** The numbers of the calls before which it gets SIGKILL. */
+  readonly fatalCalls: Set<number> = new Set()
+  /** Those calls, once they have come. */
+  readonly deaths: string[] = []
+  #child: ChildProcess | undefined
+  #isStopping = false
+  #cleanUp = (): Promise<void> => Promise.resolve()
+
+  static async start(cluster: KubeCluster, namespace: string): Promise<OperatorProcess> {
+    const operator = new OperatorProcess()
+    const folder = await mkdtemp(join(tmpdir(), 'samsa-operator-'))
+    const kubeconfig = join(folder, 'kubeconfig')
+    const closeProxy = await startApiProxy(cluster, kubeconfig, (call) => operator.#admits(call))
+    operator.#cleanUp = () => {
+      closeProxy()
+      return rm(folder, { recursive: true })
+    }
+    const options = { namespace, image, kubeconfig, 'http-address': '127.0.0.1:0' }
+    const words = Object.entries(options).map(([name, value]) => `--${name}=${value}`)
+    operator.#live(() =>
+      cluster.spawn(process.execPath, samsa, 'operator', 'run', '--log-level=warn', ...words),
+    )
+    return operator
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopping = true
+    if (this.#child?.kill('SIGKILL') === true) await once(this.#child, 'exit')
+    await this.#cleanUp()
+  }
+
+  #live(spawn: () => ChildProcess): void {
+    const child = spawn().once('exit', () => {
+      if (child.killed && !this.#isStopping) this.#live(spawn)
+    })
+    this.#child = child
+  }
+
+  #admits({ method, url = '' }: IncomingMessage): boolean {
+    if (this.#child!.killed) return false
+    this.lastCallMs = performance.now()
+    if (!this.fatalCalls.delete(++this.calls)) return true
+    this.deaths.push(`${method} ${url.split('?')[0]}`)
+    this.lastCallMs = Infinity
+    this.#child!.kill('SIGKILL')
+    return false
+  }
+}
