@@ -12,6 +12,7 @@ import { type ClusterName, watchedKinds } from './observe.ts'
 import { reportPoolsWithoutKafka } from './pool-status.ts'
 import { RECHECK_MS, reconcileCluster } from './reconcile-cluster.ts'
 import { releaseTopics } from './release-topics.ts'
+import { removeRightsElsewhere } from './rights-elsewhere.ts'
 
 export type { ClusterAdmin } from './cluster-pass.ts'
 
@@ -81,6 +82,7 @@ async function reconcile(
   const kafka = cluster.name === '' ? undefined : await context.api.get(kafkaKind, cluster)
   if (kafka === undefined) {
     await releaseTopics(context, cluster)
+    await removeRightsElsewhere(context, options, cluster, [])
     await reportPoolsWithoutKafka(context, cluster)
     if (cluster.name !== '') await removeInitBinding(context.api, cluster)
     return {}

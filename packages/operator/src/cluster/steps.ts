@@ -22,6 +22,7 @@ import { listenerStatusOf } from './listener-status.ts'
 import { laterPlacesOf } from './needed-names.ts'
 import { removeUnwanted } from './remove-unwanted.ts'
 import { resizeClaims } from './resize-claims.ts'
+import { removeRightsElsewhere } from './rights-elsewhere.ts'
 import { settleNodes } from './settle-nodes.ts'
 import { unregisterBrokers } from './unregister-brokers.ts'
 
@@ -63,6 +64,7 @@ export async function takeSteps(pass: ClusterPass): Promise<Wait | undefined> {
   const made = await step('Entity Operator', () =>
     inventory.applyAll(entityOperatorOf(plan, facts)),
   )
+  await step('removal', () => removeRightsElsewhere(pass.context, pass.options, plan, made))
   const [deployment] = ofKind(deploymentKind, made)
   const removalWait =
     (await step('removal', () => removeUnwanted(pass, plan))) ??

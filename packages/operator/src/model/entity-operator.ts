@@ -13,7 +13,12 @@ import { desired, ingressRule, networkPolicyOf } from './access.ts'
 import { podSpecOf } from './containers.ts'
 import { entitiesOf, type Entity, entityContainerOf, entityVolumesOf } from './entity-containers.ts'
 import { metadataOf, selectorLabels } from './metadata.ts'
-import { authorityCertSecretName, authorityKeySecretName, entityOperatorName } from './names.ts'
+import {
+  authorityCertSecretName,
+  authorityKeySecretName,
+  entityBindingName,
+  entityOperatorName,
+} from './names.ts'
 import type { ClusterFacts, ClusterPlan, Desired } from './plan.ts'
 
 const COMPONENT = 'entity-operator'
@@ -103,7 +108,7 @@ function rightsOf(plan: ClusterPlan, grants: readonly Grant[]): Desired[] {
     return [
       desired(roleKind, placed('entityOperatorRole', name), { rules }),
       ...here.map(({ is }) => {
-        const own = `${plan.name}-entity-${is}-operator-role`
+        const own = entityBindingName(plan.name, is)
         return desired(roleBindingKind, placed(`${is}OperatorRoleBinding`, own), binding)
       }),
     ]

@@ -10,6 +10,8 @@ export const bootstrapServiceName = (cluster: string): string => `${cluster}-kaf
 export const brokersServiceName = (cluster: string): string => `${cluster}-kafka-brokers`
 export const podSetName = (cluster: string, pool: string): string => `${cluster}-${pool}`
 export const entityOperatorName = (cluster: string): string => `${cluster}-entity-operator`
+export const entityBindingName = (cluster: string, entity: 'topic' | 'user'): string =>
+  `${cluster}-entity-${entity}-operator-role`
 
 /** Also of the node's ConfigMap and Secret. */
 export function podName(cluster: string, pool: string, nodeId: number): string {

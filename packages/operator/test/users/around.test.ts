@@ -2,7 +2,7 @@ import { createNodeDoors } from '@samsa/base/node'
 import { createAuthority, issueCertificate } from '@samsa/security/issuing'
 import { ManualClock } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
-import { secretKind, typeOf } from '../../src/kube/kinds.ts'
+import { roleBindingKind, roleKind, secretKind, typeOf } from '../../src/kube/kinds.ts'
 import type { Deployment } from '../../src/kube/objects.ts'
 import { secretData } from '../../src/kube/secret-data.ts'
 import { entityOperatorOf } from '../../src/model/entity-operator.ts'
@@ -13,14 +13,17 @@ import type { EntityOperatorSpec } from '../../src/resources/kafka.ts'
 import { kafkaKind, topicKind } from '../../src/resources/kinds.ts'
 import { readUserSettings } from '../../src/runtime/settings-users.ts'
 import { type Environment, Variables } from '../../src/runtime/settings.ts'
-import { named, readyStory } from '../cluster/fixture.ts'
+import { kafka, named, pool, readyStory, Story } from '../cluster/fixture.ts'
 import { MemoryApi } from '../support/memory-api.ts'
 import { factsOf, kafkaOf, planOf } from '../support/resources.ts'
 
 function objectsOf(entityOperator: EntityOperatorSpec, allowsWatchedNamespace = true) {
-  const kafka = kafkaOf({ entityOperator, maintenanceTimeWindows: ['* * 1 * * ?', '* * 2 * * ?'] })
+  const resource = kafkaOf({
+    entityOperator,
+    maintenanceTimeWindows: ['* * 1 * * ?', '* * 2 * * ?'],
+  })
   const settings = { ...defaultModelSettings('samsa:test'), allowsWatchedNamespace }
-  const plan = planOf({ kafka, settings })
+  const plan = planOf({ kafka: resource, settings })
   const annotations = { 'strimzi.io/clients-ca-cert-generation': '3' }
   const certificateAnnotations = new Map([['my-cluster-entity-operator', annotations]])
   return entityOperatorOf(plan, { ...factsOf(plan), certificateAnnotations }).map((it) => it.object)
@@ -124,4 +127,28 @@ test("a cluster's KafkaTopics lose the operator's finalizer when its Kafka is go
   expect(held()).toEqual([finalizers, finalizers])
   await story.remove(kafkaKind, 'my')
   expect(held()).toEqual([finalizers, ['example.com/other']])
+})
+
+test('rights in another namespace end when it is watched no longer, or the Kafka is gone', async () => {
+  const settings = { ...defaultModelSettings('samsa:test'), allowsWatchedNamespace: true }
+  const story = new Story({ settings })
+  const watching = (topics: string, users: string) =>
+    kafka({
+      entityOperator: {
+        topicOperator: { watchedNamespace: topics },
+        userOperator: { watchedNamespace: users },
+      },
+    })
+  const rightsIn = (namespace: string) =>
+    [roleKind, roleBindingKind].map((kind) => story.api.all(kind, { namespace }).length)
+  const labels = { 'strimzi.io/cluster': 'my' }
+  const metadata = { name: 't', namespace: 'a', labels, finalizers: ['strimzi.io/topic-operator'] }
+  await story.api.create(topicKind, { ...typeOf(topicKind), metadata })
+  const finalizers = () => story.api.all(topicKind)[0]!.metadata.finalizers!.length
+  await story.apply(pool('dual'), watching('a', 'a'))
+  expect(rightsIn('a')).toEqual([1, 2])
+  await story.apply(watching('a', 'b'))
+  expect([...rightsIn('a'), ...rightsIn('b'), finalizers()]).toEqual([1, 1, 1, 1, 1])
+  await story.remove(kafkaKind, 'my')
+  expect([...rightsIn('a'), ...rightsIn('b'), finalizers()]).toEqual([0, 0, 0, 0, 0])
 })

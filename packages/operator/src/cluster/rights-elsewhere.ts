@@ -1,0 +1,44 @@
+import { type Kind, roleBindingKind, roleKind } from '../kube/kinds.ts'
+import { keyOf, type KubeObject, type ObjectName } from '../kube/objects.ts'
+import { selectorOf } from '../kube/selector.ts'
+import { entityBindingName, entityOperatorName } from '../model/names.ts'
+import type { Desired } from '../model/plan.ts'
+import type { OperatorContext } from '../runtime/context.ts'
+import type { PassOptions } from './cluster-pass.ts'
+import { type ClusterName, ownLabels } from './observe.ts'
+import { releaseTopics } from './release-topics.ts'
+
+/**
+ * Takes back an Entity Operator's rights in namespaces that it watches no longer. No owner can do that across
+ * namespaces. The binding goes last, since it alone tells whose the rights are.
+ */
+export async function removeRightsElsewhere(
+  context: OperatorContext,
+  { namespaces, settings }: PassOptions,
+  cluster: ClusterName,
+  wanted: readonly Desired[],
+): Promise<void> {
+  if (!settings.allowsWatchedNamespace || cluster.name === '') return
+  const { api } = context
+  const isWanted = (kind: Kind, name: ObjectName): boolean =>
+    wanted.some((one) => one.kind === kind && keyOf(one.object.metadata) === keyOf(name))
+  const labels = selectorOf(ownLabels(cluster.name))
+  for (const scope of namespaces) {
+    const { items } = await api.list(roleBindingKind, { namespace: scope, labels })
+    for (const { metadata } of items.filter((binding) => isAwayFrom(cluster, binding))) {
+      if (isWanted(roleBindingKind, metadata)) continue
+      const { namespace = '' } = metadata
+      const role = { name: entityOperatorName(cluster.name), namespace }
+      if (!isWanted(roleKind, role)) await api.delete(roleKind, role)
+      if (metadata.name === entityBindingName(cluster.name, 'topic')) {
+        await releaseTopics(context, { name: cluster.name, namespace })
+      }
+      await api.delete(roleBindingKind, metadata)
+    }
+  }
+}
+
+function isAwayFrom({ namespace }: ClusterName, binding: KubeObject): boolean {
+  const [subject] = (binding['subjects'] ?? []) as readonly ObjectName[]
+  return binding.metadata.namespace !== namespace && subject?.namespace === namespace
+}

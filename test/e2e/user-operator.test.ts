@@ -1,0 +1,391 @@
+import { X509Certificate } from 'node:crypto'
+import type { Address } from '@samsa/base'
+import { createNodeDoors } from '@samsa/base/node'
+import { type Acl, Admin, ClientError } from '@samsa/client'
+import { UserBench } from '@samsa/operator/test-support'
+import { type ClientSecurity, readSaslLogin, readTlsSettings } from '@samsa/security'
+import { createAuthority } from '@samsa/security/issuing'
+import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { type InProcessNode, startInProcessNode } from './support/in-process-node.ts'
+import { authority, issued } from './support/tls-nodes.ts'
+
+const DAY_MS = 86_400_000
+const mechanism = 'SCRAM-SHA-512'
+const tls = { authentication: { type: 'tls' } } as const
+const scram = { authentication: { type: 'scram-sha-512' } } as const
+const may = (...operations: string[]) =>
+  ({
+    authorization: {
+      type: 'simple',
+      acls: [{ resource: { type: 'topic', name: 't' }, operations }],
+    },
+  }) as const
+const full = { ...scram, ...may('Read'), quotas: { producerByteRate: 1000 } }
+const hasFull = (user: string) => [
+  `User:${user} allow read literal t`,
+  `${user} SCRAM-SHA-512`,
+  `${user} {"producer_byte_rate":1000}`,
+]
+const doors = createNodeDoors()
+let node: InProcessNode
+let admin: Admin
+let bench: UserBench
+
+const adminAt = (address: Address, security: ClientSecurity = {}): Admin =>
+  new Admin({ ...doors, bootstrap: [address], clientId: 'users', security })
+const oneLine = (pem: string): string => pem.replaceAll('\n', ' ')
+
+beforeAll(async () => {
+  const { key, chain } = issued()
+  node = await startInProcessNode([
+    `listeners=${['PLAINTEXT', 'CONTROLLER', 'SSL', 'SASL_PLAINTEXT'].map((name) => `${name}://127.0.0.1:0`).join()}`,
+    'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT',
+    'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users=User:ANONYMOUS',
+    `sasl.enabled.mechanisms=${mechanism}`,
+    'listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;',
+    'connection.failed.authentication.delay.ms=0',
+    'ssl.client.auth=required',
+    'ssl.keystore.type=PEM',
+    'ssl.truststore.type=PEM',
+    `ssl.keystore.key=${oneLine(key)}`,
+    `ssl.keystore.certificate.chain=${oneLine(chain[0]!)}`,
+    `ssl.truststore.certificates=${oneLine(authority.chain[0]!)}`,
+  ])
+  admin = adminAt(node.address)
+  await admin.createTopics([{ name: 't' }])
+})
+
+beforeEach(begin)
+
+afterEach(clear)
+
+afterAll(async () => {
+  admin.close()
+  await node.dispose()
+})
+
+async function begin(): Promise<void> {
+  bench = new UserBench(admin)
+  bench.clock.standStill(Date.now() - bench.clock.wallMs())
+  await bench.setAuthority(authority)
+}
+
+async function clear(): Promise<void> {
+  await bench.kill()
+  await admin.deleteAcls([{}])
+  const credentials = await admin.describeScramCredentials()
+  await admin.alterScramCredentials(credentials.map((one) => ({ ...one, password: null })))
+  const quotas = await admin.describeClientQuotas()
+  await admin.alterClientQuotas(
+    quotas.map((one) => ({ entity: one.entity, remove: Object.keys(one.quotas) })),
+  )
+}
+
+async function inKafka(): Promise<string[]> {
+  return [
+    ...(await admin.describeAcls()).map(
+      (it) =>
+        `${it.principal} ${it.permission} ${it.operation} ${it.patternType} ${it.resourceName}`,
+    ),
+    ...(await admin.describeScramCredentials()).map((it) => `${it.user} ${it.mechanism}`),
+    ...(await admin.describeClientQuotas()).map(
+      ({ entity, quotas }) => `${entity.user} ${JSON.stringify(quotas)}`,
+    ),
+  ].sort()
+}
+
+/** The topics that an application sees which logs in with what the Secret holds. */
+async function seenWith(secret: string, jaas = bench.text(secret, 'sasl.jaas.config')) {
+  const values: Record<string, string> = {
+    'sasl.mechanism': mechanism,
+    'sasl.jaas.config': jaas,
+    'ssl.keystore.type': 'PKCS12',
+    'ssl.keystore.location': 'user.p12',
+    'ssl.keystore.password': bench.text(secret, 'user.password'),
+    'ssl.truststore.type': 'PEM',
+    'ssl.truststore.certificates': authority.chain[0]!,
+  }
+  const properties = { get: (key: string) => values[key], nameOf: (key: string) => key }
+  const readFile = async (key: string) => Buffer.from(bench.secret(secret)!.data![key]!, 'base64')
+  const sources = { ...doors, readFile, nowMs: Date.now() }
+  const settings = jaas === '' ? await readTlsSettings(properties, 'client', sources) : undefined
+  const client = adminAt(
+    node.node.addresses.get(settings ? 'SSL' : 'SASL_PLAINTEXT')!,
+    settings ? { tls: () => settings } : { login: readSaslLogin(properties, doors) },
+  )
+  onTestFinished(() => client.close())
+  return (await client.listTopics()).map(({ name }) => name)
+}
+
+const keysOf = (name: string): string =>
+  Object.keys(bench.secret(name)?.data ?? {})
+    .sort()
+    .join(' ')
+const kafkaWrites = (): string[] => bench.requests.filter((one) => !one.startsWith('describe'))
+
+test('a user logs in with each type that it is given in turn, and nothing of the last one stays', async () => {
+  await bench.start({ STRIMZI_SECRET_PREFIX: 'p-' })
+  await bench.apply('a', { ...full, ...tls })
+  expect(bench.status('a')).toMatchObject({
+    username: 'CN=a',
+    secret: 'p-a',
+    observedGeneration: 1,
+  })
+  expect([bench.said('a'), keysOf('p-a')]).toEqual([
+    'Ready',
+    'ca.crt user.crt user.key user.p12 user.password',
+  ])
+  expect(await seenWith('p-a')).toEqual(['t'])
+  await bench.apply('a', full)
+  expect([keysOf('p-a'), await seenWith('p-a')]).toEqual(['password sasl.jaas.config', ['t']])
+  expect(await inKafka()).toEqual(hasFull('a'))
+  await bench.apply('a', { ...may('Read'), authentication: { type: 'tls-external' } })
+  expect([keysOf('p-a'), bench.status('a')?.secret]).toEqual(['', undefined])
+  expect(await inKafka()).toEqual(['User:CN=a allow read literal t'])
+  await bench.apply('a', may('Read'))
+  expect(await inKafka()).toEqual(['User:a allow read literal t'])
+  await bench.delete('user', 'a')
+  expect(await inKafka()).toEqual([])
+})
+
+test('a resync writes nothing, but brings back what was deleted by hand', async () => {
+  await bench.start()
+  await bench.apply('a', full)
+  await bench.apply('b', tls)
+  const written = [bench.api.writes.length, kafkaWrites()]
+  await bench.resync()
+  expect([bench.api.writes.length, kafkaWrites()]).toEqual(written)
+  await admin.alterScramCredentials([{ user: 'a', mechanism, password: null }])
+  await admin.deleteAcls([{}])
+  await bench.resync()
+  expect(await seenWith('a')).toEqual(['t'])
+})
+
+test('an own password is waited for, works with any characters, and is followed when it changes', async () => {
+  await bench.start()
+  const password = { valueFrom: { secretKeyRef: { name: 'own', key: 'k' } } }
+  await bench.apply('a', { ...full, authentication: { ...scram.authentication, password } })
+  expect(bench.said('a')).toMatch(/^NotReady .* own, .* does not exist/)
+  await bench.putSecret('own', { k: ' "a\\n";é\u0001\r\n' })
+  await bench.pass(1000)
+  expect(await seenWith('a')).toEqual(['t'])
+  const old = bench.text('a', 'sasl.jaas.config')
+  await bench.putSecret('own', { k: 'second' })
+  await bench.resync()
+  expect([bench.text('a', 'password'), await seenWith('a')]).toEqual(['second', ['t']])
+  await expect(seenWith('a', old)).rejects.toThrow(ClientError)
+})
+
+test("somebody else's Secret is never changed or deleted, and a user's own comes back", async () => {
+  const labels = { 'samsa/managed': 'true', 'strimzi.io/cluster': 'c' }
+  await bench.putSecret('payments-db', { password: 'x' })
+  await bench.putSecret('c-cluster-ca-cert', { 'ca.crt': 'x' }, { labels })
+  const foreign = { 'payments-db': tls, 'c-cluster-ca-cert': scram }
+  const before = Object.keys(foreign).map((name) => bench.secret(name))
+  await bench.start()
+  for (const [name, spec] of Object.entries(foreign)) {
+    await bench.apply(name, spec)
+    expect(bench.said(name)).toContain(`NotReady ForeignSecret The Secret ${name} `)
+    expect([await inKafka(), bench.status(name)?.secret]).toEqual([[], undefined])
+    await bench.apply(name, {})
+    await bench.delete('user', name)
+  }
+  expect(Object.keys(foreign).map((name) => bench.secret(name))).toEqual(before)
+  await bench.apply('ok', full)
+  await bench.delete('secret', 'ok')
+  expect(await seenWith('ok')).toEqual(['t'])
+})
+
+test('a Secret that somebody makes at the last moment wins', async () => {
+  await bench.start()
+  bench.intercept = async (method, call) => {
+    if (method === 'create') await bench.putSecret('a', { password: 'theirs' })
+    return call()
+  }
+  await bench.apply('a', scram)
+  await bench.pass(1000)
+  expect([keysOf('a'), await inKafka()]).toEqual(['password', []])
+  expect(bench.said('a')).toContain('ForeignSecret')
+})
+
+test("a template's labels come and go, and those of others stay", async () => {
+  await bench.start()
+  const metadata = { labels: { team: 'x' }, annotations: { note: 'y' } }
+  await bench.apply('a', { ...tls, template: { secret: { metadata } } })
+  const { data, metadata: made } = bench.secret('a')!
+  expect(made).toMatchObject(metadata)
+  await bench.patch('secret', 'a', { metadata: { labels: { theirs: 'z' } } })
+  await bench.apply('a', tls)
+  const { labels, annotations } = bench.secret('a')!.metadata
+  expect([labels?.['team'], annotations?.['note'], labels?.['theirs']]).toEqual([
+    undefined,
+    undefined,
+    'z',
+  ])
+  expect(bench.secret('a')?.data).toEqual(data)
+})
+
+test('a certificate is renewed once on request, and when it is due in a window or on its last day', async () => {
+  await bench.start({ STRIMZI_MAINTENANCE_TIME_WINDOWS: '* * * * * ? 1999' })
+  await bench.apply('a', { authentication: { type: 'tls', validityDays: 10, renewalDays: 5 } })
+  const expiry = () => new X509Certificate(bench.text('a', 'user.crt')).validToDate.getTime()
+  const daysLeft = () => Math.round((expiry() - bench.clock.wallMs()) / DAY_MS)
+  const after = async (days: number) => {
+    bench.clock.standStill(days * DAY_MS)
+    await bench.resync()
+    return daysLeft()
+  }
+  expect([await after(6), await after(3.5), await after(2)]).toEqual([4, 10, 8])
+  const [writes, password] = [bench.api.writes.length, bench.text('a', 'user.password')]
+  await bench.patch('secret', 'a', {
+    metadata: { annotations: { 'strimzi.io/force-renew': 'true' } },
+  })
+  expect([daysLeft(), bench.api.writes.length - writes]).toEqual([10, 2])
+  await bench.kill()
+  await bench.start()
+  expect([await after(4), await after(2), bench.text('a', 'user.password')]).toEqual([
+    6,
+    10,
+    password,
+  ])
+})
+
+test('a new authority issues nothing before the brokers trust it', async () => {
+  await bench.start({ SAMSA_CLIENTS_CA_GENERATION: '0' })
+  await bench.apply('a', tls)
+  const next = createAuthority({ subject: { CN: 'next' }, nowMs: Date.now() })
+  await bench.setAuthority(next, 1)
+  await bench.apply('b', tls)
+  await bench.resync()
+  expect([bench.said('a'), bench.text('a', 'ca.crt')]).toEqual(['Ready', authority.chain[0]])
+  expect([bench.said('b'), keysOf('b')]).toEqual([expect.stringContaining('ClientsCaNotReady'), ''])
+  await bench.kill()
+  await bench.start({ SAMSA_CLIENTS_CA_GENERATION: '1' })
+  const issuers = ['a', 'b'].map((name) => new X509Certificate(bench.text(name, 'user.crt')).issuer)
+  expect(issuers).toEqual(['CN=next', 'CN=next'])
+})
+
+test('ACLs are changed by their difference, creations first, and a bad rule or a pause changes none', async () => {
+  await bench.start()
+  await bench.apply('a', may('Read', 'Write'))
+  const acls = [
+    { resource: { type: 'topic', name: 't' }, operation: 'Read' },
+    {
+      type: 'deny',
+      resource: { type: 'group', name: 'g', patternType: 'prefix' },
+      operations: ['All'],
+    },
+    { resource: { type: 'cluster' }, operations: ['DescribeConfigs'] },
+  ] as const
+  await bench.apply('a', { authorization: { type: 'simple', acls } })
+  await bench.apply('a', may())
+  expect(bench.said('a')).toContain('spec.authorization.acls[0] has no operations')
+  const annotations = { 'strimzi.io/pause-reconciliation': 'true' }
+  await bench.patch('user', 'a', { metadata: { annotations }, spec: may('Alter') })
+  await bench.resync()
+  expect(bench.said('a')).toBe('ReconciliationPaused')
+  expect(kafkaWrites()).toEqual(['createAcls', 'createAcls', 'deleteAcls'])
+  expect(await inKafka()).toEqual([
+    'User:a allow describeConfigs literal kafka-cluster',
+    'User:a allow read literal t',
+    'User:a deny all prefixed g',
+  ])
+})
+
+test('the status says that a name is too long for a certificate, and that there is no authorizer', async () => {
+  const open = await startInProcessNode()
+  const client = adminAt(open.address)
+  onTestFinished(async () => (client.close(), open.dispose()))
+  bench = new UserBench(client)
+  await bench.setAuthority(authority)
+  await bench.start()
+  for (const length of [64, 65]) await bench.apply('a'.repeat(length), tls)
+  await bench.apply('b', full)
+  expect(bench.said('a'.repeat(64))).toBe('Ready')
+  expect(bench.said('a'.repeat(65))).toMatch(/^NotReady .* has 65 characters/)
+  expect(bench.said('b')).toMatch(/^NotReady .* no authorizer/)
+})
+
+test('users without a resource are removed, but not those that are ignored or stand for many', async () => {
+  const kept = ['*', 'ANONYMOUS', 'CN=x,O=y', 'CN=keep-1', 'keep-2']
+  const acl = {
+    resourceType: 'topic',
+    resourceName: 't',
+    patternType: 'literal',
+    host: '*',
+  } as const
+  const aclOf = (user: string): Acl => ({
+    ...acl,
+    principal: `User:${user}`,
+    operation: 'read',
+    permission: 'allow',
+  })
+  await admin.createAcls(kept.map(aclOf))
+  const set = { producer_byte_rate: 1 }
+  await admin.alterClientQuotas(
+    [{ user: null }, { user: 'a', 'client-id': 'c' }].map((entity) => ({ entity, set })),
+  )
+  await admin.alterScramCredentials([{ user: 'a', mechanism: 'SCRAM-SHA-256', password: 'x' }])
+  const before = await inKafka()
+  const ignoring = { STRIMZI_IGNORED_USERS_PATTERN: 'keep-.*' }
+  await bench.start(ignoring)
+  await bench.apply('a', full)
+  await bench.apply('b', { ...full, ...tls })
+  await bench.kill()
+  for (const name of ['a', 'b']) await bench.delete('user', name)
+  await bench.start(ignoring)
+  expect(await inKafka()).toEqual(before)
+})
+
+test('nothing is removed on the word of a watch that is late, or before the first list', async () => {
+  await bench.start()
+  bench.holdEvents()
+  await bench.add('a', full)
+  await admin.alterScramCredentials([{ user: 'a', mechanism, password: 'x' }])
+  await bench.resync()
+  await bench.kill()
+  bench.intercept = (method, call) => (method === 'list' ? Promise.reject(new Error('no')) : call())
+  await bench.start()
+  await bench.resync()
+  expect(await inKafka()).toEqual(['a SCRAM-SHA-512'])
+})
+
+test('a hundred users take one request of each kind', async () => {
+  const names = Array.from({ length: 100 }, (_, at) => `u${at}`)
+  for (const name of names) await bench.add(name, { ...may('Read'), quotas: full.quotas })
+  await bench.start()
+  expect(new Set(names.map((name) => bench.said(name)))).toEqual(new Set(['Ready']))
+  expect(kafkaWrites()).toEqual(['createAcls', 'alterClientQuotas'])
+})
+
+test('it ends the same when it is killed after any call that writes', async () => {
+  for (let last = 1, wasKilled = true; wasKilled; last++) {
+    await clear()
+    await begin()
+    let writes = 0
+    let killed: Promise<void> | undefined
+    bench.intercept = async (method, call) => {
+      const answer = await call()
+      if (!/^(get|list|describe)/.test(method) && ++writes === last) killed = bench.kill()
+      return answer
+    }
+    const revive = async (): Promise<void> => {
+      if (killed === undefined) return
+      await killed
+      killed = undefined
+      await bench.start()
+    }
+    await bench.start()
+    await bench.apply('a', { ...full, ...tls }).then(revive)
+    await bench.apply('a', full).then(revive)
+    expect([bench.said('a'), await seenWith('a'), await inKafka()]).toEqual([
+      'Ready',
+      ['t'],
+      hasFull('a'),
+    ])
+    await bench.delete('user', 'a').then(revive)
+    expect([keysOf('a'), await inKafka()]).toEqual(['', []])
+    wasKilled = writes >= last
+  }
+})
