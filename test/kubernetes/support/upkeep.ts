@@ -6,9 +6,13 @@ const RENEW_MS = 15_000
 
 /** The host-path provisioner makes folders for root alone, and a host path ignores `fsGroup`. */
 export function openVolumes(parent: string): () => void {
-  const watcher = watch(parent, (event, name) => {
+  // Opening a folder is an event too.
+  const opened = new Set<string>()
+  const watcher = watch(parent, (_, name) => {
+    if (name === null || opened.has(name)) return
+    opened.add(name)
     // It fails where the event was the folder's removal.
-    if (event === 'rename' && name !== null) chmod(join(parent, name), 0o777, () => {})
+    chmod(join(parent, name), 0o777, () => {})
   })
   return () => watcher.close()
 }
