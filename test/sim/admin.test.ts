@@ -309,3 +309,28 @@ test('the cluster tells its brokers, quorum, features and disks', async () => {
     expect(sizes.filter((bytes) => bytes > 0)).toHaveLength(1)
   })
 })
+
+test('a feature level is kept where it is asked for, and refused with a reason where it is unknown', async () => {
+  await told(async ({ admin }) => {
+    const name = 'metadata.version'
+    const { level } = (await admin.describeFeatures()).find((one) => one.name === name)!
+    await admin.updateFeatures([{ name, level }])
+    await expect(admin.updateFeatures([{ name, level: 999 }])).rejects.toMatchObject({
+      errorName: 'INVALID_UPDATE_VERSION',
+      reason: expect.stringContaining('999'),
+    })
+    const lowered = admin.updateFeatures([{ name, level: 7, isDowngrade: true }])
+    await expect(lowered).rejects.toMatchObject({ errorName: 'INVALID_UPDATE_VERSION' })
+  })
+})
+
+test('a leader that is preferred already, and a broker that is not registered, are no errors', async () => {
+  await told(async ({ admin }) => {
+    const partitions = ['orders', 'missing'].map((topic) => ({ topic, partition: 0 }))
+    const outcomes = await admin.electPreferredLeaders(partitions)
+    expect(outcomes.map(({ ok }) => ok)).toEqual([true, false])
+    await admin.unregisterBroker(7)
+    const { brokers } = await admin.describeCluster({ includesFenced: true })
+    expect(brokers).toEqual([{ nodeId: 1, host: 'node', port: 9092 }])
+  })
+})

@@ -40,7 +40,8 @@ export async function recordLive(
     const annotations = { [annotation.liveSettings]: canonicalJson(next) }
     await context.api.patch(podSetKind, metadata, { metadata: { annotations } })
   }
-  const now = isoTime(context.clock.wallMs())
+  // In whole seconds, as Kubernetes tells when a pod was made.
+  const now = `${isoTime(context.clock.wallMs()).slice(0, 19)}Z`
   const record: LiveRecord = {
     configs: Object.fromEntries([
       ...Object.entries(configs ?? {}).map(([key, leftAt]) => [key, leftAt ?? now] as const),

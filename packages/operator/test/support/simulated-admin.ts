@@ -118,10 +118,7 @@ function questionsOf(reach: () => Promise<View>): Pick<ClusterAdmin, Question> {
     describeQuorum: async () => quorumOf(await reach()),
     async listTopics() {
       const view = await reach()
-      const isStale = view.memory.lagging.has(view.asked.id)
-      return topicsOf(
-        isStale ? { ...view, memory: { ...view.memory, outOfSync: new Set() } } : view,
-      )
+      return topicsOf(view, view.memory.lagging.has(view.asked.id))
     },
     async describeCluster({ includesFenced = false } = {}) {
       const view = await reach()
@@ -187,11 +184,14 @@ function unfencedOf({ nodes, memory }: Pick<View, 'nodes' | 'memory'>): Readonly
   return new Set(up.map(({ id }) => id))
 }
 
-export function topicsOf(view: Pick<View, 'nodes' | 'memory'>): TopicDescription[] {
+export function topicsOf(
+  view: Pick<View, 'nodes' | 'memory'>,
+  isStale = false,
+): TopicDescription[] {
   const { topics, outOfSync, displaced } = view.memory
   const up = unfencedOf(view)
   const partitionOf = (replicas: readonly number[], partition: number): PartitionDescription => {
-    const inSyncReplicas = replicas.filter((id) => up.has(id) && !outOfSync.has(id))
+    const inSyncReplicas = replicas.filter((id) => up.has(id) && (isStale || !outOfSync.has(id)))
     return {
       partition,
       leaderId: inSyncReplicas.find((id) => !displaced.has(id)) ?? inSyncReplicas[0] ?? -1,

@@ -85,15 +85,18 @@ function nodesOf({ inventory }: ClusterPass, sets: readonly StrimziPodSet[]): Ro
   return rollNodesOf({ listed, pods, claims })
 }
 
+/** By the pod's address where it has one: a name may still stand for the pod before. */
 function withRecovery(
-  { options }: ClusterPass,
+  { options, inventory }: ClusterPass,
   { name, namespace }: ClusterPlan,
   nodes: readonly RollNode[],
 ): Promise<RollNode[]> {
   return Promise.all(
     nodes.map(async (node): Promise<RollNode> => {
       if (node.state !== 'unready' || node.reasons.length === 0) return node
-      const address = { host: podHost(name, namespace, node.podName), port: ports.http }
+      const pod = inventory.observed(podKind).find(({ metadata }) => metadata.name === node.podName)
+      const host = pod?.status?.podIP ?? podHost(name, namespace, node.podName)
+      const address = { host, port: ports.http }
       return (await options.isRecovering(address)) ? { ...node, state: 'recovering' } : node
     }),
   )
