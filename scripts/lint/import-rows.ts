@@ -132,7 +132,7 @@ export const importRows: readonly ImportRow[] = [
     files: /^packages\/cli\/src\//,
     may: only(
       'base security client',
-      `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators))? @samsa/operator/(install|node)`,
+      `node:.+ ${realDoors} @samsa/(log|raft)/inspect @samsa/broker(/(server|accelerators))? @samsa/operator/(install|node|start-node)`,
     ),
   },
 

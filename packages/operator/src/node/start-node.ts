@@ -1,4 +1,4 @@
-/** What a node's pod does to its volumes before the node starts. */
+/** What a node's pod does to its volumes before the node starts. An entry of its own: no broker loads the operator. */
 import { existsSync } from 'node:fs'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
