@@ -83,7 +83,9 @@ const securedExample = once(async () => {
   ]
   // Over `plain`, stories ask each broker for its config.
   const authorization = { type: 'simple', superUsers: ['ANONYMOUS'] }
-  const patch = JSON.stringify({ spec: { kafka: { listeners, authorization } } })
+  // Only a full pass finds what was changed in Kafka, and by default one comes every two minutes.
+  const entityOperator = { topicOperator: { reconciliationIntervalMs: 10_000 } }
+  const patch = JSON.stringify({ spec: { kafka: { listeners, authorization }, entityOperator } })
   await timed('a node port, mutual TLS and authorization', async () => {
     await kubectl(`patch kafka ${CLUSTER} --type merge --patch`, patch)
     await awaitOrder(stage, 'the listeners are changed', async () => true)
@@ -188,7 +190,7 @@ test('under load, a topic follows its resource, and what is changed in Kafka is 
     const set = { [key]: '86400000' }
     valueOf((await admin.alterConfigs([{ type: 'topic', name, set }]))[0]!)
     await expect.poll(retention, PATIENT).toBe(set[key])
-    await timed('a topic that was changed in Kafka is put back (at the next full pass)', () =>
+    await timed('a topic that was changed in Kafka is put back (with a full pass every 10 s)', () =>
       waitUntil('the topic is put back', async () => (await retention()) === '7200000'),
     )
   })

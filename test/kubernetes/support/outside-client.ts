@@ -9,7 +9,7 @@ export interface OutsideClient {
 }
 
 /**
- * How this process reaches a listener with the certificate of a `KafkaUser`. It trusts every `*.crt` that the Secret of
+ * How this process reaches a node port with the certificate of a `KafkaUser`. It trusts every `*.crt` that the Secret of
  * the cluster's authority has at the moment.
  */
 export async function outsideClient(
@@ -35,7 +35,8 @@ export async function outsideClient(
       versions: ['TLSv1.3'],
       cipherSuites: [],
       clientAuth: 'none',
-      checksHostName: true,
+      // As with Strimzi, certificates do not name the machines that pods may land on.
+      checksHostName: false,
     }
   }
   for (const secret of items) take(secret)

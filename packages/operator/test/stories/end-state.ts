@@ -37,7 +37,7 @@ const madeKinds: readonly Kind[] = [
 
 /** Times, counters, and what Kubernetes chooses. */
 const CHANCE =
-  /^(resourceVersion|creationTimestamp|lastTransitionTime|generation|observedGeneration|generateName|clusterIPs?|volumeName|pod-template-hash|.*\.kubernetes\.io\/(revision|bound-by-controller))$/
+  /^(resourceVersion|creationTimestamp|lastTransitionTime|generation|observedGeneration|generateName|clusterIPs?|volumeName|pod-template-hash|topology\.kubernetes\.io\/.*|.*\.kubernetes\.io\/(revision|bound-by-controller))$/
 const DIGEST = /(hash|revision)$/
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
 
