@@ -1,7 +1,22 @@
 import type { Labels } from './objects.ts'
 
+const TERM = /^(!?)\s*([^\s!=]+)\s*(?:(!=|==?)\s*(\S*)|\s(in|notin)\s*\((.*)\))?$/
+
 export function selectorOf(labels: Labels): string {
   return Object.entries(labels)
     .map(([key, value]) => `${key}=${value}`)
     .join(',')
+}
+
+/** Whether a selector, as `kubectl -l` takes it, selects these labels. One that is malformed selects nothing. */
+export function selects(selector: string, labels: Labels = {}): boolean {
+  if (selector.trim() === '') return true
+  return selector.split(/,(?![^(]*\))/).every((term) => {
+    const [, not, key, equality, value, membership, values] = TERM.exec(term.trim()) ?? []
+    if (key === undefined) return false
+    const found = Object.hasOwn(labels, key) ? labels[key] : undefined
+    const named = (value ?? values)?.split(',').map((one) => one.trim())
+    const isMet = found !== undefined && (named?.includes(found) ?? true)
+    return isMet !== (not === '!' || equality === '!=' || membership === 'notin')
+  })
 }

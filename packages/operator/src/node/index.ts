@@ -1,5 +1,4 @@
 export { mountPaths } from '../model/names.ts'
-export { nodeAdminConnector } from './admin-connector.ts'
 export { startClusterProcess } from './cluster-process.ts'
 export type { KubeChoice } from './find-access.ts'
 export { initNode } from './init-node.ts'

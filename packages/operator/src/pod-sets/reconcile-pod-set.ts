@@ -13,6 +13,7 @@ import { podSetKind } from '../resources/kinds.ts'
 import { label } from '../resources/labels.ts'
 import type { StrimziPodSet } from '../resources/pod-set.ts'
 import type { OperatorContext } from '../runtime/context.ts'
+import { messageOf } from '../runtime/message-of.ts'
 import type { Pass } from '../runtime/work-queue.ts'
 import { writeStatus } from '../runtime/write-status.ts'
 import { isPodCurrent } from './revision.ts'
@@ -87,7 +88,7 @@ function podOf(set: StrimziPodSet, listed: Pod): Pod {
 }
 
 function errorCondition(pod: string, error: unknown): Condition {
-  const cause = error instanceof Error ? error.message : String(error)
+  const cause = messageOf(error)
   const message = `Pod ${pod} cannot be made or changed: ${cause}`
   return { type: 'Error', status: 'True', reason: 'KubernetesClientException', message }
 }

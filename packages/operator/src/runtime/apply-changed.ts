@@ -1,6 +1,7 @@
 import type { KubeApi } from '../kube/api.ts'
 import type { Kind } from '../kube/kinds.ts'
 import type { KubeObject } from '../kube/objects.ts'
+import { amountOf } from '../kube/quantity.ts'
 import { annotation } from '../resources/labels.ts'
 import { digestOf } from './digest.ts'
 
@@ -38,13 +39,4 @@ function isWithin(wanted: unknown, live: unknown, isQuantity = false): boolean {
   return Object.entries(wanted).every(([key, value]) =>
     isWithin(value, fields[key], isQuantity || quantityFields.includes(key)),
   )
-}
-
-/** `1000m` and `1` are the same amount, as are `1024Mi` and `1Gi`. NaN for what is no quantity. */
-function amountOf(quantity: unknown): number {
-  if (typeof quantity !== 'string') return typeof quantity === 'number' ? quantity : NaN
-  const [, digits, prefix, binary] = /^([\d.]+)([mkKMGTPE])(i?)$/.exec(quantity) ?? []
-  if (prefix === undefined) return Number(quantity)
-  const power = 'm KMGTPE'.indexOf(prefix.replace('k', 'K')) - 1
-  return binary ? Number(digits) * 1024 ** power : Number(`${digits}e${3 * power}`)
 }

@@ -1,5 +1,9 @@
 import type { Clock, Logger, Random, Timer } from '@samsa/base'
 import { backoffMs } from './backoff.ts'
+import { messageOf } from './message-of.ts'
+
+/** Strimzi's, for topics and for users. */
+export const BATCHING = { concurrency: 4, batchKeysMax: 100, lingerMs: 100 } as const
 
 export interface BatchQueueOptions {
   readonly clock: Clock
@@ -99,7 +103,7 @@ export class BatchQueue {
     try {
       return new Set(await this.#options.reconcile(keys))
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error)
+      const reason = messageOf(error)
       this.#options.logger.log('warn', 'reconciliation failed', { resources: keys.length, reason })
       return new Set(keys)
     }

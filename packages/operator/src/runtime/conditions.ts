@@ -1,5 +1,6 @@
 import { isoTime } from '@samsa/base'
-import type { Condition } from '../kube/objects.ts'
+import type { Condition, KubeObject } from '../kube/objects.ts'
+import { annotation } from '../resources/labels.ts'
 
 /** Something in a resource that has no effect, or not the one that it has under Strimzi. */
 export interface Warning {
@@ -11,6 +12,10 @@ export interface Warning {
 
 export const ready: Condition = { type: 'Ready', status: 'True' }
 export const paused: Condition = { type: 'ReconciliationPaused', status: 'True' }
+
+export function isPaused({ metadata }: KubeObject): boolean {
+  return metadata.annotations?.[annotation.pauseReconciliation]?.toLowerCase() === 'true'
+}
 
 export function notReady(reason: string, message: string): Condition {
   return { type: 'NotReady', status: 'True', reason, message }

@@ -4,6 +4,7 @@ import type { Kind } from '../kube/kinds.ts'
 import { hasStatus, httpStatus, KubeError } from '../kube/kube-error.ts'
 import { keyOf, type KubeObject } from '../kube/objects.ts'
 import { backoffMs } from './backoff.ts'
+import { messageOf } from './message-of.ts'
 
 export interface InformerDoors {
   readonly api: KubeApi
@@ -84,7 +85,7 @@ export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
   }
 
   #warn(error: unknown): void {
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = messageOf(error)
     this.#doors.logger.log('warn', `cannot watch ${this.#options.kind.plural}`, { reason })
   }
 

@@ -3,6 +3,7 @@ import { hasStatus, httpStatus, KubeError } from '../kube/kube-error.ts'
 import { keyOf } from '../kube/objects.ts'
 import type { Controller, OperatorContext } from './context.ts'
 import { LeaseClaim, type LeaseSettings } from './lease.ts'
+import { messageOf } from './message-of.ts'
 
 /** Runs a controller while this process holds the lease. It leads once: after a loss the process has to end. */
 export class LeaderElection {
@@ -94,7 +95,7 @@ export class LeaderElection {
   }
 
   #warn(verb: string, error: unknown): void {
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = messageOf(error)
     this.#context.logger.log('warn', `cannot ${verb} the Lease`, { reason })
   }
 }

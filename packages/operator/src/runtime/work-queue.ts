@@ -1,5 +1,6 @@
 import type { Clock, Logger, Random, Timer } from '@samsa/base'
 import { backoffMs } from './backoff.ts'
+import { messageOf } from './message-of.ts'
 
 /** What a pass says of the next one. A change that is watched brings it sooner. */
 export interface Pass {
@@ -86,7 +87,7 @@ export class WorkQueue {
     } catch (error) {
       const failures = (this.#failures.get(key) ?? 0) + 1
       this.#failures.set(key, failures)
-      const reason = error instanceof Error ? error.message : String(error)
+      const reason = messageOf(error)
       logger.log('warn', 'reconciliation failed', { resource: key, reason })
       return backoffMs(failures, random)
     }

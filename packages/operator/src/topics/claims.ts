@@ -1,6 +1,6 @@
 /** Which resource a topic belongs to, and what that means for the others that name it. No I/O. */
-import { annotation } from '../resources/labels.ts'
 import type { KafkaTopic } from '../resources/topic.ts'
+import { isPaused } from '../runtime/conditions.ts'
 
 export const FINALIZER = 'strimzi.io/topic-operator'
 export const MANAGED = 'strimzi.io/managed'
@@ -33,10 +33,6 @@ export function claimedName(resource: KafkaTopic): string {
 
 export function isManaged({ metadata }: KafkaTopic): boolean {
   return metadata.annotations?.[MANAGED]?.toLowerCase() !== 'false'
-}
-
-export function isPaused({ metadata }: KafkaTopic): boolean {
-  return metadata.annotations?.[annotation.pauseReconciliation]?.toLowerCase() === 'true'
 }
 
 export function isDeleted({ metadata }: KafkaTopic): boolean {

@@ -1,7 +1,7 @@
 import type { Timer } from '@samsa/base'
 import { topicKind } from '../resources/kinds.ts'
 import type { KafkaTopic } from '../resources/topic.ts'
-import { BatchQueue } from '../runtime/batch-queue.ts'
+import { BATCHING, BatchQueue } from '../runtime/batch-queue.ts'
 import type { Controller, OperatorContext } from '../runtime/context.ts'
 import { Informer } from '../runtime/informer.ts'
 import { countResources, measured } from '../runtime/metrics.ts'
@@ -26,9 +26,6 @@ export interface TopicOperatorOptions {
   readonly usesFinalizers: boolean
   readonly alterableConfigs: AlterableConfigs
 }
-
-/** Strimzi's. */
-const BATCHING = { concurrency: 4, batchKeysMax: 100, lingerMs: 100 } as const
 
 /** Makes Kafka's topics as KafkaTopics say, and never the other way round. Its queue holds names of topics. */
 export function startTopicOperator(

@@ -1,6 +1,7 @@
+import { selects } from '../kube/selector.ts'
 import type { KafkaTopic } from '../resources/topic.ts'
-import { claimedName, hasFinalizer, isDeleted, isManaged, isPaused } from './claims.ts'
-import { selects } from './selection.ts'
+import { isPaused } from '../runtime/conditions.ts'
+import { claimedName, hasFinalizer, isDeleted, isManaged } from './claims.ts'
 
 /** The selected KafkaTopics of a namespace by the topics that they claim, as the watch and our own writes tell them. */
 export class TopicResources {

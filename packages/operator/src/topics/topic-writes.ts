@@ -3,11 +3,11 @@ import { keyOf } from '../kube/objects.ts'
 import { topicKind } from '../resources/kinds.ts'
 import type { KafkaTopic } from '../resources/topic.ts'
 import type { OperatorContext } from '../runtime/context.ts'
+import { forEachLimited } from '../runtime/for-each-limited.ts'
+import { messageOf } from '../runtime/message-of.ts'
 import { writeStatus } from '../runtime/write-status.ts'
 import { type Claim, FINALIZER, hasFinalizer } from './claims.ts'
 import type { TopicStatus } from './topic-status.ts'
-
-const PARALLEL_WRITES_MAX = 8
 
 /** What one batch writes to Kubernetes. A write that fails holds up its own topic alone. */
 export class TopicWrites {
@@ -22,14 +22,10 @@ export class TopicWrites {
 
   /** Passes over the topics that have failed. */
   async forEach(claims: readonly Claim[], write: (claim: Claim) => Promise<void>): Promise<void> {
-    const left = claims.values()
-    const work = async (): Promise<void> => {
-      for (const claim of left) {
-        if (this.failedTopics.has(claim.topic)) continue
-        await write(claim).catch((error: unknown) => this.#fail(claim, error))
-      }
-    }
-    await Promise.all(Array.from({ length: PARALLEL_WRITES_MAX }, work))
+    await forEachLimited(claims, async (claim) => {
+      if (this.failedTopics.has(claim.topic)) return
+      await write(claim).catch((error: unknown) => this.#fail(claim, error))
+    })
   }
 
   /** A merge patch replaces the whole list: the version keeps it from undoing what somebody else has just done. */
@@ -53,7 +49,7 @@ export class TopicWrites {
     this.failedTopics.add(topic)
     // The watch is about to bring the news.
     if (hasStatus(error, httpStatus.conflict) || hasStatus(error, httpStatus.notFound)) return
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = messageOf(error)
     const fields = { resource: keyOf(resource.metadata), reason }
     this.#context.logger.log('warn', 'reconciliation failed', fields)
   }

@@ -2,7 +2,9 @@ import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import { secretText } from '../kube/secret-data.ts'
 import { userKind } from '../resources/kinds.ts'
 import type { KafkaUser } from '../resources/user.ts'
+import { isPaused } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
+import { forEachLimited } from '../runtime/for-each-limited.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import type { UserOperatorSettings } from '../runtime/settings-users.ts'
 import { writeStatus } from '../runtime/write-status.ts'
@@ -10,7 +12,7 @@ import { type Access, accessOf, noAccess } from './access.ts'
 import { type ClientsAuthority, readClientsAuthority } from './clients-authority.ts'
 import type { KafkaUsers, LiveUsers } from './kafka-users.ts'
 import { settleSecret } from './settle-secret.ts'
-import { isPaused, statusOf } from './user-status.ts'
+import { statusOf } from './user-status.ts'
 
 /** What the passes of one User Operator work with. */
 export interface UserWork {
@@ -21,7 +23,6 @@ export interface UserWork {
   readonly resourceOf: (name: string) => KafkaUser | undefined
 }
 
-const PARALLEL_USERS_MAX = 8
 const NO_AUTHORIZER =
   'spec.authorization has ACLs, and the cluster has no authorizer that would enforce them. Set spec.kafka.authorization.type: simple in the Kafka, or remove the ACLs. A User Operator that runs alone also needs STRIMZI_ACLS_ADMIN_API_SUPPORTED=true.'
 
@@ -44,16 +45,11 @@ export async function reconcileUsers(
     if (failure instanceof RefusedResourceError || hasStatus(error, httpStatus.conflict)) return
     context.logger.log('warn', 'reconciliation failed', { user: name, reason: failure.message })
   }
-  const forEachUser = async (act: (user: KafkaUser, name: string) => Promise<void>) => {
-    const left = users.values()
-    const take = async (): Promise<void> => {
-      for (const user of left) {
-        const { name } = user.metadata
-        await act(user, name).catch((error: unknown) => fail(name, error))
-      }
-    }
-    await Promise.all(Array.from({ length: PARALLEL_USERS_MAX }, take))
-  }
+  const forEachUser = (act: (user: KafkaUser, name: string) => Promise<void>) =>
+    forEachLimited(users, (user) => {
+      const { name } = user.metadata
+      return act(user, name).catch((error: unknown) => fail(name, error))
+    })
 
   let read: Promise<ClientsAuthority> | undefined
   const authority = () => (read ??= readClientsAuthority(context.api, settings.authority))

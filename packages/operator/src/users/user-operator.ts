@@ -4,15 +4,15 @@ import { keyOf, type Secret } from '../kube/objects.ts'
 import { userKind } from '../resources/kinds.ts'
 import { label, managedSelector } from '../resources/labels.ts'
 import type { KafkaUser } from '../resources/user.ts'
-import { BatchQueue } from '../runtime/batch-queue.ts'
+import { BATCHING, BatchQueue } from '../runtime/batch-queue.ts'
 import type { Controller, OperatorContext } from '../runtime/context.ts'
 import { Informer } from '../runtime/informer.ts'
+import { messageOf } from '../runtime/message-of.ts'
 import { countResources, measured } from '../runtime/metrics.ts'
 import type { UserOperatorSettings } from '../runtime/settings-users.ts'
 import { KafkaUsers, type UserAdmin } from './kafka-users.ts'
 import { reconcileUsers, removable, type UserWork } from './reconcile-users.ts'
 
-const BATCHING = { concurrency: 4, batchKeysMax: 100, lingerMs: 100 } as const
 /** In the queue, among the names of users: look in Kafka for those that have no KafkaUser. */
 const SWEEP = ''
 
@@ -105,7 +105,7 @@ async function sweep(work: UserWork, queue: BatchQueue): Promise<boolean> {
     for (const name of removable(work.settings, live, strangers)) queue.add(name)
     return true
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = messageOf(error)
     work.context.logger.log('warn', 'cannot list the users of Kafka', { reason })
     return false
   }

@@ -2,16 +2,11 @@
 import { ClientError, RefusedError } from '@samsa/client'
 import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import type { Condition } from '../kube/objects.ts'
-import { annotation } from '../resources/labels.ts'
 import type { KafkaUser } from '../resources/user.ts'
-import { notReady, paused, ready } from '../runtime/conditions.ts'
+import { isPaused, notReady, paused, ready } from '../runtime/conditions.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import { AWAY } from '../topics/kafka-failures.ts'
 import { usernameOf } from './access.ts'
-
-export function isPaused({ metadata }: KafkaUser): boolean {
-  return metadata.annotations?.[annotation.pauseReconciliation]?.toLowerCase() === 'true'
-}
 
 /** Undefined where the failure says nothing of the user: another write came first, or the operator is stopping. */
 export function statusOf(

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
+import { selects } from '../../src/kube/selector.ts'
 import type { KafkaTopic } from '../../src/resources/topic.ts'
 import { claimsOn, FINALIZER } from '../../src/topics/claims.ts'
 import { configText, isSameValue } from '../../src/topics/config-values.ts'
 import { changesOf, specProblem } from '../../src/topics/plan-topic.ts'
-import { selects } from '../../src/topics/selection.ts'
 
 function resource(name: string, metadata: object = {}, rest: Partial<KafkaTopic> = {}): KafkaTopic {
   const all = {
