@@ -12,7 +12,7 @@ import {
   supplyVolumes,
   usersExamples,
 } from '@samsa/operator/test-support'
-import { beforeAll, expect, test } from 'vitest'
+import { beforeAll, test } from 'vitest'
 import { useCluster } from './support/use-cluster.ts'
 
 /** A node takes 110 pods, and those of all examples stay until the end. */
@@ -33,7 +33,7 @@ function expectedOf(example: string): Map<string, string> {
   return new Map(own.map(([key, outcome]) => [key.slice(example.length + 1), outcome]))
 }
 
-test("all of Strimzi's examples that the table has are tried", ({ skip }) => {
+test("all of Strimzi's examples that the table has are tried", ({ expect, skip }) => {
   skip(reference === undefined, 'SAMSA_REFERENCE is not set')
   const tried = examples.flatMap(({ name }) => [...expectedOf(name)])
   expect(tried).toHaveLength(expectedOutcomes().size)
@@ -41,7 +41,7 @@ test("all of Strimzi's examples that the table has are tried", ({ skip }) => {
 
 test.concurrent.for(examples.map(({ name, objects }) => [name, objects] as const))(
   '%s passes strict validation, and its clusters end ready or refused as the table says',
-  async ([name, objects], context) => {
+  async ([name, objects], { expect }) => {
     const namespace = await cluster().newNamespace('example')
     const apply = ['apply', '--namespace', namespace, '--validate=strict', '--filename', '-']
     await cluster().kubectl(apply, manifestsText(objects))
@@ -59,7 +59,7 @@ test.concurrent.for(examples.map(({ name, objects }) => [name, objects] as const
       return reportedOutcomes(api, namespace)
     }
     try {
-      await context.expect.poll(outcomes, POLL).toEqual(expectedOf(name))
+      await expect.poll(outcomes, POLL).toEqual(expectedOf(name))
     } finally {
       await operator.stop()
       close()

@@ -177,3 +177,22 @@ test('a failure that is no refusal names its step', () => {
     message: 'The step "plan" failed: a bug',
   })
 })
+
+test.for([
+  [
+    'IgnoredListenerConfiguration',
+    { 'sasl.enabled.mechanisms': 'SCRAM-SHA-512', 'no.such.key': 1 },
+  ],
+  [
+    'UnsignedTokens',
+    {
+      'sasl.enabled.mechanisms': 'OAUTHBEARER',
+      'oauthbearer.sasl.jaas.config':
+        'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="a";',
+    },
+  ],
+] as const)('custom authentication is warned of with the reason %s', ([reason, listenerConfig]) => {
+  const authentication = { type: 'custom', sasl: true, listenerConfig }
+  const warnings = warningsOf(ofKafka({ listeners: [{ ...listener, authentication }] }))
+  expect(warnings).toEqual([expect.stringContaining(`${reason}: `)])
+})
