@@ -62,6 +62,12 @@ async function givenPassword(
   if (!name || !key) throw new RefusedResourceError(`${path} needs a name and a key.`)
   const secret = await context.api.get(secretKind, { name, namespace })
   const password = secretText(secret, key)
+  // It would be copied into the user's Secret, and the keys of a cluster make their holder a super user.
+  if (password?.includes('PRIVATE KEY-----')) {
+    throw new RefusedResourceError(
+      `The Secret ${name}, which ${path} names, has a private key in ${key}. Name one that holds a password.`,
+    )
+  }
   if (password) return password
   const lack = secret === undefined ? 'does not exist' : `has nothing in ${key}`
   throw new RefusedResourceError(
