@@ -58,7 +58,7 @@ export function startTopicOperator(
     keep: (resource) => resource,
     onChange: (current, previous) => {
       if (current === undefined) resources.remove(previous!.metadata.name)
-      else resources.put(current)
+      else resources.watched(current, previous)
     },
     onDeletedEvent: (resource) => {
       if (usesFinalizers || !resources.isSelected(resource)) return

@@ -40,10 +40,16 @@ export class TopicResources {
   /** The answer to a write counts at once, so that the next pass does not depend on how late the watch is. */
   written(resource: KafkaTopic): void {
     const { name, uid } = resource.metadata
-    if (this.#byName.get(name)?.metadata.uid === uid) this.put(resource)
+    if (this.#byName.get(name)?.metadata.uid === uid) this.#put(resource)
   }
 
-  put(current: KafkaTopic): void {
+  /** `before`: what the watch told last. Its versions go back only where the API server was restored from a backup. */
+  watched(current: KafkaTopic, before: KafkaTopic | undefined): void {
+    if (before !== undefined && isOlder(current, before)) this.remove(current.metadata.name)
+    this.#put(current)
+  }
+
+  #put(current: KafkaTopic): void {
     const { name } = current.metadata
     const previous = this.#byName.get(name)
     if (previous !== undefined && isOlder(current, previous)) return

@@ -4,6 +4,7 @@ import type { KafkaTopic } from '../../src/resources/topic.ts'
 import { claimsOn, FINALIZER } from '../../src/topics/claims.ts'
 import { configText, isSameValue } from '../../src/topics/config-values.ts'
 import { changesOf, specProblem } from '../../src/topics/plan-topic.ts'
+import { TopicResources } from '../../src/topics/topic-resources.ts'
 
 function resource(name: string, metadata: object = {}, rest: Partial<KafkaTopic> = {}): KafkaTopic {
   const all = {
@@ -104,4 +105,16 @@ test.each([
   ['team in a', false],
 ])('the selector "%s" is answered with %s', (selector, isSelected) => {
   expect(selects(selector, { 'strimzi.io/cluster': 'c', team: 'a' })).toBe(isSelected)
+})
+
+test('a watch that is late undoes no write, and one of a restored API server is followed', () => {
+  const at = (version: number) => resource('a', { resourceVersion: String(version) })
+  const woken: string[] = []
+  const resources = new TopicResources('', true, (topic) => woken.push(topic))
+  resources.watched(at(50), undefined)
+  resources.written(at(70))
+  resources.watched(at(60), at(50))
+  expect([resources.claiming('a'), woken]).toEqual([[at(70)], ['a']])
+  resources.watched(at(10), at(60))
+  expect([resources.claiming('a'), woken]).toEqual([[at(10)], ['a', 'a']])
 })
