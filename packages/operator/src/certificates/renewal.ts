@@ -28,5 +28,5 @@ export function isDue(
   { renewalDays, nowMs, isInWindow }: Renewal,
 ): boolean {
   const leftMs = expiryMsOf(certificate) - nowMs
-  return leftMs < (isInWindow ? renewalDays : 1) * DAY_MS
+  return leftMs < (isInWindow ? renewalDays : Math.min(renewalDays, 1)) * DAY_MS
 }
