@@ -1,3 +1,4 @@
+import { nearestName } from '@samsa/base'
 import { keyOf, type KubeObject } from '../kube/objects.ts'
 import { defaultModelSettings } from '../model/settings.ts'
 import type { Kafka } from '../resources/kafka.ts'
@@ -75,7 +76,10 @@ function resourcesOf(sources: readonly Source[], namespace: string, into: Render
     const title = `${manifest.placeOf([])}: ${kind} ${metadata.name}`
     const definition = definitions.find((one) => one.kind.name === kind)
     if (definition === undefined) {
-      into.remarks.push(`${title}: skipped: the operator makes nothing of this kind.`)
+      const meant = meantKind(manifest.object, definitions)
+      if (meant !== undefined)
+        into.refusals.push(`${title}: there is no such kind. Did you mean ${meant}?`)
+      else into.remarks.push(`${title}: skipped: the operator makes nothing of this kind.`)
       continue
     }
     const name = { name: metadata.name, namespace: metadata.namespace || namespace }
@@ -91,6 +95,17 @@ function resourcesOf(sources: readonly Source[], namespace: string, into: Render
     })
   }
   return [...resources.values()]
+}
+
+function meantKind(
+  { apiVersion, kind }: KubeObject,
+  definitions: readonly Definition[],
+): string | undefined {
+  const ofGroup = definitions.filter((one) => apiVersion.startsWith(`${one.kind.group}/`))
+  return nearestName(
+    kind,
+    ofGroup.map((one) => one.kind.name),
+  )
 }
 
 function checked(

@@ -106,3 +106,9 @@ test("Strimzi's examples are made, but for those with OAuth or Keycloak", ({ ski
     }
   }
 })
+
+test("a mistyped kind is refused, and Strimzi's other kinds are skipped", () => {
+  const as = (kind: string) => rendered(kafka.replace('kind: KafkaNodePool', `kind: ${kind}`))
+  expect(as('KafkaNodepool').refusals[0]).toMatch(/no such kind. Did you mean KafkaNodePool\?$/)
+  expect(as('KafkaConnect').remarks).toEqual([expect.stringContaining('main: skipped')])
+})
