@@ -2,13 +2,13 @@ import type { Doors } from '@samsa/base'
 import { readSmallFileSync } from '@samsa/base/node'
 import {
   type ClientSecurity,
-  loginModules,
   readSaslLogin,
   readTlsSettings,
   type SecurityProperties,
 } from '@samsa/security'
 import { SettingsError } from '../runtime/settings-error.ts'
 import type { Variables } from '../runtime/settings.ts'
+import { jaasOf } from '../users/jaas.ts'
 import { readSettingFile } from './read-setting-file.ts'
 import type { PemTexts } from './tls-secrets.ts'
 
@@ -95,13 +95,13 @@ function loginProperties(variables: Variables): SecurityProperties {
   const missing = (name: string): never => {
     throw new SettingsError(`${name} is not set, and a login with SASL needs it.`)
   }
-  const quoted = (name: string): string => JSON.stringify(variables.exact(name) || missing(name))
+  const given = (name: string): string => variables.exact(name) || missing(name)
   const mechanism =
     variables.choice('STRIMZI_SASL_MECHANISM', mechanisms) ?? missing('STRIMZI_SASL_MECHANISM')
-  const account = `username=${quoted('STRIMZI_SASL_USERNAME')} password=${quoted('STRIMZI_SASL_PASSWORD')}`
+  const jaas = jaasOf(mechanism, given('STRIMZI_SASL_USERNAME'), given('STRIMZI_SASL_PASSWORD'))
   const values = new Map([
     ['sasl.mechanism', mechanism],
-    ['sasl.jaas.config', `${loginModules[mechanism]} required ${account};`],
+    ['sasl.jaas.config', jaas],
   ])
   return { get: (key) => values.get(key), nameOf: (key) => key }
 }

@@ -1,6 +1,5 @@
 /** The data of a user's Secret. What it has stays while it serves. No I/O. */
 import type { Random, TlsIdentity } from '@samsa/base'
-import { loginModules } from '@samsa/security'
 import { issueCertificate, keystoreOf } from '@samsa/security/issuing'
 import { isInWindow } from '../certificates/maintenance-window.ts'
 import { createPassword } from '../certificates/password.ts'
@@ -13,6 +12,7 @@ import type { KafkaUser } from '../resources/user.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import type { UserOperatorSettings } from '../runtime/settings-users.ts'
 import { type ClientsAuthority, NO_AUTHORITY } from './clients-authority.ts'
+import { jaasOf } from './jaas.ts'
 
 export interface CertificateInput {
   readonly user: KafkaUser
@@ -23,12 +23,8 @@ export interface CertificateInput {
   readonly random: Random
 }
 
-const escapes: Labels = { '\n': 'n', '\r': 'r' }
-
 export function scramData(username: string, password: string): Labels {
-  // JAAS has no \u, which JSON would write.
-  const quoted = password.replaceAll(/["\\\n\r]/g, (sign) => `\\${escapes[sign] ?? sign}`)
-  const jaas = `${loginModules['SCRAM-SHA-512']} required username="${username}" password="${quoted}";`
+  const jaas = jaasOf('SCRAM-SHA-512', username, password)
   return secretData({ password, 'sasl.jaas.config': jaas })
 }
 
