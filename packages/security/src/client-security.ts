@@ -13,6 +13,8 @@ export interface SaslClient {
 export interface SaslLogin {
   /** As SaslHandshake names it. */
   readonly mechanism: string
+  /** Absent where the server learns it from a token. */
+  readonly username?: string
   begin(): SaslClient
 }
 

@@ -28,7 +28,7 @@ export async function entityWork(
   file: CommandConfig | undefined,
   usualClientId: string,
   readSecrets: () => Promise<PemTexts>,
-  start: (context: OperatorContext, admin: Admin) => Controller,
+  start: (context: OperatorContext, admin: Admin, security: ClientSecurity) => Controller,
 ): Promise<Work> {
   const doors = createNodeDoors()
   const named = variables.addresses(BOOTSTRAP)
@@ -41,7 +41,7 @@ export async function entityWork(
   return {
     start(context) {
       const admin = new Admin({ ...doors, ...limits, bootstrap, clientId, security })
-      const controller = start(context, admin)
+      const controller = start(context, admin, security)
       return {
         synced: controller.synced,
         stop: () => controller.stop().finally(() => admin.close()),

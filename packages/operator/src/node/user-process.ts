@@ -1,3 +1,5 @@
+import { X509Certificate } from 'node:crypto'
+import type { ClientSecurity } from '@samsa/security'
 import { readUserSettings } from '../runtime/settings-users.ts'
 import { startUserOperator } from '../users/user-operator.ts'
 import { type EntityProcessOptions, entityWork } from './entity-work.ts'
@@ -19,8 +21,20 @@ export function startUserProcess(options: EntityProcessOptions): Promise<Running
     const { logger, commandConfig } = options
     logger.log('info', 'User Operator', { namespace: settings.namespace, labels: settings.labels })
     const secrets = () => readTlsSecrets(api, variables, tlsVariables, settings.namespace)
-    return entityWork(variables, commandConfig, 'samsa-user-operator', secrets, (context, admin) =>
-      startUserOperator(context, settings, admin),
+    return entityWork(
+      variables,
+      commandConfig,
+      'samsa-user-operator',
+      secrets,
+      (context, admin, security) =>
+        startUserOperator(context, { ...settings, ownUser: userOf(security) }, admin),
     )
   })
+}
+
+/** The name that a KafkaUser would have for this client, wherever its credentials were read. */
+export function userOf({ login, tls }: ClientSecurity): string | undefined {
+  const [certificate] = tls?.().identity?.chain ?? []
+  if (login !== undefined || certificate === undefined) return login?.username
+  return /^CN=([^\n]+)$/.exec(new X509Certificate(certificate).subject)?.[1]
 }

@@ -37,6 +37,13 @@ function isWithin(wanted: unknown, live: unknown, isQuantity = false): boolean {
   }
   const fields = (live ?? {}) as Readonly<Record<string, unknown>>
   return Object.entries(wanted).every(([key, value]) =>
-    isWithin(value, fields[key], isQuantity || quantityFields.includes(key)),
+    isWithin(value, ownPartOf(key, value, fields[key]), isQuantity || quantityFields.includes(key)),
   )
+}
+
+/** Kubernetes adds the finalizer of a load balancer, and the second family of a service with two stacks. */
+function ownPartOf(key: string, wanted: unknown, live: unknown): unknown {
+  if (!Array.isArray(wanted) || !Array.isArray(live)) return live
+  if (key === 'finalizers') return wanted.filter((item) => live.includes(item))
+  return key === 'ipFamilies' ? live.slice(0, wanted.length) : live
 }

@@ -28,7 +28,7 @@ export interface UserOperatorSettings {
   /** Users that keep what they have in Kafka without a KafkaUser. */
   readonly ignoredUsers: RegExp | undefined
   /** The operator's own login, which it must not remove either. */
-  readonly ownUser: string | undefined
+  readonly ownUser?: string | undefined
 }
 
 /** From the variables of Strimzi's User Operator. Throws `SettingsError`. */
@@ -52,7 +52,6 @@ export function readUserSettings(variables: Variables, home: string): UserOperat
     makesPkcs12: variables.flag('STRIMZI_PKCS12_KEYSTORE_GENERATION', true),
     managesAcls: variables.flag('STRIMZI_ACLS_ADMIN_API_SUPPORTED', true),
     ignoredUsers: variables.pattern('STRIMZI_IGNORED_USERS_PATTERN'),
-    ownUser: variables.exact('STRIMZI_SASL_USERNAME'),
   }
 }
 

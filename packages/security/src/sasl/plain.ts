@@ -31,6 +31,7 @@ export function plainServer(passwords: ReadonlyMap<string, string>): SaslServer 
 export function plainLogin(username: string, password: string): SaslLogin {
   return {
     mechanism: 'PLAIN',
+    username,
     begin() {
       const unsent = [Buffer.from(`\0${username}\0${password}`)]
       return { respond: () => Promise.resolve(unsent.pop()) }

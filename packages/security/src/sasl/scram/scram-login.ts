@@ -26,6 +26,7 @@ const HEADER = 'n,,'
 /** The client's side of SCRAM. It salts its password once, not for each connection. */
 export class ScramLogin implements SaslLogin {
   readonly mechanism: string
+  readonly username: string
   readonly #scram: ScramMechanism
   readonly #user: ScramUser
   readonly #random: Random
@@ -33,6 +34,7 @@ export class ScramLogin implements SaslLogin {
 
   constructor(scram: ScramMechanism, user: ScramUser, random: Random) {
     this.mechanism = scram.name
+    this.username = user.username
     this.#scram = scram
     this.#user = user
     this.#random = random
