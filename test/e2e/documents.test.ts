@@ -5,9 +5,9 @@ import { type Command, commandsOf, fencesOf } from '../support/documents/fences.
 import { DocumentReader, missingTool } from '../support/documents/reader.ts'
 
 const root = new URL('../../', import.meta.url)
-/** But for docs/security.md, which is one script with a test of its own. */
+/** But for those that are one script, with a test of their own. */
 const pages = ['README.md', ...globSync('docs/*.md', { cwd: fileURLToPath(root) })].filter(
-  (page) => page !== 'docs/security.md',
+  (page) => page !== 'docs/security.md' && page !== 'docs/operator.md',
 )
 const commandsByPage = pages.map((page) => {
   const fences = fencesOf(new URL(page, root)).filter(({ language }) => language === 'sh')

@@ -1,0 +1,54 @@
+/** What docs/operator.md says of getting started, on real nodes. */
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { expect, onTestFinished, test } from 'vitest'
+import { fencesOf } from '../support/documents/fences.ts'
+import { image } from './support/kube-cluster.ts'
+import { runProgram } from './support/run-program.ts'
+import { useCluster } from './support/use-cluster.ts'
+
+const [install = '', ...firstCluster] = fencesOf(new URL('../../docs/operator.md', import.meta.url))
+  .filter(({ language }) => language === 'sh')
+  .map(({ text }) => text)
+const samsa = fileURLToPath(new URL('../../packages/cli/bin/samsa.mjs', import.meta.url))
+const reference = process.env['SAMSA_REFERENCE']
+const cluster = useCluster({ nodes: 'real', count: 2 })
+
+async function type(namespace: string, blocks: readonly string[]): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'samsa-operator-page-'))
+  onTestFinished(() => rm(folder, { recursive: true }))
+  const script = blocks
+    .join('')
+    .replaceAll(/(-n|--namespace) kafka/g, `$1 ${namespace}`)
+    .replaceAll('npx samsa', `"${process.execPath}" "${samsa}"`)
+  // While the Topic Operator runs, which takes the finalizer away.
+  const end = `kubectl -n ${namespace} delete kafkatopic orders`
+  const variables = [`KUBECONFIG=${cluster().kubeconfig}`, `IMAGE=${image}`]
+  return runProgram('env', [...variables, 'bash', '-ec', `cd "${folder}"\n${script}\n${end}`])
+}
+
+test('the commands of the page make a cluster with a topic', async () => {
+  const namespace = await cluster().newNamespace('page')
+  expect(await type(namespace, [install, ...firstCluster])).toMatch(/^hello$/m)
+})
+
+test('Strimzi’s own roles and Deployment do as well, with our image in it', async ({ skip }) => {
+  skip(reference === undefined, 'SAMSA_REFERENCE is not set')
+  const namespace = await cluster().newNamespace('strimzi')
+  await cluster().define()
+  const folder = join(reference!, 'strimzi/1.2.0/install/cluster-operator')
+  const files = (await readdir(folder)).filter((name) => !name.includes('-Crd-'))
+  const texts = await Promise.all(files.map((name) => readFile(join(folder, name), 'utf8')))
+  const manifests = texts
+    .join('\n---\n')
+    .replaceAll('namespace: myproject', `namespace: ${namespace}`)
+    .replace(/image: \S+/, `image: ${image}`)
+  const kubectl = (line: string, input?: string) =>
+    cluster().kubectl(['--namespace', namespace, ...line.split(' ')], input)
+  await kubectl('apply -f -', manifests)
+  await kubectl('rollout status deployment/strimzi-cluster-operator --timeout 2m')
+  expect(await type(namespace, firstCluster)).toMatch(/^hello$/m)
+  expect(await kubectl('logs deployment/strimzi-cluster-operator')).not.toMatch(/forbidden/)
+})
