@@ -25,6 +25,13 @@ test('a field that is no longer wanted, or that another has changed, is written'
   expect(await isWritten({ a: [1] }, { a: [1, 2] }, { a: [1] })).toBe(true)
 })
 
+test('a finalizer or an IP family that the server adds causes no write, and one that is lost does', async () => {
+  const spec = { finalizers: ['own'], ipFamilies: ['IPv6'] }
+  const live = { finalizers: ['cleanup', 'own'], ipFamilies: ['IPv6', 'IPv4'] }
+  expect(await isWritten(spec, live, spec)).toBe(false)
+  expect(await isWritten(spec, { ...live, finalizers: ['cleanup'] }, spec)).toBe(true)
+})
+
 test('quantities are compared by their amounts, and other texts as they are', async () => {
   const spec = { limits: { cpu: 0.1, memory: '1024Mi' }, requests: { cpu: '1000m' } }
   const live = { limits: { cpu: '100m', memory: '1Gi' }, requests: { cpu: '1' } }
