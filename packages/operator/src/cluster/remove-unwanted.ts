@@ -1,6 +1,6 @@
 import { givenSecretNames } from '../certificates/plan-certificates.ts'
 import { claimKind, configMapKind, podKind, secretKind } from '../kube/kinds.ts'
-import type { Pod } from '../kube/objects.ts'
+import type { PersistentVolumeClaim, Pod } from '../kube/objects.ts'
 import { needsInitBinding } from '../model/init-container.ts'
 import type { ClusterPlan, Desired } from '../model/plan.ts'
 import { podSetKind } from '../resources/kinds.ts'
@@ -9,6 +9,7 @@ import { allEnded } from './all-ended.ts'
 import type { ClusterPass, Wait } from './cluster-pass.ts'
 import { removeInitBinding } from './init-binding.ts'
 import { authoritySecretNames } from './needed-names.ts'
+import { claimsOfPod } from './rolling/roll-nodes.ts'
 
 /** Deletes what we have made and this pass has not applied, so it comes after all steps that apply. */
 export async function removeUnwanted(
@@ -38,8 +39,5 @@ function isRemovable({ kind, object }: Desired, keptSecrets: ReadonlySet<string>
 function isUsedBy(pod: Pod, { kind, object }: Desired): boolean {
   const { name } = object.metadata
   if (kind === configMapKind || kind === secretKind) return name === pod.metadata.name
-  const volumes = (pod.spec['volumes'] ?? []) as readonly {
-    readonly persistentVolumeClaim?: { readonly claimName: string }
-  }[]
-  return kind === claimKind && volumes.some((it) => it.persistentVolumeClaim?.claimName === name)
+  return kind === claimKind && claimsOfPod(pod, [object as PersistentVolumeClaim]).length > 0
 }

@@ -15,6 +15,7 @@
  *    is ready, and a node with old certificates where the brokers and the operator refuse each other's.
  * 10. Volumes are deleted only with an answer, never those of the last replica in sync, and never those of the only
  *    voter: it would lead at once with empty metadata. A cluster of one node has nobody to mislead, and may.
+ * 11. A pod that alone keeps a deleted claim goes only where its annotation asks for empty volumes (`claim-loss.ts`).
  */
 import type { Result } from '@samsa/base'
 import { annotation } from '../../resources/labels.ts'

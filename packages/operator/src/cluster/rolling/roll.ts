@@ -11,6 +11,7 @@ import type { ClusterPass, Wait } from '../cluster-pass.ts'
 import { askHealth } from '../health.ts'
 import { RECONCILING } from '../kafka-conditions.ts'
 import { ownLabels } from '../observe.ts'
+import { claimLossOf } from './claim-loss.ts'
 import { handLeadershipBack } from './hand-back.ts'
 import { handDownManualRoll } from './manual-roll.ts'
 import { nextRestart, type RollView } from './next-restart.ts'
@@ -46,15 +47,17 @@ export async function rollOn(
   }
   if (step.kind !== 'restart') return undefined
   const { podName, reasons } = step.node
+  const pods = pass.inventory.observed(podKind)
+  const pod = pods.find(({ metadata }) => metadata.name === podName)!
+  const loss = claimLossOf(pod, reasons, pass.inventory.observed(claimKind))
+  if (loss !== undefined) return { message: loss }
   if (health?.ok) {
     const returned = youngestBrokers(nodes).filter((broker) => broker !== step.node)
     await handLeadershipBack(plan, ask, returned, health.value)
   }
-  const pods = pass.inventory.observed(podKind)
   if (await havePodsChanged(pass, plan, pods)) {
     return { message: `Pod ${podName} is about to be restarted.`, isPolled: true }
   }
-  const pod = pods.find(({ metadata }) => metadata.name === podName)!
   return { message: await restartPod(pass, pod, reasons[0]!) }
 }
 
