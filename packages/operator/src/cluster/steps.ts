@@ -18,8 +18,10 @@ import { settleClusterId } from './cluster-id.ts'
 import { type ClusterPass, stepperOf, type Wait } from './cluster-pass.ts'
 import { guardedPlanOf } from './guarded-plan.ts'
 import { ofKind, placeOf } from './inventory.ts'
+import { awaitLatePools } from './late-pools.ts'
 import { listenerStatusOf } from './listener-status.ts'
 import { laterPlacesOf } from './needed-names.ts'
+import { recordClaims } from './record-claims.ts'
 import { removeUnwanted } from './remove-unwanted.ts'
 import { resizeClaims } from './resize-claims.ts'
 import { removeRightsElsewhere } from './rights-elsewhere.ts'
@@ -37,7 +39,7 @@ export async function takeSteps(pass: ClusterPass): Promise<Wait | undefined> {
   const groundwork = step('plan', () => groundworkOf(plan, claims))
   const places = [...laterPlacesOf(plan), ...groundwork.map(placeOf)]
   await step('names', () => inventory.refuseForeign(places))
-  const clusterId = await step('cluster id', () => settleClusterId(pass))
+  const clusterId = await step('cluster id', () => settleClusterId(pass, plan))
   findings.plan = plan
 
   const laid = await step('access, claims, services', () => inventory.applyAll(groundwork))
@@ -50,10 +52,13 @@ export async function takeSteps(pass: ClusterPass): Promise<Wait | undefined> {
     listenerStatusOf(pass, plan, addresses, certificates.listenerCertificates),
   )
 
+  const poolsWait = await step('pools', () => awaitLatePools(pass, plan))
+  if (poolsWait !== undefined) return poolsWait
   const facts = { clusterId, addresses, certificateAnnotations: certificates.annotations }
   await step('config maps', () => inventory.apply(configMapKind, nodeConfigMapsOf(plan, facts)))
   const sets = await step('pod sets', () => inventory.apply(podSetKind, podSetsOf(plan, facts)))
   findings.kafkaVersion = sets[0]?.metadata.annotations?.[annotation.kafkaVersion]
+  await step('claim records', () => recordClaims(pass, plan, clusterId))
 
   // All that a pod needs is written, and nothing is removed yet.
   const ask = askerOf(pass, plan, certificates.operatorTls)

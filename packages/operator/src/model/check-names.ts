@@ -25,7 +25,7 @@ export function checkNames({ name, nodes }: ClusterPlan): void {
   )
 }
 
-/** Services select pods by Strimzi's labels. */
+/** Services select pods by Strimzi's labels, and the operator would write its annotations and a template's in turn. */
 export function checkLabels({ kafka, pools, spec }: ClusterPlan): void {
   const templates = [
     spec.kafka.template,
@@ -37,6 +37,15 @@ export function checkLabels({ kafka, pools, spec }: ClusterPlan): void {
     ...pools.map(({ resource }) => resource),
     ...templates.flatMap((sections) => Object.values(sections ?? {})),
   ]
+  const annotated = templates
+    .flatMap((sections) => Object.values(sections ?? {}))
+    .flatMap((section) => Object.keys(section?.metadata?.annotations ?? {}))
+    .find((key) => key.startsWith('samsa/'))
+  if (annotated !== undefined) {
+    throw new RefusedResourceError(
+      `Annotations below samsa/ are the operator's own: remove ${annotated} from the templates of the Kafka and its pools.`,
+    )
+  }
   const ofServices = spec.kafka.listeners.flatMap(({ configuration = {} }) => [
     configuration.bootstrap?.labels,
     configuration['perBrokerLabelsTemplate'],

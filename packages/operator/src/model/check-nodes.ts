@@ -10,7 +10,8 @@ export function checkQuorum({ nodes }: ClusterPlan, voters: ReadonlySet<string>,
   if (voters.size > 0 && voters.symmetricDifference(new Set(pods)).size > 0) {
     throw new RefusedResourceError(
       `The controllers of a running cluster cannot change. They are ${[...voters].join(', ')}, and would be ` +
-        `${pods.join(', ') || 'none'}. Undo the change; for more brokers, add a pool with the role broker alone.`,
+        `${pods.join(', ') || 'none'}. Undo the change; for more brokers, add a pool with the role broker alone. ` +
+        'For a new, empty cluster, delete the Kafka and its PersistentVolumeClaims, and apply it again.',
     )
   }
   checkRole('controller', controllers, warn)

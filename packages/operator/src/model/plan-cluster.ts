@@ -17,7 +17,7 @@ import { planMetadataVersion } from './versions.ts'
 
 /** Which nodes and listeners a cluster is to have. Throws `RefusedResourceError`. */
 export function planCluster(input: ClusterInput): ClusterPlan {
-  const { kafka, podSets, settings } = input
+  const { kafka, podSets, records, settings } = input
   const { name, namespace = 'default' } = kafka.metadata
   const { spec } = kafka
   if (spec?.kafka === undefined) {
@@ -25,7 +25,7 @@ export function planCluster(input: ClusterInput): ClusterPlan {
   }
   const warnings: Warning[] = []
   const warn: Warn = (warning) => void warnings.push(warning)
-  const remembered = rememberedPools(name, podSets)
+  const remembered = rememberedPools(name, podSets, records)
   const pools = planPools(input, spec, remembered, warn)
   const nodes = pools.flatMap((pool) => nodesOf(name, pool)).sort((one, other) => one.id - other.id)
   const plan: ClusterPlan = {
@@ -50,7 +50,7 @@ export function planCluster(input: ClusterInput): ClusterPlan {
   checkRack(spec.kafka)
   checkFields(plan, warn)
   checkAuthorization(spec.kafka)
-  checkQuorum(plan, rememberedVoters(podSets), warn)
+  checkQuorum(plan, rememberedVoters(podSets, records), warn)
   checkUserConfig(spec.kafka, warn)
   checkReplication(plan, warn)
   checkWatchedNamespace(plan)

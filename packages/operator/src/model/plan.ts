@@ -10,6 +10,7 @@ import type { Kafka, KafkaSpec, Listener } from '../resources/kafka.ts'
 import type { KafkaNodePool, NodePoolSpec } from '../resources/node-pool.ts'
 import type { StrimziPodSet } from '../resources/pod-set.ts'
 import type { Warning } from '../runtime/conditions.ts'
+import type { ClaimRecord } from './remembered-pools.ts'
 import type { ModelSettings } from './settings.ts'
 
 export interface ClusterInput {
@@ -17,6 +18,8 @@ export interface ClusterInput {
   readonly pools: readonly KafkaNodePool[]
   /** As they are now: they remember which nodes there are, and with which roles and storage. */
   readonly podSets: readonly StrimziPodSet[]
+  /** Of the cluster's claims, which stand in for sets that are gone. */
+  readonly records?: readonly ClaimRecord[]
   /** Brokers that stay brokers whatever their pools say, since they have partitions. */
   readonly occupiedBrokers: ReadonlySet<number>
   /** Where they only may have some: a sentence that says why the cluster could not tell. */

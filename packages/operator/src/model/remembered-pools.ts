@@ -1,4 +1,4 @@
-/** What a cluster's StrimziPodSets say of the nodes that it has now. */
+/** What a cluster's StrimziPodSets say of the nodes that it has now, and its claims where a set is gone. */
 import type { Pod } from '../kube/objects.ts'
 import { annotation, label } from '../resources/labels.ts'
 import type { NodePoolSpec } from '../resources/node-pool.ts'
@@ -14,12 +14,20 @@ export interface RememberedPool {
   readonly podFields: PodFields | undefined
 }
 
+export interface ClaimRecord extends Omit<RememberedPool, 'podFields'> {
+  readonly clusterId: string
+  readonly pool: string
+  /** Names of pods. */
+  readonly voters: readonly string[]
+}
+
 /** By the pools' names. */
 export function rememberedPools(
   cluster: string,
   podSets: readonly StrimziPodSet[],
+  records: readonly ClaimRecord[] = [],
 ): ReadonlyMap<string, RememberedPool> {
-  return new Map(
+  const pools = new Map<string, RememberedPool>(
     podSets.map(({ metadata, spec: { pods } }) => [
       metadata.name.slice(cluster.length + 1),
       {
@@ -34,10 +42,18 @@ export function rememberedPools(
       },
     ]),
   )
+  for (const record of records) {
+    if (!pools.has(record.pool)) pools.set(record.pool, { ...record, podFields: undefined })
+  }
+  return pools
 }
 
 /** Names of pods; none for a new cluster. Each StrimziPodSet names all, since the others may not be made yet. */
-export function rememberedVoters(podSets: readonly StrimziPodSet[]): ReadonlySet<string> {
+export function rememberedVoters(
+  podSets: readonly StrimziPodSet[],
+  records: readonly ClaimRecord[] = [],
+): ReadonlySet<string> {
+  if (podSets.length === 0) return new Set(records[0]?.voters)
   return new Set(
     podSets.flatMap(
       ({ metadata, spec }) =>

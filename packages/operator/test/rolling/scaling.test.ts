@@ -88,3 +88,33 @@ test('a volume that holds replicas stays, and the status says so', async () => {
   occupiedDirectories.clear()
   expect(await restartsOf(story, () => story.pass(15_000))).toEqual(['my-a-0'])
 })
+
+test("the volume of a controller's metadata log stays until the node has moved the log", async () => {
+  const story = new Story()
+  const [old, next] = [0, 1].map((id) => ({ id, type: 'persistent-claim', size: '1Gi' }) as const)
+  const voters = pool('a', {
+    roles: ['controller'],
+    storage: { type: 'jbod', volumes: [old!, next!] },
+  })
+  await story.apply(voters, pool('b', { roles: ['broker'] }), kafka())
+  const marked = { ...next, kraftMetadata: 'shared' }
+  story.kubelet.hold('my-a-0', { phase: 'Pending' })
+  await story.change(nodePoolKind, 'a', { spec: { storage: { volumes: [old, marked] } } })
+  const remove = () => story.change(nodePoolKind, 'a', { spec: { storage: { volumes: [marked] } } })
+  expect(await restartsOf(story, remove)).toEqual([])
+  expect(warningOf(story, 'KafkaStorage')).toContain('may hold the metadata log until pod my-a-0')
+  story.kubelet.release('my-a-0')
+  expect(await restartsOf(story, () => story.settle())).toEqual(['my-a-0'])
+})
+
+test('a volume whose claims were never bound can be taken back while a pod waits for it', async () => {
+  const story = new Story()
+  const volumes = [0, 1].map((id) => ({ id, type: 'persistent-claim', size: '1Gi' }) as const)
+  await story.apply(pool('a', { storage: { type: 'jbod', volumes } }), kafka())
+  story.kubelet.hold('my-a-0', { phase: 'Pending' })
+  await story.settle()
+  await story.api.setStatus(claimKind, story.api.all(claimKind)[1]!, { phase: 'Pending' })
+  const change = () =>
+    story.change(nodePoolKind, 'a', { spec: { storage: { volumes: [volumes[0]] } } })
+  expect(await restartsOf(story, change)).toEqual(['my-a-0'])
+})

@@ -1,0 +1,29 @@
+import { claimKind } from '../kube/kinds.ts'
+import { recordIn, recordOf } from '../model/claim-record.ts'
+import { claimsOf } from '../model/claims.ts'
+import type { ClusterPlan } from '../model/plan.ts'
+import { annotation, label } from '../resources/labels.ts'
+import { canonicalJson } from '../runtime/digest.ts'
+import { allEnded } from './all-ended.ts'
+import type { ClusterPass } from './cluster-pass.ts'
+
+/** After the sets, so that only nodes which may have run are recorded. A claim that its node has left loses its record. */
+export async function recordClaims(
+  { context, inventory }: ClusterPass,
+  plan: ClusterPlan,
+  clusterId: string,
+): Promise<void> {
+  const used = new Set(claimsOf(plan).map(({ metadata }) => metadata.name))
+  const patches = inventory.observed(claimKind).map(async (claim) => {
+    const { metadata } = claim
+    const pool = plan.pools.find(({ name }) => name === metadata.labels?.[label.poolName])
+    const isUsed = pool !== undefined && used.has(metadata.name)
+    if (metadata.deletionTimestamp !== undefined) return
+    if (!isUsed && recordIn(claim)?.clusterId !== clusterId) return
+    const record = isUsed ? canonicalJson(recordOf(plan, pool, clusterId)) : null
+    if (metadata.annotations?.[annotation.claimRecord] === record) return
+    const annotations = { [annotation.claimRecord]: record }
+    await context.api.patch(claimKind, metadata, { metadata: { annotations } })
+  })
+  await allEnded(patches)
+}

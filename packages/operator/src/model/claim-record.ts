@@ -1,0 +1,53 @@
+/**
+ * A StrimziPodSet may be deleted by hand, and goes with its `Kafka`. So each claim repeats what its set says: the
+ * volumes are of use only to the same nodes of the same cluster.
+ */
+import type { PersistentVolumeClaim } from '../kube/objects.ts'
+import { annotation, label } from '../resources/labels.ts'
+import { podName } from './names.ts'
+import type { ClusterPlan, PoolPlan } from './plan.ts'
+import { type ClaimRecord, parsedAnnotation } from './remembered-pools.ts'
+import { claimName, dataVolumesOf, isPersistent } from './volumes.ts'
+
+export function recordOf(plan: ClusterPlan, pool: PoolPlan, clusterId: string): ClaimRecord {
+  const { name, nodeIds, spec } = pool
+  return {
+    clusterId,
+    pool: name,
+    nodeIds,
+    brokerIds: spec.roles.includes('broker') ? nodeIds : [],
+    storage: spec.storage,
+    voters: plan.nodes.filter(({ isController }) => isController).map((node) => node.podName),
+  }
+}
+
+/** Undefined for a claim that its node has left, and for one that is being deleted. */
+export function recordIn({ metadata }: PersistentVolumeClaim): ClaimRecord | undefined {
+  if (metadata.deletionTimestamp !== undefined) return undefined
+  const found = parsedAnnotation(metadata.annotations?.[annotation.claimRecord])
+  const record = found as ClaimRecord | undefined
+  const isWhole = [record?.nodeIds, record?.brokerIds, record?.voters].every(Array.isArray)
+  return isWhole && record?.pool === metadata.labels?.[label.poolName] ? record : undefined
+}
+
+/**
+ * The id of the cluster whose controllers' volumes the pools of `plan` would use. Those of brokers do not count: under
+ * their old id and without the old metadata, they would drop their partitions.
+ */
+export function keptClusterId(
+  plan: ClusterPlan,
+  claims: readonly PersistentVolumeClaim[],
+): string | undefined {
+  const isOfVoter = (claim: PersistentVolumeClaim): boolean => {
+    const record = recordIn(claim)
+    const pool = plan.pools.find(({ name }) => name === record?.pool)
+    if (record === undefined || pool === undefined) return false
+    const volumes = dataVolumesOf(pool.spec.storage).filter(isPersistent)
+    return record.nodeIds
+      .map((id) => podName(plan.name, pool.name, id))
+      .filter((pod) => record.voters.includes(pod))
+      .some((pod) => volumes.some((volume) => claimName(volume, pod) === claim.metadata.name))
+  }
+  const claim = claims.find(isOfVoter)
+  return claim && recordIn(claim)?.clusterId
+}
