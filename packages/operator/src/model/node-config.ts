@@ -26,7 +26,7 @@ export function nodeConfigMapsOf(plan: ClusterPlan, facts: ClusterFacts): Config
 }
 
 /** It names no other broker, so that adding one restarts none. */
-export function serverConfigOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts): string {
+function serverConfigOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts): string {
   return propertiesText(propertiesOf(plan, node, facts))
 }
 
