@@ -2,6 +2,7 @@ import { isoTime } from '@samsa/base'
 import { KubeError } from '../kube/kube-error.ts'
 import type { Condition } from '../kube/objects.ts'
 import { notReady } from '../runtime/conditions.ts'
+import { messageOf } from '../runtime/message-of.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import type { ClusterPass, Wait } from './cluster-pass.ts'
 
@@ -30,6 +31,5 @@ export function failureCondition(step: string, error: unknown): Condition {
   if (error instanceof RefusedResourceError) return notReady(error.reason, error.message)
   const reason =
     error instanceof KubeError ? 'KubernetesClientException' : 'ReconciliationException'
-  const cause = error instanceof Error ? error.message : String(error)
-  return notReady(reason, `The step "${step}" failed: ${cause}`)
+  return notReady(reason, `The step "${step}" failed: ${messageOf(error)}`)
 }

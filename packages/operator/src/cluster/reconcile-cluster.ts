@@ -1,7 +1,6 @@
 import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import type { Kafka } from '../resources/kafka.ts'
-import { annotation } from '../resources/labels.ts'
-import { ready } from '../runtime/conditions.ts'
+import { isPaused, ready } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import type { Pass } from '../runtime/work-queue.ts'
@@ -25,9 +24,8 @@ export async function reconcileCluster(
   cluster: ClusterName,
   kafka: Kafka,
 ): Promise<Pass> {
-  const { deletionTimestamp, annotations } = kafka.metadata
-  if (deletionTimestamp !== undefined) return {}
-  if (annotations?.[annotation.pauseReconciliation]?.toLowerCase() === 'true') {
+  if (kafka.metadata.deletionTimestamp !== undefined) return {}
+  if (isPaused(kafka)) {
     await reportPause(context, kafka)
     return {}
   }

@@ -1,7 +1,7 @@
 import { claimKind, storageClassKind } from '../kube/kinds.ts'
 import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import type { PersistentVolumeClaim } from '../kube/objects.ts'
-import { bytesOf } from '../model/quantity.ts'
+import { amountOf } from '../kube/quantity.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 const NAMED_CLAIMS_MAX = 5
@@ -21,11 +21,11 @@ export async function resizeClaims(
     const found = live.get(claim.metadata.name) ?? claim
     const size = sizeOf(claim)
     // Kubernetes resizes only bound claims; binding wakes the pass that does it.
-    const isDue = bytesOf(size) > bytesOf(sizeOf(found)) && found.status?.phase === 'Bound'
+    const isDue = amountOf(size) > amountOf(sizeOf(found)) && found.status?.phase === 'Bound'
     const obstacle = isDue ? await grow(pass, found, size) : undefined
     if (obstacle !== undefined)
       troubles.push(`${found.metadata.name} at ${sizeOf(found)} (${obstacle})`)
-    const isAsWanted = isDue ? obstacle === undefined : bytesOf(size) === bytesOf(sizeOf(found))
+    const isAsWanted = isDue ? obstacle === undefined : amountOf(size) === amountOf(sizeOf(found))
     const resources = { requests: { storage: isAsWanted ? size : sizeOf(found) } }
     sized.push({ ...claim, spec: { ...claim.spec, resources } })
   }

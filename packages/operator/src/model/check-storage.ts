@@ -1,8 +1,8 @@
+import { amountOf } from '../kube/quantity.ts'
 import type { Storage } from '../resources/shared.ts'
 import { canonicalJson } from '../runtime/digest.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import type { Warn } from './plan.ts'
-import { bytesOf } from './quantity.ts'
 import type { RememberedPool } from './remembered-pools.ts'
 import { type DataVolume, dataVolumesOf, isPersistent, metadataVolumeOf } from './volumes.ts'
 import type { WantedPool } from './wanted-pools.ts'
@@ -21,7 +21,7 @@ function faultOf(storage: Storage): string | undefined {
     const ids = new Set(volumes.map(({ spec }) => spec.id))
     if (ids.has(undefined) || ids.size < volumes.length) return 'needs another id for each volume'
   }
-  if (volumes.some((volume) => isPersistent(volume) && !(bytesOf(volume.spec.size) > 0))) {
+  if (volumes.some((volume) => isPersistent(volume) && !(amountOf(volume.spec.size) > 0))) {
     return 'needs a size, such as 100Gi, for each persistent-claim'
   }
   if (volumes.filter(({ spec }) => spec.kraftMetadata === 'shared').length > 1) {
@@ -69,6 +69,6 @@ function volumeObstacleOf({ name, spec }: DataVolume, after: DataVolume): string
     (field) => canonicalJson(spec[field]) !== canonicalJson(after.spec[field]),
   )
   if (changed !== undefined) return `the ${changed} of the volume ${name} cannot change`
-  const shrinks = bytesOf(after.spec.size) < bytesOf(spec.size)
+  const shrinks = amountOf(after.spec.size) < amountOf(spec.size)
   return shrinks ? `the volume ${name} cannot shrink from ${spec.size}` : undefined
 }

@@ -69,6 +69,14 @@ test("the default user's quotas follow the spec only once it has named some", as
   expect(memory.defaultQuotas).toEqual({})
 })
 
+test('a quota that the cluster refuses is a warning', async () => {
+  const story = await readyStory()
+  story.kafka.memoryOf(cluster).refusedKeys.add('producer_byte_rate')
+  await changeSpec(story, { quotas: { type: 'kafka', producerByteRate: 7 } })
+  expect(warningOf(story, 'QuotasRefused')).toContain('spec.kafka.quotas: Not so')
+  expect(story.condition()?.type).toBe('Ready')
+})
+
 test('metadata.version moves after the roll, and the status tells a move that is refused', async () => {
   const story = new Story()
   await story.apply(pool('dual'), kafka({ kafka: { metadataVersion: '4.1' } }))

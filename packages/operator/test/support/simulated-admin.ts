@@ -97,6 +97,9 @@ export function adminOf(reach: () => Promise<View>, close: () => void): ClusterA
     async alterClientQuotas([given]) {
       const { set = {}, remove = [] } = given!
       const memory = await change('quotas')
+      if (Object.keys(set).some((key) => memory.refusedKeys.has(key))) {
+        return [failure(new RefusedError('AlterClientQuotas', INVALID_CONFIG, 'Not so.'))]
+      }
       const all = Object.entries({ ...memory.defaultQuotas, ...set })
       memory.defaultQuotas = Object.fromEntries(all.filter(([key]) => !remove.includes(key)))
       return [success(undefined)]
