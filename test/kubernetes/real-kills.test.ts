@@ -10,7 +10,7 @@ import {
 import { SeededRandom } from '@samsa/testkit/seeded-random'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { askBrokers } from './support/ask-brokers.ts'
-import { OperatorProcess } from './support/operator-process.ts'
+import { type CallKind, OperatorProcess } from './support/operator-process.ts'
 import { print } from './support/print.ts'
 import { useCluster } from './support/use-cluster.ts'
 import { holdsQuietly, waitUntil } from './support/wait-until.ts'
@@ -21,8 +21,16 @@ interface Side {
 }
 
 const SEED = Number(process.env['SAMSA_KILL_SEED'] ?? 1)
-/** For each story in its order: ten in all, and more where it is long. */
-const KILLS = [2, 1, 1, 1, 1, 1, 3]
+/** For each story in its order: ten in all. Most are before writes, which are rare and leave work half done. */
+const KILLS: readonly (readonly CallKind[])[] = [
+  ['write', 'read'],
+  ['read'],
+  ['write'],
+  ['write'],
+  ['write'],
+  ['write'],
+  ['write', 'write', 'read'],
+]
 /** Of the calm operator's calls: how often a pass is woken varies, and a chosen call has to come. */
 const CERTAIN_SHARE = 0.75
 const cluster = useCluster({ nodes: 'real' })
@@ -57,19 +65,21 @@ test.for(stories.map((story, at) => [story.name, story, at] as const))(
     const [calm, { player, operator }] = sides as [Side, Side]
     operator.fatalCalls.clear()
     await Promise.all([calm.player.prepare(story), player.prepare(story)])
-    const callsBefore = calm.operator.calls
+    const before = { ...calm.operator.calls }
     const wanted = await calm.player.play(story)
-    const calls = calm.operator.calls - callsBefore
 
     const random = new SeededRandom(SEED * stories.length + at)
-    while (operator.fatalCalls.size < KILLS[at]!) {
-      operator.fatalCalls.add(operator.calls + Math.ceil(random.fraction() * calls * CERTAIN_SHARE))
+    for (const kind of KILLS[at]!) {
+      const calls = (calm.operator.calls[kind] - before[kind]) * CERTAIN_SHARE
+      const number = operator.calls[kind] + Math.ceil(random.fraction() * calls)
+      const isTaken = operator.fatalCalls.has(`${kind} ${number}`)
+      operator.fatalCalls.add(`${kind} ${number + Number(isTaken)}`)
     }
     const end = await player.play(story)
     const deaths = operator.deaths.splice(0)
-    print(`${name}: ${calls} calls; killed before ${deaths.join(', ')}`)
+    print(`${name}: killed before ${deaths.join(', ')}`)
     expect(withoutEntityOperator(wanted.restarts)).toEqual(expectedRestarts(story))
     expect(end).toEqual(wanted)
-    expect(deaths).toHaveLength(KILLS[at]!)
+    expect(deaths).toHaveLength(KILLS[at]!.length)
   },
 )

@@ -38,6 +38,8 @@ export async function startApiProxy(
     const sent = request(target, { path: call.url, method: call.method, headers, agent })
     sent.on('error', () => response.destroy())
     sent.on('response', (answer) => {
+      // The caller has been killed meanwhile.
+      if (response.destroyed) return void answer.destroy()
       response.writeHead(answer.statusCode!, answer.headers).flushHeaders()
       pipeline(answer, response, () => {})
     })

@@ -10,14 +10,16 @@ import { image, type KubeCluster } from './kube-cluster.ts'
 
 const samsa = fileURLToPath(new URL('../../../packages/cli/bin/samsa.mjs', import.meta.url))
 
+export type CallKind = 'read' | 'write'
+
 /** `samsa operator run` on this machine, behind a proxy that counts its calls. Once killed, it is started again. */
 export class OperatorProcess {
   /** Of all its lives. */
-  calls = 0
+  readonly calls: Record<CallKind, number> = { read: 0, write: 0 }
   /** By `performance.now()`; infinite while it starts. */
   lastCallMs: number = Infinity
-  /** The numbers of the calls before which it gets SIGKILL. */
-  readonly fatalCalls: Set<number> = new Set()
+  /** The calls before which it gets SIGKILL, such as `write 17`. */
+  readonly fatalCalls: Set<`${CallKind} ${number}`> = new Set()
   /** Those calls, once they have come. */
   readonly deaths: string[] = []
   #child: ChildProcess | undefined
@@ -57,7 +59,8 @@ export class OperatorProcess {
   #admits({ method, url = '' }: IncomingMessage): boolean {
     if (this.#child!.killed) return false
     this.lastCallMs = performance.now()
-    if (!this.fatalCalls.delete(++this.calls)) return true
+    const kind = method === 'GET' ? 'read' : 'write'
+    if (!this.fatalCalls.delete(`${kind} ${++this.calls[kind]}`)) return true
     this.deaths.push(`${method} ${url.split('?')[0]}`)
     this.lastCallMs = Infinity
     this.#child!.kill('SIGKILL')

@@ -43,6 +43,5 @@ test.for(stories.map((story, at) => [story.name, story, SEED + at] as const))(
     operator.fate = isEverywhere ? diesBeforeEveryCall('after each write') : diesByChance(seed)
     expect(await player.play(story)).toEqual(wanted)
     expect(operator.deaths).not.toEqual([])
-    console.log(`${operator.deaths.length} kills`)
   },
 )
