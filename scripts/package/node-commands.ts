@@ -1,8 +1,8 @@
 import type { Metafile, Plugin } from 'esbuild'
 
-const commandTree = 'packages/cli/src/command-tree.ts'
-/** Whatever starts a node, or reads the files of one, reaches this package. */
-const log = 'packages/log/src/'
+const commandTables = ['packages/cli/src/command-tree.ts', 'packages/cli/src/operator-processes.ts']
+/** Whatever starts a node or reads the files of one reaches the log. */
+const beyondClient = /^packages\/(log|operator)\/src\//
 
 /** Files of commands that need more than a client, by what they import. */
 export function nodeCommandsIn({ inputs }: Metafile): ReadonlySet<string> {
@@ -11,11 +11,11 @@ export function nodeCommandsIn({ inputs }: Metafile): ReadonlySet<string> {
     for (const path of seen) {
       for (const { path: next } of inputs[path]?.imports ?? []) seen.add(next)
     }
-    return [...seen].some((path) => path.startsWith(log))
+    return [...seen].some((path) => beyondClient.test(path))
   }
-  const commands = (inputs[commandTree]?.imports ?? []).filter(
-    ({ kind }) => kind === 'dynamic-import',
-  )
+  const commands = commandTables
+    .flatMap((table) => inputs[table]?.imports ?? [])
+    .filter(({ kind }) => kind === 'dynamic-import')
   return new Set(commands.map(({ path }) => path).filter(reaches))
 }
 

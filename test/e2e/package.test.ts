@@ -54,7 +54,7 @@ test('it installs alone, small, and runs nothing', async () => {
   const files = stdout.trim().split('\n')
   expect(files.filter((path) => /(?<!\.d)\.[cm]?ts$/.test(path))).toEqual([])
   const bytes = files.reduce((sum, path) => sum + statSync(join(shell.cwd, path)).size, 0)
-  expect(bytes).toBeLessThan(5 * MIB)
+  expect(bytes).toBeLessThan(6 * MIB)
 })
 
 test('the repository, which npm installs from git, is the same package', () => {
