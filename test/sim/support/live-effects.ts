@@ -395,6 +395,10 @@ const followers = 'packages/replica/test/follower/followers.test.ts'
 export const seenElsewhere: Readonly<Record<string, string>> = {
   // Its dynamic value must have no effect.
   'config.providers': 'packages/config/test/secrets.test.ts',
+  'follower.replication.throttled.rate': 'test/sim/throttles.test.ts',
+  'follower.replication.throttled.replicas': 'test/sim/throttles.test.ts',
+  'leader.replication.throttled.rate': 'test/sim/throttles.test.ts',
+  'leader.replication.throttled.replicas': 'test/sim/throttles.test.ts',
   'log.cleaner.dedupe.buffer.size': cleaner,
   'log.cleaner.io.buffer.load.factor': cleaner,
   'log.cleaner.io.buffer.size': cleaner,

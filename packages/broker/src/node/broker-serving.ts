@@ -135,6 +135,10 @@ export class BrokerServing {
       config: nodeConfig,
       nodeId,
       brokerEpoch: this.#options.brokerEpoch,
+      isInSync: ({ topicId, partition }) => {
+        const image = metadata.reader.image().topics.byId(topicId)?.partitions[partition]
+        return image?.isr.includes(nodeId) === true
+      },
       addressOf: (id) =>
         metadata.reader
           .image()
@@ -169,6 +173,7 @@ export class BrokerServing {
       turns: new TurnQueue(),
       limits: fetchLimitsOf(nodeConfig),
       slotsMax: nodeConfig.number('max.incremental.fetch.session.cache.slots'),
+      throttledBytesPerSecond: () => nodeConfig.number('leader.replication.throttled.rate'),
     })
   }
 

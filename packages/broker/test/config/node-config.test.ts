@@ -152,6 +152,8 @@ test('the defaults of a topic are those of Kafka', () => {
     timestampBeforeMaxMs: Number.MAX_SAFE_INTEGER,
     timestampAfterMaxMs: 3_600_000,
     isCompacted: false,
+    leaderThrottled: null,
+    followerThrottled: null,
     minInsyncReplicas: 1,
     uncleanLeaderElectionEnabled: false,
   })

@@ -67,8 +67,6 @@ export const topicAbout: Readonly<Record<string, string>> = {
 /** Configs of a topic that are kept and described, and do nothing yet. */
 export const topicKeysWithoutEffect: readonly string[] = [
   'compression.lz4.level',
-  'follower.replication.throttled.replicas',
-  'leader.replication.throttled.replicas',
   'local.retention.bytes',
   'local.retention.ms',
   'remote.log.copy.disable',
@@ -112,6 +110,8 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'controller.listener.names': 'Listeners on which the metadata quorum is reached.',
   'controller.quorum.append.linger.ms':
     'How long the leader of the quorum gathers records before it writes them.',
+  'controller.quorum.auto.join.enable':
+    'Whether a controller joins the voters of a dynamic quorum by itself.',
   'controller.quorum.bootstrap.servers':
     'Addresses (host:port) where members of the metadata quorum are found at start.',
   'controller.quorum.election.backoff.max.ms':
@@ -231,6 +231,10 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'quota.window.size.seconds': 'Length of one of these samples.',
   'replica.alter.log.dirs.io.max.bytes.per.second':
     'Most bytes a second that are copied between data folders, all partitions together.',
+  'follower.replication.throttled.rate':
+    'Bytes a second that this node fetches for the replicas in follower.replication.throttled.replicas, all together.',
+  'leader.replication.throttled.rate':
+    'Bytes a second that this node sends to followers from the replicas in leader.replication.throttled.replicas, all together.',
   'replica.fetch.backoff.ms':
     'Longest pause before a follower tries again what has failed; the first pauses are shorter.',
   'replica.fetch.max.bytes':

@@ -15,7 +15,6 @@ consumer.heartbeat.interval.ms | How often members of a consumer group send hear
 consumer.session.timeout.ms | A member of a consumer group that is not heard of for so long is removed.
 controller.performance.always.log.threshold.ms | Controller events that take longer are always logged.
 controller.performance.sample.period.ms | How often the time that controller events take is summed up.
-controller.quorum.auto.join.enable | Whether a controller joins the voters of a dynamic quorum by itself.
 controller.quorum.fetch.max.bytes | Most bytes of the metadata log in one answer.
 controller.quorum.fetch.snapshot.max.bytes | Most bytes of a metadata snapshot in one answer.
 controller.socket.timeout.ms | How long a request to the controller may take.
@@ -23,7 +22,6 @@ create.topic.policy.class.name | Class that may refuse new topics.
 delete.records.purgatory.purge.interval.requests | Finished DeleteRecords requests after which the list of waiting ones is tidied.
 fetch.purgatory.purge.interval.requests | Finished fetches after which the list of waiting ones is tidied.
 follower.fetch.last.tiered.offset.enable | Whether an empty follower of a tiered partition begins behind what is in remote storage.
-follower.replication.throttled.rate | Bytes that throttled replicas may fetch in a second, all together.
 group.consumer.assignment.interval.ms | Shortest time between two assignments of a consumer group. Groups may set their own.
 group.consumer.assignors | Assignors of the new consumer protocol; the first is the default.
 group.consumer.heartbeat.interval.ms | How often members of a consumer group send heartbeats. Groups may set their own.
@@ -82,7 +80,6 @@ internal.metadata.max.batch.size.in.bytes | Largest batch of the metadata log.
 interval.ms | How often clients push their metrics.
 kafka.metrics.polling.interval.secs | How often reporters of Yammer metrics are run.
 kafka.metrics.reporters | Classes that report Yammer metrics.
-leader.replication.throttled.rate | Bytes of throttled replicas that may be served in a second, all together.
 log.dir.failure.timeout.ms | How long a broker may fail to tell the controller of a broken directory before it stops.
 match | Clients that are asked: name=pattern, by commas; none means all.
 metric.reporters | Classes that report metrics.

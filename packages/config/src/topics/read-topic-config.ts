@@ -4,6 +4,7 @@ import { topicKeys } from '../keys/key-tables.ts'
 import { brokerValue, inheritedValue, type ConfigLayers } from '../layers/config-layers.ts'
 import type { ConfigValue } from '../values/config-value.ts'
 import { parseValue } from '../values/parse-value.ts'
+import { throttledReplicasOf } from './throttled-replicas.ts'
 import type { CompressionSetting, ElectionConfig, TopicConfig } from './topic-config.ts'
 
 export type TopicValues = ReadonlyMap<string, ConfigValue>
@@ -84,6 +85,7 @@ export function readElectionConfig(values: TopicValues): ElectionConfig {
 /** The values of a topic in the shape in which the data path uses them. */
 export function readTopicConfig(values: TopicValues, layers: ConfigLayers): TopicConfig {
   const number = (name: string): number => valueOf(values, name).number
+  const list = (name: string): readonly string[] => valueOf(values, name).list
   const expiration = brokerValue(layers, 'producer.id.expiration.ms')
   assert(expiration !== null, 'producer.id.expiration.ms has a default')
   const log = logConfigOf(values, expiration.number)
@@ -98,6 +100,8 @@ export function readTopicConfig(values: TopicValues, layers: ConfigLayers): Topi
     timestampBeforeMaxMs: number('message.timestamp.before.max.ms'),
     timestampAfterMaxMs: number('message.timestamp.after.max.ms'),
     isCompacted: log.isCompacted,
+    leaderThrottled: throttledReplicasOf(list('leader.replication.throttled.replicas')),
+    followerThrottled: throttledReplicasOf(list('follower.replication.throttled.replicas')),
     ...readElectionConfig(values),
   }
 }

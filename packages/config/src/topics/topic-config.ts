@@ -1,4 +1,5 @@
 import type { LogConfig } from '@samsa/log'
+import type { ThrottledReplicas } from './throttled-replicas.ts'
 
 /** `compression.type`. */
 export type CompressionSetting = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
@@ -23,6 +24,10 @@ export interface TopicConfig extends ElectionConfig {
   /** `message.timestamp.after.max.ms`; 2^53−1 is no limit. */
   readonly timestampAfterMaxMs: number
   readonly isCompacted: boolean
+  /** `leader.replication.throttled.replicas`; null for none. */
+  readonly leaderThrottled: ThrottledReplicas | null
+  /** `follower.replication.throttled.replicas`; null for none. */
+  readonly followerThrottled: ThrottledReplicas | null
 }
 
 /** The configs of all topics. The same object comes back until something about it changes. */

@@ -9,6 +9,7 @@ import type { FetchSession, SessionPoll } from './fetch-session.ts'
 import type { FetchOutcome } from './fetch-sessions.ts'
 import { FetchSweep } from './fetch-sweep.ts'
 import { RequestTerms } from './fetch-terms.ts'
+import { isCounted, type LeaderPace } from './leader-throttle.ts'
 import { endOf } from './look.ts'
 
 /** What the fetches of a node share. */
@@ -17,6 +18,7 @@ export interface FetchEnvironment {
   readonly clock: Clock
   readonly wheel: Wheel
   readonly limits: FetchLimits
+  readonly pace: LeaderPace
   /** Fetches that are answered later. */
   waitingCount: number
   /** `operation.onWoken` is called once the current turn is over. */
@@ -43,6 +45,7 @@ export interface FetchEnvironment {
  * | looking | too little                                       | parked                        |
  * | parked  | a partition changed: enough by now               | looking, final                |
  * | parked  | a partition changed: still too little            | parked                        |
+ * | parked  | a throttled partition may have its turn          | looking                       |
  * | parked  | deadline                                         | looking, final                |
  * | any     | connection closed, or the session polled anew    | idle, answered with nothing   |
  *
@@ -68,6 +71,7 @@ export class FetchOperation implements SessionPoll {
   #waitMs: number
   #deadlineMs: number
   #timer: Timer | undefined
+  #turnTimer: Timer | undefined
   #answer: FetchResponse | undefined
   #completion: Completion<FetchResponse> | undefined
   #peer: Peer | undefined
@@ -76,7 +80,7 @@ export class FetchOperation implements SessionPoll {
   constructor(environment: FetchEnvironment, session: FetchSession | undefined) {
     this.#environment = environment
     this.#session = session
-    this.#sweep = new FetchSweep(() => this.#swept())
+    this.#sweep = new FetchSweep(environment.pace, () => this.#swept())
     this.#onDeadline = () => this.#expire()
     this.#onClose = () => this.#closed()
     this.#state = 'idle'
@@ -91,6 +95,7 @@ export class FetchOperation implements SessionPoll {
     this.#waitMs = 0
     this.#deadlineMs = 0
     this.#timer = undefined
+    this.#turnTimer = undefined
     this.#answer = undefined
     this.#completion = undefined
     this.#peer = undefined
@@ -178,6 +183,8 @@ export class FetchOperation implements SessionPoll {
 
   #look(): void {
     this.#state = 'looking'
+    this.#turnTimer?.cancel()
+    this.#turnTimer = undefined
     sortByOrder(this.#partitions)
     this.#sweep.start(this.#partitions, this.#terms!, this.#bytesMax)
   }
@@ -199,8 +206,12 @@ export class FetchOperation implements SessionPoll {
     this.#terms!.isNews = false
     this.#terms!.forgetRights()
     for (const partition of this.#partitions) partition.dropRead()
-    const { wheel } = this.#environment
+    const { clock, wheel } = this.#environment
     this.#timer ??= wheel.schedule(this.#deadlineMs, this.#onDeadline)
+    const { heldMs } = this.#sweep
+    if (heldMs < Infinity) {
+      this.#turnTimer = wheel.schedule(clock.monotonicMs() + heldMs, () => this.#lookAgain())
+    }
     this.#check()
   }
 
@@ -221,7 +232,7 @@ export class FetchOperation implements SessionPoll {
   #countNow(): number {
     const terms = this.#terms!
     let bytes = 0
-    let isCounted = true
+    let isKnown = true
     for (const partition of this.#partitions) {
       const { replica } = partition
       if (replica === undefined || partition.isErroneous || partition.isForgotten) continue
@@ -229,16 +240,20 @@ export class FetchOperation implements SessionPoll {
       if (replica.epochRefusal(partition.currentLeaderEpoch) !== ErrorCode.NONE) return Infinity
       if (replica.log.logStartOffset > partition.fetchOffset) return Infinity
       const more = partition.bytesNow(replica, endOf(replica, terms))
-      if (more < 0) isCounted = false
+      if (more < 0) isKnown = false
       else bytes += more
     }
-    return isCounted || bytes >= this.#minBytes ? bytes : -1
+    return isKnown || bytes >= this.#minBytes ? bytes : -1
   }
 
   #expire(): void {
     this.#timer = undefined
     this.#isFinal = true
     // While it looks the pass that is under way becomes the last one.
+    this.#lookAgain()
+  }
+
+  #lookAgain(): void {
     if (this.#state !== 'parked') return
     try {
       this.#look()
@@ -268,6 +283,7 @@ export class FetchOperation implements SessionPoll {
       if (session?.isClosed === true) session.unwatchAll()
       return this.abandon(ErrorCode.NONE)
     }
+    if (this.#terms!.follower !== undefined) countUnpaced(this.#partitions, this.#environment.pace)
     const answer = new FetchAnswer(this.#requester!, this.#terms!.isReadCommitted)
     const hasErroneous = this.#sweep.erroneousCount > 0
     this.#addTo(answer, false)
@@ -320,6 +336,8 @@ export class FetchOperation implements SessionPoll {
     this.#state = 'idle'
     this.#timer?.cancel()
     this.#timer = undefined
+    this.#turnTimer?.cancel()
+    this.#turnTimer = undefined
     this.#partitions = NOTHING
     this.#requester = undefined
     this.#terms = undefined
@@ -355,6 +373,13 @@ const NOTHING: FetchPartition[] = []
 function countFetches(partitions: readonly FetchPartition[]): void {
   for (const { replica } of partitions) {
     if (replica !== undefined) replica.hosted.traffic.fetchRequests++
+  }
+}
+
+/** Replicas in sync are never held back, but leave less of the rate to the others. */
+function countUnpaced(partitions: readonly FetchPartition[], pace: LeaderPace): void {
+  for (const { isPaced, read, replica } of partitions) {
+    if (read !== undefined && !isPaced && isCounted(replica!, pace)) pace.count(read.sizeBytes)
   }
 }
 

@@ -57,6 +57,8 @@ export class FetchPartition extends Watcher {
   /** First offset that might not be given at the latest look. */
   upTo: Offset
   read: LogRead | undefined
+  /** Its follower gets records by the turns of the leader's throttle. */
+  isPaced: boolean
   /** Bytes that lay there for it at the latest look, and `LocalPartition.appendedBytes` then. */
   availableBytes: number
   appendedBytesThen: number
@@ -90,6 +92,7 @@ export class FetchPartition extends Watcher {
     this.logStartOffset = NO_OFFSET
     this.upTo = NO_OFFSET
     this.read = undefined
+    this.isPaced = false
     this.availableBytes = 0
     this.appendedBytesThen = 0
     this.hadMore = false
@@ -111,6 +114,7 @@ export class FetchPartition extends Watcher {
   /** Forgets what an earlier look found. */
   beginLook(replicaId: number): void {
     this.replicaId = replicaId
+    this.isPaced = false
     this.errorCode = ErrorCode.NONE
     this.isErroneous = false
     this.divergingEpoch = undefined
@@ -146,7 +150,7 @@ export class FetchPartition extends Watcher {
 
   /** Bytes that lie there below `upTo` by now, without reading; −1 when that cannot be told. */
   bytesNow(replica: LocalPartition, upTo: Offset): number {
-    if (upTo <= this.fetchOffset) return 0
+    if (upTo <= this.fetchOffset || this.isPaced) return 0
     let bytes = this.availableBytes
     if (upTo !== this.upTo) {
       // Only what came since was counted: it has to be all that may be given now, and no less.

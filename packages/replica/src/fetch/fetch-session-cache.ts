@@ -2,11 +2,13 @@ import type { Clock, Random, TurnJob, TurnQueue, Wheel } from '@samsa/base'
 import type { FetchRequest } from '@samsa/protocol'
 import type { Requester } from '../requester.ts'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
+import { Pace } from '../throttle/pace.ts'
 import type { FetchLimits } from './fetch-limits.ts'
 import type { FetchPartition } from './fetch-partition.ts'
 import { type FetchEnvironment, FetchOperation } from './fetch-operation.ts'
 import { FetchSession, type SessionPoll } from './fetch-session.ts'
 import type { FetchOutcome, FetchSessions } from './fetch-sessions.ts'
+import type { LeaderPace } from './leader-throttle.ts'
 import { openFetch, type SessionStore } from './open-fetch.ts'
 import { SessionTable } from './session-table.ts'
 
@@ -20,6 +22,8 @@ export interface FetchSessionCacheOptions {
   readonly limits: FetchLimits
   /** `max.incremental.fetch.session.cache.slots` */
   readonly slotsMax: number
+  /** `leader.replication.throttled.rate`, as it is now. */
+  readonly throttledBytesPerSecond: () => number
 }
 
 /** Session ids are positive int32; 0 means none. */
@@ -37,6 +41,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
   readonly clock: Clock
   readonly wheel: Wheel
   readonly limits: FetchLimits
+  readonly pace: LeaderPace
   /** Fetches that are answered later. */
   waitingCount: number
   /** Sessions that made room for others. */
@@ -56,6 +61,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     this.clock = options.clock
     this.wheel = options.wheel
     this.limits = options.limits
+    this.pace = new Pace(options.clock, options.throttledBytesPerSecond)
     this.waitingCount = 0
     this.evictionCount = 0
     this.#turns = options.turns

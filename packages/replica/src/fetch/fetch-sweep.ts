@@ -3,6 +3,7 @@ import type { Offset } from '@samsa/base'
 import type { LogRead, ReadOptions } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
 import type { FetchPartition } from './fetch-partition.ts'
+import { isPaced, type LeaderPace } from './leader-throttle.ts'
 import { type FetchTerms, lookAt } from './look.ts'
 
 /** Of one read at a time: the log keeps it until the read is done. */
@@ -24,8 +25,11 @@ export class FetchSweep {
   countedBytes: number
   /** Refused without a look at their logs. */
   erroneousCount: number
-  /** A log was asked and answered with an error, or with where it diverged. */
+  /** A log was asked and answered with an error, or with where it diverged; or a throttled turn was used. */
   mustAnswer: boolean
+  /** Until a partition that the throttle held back may have its turn; infinite where none was. */
+  heldMs: number
+  readonly #pace: LeaderPace
   readonly #onSwept: () => void
   readonly #onRead: (read: LogRead) => void
   readonly #options: SweepRead
@@ -38,10 +42,12 @@ export class FetchSweep {
   #isReadOut: boolean
   #isSuspended: boolean
 
-  constructor(onSwept: () => void) {
+  constructor(pace: LeaderPace, onSwept: () => void) {
     this.countedBytes = 0
     this.erroneousCount = 0
     this.mustAnswer = false
+    this.heldMs = Infinity
+    this.#pace = pace
     this.#onSwept = onSwept
     this.#onRead = (read) => this.#received(read)
     this.#options = new SweepRead()
@@ -66,6 +72,7 @@ export class FetchSweep {
     this.countedBytes = 0
     this.erroneousCount = 0
     this.mustAnswer = false
+    this.heldMs = Infinity
     this.#partitions = partitions
     this.#terms = terms
     this.#at = 0
@@ -88,7 +95,7 @@ export class FetchSweep {
       const partition = this.#partitions[this.#at]!
       partition.dropRead()
       if (partition.isForgotten) continue
-      const hasData = lookAt(partition, terms)
+      const hasData = lookAt(partition, terms) && !this.#isHeld(partition)
       if (hasData && this.#mayReadFrom(partition) && !this.#read(partition)) return
       this.#note(partition)
       // As in Apache Kafka a limit below 0 hits one partition only.
@@ -104,6 +111,30 @@ export class FetchSweep {
     this.#terms = undefined
   }
 
+  #isHeld(partition: FetchPartition): boolean {
+    const { follower } = this.#terms!
+    if (follower === undefined || !isPaced(partition.replica!, follower.id, this.#pace))
+      return false
+    partition.isPaced = true
+    const waitMs = this.#pace.waitMs(follower.id)
+    if (waitMs > 0) this.heldMs = Math.min(this.heldMs, waitMs)
+    return waitMs > 0
+  }
+
+  /** False for a batch that is larger than the turn: it is sent once it is paid for. */
+  #takeTurn(sizeBytes: number): boolean {
+    const pace = this.#pace
+    const { id } = this.#terms!.follower!
+    if (sizeBytes > pace.turnBytes) {
+      pace.saveFor(id, sizeBytes)
+      this.heldMs = Math.min(this.heldMs, pace.waitMs(id))
+      return false
+    }
+    pace.take(id, sizeBytes)
+    this.mustAnswer = true
+    return true
+  }
+
   #mayReadFrom(partition: FetchPartition): boolean {
     const maxBytes = Math.min(partition.maxBytes, this.#bytesLeft)
     // Apache Kafka fails on a negative size, and gives nothing for 0 once something was given.
@@ -115,6 +146,7 @@ export class FetchSweep {
   #read(partition: FetchPartition): boolean {
     const options = this.#options
     options.maxBytes = Math.min(partition.maxBytes, this.#bytesLeft)
+    if (partition.isPaced) options.maxBytes = Math.min(options.maxBytes, this.#pace.turnBytes)
     options.upTo = partition.upTo
     options.minOneBatch = !this.#hasData
     options.isCommitted = this.#terms!.isReadCommitted
@@ -138,6 +170,7 @@ export class FetchSweep {
 
   #take(partition: FetchPartition, read: LogRead): void {
     const { errorCode, sizeBytes } = read
+    if (partition.isPaced && sizeBytes > 0 && !this.#takeTurn(sizeBytes)) return read.release()
     const isCut = read.nextOffset < partition.upTo
     if (errorCode !== ErrorCode.NONE) partition.fail(errorCode)
     else if (isCut) partition.availableBytes = Math.max(sizeBytes, this.#options.maxBytes)

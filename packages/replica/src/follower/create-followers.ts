@@ -9,6 +9,7 @@ import {
 import type { NodeConfig } from '@samsa/config'
 import { type Checksum, javaHash } from '@samsa/protocol'
 import type { ClientSecurity } from '@samsa/security'
+import { Pace } from '../throttle/pace.ts'
 import { Fetcher, type FetcherOptions } from './fetcher.ts'
 import type { FollowedPartition, Followers } from './followers.ts'
 import { LogUse } from './log-use.ts'
@@ -28,6 +29,8 @@ export interface FollowersOptions {
   brokerEpoch(): number
   /** Where other brokers reach a node; undefined while that is not known. Asked anew at each dial. */
   addressOf(nodeId: NodeId): Address | undefined
+  /** Whether the metadata has this node among the partition's replicas in sync. */
+  isInSync(partition: FollowedPartition): boolean
 }
 
 /** `Followers`, for whoever made them. */
@@ -80,6 +83,8 @@ class NodeFollowers implements RunningFollowers {
       logger,
       nodeId,
       settings,
+      pace: new Pace(clock, () => config.number('follower.replication.throttled.rate')),
+      isInSync: (partition) => options.isInSync(partition),
       brokerEpoch: () => options.brokerEpoch(),
       addressOf: (id) => options.addressOf(id),
     }

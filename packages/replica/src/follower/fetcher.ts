@@ -12,8 +12,9 @@ import { LeaderLine, type LeaderLineOptions } from './leader-line.ts'
 import { askLeaderRanges } from './leader-ranges.ts'
 import { Patience } from './patience.ts'
 import type { Replication, ReplicationOwner } from './replication.ts'
+import { ThrottledTurns, type ThrottledTurnsOptions } from './throttled-turns.ts'
 
-export interface FetcherOptions extends LeaderLineOptions {
+export interface FetcherOptions extends LeaderLineOptions, ThrottledTurnsOptions {
   /** −1 before the node has registered. */
   brokerEpoch(): number
 }
@@ -47,6 +48,7 @@ export class Fetcher implements ReplicationOwner {
   /** Those of which the leader may have to hear. */
   readonly #changed: Set<Replication>
   readonly #patience: Patience
+  readonly #turns: ThrottledTurns
   readonly #onEmpty: () => void
   #retryTimer: Timer | undefined
   #retryAtMs: number
@@ -64,6 +66,7 @@ export class Fetcher implements ReplicationOwner {
     this.#locating = new Set()
     this.#changed = new Set()
     this.#patience = new Patience(options.clock, options.wheel, options.settings.answerMsMax)
+    this.#turns = new ThrottledTurns(options, (replication) => this.onChange(replication))
     this.#onEmpty = onEmpty
     this.#retryTimer = undefined
     this.#retryAtMs = Infinity
@@ -94,6 +97,7 @@ export class Fetcher implements ReplicationOwner {
   onChange(replication: Replication): void {
     const { isOver, phase } = replication
     this.#changed.add(replication)
+    this.#turns.note(replication)
     if (isOver) this.#members.delete(replication)
     if (isOver || phase === 'fetching') this.#resting.delete(replication)
     else this.#resting.add(replication)
@@ -104,40 +108,54 @@ export class Fetcher implements ReplicationOwner {
   }
 
   get #hasWork(): boolean {
-    return this.#members.size > this.#resting.size || this.#locating.size > 0
+    return this.#hasFetching || this.#locating.size > 0
+  }
+
+  get #hasFetching(): boolean {
+    return this.#members.size > this.#resting.size + this.#turns.heldCount
   }
 
   async #run(): Promise<void> {
     const isWanted = (): boolean => this.#hasWork
     while (this.#members.size > 0 && !this.#isClosed) {
+      this.#turns.admit()
       if (!this.#hasWork) {
         await this.#change()
         continue
       }
       const connection = await this.#line.connect(isWanted)
-      if (connection !== undefined) await this.#poll(connection)
+      this.#turns.settle(connection !== undefined && (await this.#poll(connection)))
     }
     this.close()
     this.#onEmpty()
   }
 
+  /** Resolves when a partition has changed, or one that is held back may have its turn. */
   #change(): Promise<void> {
+    const { clock, wheel } = this.#options
+    const { waitMs } = this.#turns
     return new Promise((resolve) => {
+      const atMs = clock.monotonicMs() + waitMs
+      const timer = atMs < Infinity ? wheel.schedule(atMs, () => this.#wake?.()) : undefined
       this.#wake = () => {
+        timer?.cancel()
         this.#wake = undefined
         resolve()
       }
     })
   }
 
-  async #poll(connection: ClientConnection): Promise<void> {
+  /** False when the connection has failed. */
+  async #poll(connection: ClientConnection): Promise<boolean> {
     try {
       if (this.#locating.size > 0) await this.#locate(connection)
-      if (this.#members.size > this.#resting.size) await this.#fetch(connection)
+      if (this.#hasFetching) await this.#fetch(connection)
+      return true
     } catch (error) {
       if (!(error instanceof ClientError)) throw error
       this.#session.restart()
       this.#line.noteFailure(error.message)
+      return false
     }
   }
 
@@ -205,9 +223,10 @@ export class Fetcher implements ReplicationOwner {
   /** Until others want to be fetched too: the leader would hold the request back for longer. */
   #waitMs(): number {
     const { clock, settings } = this.#options
-    if (this.#resting.size === 0) return settings.waitMsMax
+    const waitMsMax = Math.min(settings.waitMsMax, this.#turns.waitMs)
+    if (this.#resting.size === 0) return waitMsMax
     const nowMs = clock.monotonicMs()
-    let untilMs = nowMs + settings.waitMsMax
+    let untilMs = nowMs + waitMsMax
     for (const { phase, retryAtMs } of this.#resting) {
       untilMs = Math.min(untilMs, phase === 'pausing' ? retryAtMs : nowMs + CUT_WAIT_MS)
     }
@@ -230,6 +249,7 @@ export class Fetcher implements ReplicationOwner {
         const asked = this.#session.find(topicId, answer.partitionIndex)
         if (asked === undefined || asked.member.isOver) continue
         const { member: replication, position } = asked
+        this.#turns.count(replication, answer.records?.sizeBytes ?? 0)
         const write = replication.onAnswer(position, answer)
         if (write !== undefined) {
           writes.push(write)

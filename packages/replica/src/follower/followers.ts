@@ -1,4 +1,5 @@
 import type { LeaderEpoch, NodeId, Offset, Uuid } from '@samsa/base'
+import type { TopicConfig } from '@samsa/config'
 import type { PartitionLog } from '@samsa/log'
 
 /** A replica on this node that another node leads, as far as replication has to know it. */
@@ -6,6 +7,7 @@ export interface FollowedPartition {
   readonly topic: string
   readonly topicId: Uuid
   readonly partition: number
+  readonly hosted: { readonly config: Pick<TopicConfig, 'followerThrottled'> }
   readonly leaderEpoch: LeaderEpoch
   readonly log: PartitionLog
   readonly highWatermark: Offset

@@ -71,6 +71,8 @@ export class Replication implements SessionMember {
   heard: object
   /** Monotonic; when its pause is over. */
   retryAtMs: number
+  /** What its throttle lets it ask for: 0 while it is held back, undefined where it needs no turn. */
+  turnBytes: number | undefined
   readonly #log: PartitionLog
   readonly #use: LogUse
   readonly #tools: ReplicationTools
@@ -90,6 +92,7 @@ export class Replication implements SessionMember {
     this.isOver = false
     this.heard = {}
     this.retryAtMs = 0
+    this.turnBytes = undefined
     this.#log = log
     this.#use = use
     this.#tools = tools
@@ -103,13 +106,14 @@ export class Replication implements SessionMember {
   }
 
   get position(): FetchPosition | undefined {
-    if (this.isOver || this.phase !== 'fetching') return undefined
+    if (this.isOver || this.phase !== 'fetching' || this.turnBytes === 0) return undefined
     const { latestLeaderEpoch, logEndOffset, logStartOffset } = this.#log
     return {
       leaderEpoch: this.leaderEpoch,
       fetchOffset: logEndOffset,
       lastFetchedEpoch: latestLeaderEpoch,
       logStartOffset,
+      bytesMax: this.turnBytes,
     }
   }
 

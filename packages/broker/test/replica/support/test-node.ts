@@ -192,6 +192,7 @@ export class TestNode implements AsyncDisposable {
       turns: new TurnQueue(),
       limits: { ...defaultFetchLimits, ...options.fetchLimits },
       slotsMax: options.slotsMax ?? 1000,
+      throttledBytesPerSecond: () => Number.MAX_SAFE_INTEGER,
     })
     const producerIds = new ProducerIdAllocator({
       allocateBlock: () => {

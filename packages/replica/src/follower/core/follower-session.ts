@@ -18,6 +18,8 @@ export interface FetchPosition {
   /** −1 where the log is empty. */
   readonly lastFetchedEpoch: LeaderEpoch
   readonly logStartOffset: Offset
+  /** In place of the session's limit for a partition. */
+  readonly bytesMax?: number | undefined
 }
 
 /** A partition as the session sees it. */
@@ -196,7 +198,7 @@ export class FollowerSession<Member extends SessionMember> {
       fetchOffset: position.fetchOffset,
       lastFetchedEpoch: position.lastFetchedEpoch,
       logStartOffset: position.logStartOffset,
-      partitionMaxBytes: this.#partitionBytesMax,
+      partitionMaxBytes: position.bytesMax ?? this.#partitionBytesMax,
     })
   }
 }
@@ -210,6 +212,7 @@ function topicOf(topics: Map<Uuid, FetchRequestTopic>, topicId: Uuid): FetchRequ
 function isSamePosition(one: FetchPosition, other: FetchPosition): boolean {
   return (
     one.fetchOffset === other.fetchOffset &&
+    one.bytesMax === other.bytesMax &&
     one.leaderEpoch === other.leaderEpoch &&
     one.lastFetchedEpoch === other.lastFetchedEpoch &&
     one.logStartOffset === other.logStartOffset

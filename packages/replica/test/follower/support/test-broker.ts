@@ -84,6 +84,7 @@ export class LiveNumbers {
 export class TestPartition implements FollowedPartition, LedLog {
   readonly topic: string = TOPIC
   readonly topicId: Uuid = TOPIC_ID
+  readonly hosted: FollowedPartition['hosted'] = { config: { followerThrottled: null } }
   readonly partition: number
   readonly log: OwnedPartitionLog
   leaderEpoch: LeaderEpoch
@@ -202,6 +203,7 @@ export class TestBroker {
       config: this.config,
       nodeId: this.id,
       brokerEpoch: () => 7,
+      isInSync: () => true,
       addressOf: (id) => ({ host: `broker-${id}`, port: PORT }),
     })
   }

@@ -1,0 +1,24 @@
+/** One of a topic's `….replication.throttled.replicas`: all, or partition numbers by broker. */
+export type ThrottledReplicas = 'all' | ReadonlyMap<number, ReadonlySet<number>>
+
+/** Of a valid list; null where it names none. */
+export function throttledReplicasOf(list: readonly string[]): ThrottledReplicas | null {
+  if (list.join('') === '*') return 'all'
+  const byBroker = new Map<number, Set<number>>()
+  for (const entry of list) {
+    const [partition, broker] = entry.split(':').map(Number)
+    if (partition === undefined || broker === undefined) continue
+    byBroker.set(broker, (byBroker.get(broker) ?? new Set<number>()).add(partition))
+  }
+  return byBroker.size === 0 ? null : byBroker
+}
+
+/** Whether the list names the replica of `partition` on `broker`. */
+export function isThrottled(
+  replicas: ThrottledReplicas | null,
+  partition: number,
+  broker: number,
+): boolean {
+  if (replicas === null) return false
+  return replicas === 'all' || replicas.get(broker)?.has(partition) === true
+}

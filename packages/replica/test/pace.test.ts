@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest'
+import { Pace } from '../src/throttle/pace.ts'
+
+const RATE = 100_000
+
+/** What takers with batches of these sizes get in a minute, each asking again when it is told to. */
+function shares(batches: readonly number[], leavesAtMs: number = Infinity): number[] {
+  let nowMs = 0
+  const pace = new Pace<number>({ monotonicMs: () => nowMs }, () => RATE)
+  const dueMs = batches.map(() => 0)
+  const taken = batches.map(() => 0)
+  for (; nowMs < 60_000; nowMs++) {
+    for (const [taker, batch] of batches.entries()) {
+      if (dueMs[taker]! > nowMs || (taker === 0 && nowMs > leavesAtMs)) continue
+      dueMs[taker] = nowMs + pace.waitMs(taker)
+      if (dueMs[taker] > nowMs) continue
+      const bytes = Math.floor(pace.turnBytes / batch) * batch
+      if (bytes === 0) pace.saveFor(taker, batch)
+      else pace.take(taker, bytes)
+      taken[taker]! += bytes
+    }
+  }
+  return taken
+}
+
+test('takers share one rate, and large batches neither starve nor keep the others out', () => {
+  for (const batches of [
+    [100, 100, 100],
+    [200_000, 200_000, 200_000],
+    [200_000, 100],
+  ]) {
+    const taken = shares(batches)
+    expect(taken.reduce((all, one) => all + one) / (60 * RATE)).toBeCloseTo(1, 1)
+    expect(Math.min(...taken)).toBeGreaterThan(RATE)
+  }
+})
+
+test('one that leaves while it is next in the queue takes nothing with it', () => {
+  expect(shares([500_000, 100], 1000)[1]! / (60 * RATE)).toBeCloseTo(1, 1)
+})

@@ -1,0 +1,177 @@
+import { Producer, valueOf } from '@samsa/client'
+import { expect, test } from 'vitest'
+import { ClusterWorld } from './cluster/cluster-world.ts'
+
+const WHOLE_MS_MAX = 60_000
+const RATE = 10_000
+/** The node that is behind. */
+const LATE = 3
+
+const sides = [
+  {
+    side: 'leader',
+    rateKey: 'leader.replication.throttled.rate',
+    listKey: 'leader.replication.throttled.replicas',
+    broker: 1,
+  },
+  {
+    side: 'follower',
+    rateKey: 'follower.replication.throttled.rate',
+    listKey: 'follower.replication.throttled.replicas',
+    broker: LATE,
+  },
+] as const
+type Side = (typeof sides)[number]
+
+/** Node 1 leads `copied`, of which one side throttles two partitions, and `other`; the late node is down. */
+class Copy {
+  readonly world = new ClusterWorld({ seed: 1, nodes: 3 })
+  readonly #side: Side
+  readonly #producer = new Producer({ ...this.world.operator.options, lingerMs: 0 })
+
+  constructor(side: Side) {
+    this.#side = side
+  }
+
+  play(story: () => Promise<void>, list?: string): Promise<void> {
+    const { admin, nodes, operator, simulation } = this.world
+    const { broker, listKey } = this.#side
+    return simulation.complete(async () => {
+      for (const node of nodes) await node.format()
+      for (const node of nodes) node.start()
+      await this.world.whole('after its start', WHOLE_MS_MAX)
+      const replicas = [1, 2, LATE]
+      const configs = { [listKey]: list ?? `0:${broker},1:${broker},2:2` }
+      await admin.createTopic({
+        name: 'copied',
+        assignment: [replicas, replicas, replicas],
+        configs,
+      })
+      await admin.createTopic({ name: 'other', assignment: [replicas] })
+      if (broker === LATE) await this.setRate(RATE)
+      await nodes[LATE - 1]!.stop()
+      // Until commits no longer wait for it.
+      await operator.pass(3500)
+      await story()
+    })
+  }
+
+  async setRate(rate: number | null): Promise<void> {
+    const { broker, rateKey } = this.#side
+    const change = rate === null ? { remove: [rateKey] } : { set: { [rateKey]: String(rate) } }
+    const resource = { type: 'broker', name: `${broker}` } as const
+    const [outcome] = await this.world.admin.alterConfigs([{ ...resource, ...change }])
+    valueOf(outcome!)
+  }
+
+  /** Batches of about that size, each committed before the next; resolves with the longest wait. */
+  async write(topic: string, partition: number, count: number, bytes: number): Promise<number> {
+    let longestMs = 0
+    for (let index = 0; index < count; index++) {
+      const fromMs = this.nowMs
+      await this.#producer.send({ topic, partition, value: new Uint8Array(bytes) })
+      longestMs = Math.max(longestMs, this.nowMs - fromMs)
+    }
+    return longestMs
+  }
+
+  async startLate(): Promise<void> {
+    const node = this.world.nodes[LATE - 1]!
+    // Only now, or it would count what was written for the follower in sync.
+    if (this.#side.broker !== LATE) await this.setRate(RATE)
+    node.start()
+    while (node.running === undefined) await this.world.operator.pass(5)
+  }
+
+  get nowMs(): number {
+    return this.world.simulation.nowMs
+  }
+
+  /** Sizes of the partitions of `copied`. */
+  async bytesOn(broker: number): Promise<number[]> {
+    const described = await this.world.admin.describeLogDirs({ brokerIds: [broker] })
+    const bytes = [0, 0, 0]
+    for (const { replicas } of valueOf(described.get(broker)!)) {
+      for (const { partition, sizeBytes, topic } of replicas) {
+        if (topic === 'copied') bytes[partition] = sizeBytes
+      }
+    }
+    return bytes
+  }
+
+  /** Bytes that the late node gains in so long, or while `work` lasts. */
+  async gained(work: number | (() => Promise<unknown>)): Promise<number> {
+    const before = sum(await this.bytesOn(LATE))
+    await (typeof work === 'number' ? this.world.operator.pass(work) : work())
+    return sum(await this.bytesOn(LATE)) - before
+  }
+}
+
+const sum = (values: readonly number[]): number => values.reduce((all, one) => all + one, 0)
+
+function expectNear(value: number, wanted: number): void {
+  expect(value / wanted).toBeGreaterThan(0.9)
+  expect(value / wanted).toBeLessThan(1.1)
+}
+
+test.for(sides)(
+  "the $side's throttle keeps its rate from the first second on, and a new rate or none holds at once",
+  (side) => {
+    const copy = new Copy(side)
+    return copy.play(async () => {
+      for (const partition of [0, 1]) await copy.write('copied', partition, 80, 400)
+      await copy.startLate()
+      for (let second = 0; second < 2; second++) expectNear(await copy.gained(1000), RATE)
+      const [first, second] = await copy.bytesOn(LATE)
+      expectNear(first!, second!)
+      await copy.setRate(0)
+      await copy.gained(150)
+      expect(await copy.gained(1000)).toBe(0)
+      await copy.setRate(2 * RATE)
+      expectNear(await copy.gained(1000), 2 * RATE)
+      await copy.setRate(1)
+      await copy.setRate(null)
+      await copy.gained(200)
+      expect(await copy.bytesOn(LATE)).toEqual(await copy.bytesOn(1))
+    })
+  },
+)
+
+test.for(sides)(
+  "under the $side's throttle batches of three seconds each take their time, and hold up nobody else",
+  (side) => {
+    const copy = new Copy(side)
+    const { admin, operator } = copy.world
+    return copy.play(async () => {
+      for (const partition of [0, 1, 2]) await copy.write('copied', partition, 2, 3 * RATE)
+      await copy.startLate()
+      const fromMs = copy.nowMs
+      await operator.pass(1000)
+      expect((await copy.bytesOn(LATE))[2]).toBeGreaterThan(6 * RATE)
+      expect((await admin.describeTopic('other')).partitions[0]!.inSyncReplicas).toContain(LATE)
+      for (let round = 0; round < 10; round++) {
+        expect(await copy.write('other', 0, 3, 100)).toBeLessThan(40)
+        await operator.pass(430)
+      }
+      await copy.world.whole('after the copy', WHOLE_MS_MAX)
+      expectNear(copy.nowMs - fromMs, 12_000)
+    })
+  },
+)
+
+test.for(sides)(
+  "replicas in sync count for the $side's rate, and are not held back by it",
+  (side) => {
+    const copy = new Copy(side)
+    const { admin, operator } = copy.world
+    return copy.play(async () => {
+      await copy.write('copied', 0, 10, 2000)
+      await copy.startLate()
+      await operator.pass(1000)
+      expect((await admin.describeTopic('copied')).partitions[1]!.inSyncReplicas).toContain(LATE)
+      expect(await copy.write('copied', 1, 5, RATE)).toBeLessThan(40)
+      expect(await copy.gained(3000)).toBe(0)
+      await copy.world.whole('after the copy', WHOLE_MS_MAX)
+    }, '*')
+  },
+)
