@@ -49,6 +49,13 @@ import {
   type QuotaChange,
   type QuotaFilter,
 } from './quotas.ts'
+import {
+  alterPartitionReassignments,
+  listPartitionReassignments,
+  type NewReassignment,
+  type Reassignment,
+  type ReassignmentOptions,
+} from './reassignments.ts'
 import { requiredMechanisms } from './required-login.ts'
 import { type MovedOffset, type OffsetMove, resetGroupOffsets } from './reset-offsets.ts'
 import {
@@ -269,6 +276,21 @@ export class Admin {
   /** In the order given. A partition that its first replica leads already is a success. */
   electPreferredLeaders(partitions: readonly TopicPartition[]): Promise<readonly Outcome<void>[]> {
     return electPreferredLeaders(this.#cluster, partitions)
+  }
+
+  /** Begins or cancels moves, and does not wait for their end. In the order given. */
+  alterPartitionReassignments(
+    moves: readonly NewReassignment[],
+    options?: ReassignmentOptions,
+  ): Promise<readonly Outcome<void>[]> {
+    return alterPartitionReassignments(this.#cluster, moves, options)
+  }
+
+  /** The moves under way, of all partitions or of these; by topic and partition. */
+  listPartitionReassignments(
+    partitions?: readonly TopicPartition[],
+  ): Promise<readonly Reassignment[]> {
+    return listPartitionReassignments(this.#cluster, partitions)
   }
 
   /** All change, or none. Rejects with `RefusedError`, which has the controller's reason. */

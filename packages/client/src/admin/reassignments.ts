@@ -1,0 +1,92 @@
+import type { TopicPartition } from '@samsa/base'
+import {
+  alterPartitionReassignmentsApi,
+  alterPartitionReassignmentsRequest,
+  listPartitionReassignmentsApi,
+  listPartitionReassignmentsRequest,
+} from '@samsa/protocol'
+import type { Cluster } from '../cluster/cluster.ts'
+import { withRetries } from '../cluster/retry.ts'
+import { answered, answersByPartition, byPartition, byTopic } from './answers.ts'
+import { type Outcome, valueOf } from './outcome.ts'
+
+/** Where a partition is to be (KIP-455). */
+export interface NewReassignment extends TopicPartition {
+  /** Ids of brokers, the preferred leader first; null cancels the move that is under way. */
+  readonly replicas: readonly number[] | null
+}
+
+export interface ReassignmentOptions {
+  /** False refuses a move to more or fewer replicas (KIP-860), which needs Kafka 4.1. True by default. */
+  readonly allowsReplicationFactorChange?: boolean
+}
+
+/** A move that is under way. */
+export interface Reassignment extends TopicPartition {
+  /** Those that come and those that go among them. */
+  readonly replicas: readonly number[]
+  readonly addingReplicas: readonly number[]
+  readonly removingReplicas: readonly number[]
+}
+
+export function alterPartitionReassignments(
+  cluster: Cluster,
+  moves: readonly NewReassignment[],
+  { allowsReplicationFactorChange = true }: ReassignmentOptions = {},
+): Promise<readonly Outcome<void>[]> {
+  const what = 'AlterPartitionReassignments'
+  const request = alterPartitionReassignmentsRequest({
+    allowReplicationFactorChange: allowsReplicationFactorChange,
+    topics: byTopic(moves, (name, ofTopic) => ({
+      name,
+      partitions: ofTopic.map(({ partition, replicas }) => ({
+        partitionIndex: partition,
+        replicas: replicas && [...replicas],
+        unknownTaggedFields: null,
+      })),
+      unknownTaggedFields: null,
+    })),
+  })
+  return withRetries(what, cluster.settings, async () => {
+    const connection = await cluster.anyBroker()
+    const versionMin = allowsReplicationFactorChange ? 0 : 1
+    const version = connection.versionOf({ ...alterPartitionReassignmentsApi, versionMin })
+    const response = await connection.send(alterPartitionReassignmentsApi, version, request)
+    return valueOf(
+      answered(what, response, () =>
+        answersByPartition(what, moves, response.responses, () => undefined),
+      ),
+    )
+  })
+}
+
+export function listPartitionReassignments(
+  cluster: Cluster,
+  partitions?: readonly TopicPartition[],
+): Promise<readonly Reassignment[]> {
+  const what = 'ListPartitionReassignments'
+  const topics =
+    partitions &&
+    byTopic(partitions, (name, ofTopic) => ({
+      name,
+      partitionIndexes: ofTopic.map(({ partition }) => partition),
+      unknownTaggedFields: null,
+    }))
+  const request = listPartitionReassignmentsRequest({ topics: topics ?? null })
+  return withRetries(what, cluster.settings, async () => {
+    const connection = await cluster.anyBroker()
+    const version = connection.versionOf(listPartitionReassignmentsApi)
+    const response = await connection.send(listPartitionReassignmentsApi, version, request)
+    return valueOf(answered(what, response, () => response.topics))
+      .flatMap(({ name, partitions: moving }) =>
+        moving.map(({ partitionIndex, replicas, addingReplicas, removingReplicas }) => ({
+          topic: name,
+          partition: partitionIndex,
+          replicas,
+          addingReplicas,
+          removingReplicas,
+        })),
+      )
+      .sort(byPartition)
+  })
+}
