@@ -283,6 +283,8 @@ export interface PlacedPartition {
   readonly topicId: Uuid
   /** `directory.id` of a log directory, or one of the ids that Kafka reserves (KIP-858). */
   readonly directoryId: Uuid
+  /** Other nodes are in sync, and this one will fetch from them before it leads. */
+  readonly isHeldElsewhere?: boolean
 }
 
 /** What the metadata says of this node's partitions and directories when their logs are loaded. */

@@ -101,7 +101,12 @@ export { TokenIssuer } from './controller/token-issuer.ts'
 export { MetadataDeltaBuilder } from './delta/delta-builder.ts'
 export { featureRecords, readBootstrap, writeBootstrap } from './image/bootstrap.ts'
 export type { MetadataDelta } from './image/delta.ts'
-export { isCordoned, isDirectoryOnline, LOST_DIRECTORY } from './image/directory-ids.ts'
+export {
+  isCordoned,
+  isDirectoryOnline,
+  LOST_DIRECTORY,
+  UNASSIGNED_DIRECTORY,
+} from './image/directory-ids.ts'
 export { emptyImage } from './image/empty-image.ts'
 export { FeatureLevelError, MetadataVersionError } from './image/errors.ts'
 export {
@@ -153,6 +158,7 @@ export {
 export { refuseOwnerlessData } from './image/ownerless-data.ts'
 export {
   type PartitionsByDirectory,
+  isHeldByOthers,
   partitionsByDirectory,
   PlacedPartitions,
 } from './image/placed-partitions.ts'

@@ -19,13 +19,17 @@ export interface LogChoice<Log> {
 /**
  * A crash in the last step of a move leaves two whole logs, and who copies folders has two as well: the one
  * that is ahead has it all. A log that began anew while a disk was away has not what is on that disk, however
- * late it was written to.
+ * late it was written to. A replica that was moved away and back leaves logs that differ, too: where the
+ * partition `isHeldElsewhere` its leader says what counts, and no person has to.
  */
-export function chooseLog<Log extends Candidate>(logs: readonly Log[]): LogChoice<Log> {
+export function chooseLog<Log extends Candidate>(
+  logs: readonly Log[],
+  isHeldElsewhere: boolean = false,
+): LogChoice<Log> {
   const written = logs.filter(({ logEndOffset }) => logEndOffset > 0)
   const candidates = written.length > 0 ? written : logs
   const best = candidates.reduce((one, other) => (isAhead(other, one) ? other : one))
-  if (candidates.every((log) => log === best || hasAllOf(best, log))) {
+  if (isHeldElsewhere || candidates.every((log) => log === best || hasAllOf(best, log))) {
     return { kept: best, behind: logs.filter((log) => log !== best), rivals: [] }
   }
   const behind = logs.filter((log) => !candidates.includes(log))

@@ -73,7 +73,8 @@ export class FolderClaims {
 
     const open = await this.#openWritten(placed, folders)
     if (isInUse) this.#tellLacking(log, [...open.keys()])
-    const choice = isInUse || open.size === 0 ? undefined : chooseLog([...open.keys()])
+    const choice =
+      isInUse || open.size === 0 ? undefined : chooseLog([...open.keys()], placed.isHeldElsewhere)
     const rivals = choice?.rivals ?? []
     for (const one of open.keys()) if (!rivals.includes(one)) await one.abandon()
     if (choice?.kept !== undefined) return this.#putBack(name, placed, open.get(choice.kept)!)

@@ -55,7 +55,8 @@ export class FoundLogs {
   }
 
   async #settleSeveral(name: string, logs: readonly Log[], tools: SettleTools): Promise<void> {
-    const { kept, behind, rivals } = chooseLog(this.#inOrder(logs, tools))
+    const placed = tools.places.byName(logs[0]!.topic, logs[0]!.partition)
+    const { kept, behind, rivals } = chooseLog(this.#inOrder(logs, tools), placed?.isHeldElsewhere)
     if (kept === undefined) this.hold(name, rivals, tools.environment)
     else this.#logs.set(kept)
     for (const log of behind) {

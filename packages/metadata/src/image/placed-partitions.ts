@@ -1,6 +1,6 @@
 import type { NodeId, Uuid } from '@samsa/base'
 import type { PartitionPlaces, PlacedPartition } from '@samsa/log'
-import type { MetadataImage, TopicImage } from './image.ts'
+import type { MetadataImage, PartitionImage, TopicImage } from './image.ts'
 
 /** Partitions of a node by the log directory that the metadata has them in. */
 export type PartitionsByDirectory = ReadonlyMap<
@@ -61,6 +61,12 @@ export class PlacedPartitions implements PartitionPlaces {
   }
 }
 
+/** Others are in sync, and this node is not to lead before it has fetched from them. */
+export function isHeldByOthers(partition: PartitionImage, nodeId: NodeId): boolean {
+  const { eligibleLeaderReplicas, isr } = partition
+  return isr.length > 0 && !isr.includes(nodeId) && !eligibleLeaderReplicas.includes(nodeId)
+}
+
 function placeOf(
   topic: TopicImage | undefined,
   index: number,
@@ -69,5 +75,6 @@ function placeOf(
   const partition = topic?.partitions[index]
   const directoryId = partition?.directories[partition.replicas.indexOf(nodeId)]
   if (topic === undefined || directoryId === undefined) return undefined
-  return { topic: topic.name, topicId: topic.id, directoryId }
+  const isHeldElsewhere = isHeldByOthers(partition!, nodeId)
+  return { topic: topic.name, topicId: topic.id, directoryId, isHeldElsewhere }
 }
