@@ -392,5 +392,11 @@ test('a directory whose only vote is another directory’s is told and not writt
   await writeSnapshot(workshop.doors.disk, workshop.logDirectory, snapshot, tools, 8)
   const foreign = await workshop.load()
   expect(() => expectOnly(foreign)).toThrow(RaftVotersError)
+  // A new disk that has begun to fetch may find later voters.
+  const { state } = foreign.raft
+  const fetching = { ...state, log: { ...state.log, endOffset: offset(3) } }
+  expect(() =>
+    checkOnlyVote(fetching, { id: SELF, directoryId: foreign.log.directoryId }),
+  ).not.toThrow()
   expect(existsSync(`${workshop.logDirectory}/quorum-state`)).toBe(false)
 })

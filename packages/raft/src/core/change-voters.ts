@@ -2,7 +2,7 @@ import { NO_OFFSET, type Offset, ZERO_UUID } from '@samsa/base'
 import type { InboundId } from './events.ts'
 import { hasCommitted } from './leadership.ts'
 import { leaderError } from './lead.ts'
-import { send } from './links.ts'
+import { dropLink, send } from './links.ts'
 import type {
   AddRaftVoterRequest,
   ApiVersionsResponse,
@@ -210,6 +210,8 @@ export function onVotersAppended(turn: Turn, offset: Offset): void {
 export function proceedWithChange(turn: Turn, { change }: Leader): void {
   if (change === null) return
   if (change.stage === 'appended' && turn.state.highWatermark > change.offset) {
+    // What its old directory refused must not keep the same node from being added with a new one.
+    if (change.api === 'RemoveRaftVoter') dropLink(turn, change.voter.id)
     return endChange(turn, accepted)
   }
   if (change.deadlineMs > turn.nowMs) return

@@ -32,6 +32,11 @@ export function linkOf(turn: Turn, requestId: OutboundId): Link | undefined {
 
 /** The replica has answered: it may be asked again at once. */
 export function answered(turn: Turn, { peerId }: Link): void {
+  dropLink(turn, peerId)
+}
+
+/** Neither its failures nor the answer that it still owes count any more. */
+export function dropLink(turn: Turn, peerId: NodeId): void {
   turn.update({ links: turn.state.links.filter((link) => link.peerId !== peerId) })
 }
 

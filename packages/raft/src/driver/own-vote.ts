@@ -1,11 +1,19 @@
-import { isReplica, latestVoters, type RaftState, type ReplicaKey } from '../core/index.ts'
+import {
+  isEmptyLog,
+  isReplica,
+  latestVoters,
+  type RaftState,
+  type ReplicaKey,
+} from '../core/index.ts'
 import { RaftVotersError } from '../errors.ts'
 
 /**
  * Throws `RaftVotersError` where the only vote of the quorum is that of `self` with another directory:
  * nobody would ever lead it.
  */
-export function checkOnlyVote({ voters: history }: RaftState, self: ReplicaKey): void {
+export function checkOnlyVote({ log, newLog, voters: history }: RaftState, self: ReplicaKey): void {
+  // A new disk that stopped while it caught up may have got no further than to when its forerunner voted alone.
+  if (newLog !== null && !isEmptyLog(log)) return
   const { voters } = latestVoters(history)
   const [voter] = voters
   if (voters.length !== 1 || voter?.id !== self.id || isReplica(voter, self)) return

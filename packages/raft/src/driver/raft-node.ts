@@ -179,6 +179,13 @@ export class RaftNode implements RaftClient, RaftService {
     return leaderAddressOf(this.#config, this.state)
   }
 
+  /** Whether it leads, or hears the leader. An observer stays the follower of one that is long silent. */
+  get hasLiveLeader(): boolean {
+    const { role } = this.state
+    if (role.name !== 'follower') return role.name === 'leader'
+    return role.isLeaderHeard && role.fetchDeadlineMs > this.#options.clock.monotonicMs()
+  }
+
   standing(): Standing {
     const { role, voted } = this.state
     // Who stands votes for itself.
