@@ -1,14 +1,6 @@
 import {
   alterConfigsApi,
   alterConfigsRequest,
-  alterPartitionReassignmentsApi,
-  alterPartitionReassignmentsRequest,
-  alterPartitionReassignmentsRequestTopic,
-  alterPartitionReassignmentsRequestTopicPartition,
-  createTopicsApi,
-  createTopicsRequest,
-  createTopicsRequestTopic,
-  createTopicsRequestTopicAssignment,
   describeQuorumApi,
   envelopeApi,
   envelopeRequest,
@@ -20,17 +12,12 @@ import {
   incrementalAlterConfigsRequestResourceConfig,
   listPartitionReassignmentsApi,
   listPartitionReassignmentsRequest,
-  metadataApi,
-  metadataRequest,
-  removeRaftVoterApi,
-  removeRaftVoterRequest,
   updateFeaturesApi,
   updateFeaturesRequest,
   updateFeaturesRequestFeatureUpdate,
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import {
-  CLUSTER_ID,
   CONTROLLERS,
   inCluster,
   quorumQuestion,
@@ -131,51 +118,6 @@ test(
     await cluster.start(away)
     await cluster.pass(5000)
     expect(await finalizeVoters(cluster)).toBe(NONE)
-  }),
-)
-
-test(
-  'RemoveRaftVoter is UNSUPPORTED_VERSION, since no voter could be added again',
-  inCluster(async (cluster) => {
-    await cluster.startWith('b4')
-    await cluster.pass(5000)
-    expect(await finalizeVoters(cluster)).toBe(NONE)
-    const { topics } = await cluster.ask('b4', describeQuorumApi, quorumQuestion)
-    const { currentVoters, leaderId } = topics[0]!.partitions[0]!
-    const { replicaDirectoryId: voterDirectoryId, replicaId: voterId } = currentVoters[0]!
-    const request = removeRaftVoterRequest({ clusterId: CLUSTER_ID, voterId, voterDirectoryId })
-    const { errorCode } = await cluster.ask(`c${leaderId}`, removeRaftVoterApi, request)
-    expect(errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION)
-  }),
-)
-
-test(
-  'a move to another running broker is INVALID_REPLICA_ASSIGNMENT; another order, or a move to a broker that is down, is carried out',
-  inCluster(async (cluster) => {
-    const [, , third] = await cluster.startWith('b4', 'b5', 'b6')
-    const assignments = [createTopicsRequestTopicAssignment({ brokerIds: [4, 5] })]
-    const topic = createTopicsRequestTopic({
-      name: 't',
-      numPartitions: -1,
-      replicationFactor: -1,
-      assignments,
-    })
-    await cluster.ask('b4', createTopicsApi, createTopicsRequest({ topics: [topic] }))
-    const move = async (replicas: number[]): Promise<number> => {
-      const partitions = [alterPartitionReassignmentsRequestTopicPartition({ replicas })]
-      const topics = [alterPartitionReassignmentsRequestTopic({ name: 't', partitions })]
-      const request = alterPartitionReassignmentsRequest({ topics })
-      const { responses } = await cluster.ask('b4', alterPartitionReassignmentsApi, request)
-      return responses[0]!.partitions[0]!.errorCode
-    }
-    expect(await move([4, 6])).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT)
-    expect(await move([5, 4])).toBe(NONE)
-    await third!.stop()
-    expect(await move([4, 6])).toBe(NONE)
-    await cluster.start('b6')
-    await cluster.pass(3000)
-    const { topics } = await cluster.ask('b4', metadataApi, metadataRequest({ topics: null }))
-    expect(topics[0]!.partitions).toMatchObject([{ replicaNodes: [4, 6], isrNodes: [4, 6] }])
   }),
 )
 

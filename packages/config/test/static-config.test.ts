@@ -197,6 +197,10 @@ test.each<[Changes, string]>([
     `CONFIG_CONFLICT If process.roles contains just the 'broker' role, the node id 1 must not be included in the set of voters controller.quorum.voters=1`,
   ],
   [
+    { ...brokerOnly, 'controller.quorum.auto.join.enable': 'true' },
+    'CONFIG_CONFLICT controller.quorum.auto.join.enable is for controllers: add that role to process.roles, or leave the key out.',
+  ],
+  [
     { ...brokerOnly, listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093' },
     `CONFIG_CONFLICT controller.listener.names must not contain a value appearing in the 'listeners' configuration when running KRaft with just the broker role`,
   ],

@@ -6,6 +6,7 @@ import { lifecycleInputs } from './lifecycle-inputs.ts'
 import { nameInputs } from './name-inputs.ts'
 import { produceInputs } from './produce-inputs.ts'
 import { readInputs } from './read-inputs.ts'
+import { voterInputs } from './voter-inputs.ts'
 
 export type { Input } from './input.ts'
 export { Peer } from './peer.ts'
@@ -28,4 +29,5 @@ export const inputs: Readonly<Record<string, readonly Input[]>> = {
   'names that look harmless': nameInputs,
   'changes that cannot be': adminInputs,
   'brokers that cannot be': lifecycleInputs,
+  'voters that cannot be': voterInputs,
 }

@@ -279,6 +279,7 @@ export const rows: readonly Row[] = [
     label: 'all',
     fields: ({ text }) => ({ topics: [], responsePartitionLimit: 1, cursor: { topicName: text } }),
   },
+  { api: 'AddRaftVoter', fields: otherCluster },
   { api: 'RemoveRaftVoter', fields: otherCluster },
   { api: 'UpdateRaftVoter', fields: otherCluster },
   // Last, since a registration stays.

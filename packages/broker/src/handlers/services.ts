@@ -63,10 +63,7 @@ export interface ControllerServices {
 }
 
 /** What handlers reach on the listeners of brokers. */
-export interface NodeServices extends Omit<
-  ControllerServices,
-  'innerRequests' | 'missingBrokers' | 'raft'
-> {
+export interface NodeServices extends Omit<ControllerServices, 'innerRequests' | 'missingBrokers'> {
   readonly replicas: ReplicaManager
   /** For administration; whoever works on a partition goes through `replicas`. */
   readonly logs: Pick<LogManager, 'all' | 'directories' | 'futures' | 'move' | 'volumeOf'>
@@ -79,7 +76,7 @@ export interface NodeServices extends Omit<
 }
 
 /** What both kinds of listeners have behind them. */
-export type SharedServices = Omit<ControllerServices, 'innerRequests' | 'missingBrokers' | 'raft'>
+export type SharedServices = Omit<ControllerServices, 'innerRequests' | 'missingBrokers'>
 
 /** A request to a broker. */
 export type NodeContext = RequestContext<NodeServices>

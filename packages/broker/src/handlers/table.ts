@@ -63,8 +63,8 @@ import { controllerRegistrationHandler } from './070-controller-registration.ts'
 import { assignReplicasToDirsHandler } from './073-assign-replicas-to-dirs.ts'
 import { listConfigResourcesHandler } from './074-list-config-resources.ts'
 import { describeTopicPartitionsHandler } from './075-describe-topic-partitions.ts'
-import { addRaftVoterHandler } from './080-add-raft-voter.ts'
-import { fixedVotersHandler, removeRaftVoterHandler } from './081-remove-raft-voter.ts'
+import { addRaftVoterHandler, quorumAddRaftVoterHandler } from './080-add-raft-voter.ts'
+import { quorumRemoveRaftVoterHandler, removeRaftVoterHandler } from './081-remove-raft-voter.ts'
 import { updateRaftVoterHandler } from './082-update-raft-voter.ts'
 import type { QuorumServices } from './quorum-handler.ts'
 
@@ -123,6 +123,8 @@ export const brokerHandlers: readonly AnyHandler<NodeServices>[] = [
   unregisterBrokerHandler,
   listConfigResourcesHandler,
   describeTopicPartitionsHandler,
+  addRaftVoterHandler,
+  removeRaftVoterHandler,
 ]
 
 /**
@@ -169,7 +171,8 @@ export const controllerHandlers: readonly AnyHandler<ControllerServices>[] = [
   allocateProducerIdsHandler,
   controllerRegistrationHandler,
   assignReplicasToDirsHandler,
-  fixedVotersHandler,
+  addRaftVoterHandler,
+  removeRaftVoterHandler,
   updateRaftVoterHandler,
 ]
 
@@ -181,7 +184,7 @@ export const quorumHandlers: readonly AnyHandler<QuorumServices>[] = [
   beginQuorumEpochHandler,
   endQuorumEpochHandler,
   fetchSnapshotHandler,
-  addRaftVoterHandler,
-  removeRaftVoterHandler,
+  quorumAddRaftVoterHandler,
+  quorumRemoveRaftVoterHandler,
   updateRaftVoterHandler,
 ]

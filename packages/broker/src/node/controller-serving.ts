@@ -26,7 +26,6 @@ export class ControllerServing implements LocalController {
     const services: ControllerServices = {
       ...sharedServicesOf(parts),
       apiVersions,
-      raft: metadata.raft,
       missingBrokers: metadata.missingBrokers,
       replicas,
       innerRequests: () => this.#inner,

@@ -55,11 +55,17 @@ function votersOf(
   }))
 }
 
-/** One address may be any name of this node; several are other controllers unless each is plainly its own. */
-function isAlone({ bootstrapServers }: StaticConfig, endpoints: readonly Address[]): boolean {
-  return (
-    bootstrapServers.length === 1 || bootstrapServers.every((server) => isOwn(server, endpoints))
-  )
+/**
+ * One address may be any name of this node, unless the node is set to join others; several are other
+ * controllers unless each is plainly its own.
+ */
+function isAlone(
+  { bootstrapServers, parsed }: StaticConfig,
+  endpoints: readonly Address[],
+): boolean {
+  const isJoining = parsed.get('controller.quorum.auto.join.enable')?.flag === true
+  if (bootstrapServers.length === 1 && !isJoining) return true
+  return bootstrapServers.every((server) => isOwn(server, endpoints))
 }
 
 function isOwn({ host, port }: Address, endpoints: readonly Address[]): boolean {

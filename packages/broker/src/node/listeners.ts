@@ -54,6 +54,7 @@ export function sharedServicesOf(
     sasl: parts.security.sasl,
     controller: metadata.controller,
     quorum: metadata.raft,
+    raft: metadata.raft,
   }
 }
 

@@ -53,9 +53,7 @@ export class NodeMetadata {
 
   /** The leader of the quorum, unless it has fallen silent: a replica goes on naming that one until there is another. */
   get liveLeaderId(): NodeId | undefined {
-    const { leaderId, role } = this.raft.state
-    const isLive = role.name === 'leader' || (role.name === 'follower' && role.isLeaderHeard)
-    return isLive ? leaderId : undefined
+    return this.raft.hasLiveLeader ? this.raft.state.leaderId : undefined
   }
 
   /**

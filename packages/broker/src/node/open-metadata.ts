@@ -171,12 +171,12 @@ function openQuorum(
   onFailure: (error: Error) => void,
 ): RaftNode {
   const { doors, log, logger, nodeDirectories, quorum, tools, transport } = options
+  const isJoining = options.config.flag('controller.quorum.auto.join.enable')
   return new RaftNode({
     ...doors,
     logger,
     tools,
-    // Voters change by request alone.
-    config: { ...quorum, isJoining: false, kraftVersionMax: KRAFT_VERSION_MAX },
+    config: { ...quorum, isJoining, kraftVersionMax: KRAFT_VERSION_MAX },
     log,
     staticVoters,
     ...(nodeDirectories && { formerDirectories: nodeDirectories }),

@@ -54,13 +54,9 @@ export class QuorumReport {
     this.#unsubscribe = undefined
   }
 
-  /** The only voter has nothing to report, and sets no timer. */
   start(): void {
-    const { leaders, raft } = this.#options.metadata
-    if (raft.voters().every((id) => id === raft.nodeId)) return
-    this.#unsubscribe = leaders.onChange(() => this.#logLeader())
-    this.#logLeader()
-    this.#watch(0)
+    this.#unsubscribe = this.#options.metadata.leaders.onChange(() => this.#report())
+    this.#report()
   }
 
   close(): void {
@@ -68,9 +64,13 @@ export class QuorumReport {
     this.#timer?.cancel()
   }
 
-  #logLeader(): void {
+  /** The only voter has nothing to report, and sets no timer before it has others and ceases to lead them. */
+  #report(): void {
     const { logger, metadata } = this.#options
-    const { epoch, leaderId } = metadata.raft.leaderAndEpoch()
+    const { raft } = metadata
+    if (raft.voters().every((id) => id === raft.nodeId)) return
+    if (this.#timer === undefined) this.#watch(0)
+    const { epoch, leaderId } = raft.leaderAndEpoch()
     if (leaderId !== NO_NODE_ID)
       logger.log('info', 'the metadata quorum has a leader', { leaderId, epoch })
   }

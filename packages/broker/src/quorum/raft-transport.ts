@@ -39,6 +39,9 @@ const LINES_MAX = 32
 /** The largest batch, or a piece of a snapshot, and what is around it. */
 const RESPONSE_BYTES_MAX = 16 * 1024 * 1024
 
+const LACKS_ALTER =
+  'this controller cannot join the voters by itself: allow its principal Alter on the cluster, or add it to super.users'
+
 /**
  * Requests to other replicas over the Net door. A connection has one request under way: what a replica
  * holds back (a fetch that finds nothing new) holds up nothing else, and what comes to nothing in time
@@ -134,7 +137,8 @@ export class NetRaftTransport implements RaftTransport {
       return logger.log('warn', `${whose}: ${remedy}`)
     }
     if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
-      return logger.log('warn', LACKS_CLUSTER_ACTION, { host, port, api })
+      const isJoining = api === 'AddRaftVoter' || api === 'RemoveRaftVoter'
+      return logger.log('warn', isJoining ? LACKS_ALTER : LACKS_CLUSTER_ACTION, { host, port, api })
     }
     const error = errorName(errorCode)
     logger.log('warn', 'a replica of the quorum refuses', { host, port, api, error })

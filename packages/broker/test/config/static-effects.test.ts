@@ -195,6 +195,8 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'offsets.topic.replication.factor': made,
   'offsets.topic.segment.bytes': made,
   'process.roles': identity,
+  'replica.selector.class': 'test/sim/reading-nearby.test.ts',
+  'controller.quorum.auto.join.enable': 'test/sim/voters.test.ts',
   'samsa.features.tolerate': 'packages/broker/test/metadata/open-metadata.test.ts',
   'samsa.http.address': identity,
   'samsa.lost.log.dirs': 'test/e2e/log-directories.test.ts',

@@ -6,6 +6,7 @@ import type { Endpoint, StaticConfig } from './static-config.ts'
 const LISTENERS = 'listeners'
 const ADVERTISED = 'advertised.listeners'
 const CONTROLLERS = 'controller.listener.names'
+const AUTO_JOIN = 'controller.quorum.auto.join.enable'
 const VOTERS = 'controller.quorum.voters'
 
 type Complaint = ConfigError | false
@@ -44,6 +45,12 @@ function quorumComplaints(config: StaticConfig): Complaint[] {
       conflict(
         VOTERS,
         `If process.roles contains just the 'broker' role, the node id ${config.nodeId} must not be included in the set of voters ${told}`,
+      ),
+    !config.isController &&
+      config.parsed.get(AUTO_JOIN)?.flag === true &&
+      conflict(
+        AUTO_JOIN,
+        `${AUTO_JOIN} is for controllers: add that role to process.roles, or leave the key out.`,
       ),
   ]
 }

@@ -1,0 +1,25 @@
+import { answer } from '@samsa/base'
+import type { Handler } from '@samsa/network'
+import { ErrorCode } from '@samsa/protocol'
+import { clusterRefusal } from '../answers/authorized-operations.ts'
+import { hasForwardingTimedOut } from '../answers/remote-controller.ts'
+import type { QuorumServices } from './quorum-handler.ts'
+import type { SharedHandler } from './services.ts'
+
+/** A change of the voters on a whole node: brokers forward it to the leader of the quorum. */
+export function voterChangeHandler<Request, Response>(
+  ofQuorum: Handler<Request, Response, QuorumServices>,
+): SharedHandler<Request, Response> {
+  return {
+    ...ofQuorum,
+    isForController: () => true,
+
+    admit(request, context) {
+      if (hasForwardingTimedOut(context.services)) {
+        const errorCode = clusterRefusal(context, 'alter')?.errorCode ?? ErrorCode.REQUEST_TIMED_OUT
+        return answer(ofQuorum.api.refusal(errorCode, context.version))
+      }
+      return ofQuorum.admit(request, context)
+    },
+  }
+}

@@ -1,0 +1,123 @@
+import { nodeId, uuid, type Uuid } from '@samsa/base'
+import type { RunningNode } from '@samsa/broker'
+import { Consumer, Producer, type ProducerOptions } from '@samsa/client'
+import {
+  addRaftVoterApi,
+  addRaftVoterRequest,
+  addRaftVoterRequestListener,
+  describeQuorumApi,
+  type DescribeQuorumResponseTopicPartition,
+  errorName,
+  removeRaftVoterApi,
+  removeRaftVoterRequest,
+} from '@samsa/protocol'
+import { CLUSTER_ID, CONTROLLERS, quorumQuestion, RoleCluster } from './role-cluster.ts'
+import { simulatedTools } from './simulated-node.ts'
+
+export const BOOTSTRAP = 'controller.quorum.bootstrap.servers=c1:9093,c2:9093,c3:9093'
+
+const idOf = (name: string): number => Number(name[1])
+
+/** A cluster whose metadata log says who votes. Requests go through the broker `b8` unless a host is named. */
+export class VotingCluster extends RoleCluster {
+  /** Starts `c1` to `c3` as the first voters, then these brokers. */
+  async found(...brokers: readonly string[]): Promise<void> {
+    const voters = CONTROLLERS.map((host) => ({
+      id: nodeId(idOf(host)),
+      host,
+      port: 9093,
+      directoryId: uuid(`${host}EXY6aqzQY-32P5TStzaA`),
+    }))
+    await Promise.all(CONTROLLERS.map((name) => this.start(name, BOOTSTRAP, voters)))
+    await Promise.all(brokers.map((name) => this.join(name)))
+  }
+
+  /** Starts a node that is formatted without voters. */
+  join(name: string, settings: string = BOOTSTRAP): Promise<RunningNode> {
+    return this.start(name, settings, 'found')
+  }
+
+  kill(name: string): void {
+    this.simulation.host(name).kill('process')
+  }
+
+  async quorum(host = 'b8'): Promise<DescribeQuorumResponseTopicPartition | undefined> {
+    return (await this.ask(host, describeQuorumApi, quorumQuestion)).topics[0]?.partitions[0]
+  }
+
+  /** As their hosts, in order. */
+  async voters(host = 'b8'): Promise<string[]> {
+    const { currentVoters = [] } = (await this.quorum(host)) ?? {}
+    return currentVoters.map(({ replicaId }) => `c${replicaId}`).sort()
+  }
+
+  async directoryOf(name: string, among: 'currentVoters' | 'observers'): Promise<Uuid> {
+    const replicas = (await this.quorum())![among]
+    return replicas.find(({ replicaId }) => replicaId === idOf(name))!.replicaDirectoryId
+  }
+
+  /** The name of the error; the node is an observer unless its directory is given. */
+  async add(name: string, host = 'b8', directoryId?: Uuid): Promise<string> {
+    const request = addRaftVoterRequest({
+      clusterId: CLUSTER_ID,
+      timeoutMs: 30_000,
+      voterId: idOf(name),
+      voterDirectoryId: directoryId ?? (await this.directoryOf(name, 'observers')),
+      listeners: [addRaftVoterRequestListener({ name: 'CONTROLLER', host: name, port: 9093 })],
+    })
+    return errorName((await this.ask(host, addRaftVoterApi, request)).errorCode)
+  }
+
+  /** The name of the error. */
+  async remove(name: string, host = 'b8', directoryId?: Uuid): Promise<string> {
+    const request = removeRaftVoterRequest({
+      clusterId: CLUSTER_ID,
+      voterId: idOf(name),
+      voterDirectoryId: directoryId ?? (await this.directoryOf(name, 'currentVoters')),
+    })
+    return errorName((await this.ask(host, removeRaftVoterApi, request)).errorCode)
+  }
+
+  /** Produces numbers to a topic all through `work`; what was acknowledged, and what is read afterwards. */
+  async producing(
+    topic: string,
+    work: () => Promise<void>,
+  ): Promise<{ acknowledged: string[]; read: string[] }> {
+    const { clock, net, random } = this.simulation.host('client').doors
+    const options: ProducerOptions = {
+      ...{ clock, net, random, tools: simulatedTools(), clientId: 'test' },
+      bootstrap: [{ host: 'b8', port: 9092 }],
+    }
+    const producer = new Producer({ ...options, acks: -1 })
+    const acknowledged: string[] = []
+    const run = { isOver: false }
+    const send = async (): Promise<void> => {
+      while (!run.isOver) {
+        const value = String(acknowledged.length)
+        await producer.send({ topic, partition: 0, value })
+        acknowledged.push(value)
+        await this.pass(500)
+      }
+    }
+    await Promise.all([send(), work().finally(() => (run.isOver = true))])
+    await producer.close()
+    const consumer = new Consumer({ ...options, offsetReset: 'earliest' })
+    await consumer.assign([{ topic, partition: 0 }])
+    const read: string[] = []
+    for (let polls = 0; polls < 20 && read.length < acknowledged.length; polls++) {
+      for (const { value } of await consumer.poll(500)) read.push(Buffer.from(value!).toString())
+    }
+    await consumer.close()
+    return { acknowledged, read }
+  }
+}
+
+/** The body of a test that runs in a cluster of its own. */
+export function inVotingCluster(
+  play: (cluster: VotingCluster) => Promise<void>,
+): () => Promise<void> {
+  return () => {
+    const cluster = new VotingCluster()
+    return cluster.simulation.complete(() => play(cluster))
+  }
+}
