@@ -40,16 +40,13 @@ const tail = `
 - Metadata: a real \`__cluster_metadata\` log with Kafka's records and snapshots, read back at start.
 - [Clusters](clusters.md): a quorum of controllers; replication with acks=all, \`min.insync.replicas\` and eligible leader
   replicas (KIP-966); fail-over of partitions, groups and the active controller; placement by racks.
+- [Voters](operations/voters.md) are added, removed and replaced while the cluster runs (KIP-853).
+- [Moves of partitions](operations/moves.md) between brokers, and changes of the replication factor.
 - [Security](security.md): TLS; SASL with PLAIN, SCRAM, OAUTHBEARER and delegation tokens; ACLs; client quotas.
 
 ## What does not, or not yet
 
 - Kerberos and Java classes of your own (login modules, authorizers, principal builders) are refused at start.
-- Moves of partitions between brokers are planned: a new replica on a running broker is refused with
-  INVALID_REPLICA_ASSIGNMENT. Replicas may be reordered, dropped, or assigned to a broker that is down.
-- The voters are those of the first start: AddRaftVoter is planned, and RemoveRaftVoter is refused with
-  UNSUPPORTED_VERSION. Apache Kafka's controllers may follow the metadata log.
-- Consumers read from leaders alone: their rack is ignored (KIP-392).
 - Records of the message formats 0 and 1, which old data directories bring along, are read, and not copied to other nodes.
 - Transactions are planned: a transactional id gets an error that clients do not retry. Those that a data directory
   brings along are respected: \`read_committed\` ends before open ones and leaves out aborted ones.
