@@ -45,6 +45,7 @@ export {
   quorumEndpoints,
 } from './static/quorum-endpoints.ts'
 export { valueOrDefault } from './static/read-values.ts'
+export { selectsByRack } from './static/replica-selector.ts'
 export { type ConfigReport, reportConfig, type ReportedValue } from './static/report-config.ts'
 export { securityProtocolCode } from './static/security-protocol.ts'
 export { advertisedAddress, type Endpoint, type StaticConfig } from './static/static-config.ts'

@@ -1,4 +1,4 @@
-import type { Uuid } from '@samsa/base'
+import type { NodeId, Uuid } from '@samsa/base'
 import type { FetchResponse, ProduceResponseTopicPartition } from '@samsa/protocol'
 import type { TopicResource } from './partition/hosted-topic.ts'
 
@@ -36,6 +36,8 @@ export interface Requester {
   mayRead(topic: TopicResource): boolean
   /** Whether it may read as a replica does. */
   mayReplicate(): boolean
+  /** Null for a broker that has none, is fenced, or lacks the listener that this client uses. */
+  rackOf(broker: NodeId): string | null
   /** `release` runs once the response's bytes have left, or the connection has died. */
   onSent(release: () => void): void
   /** The leader of a partition as the metadata has it; its address is added to `endpoints`, once. */

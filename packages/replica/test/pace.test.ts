@@ -16,7 +16,10 @@ function shares(batches: readonly number[], leavesAtMs: number = Infinity): numb
       if (dueMs[taker] > nowMs) continue
       const bytes = Math.floor(pace.turnBytes / batch) * batch
       if (bytes === 0) pace.saveFor(taker, batch)
-      else pace.take(taker, bytes)
+      else {
+        pace.spend(bytes)
+        pace.endTurn(taker)
+      }
       taken[taker]! += bytes
     }
   }
@@ -33,6 +36,20 @@ test('takers share one rate, and large batches neither starve nor keep the other
     expect(taken.reduce((all, one) => all + one) / (60 * RATE)).toBeCloseTo(1, 1)
     expect(Math.min(...taken)).toBeGreaterThan(RATE)
   }
+})
+
+test('the time until the first bytes of a copy is not made up for, later delays are', () => {
+  let nowMs = 0
+  const pace = new Pace<number>({ monotonicMs: () => nowMs }, () => RATE)
+  const turnAfterDelay = (): number => {
+    nowMs += 400
+    expect(pace.waitMs(1)).toBe(0)
+    return pace.turnBytes
+  }
+  pace.waitMs(1)
+  expect(turnAfterDelay()).toBeLessThan(RATE / 10)
+  pace.spend(pace.turnBytes)
+  expect(turnAfterDelay()).toBe(RATE * 0.4)
 })
 
 test('one that leaves while it is next in the queue takes nothing with it', () => {

@@ -35,6 +35,15 @@ export class NodeRequester implements Requester {
     return this.#context.may('clusterAction', CLUSTER)
   }
 
+  rackOf(nodeId: NodeId): string | null {
+    const { services, connection } = this.#context
+    const broker = services.metadata.image().cluster.brokers.get(nodeId)
+    if (broker === undefined || broker.isFenced) return null
+    return broker.endpoints.some(({ name }) => name === connection.listenerName)
+      ? broker.rack
+      : null
+  }
+
   onSent(release: () => void): void {
     this.#context.onSent(release)
   }

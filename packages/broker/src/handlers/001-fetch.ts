@@ -28,7 +28,9 @@ import { fetchResponseOf, READ_COMMITTED, READ_UNCOMMITTED, TOPIC_ID_VERSION } f
  * - A replica of the partition (KIP-903: in the present life of its broker) reads to the log's end, and has
  *   what lies before the offset that it asks for: that is how records are committed. Whoever says so and is
  *   none: UNKNOWN_LEADER_EPOCH, without an epoch NOT_LEADER_OR_FOLLOWER.
- * - Only the leader answers, and names no replica that is nearer: the rack is ignored.
+ * - From v11 on (KIP-392) followers serve consumers too, up to their own high watermark: an offset between that
+ *   and their log's end waits, one outside their log is OFFSET_OUT_OF_RANGE. With `replica.selector.class` a
+ *   leader answers at once with a replica in the consumer's rack, and without records.
  */
 export const fetchHandler: NodeHandler<FetchRequest, FetchResponse> = {
   api: fetchApi,

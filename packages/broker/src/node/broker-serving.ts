@@ -1,6 +1,7 @@
 import { CONSUMER_OFFSETS } from '@samsa/protocol'
 import type { Address, Offset } from '@samsa/base'
 import { TurnQueue } from '@samsa/base'
+import { selectsByRack } from '@samsa/config'
 import type { LogManager, PartitionLog } from '@samsa/log'
 import {
   blocksThroughChannel,
@@ -173,6 +174,7 @@ export class BrokerServing {
       turns: new TurnQueue(),
       limits: fetchLimitsOf(nodeConfig),
       slotsMax: nodeConfig.number('max.incremental.fetch.session.cache.slots'),
+      selectsByRack: selectsByRack(nodeConfig.startup.parsed),
       throttledBytesPerSecond: () => nodeConfig.number('leader.replication.throttled.rate'),
     })
   }

@@ -345,14 +345,14 @@ test('deleting the topic under waiting fetches ends them at once', async () => {
   expect(told(await byId.answered())).toEqual(['-0: error 3'])
 })
 
-test('a new leader ends waiting fetches with error 6, a new epoch only those that named the old one', async () => {
+test('a new leader ends waiting fetches before v11 with error 6, a new epoch only those that named the old one', async () => {
   await using node = await TestNode.start()
   await node.createTopics({ t: {}, u: {} })
   using one = node.client()
   using other = node.client()
   using third = node.client()
   const options = { maxWaitMs: PLENTY_MS }
-  const toLeader = new Pending(one, [['t', 0, 0]], options)
+  const toLeader = new Pending(one, [['t', 0, 0]], { ...options, version: 10 })
   const fenced = new Pending(other, [['u', 0, 0, { currentLeaderEpoch: 0 }]], options)
   const careless = new Pending(third, [['u', 0, 0]], options)
   node.alterTopic('t', () => ({ leader: 2 as never, leaderEpoch: 1 as never }))

@@ -13,7 +13,7 @@ const PARTITIONS = 3
 type Step =
   | { kind: 'append'; topic: string; index: number; count: number; size: number }
   | { kind: 'deleteRecords'; topic: string; index: number; part: number }
-  | { kind: 'deleteTopic' | 'createTopic' | 'resign' | 'lead'; topic: string }
+  | { kind: 'deleteTopic' | 'createTopic' | 'resign' | 'follow' | 'lead'; topic: string }
   | { kind: 'full'; asks: AskPlan[]; maxBytes: number }
   | { kind: 'incremental'; asks: AskPlan[]; forget: [string, number][]; maxBytes: number }
 
@@ -60,7 +60,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   {
     weight: 2,
     arbitrary: fc.record({
-      kind: fc.constantFrom('deleteTopic', 'createTopic', 'resign', 'lead'),
+      kind: fc.constantFrom('deleteTopic', 'createTopic', 'resign', 'follow', 'lead'),
       topic,
     }),
   },
@@ -118,8 +118,9 @@ class Pair {
       case 'createTopic':
         return this.#naive.has(one.topic) ? undefined : this.#create(one.topic)
       case 'resign':
+      case 'follow':
       case 'lead':
-        return this.#elect(one.topic, one.kind === 'lead')
+        return this.#elect(one.topic, { resign: -1, lead: 1, follow: 2 }[one.kind])
       case 'full':
         return this.#full(one.asks, one.maxBytes)
       case 'incremental':
@@ -150,15 +151,16 @@ class Pair {
     await this.#node.partition(name, at).log.deleteRecordsBefore(upTo as never)
   }
 
-  #elect(name: string, isLed: boolean): void {
+  #elect(name: string, leader: number): void {
     if (!this.#naive.has(name)) return
     for (let at = 0; at < PARTITIONS; at++) {
       const log = this.#naive.log(name, at)!
-      log.isLed = isLed
+      log.isLed = leader === 1
+      log.hasLeader = leader >= 0
       log.leaderEpoch++
     }
     this.#node.alterTopic(name, ({ leaderEpoch }) => ({
-      leader: (isLed ? 1 : 2) as never,
+      leader: leader as never,
       leaderEpoch: (leaderEpoch + 1) as never,
     }))
   }

@@ -143,7 +143,7 @@ test('an error is told in every poll, and its end once', async () => {
     ['t', 0, 0],
     ['u', 0, 0],
   ])
-  node.alterTopic('t', () => ({ leader: 2 as never, leaderEpoch: 1 as never }))
+  node.alterTopic('t', () => ({ leader: -1 as never, leaderEpoch: 1 as never }))
   expect(await session.told()).toEqual(['t-0: error 6'])
   expect(await session.told()).toEqual(['t-0: error 6'])
   node.alterTopic('t', () => ({ leader: 1 as never, leaderEpoch: 2 as never }))

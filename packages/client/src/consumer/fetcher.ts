@@ -21,6 +21,8 @@ import type { PartitionState } from './partition-state.ts'
 
 /** About a minute. Offsets that were copied from another cluster may name an epoch that never comes. */
 const OLD_LEADER_TRIES_MAX = 60
+/** A follower that has fallen behind does not say so: only its leader knows. */
+const NEARBY_MS_MAX = 60_000
 
 /** What is fetched from one broker. */
 interface BrokerFetch {
@@ -34,8 +36,8 @@ interface BrokerFetch {
 }
 
 /**
- * Keeps one Fetch under way to each leader of an assigned partition, ahead of the application by at
- * most `bufferedBytesMax`.
+ * Keeps one Fetch under way to each leader of an assigned partition, or the replica that it names, ahead of
+ * the application by at most `bufferedBytesMax`.
  */
 export class Fetcher {
   readonly #cluster: Cluster
@@ -119,8 +121,9 @@ export class Fetcher {
         this.#backOff(state, refusal(state.name, ErrorCode.FENCED_LEADER_EPOCH))
         continue
       }
-      const states = byLeader.get(leaderId)
-      if (states === undefined) byLeader.set(leaderId, [state])
+      const nodeId = state.nearbyReplica < 0 ? leaderId : state.nearbyReplica
+      const states = byLeader.get(nodeId)
+      if (states === undefined) byLeader.set(nodeId, [state])
       else states.push(state)
     }
     return byLeader
@@ -141,6 +144,7 @@ export class Fetcher {
     broker.effort.begun()
     void this.#request(nodeId, broker.session, states).then((error) => {
       broker.isUnderWay = false
+      this.#leaveNearby(nodeId, states, error !== undefined)
       if (error === undefined) {
         broker.failures = 0
         endEffort(broker)
@@ -152,6 +156,15 @@ export class Fetcher {
       this.#onChange()
       this.pump()
     })
+  }
+
+  /** Between two requests to it, so that no partition is asked for in two places. */
+  #leaveNearby(nodeId: number, states: readonly PartitionState[], hasFailed: boolean): void {
+    const nowMs = this.#cluster.settings.clock.monotonicMs()
+    for (const state of states) {
+      if (state.nearbyReplica !== nodeId) continue
+      if (hasFailed || nowMs >= state.nearbyUntilMs) state.nearbyReplica = -1
+    }
   }
 
   #newBroker(nodeId: number): BrokerFetch {
@@ -179,6 +192,7 @@ export class Fetcher {
         minBytes: fetchBytesMin,
         maxBytes: fetchBytesMax,
         isolationLevel: isolationCode(isolationLevel),
+        rackId: this.#settings.rack,
         ...session.next(states),
       })
       const response = await connection.send(fetchApi, version, request)
@@ -216,6 +230,7 @@ export class Fetcher {
     if (answer.errorCode !== ErrorCode.NONE) return this.#onRefused(state, answer.errorCode)
     state.onAnswered()
     state.highWatermark = answer.highWatermark
+    if (answer.preferredReadReplica >= 0) return this.#onSentOn(state, answer.preferredReadReplica)
     const { records } = answer
     if (records === null || records.sizeBytes === 0) return
     const [bytes] = records.pieces
@@ -229,8 +244,22 @@ export class Fetcher {
     state.fetchOffset = next
   }
 
+  #onSentOn(state: PartitionState, nodeId: number): void {
+    const { metadata, settings } = this.#cluster
+    if (!metadata.brokers.has(nodeId)) {
+      return this.#backOff(state, refusal(state.name, ErrorCode.REPLICA_NOT_AVAILABLE))
+    }
+    state.nearbyReplica = nodeId
+    state.nearbyUntilMs = settings.clock.monotonicMs() + NEARBY_MS_MAX
+  }
+
   #onRefused(state: PartitionState, errorCode: number): void {
     const error = refusal(`Fetch of ${state.name} at ${state.fetchOffset}`, errorCode)
+    if (state.nearbyReplica >= 0) {
+      // What a follower lacks its leader may have.
+      state.nearbyReplica = -1
+      return this.#backOff(state, error)
+    }
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && this.#settings.offsetReset !== 'none') {
       return state.reset(this.#settings.offsetReset === 'earliest' ? EARLIEST : LATEST)
     }

@@ -19,6 +19,8 @@ export interface ConsumerOptions extends ClusterOptions {
   readonly offsetReset?: OffsetReset
   /** Default `read_uncommitted`. */
   readonly isolationLevel?: IsolationLevel
+  /** `client.rack`: leaders that have a `replica.selector.class` send it to a replica there (KIP-392). */
+  readonly rack?: string
   readonly fetchWaitMsMax?: number
   readonly fetchBytesMin?: number
   readonly fetchBytesMax?: number
@@ -49,6 +51,7 @@ export function consumerSettings(options: ConsumerOptions): ConsumerSettings {
     groupInstanceId: options.groupInstanceId ?? null,
     offsetReset: options.offsetReset ?? 'latest',
     isolationLevel: options.isolationLevel ?? 'read_uncommitted',
+    rack: options.rack ?? '',
     fetchWaitMsMax: options.fetchWaitMsMax ?? 500,
     fetchBytesMin: options.fetchBytesMin ?? 1,
     fetchBytesMax: options.fetchBytesMax ?? 52_428_800,

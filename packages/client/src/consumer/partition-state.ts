@@ -16,6 +16,10 @@ export class PartitionState implements TopicPartition {
   fetchOffset: number
   /** Of the leader that is asked; −1 while unknown. */
   leaderEpoch: number
+  /** The follower that the leader has named, and is asked in its place; −1 for none. */
+  nearbyReplica: number
+  /** When the leader is asked again, monotonic. */
+  nearbyUntilMs: number
   /** Counts seeks: what was fetched before the last one is of no use. */
   seeks: number
   isAssigned: boolean
@@ -39,6 +43,8 @@ export class PartitionState implements TopicPartition {
     this.leaderEpochMin = -1
     this.fetchOffset = -1
     this.leaderEpoch = -1
+    this.nearbyReplica = -1
+    this.nearbyUntilMs = 0
     this.seeks = 0
     this.isAssigned = true
     this.resetTo = undefined
@@ -83,6 +89,7 @@ export class PartitionState implements TopicPartition {
 
   #begin(offset: number, resetTo: OffsetAt | undefined): void {
     this.seeks++
+    this.nearbyReplica = -1
     this.position = offset
     this.positionEpoch = -1
     this.fetchOffset = offset

@@ -246,6 +246,8 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'How long a leader that has nothing new may wait before it answers a follower.',
   'replica.high.watermark.checkpoint.interval.ms': 'How often high watermarks are noted.',
   'replica.lag.time.max.ms': 'A follower that has not caught up for so long is no longer in sync.',
+  'replica.selector.class':
+    'Set it to org.apache.kafka.common.replica.RackAwareReplicaSelector to send consumers to a replica in their rack; unset, they read from leaders.',
   'replica.socket.timeout.ms':
     'How long a follower waits for an answer before it connects to the leader anew.',
   'samsa.append.group.bytes.max':

@@ -121,7 +121,6 @@ remote.log.storage.manager.class.name | Class that reads and writes remote stora
 remote.log.storage.manager.class.path | Class path of that class.
 remote.log.storage.manager.impl.prefix | Prefix of the keys that are handed to that class.
 remote.log.storage.system.enable | Whether topics may keep old segments in remote storage.
-replica.selector.class | Class that says which replica a consumer reads from.
 replica.socket.receive.buffer.bytes | Receive buffer of connections between brokers.
 replication.quota.window.num | Samples that the rate of replication is measured over.
 replication.quota.window.size.seconds | Length of one of these samples.

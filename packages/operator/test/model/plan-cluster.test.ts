@@ -181,15 +181,6 @@ test.for<[string, string, Partial<ClusterInput>]>([
   ['UnsupportedListener', 'route', withListener({ type: 'route', tls: true })],
   ['ForbiddenConfiguration', 'log.dirs', withKafka({ config: { 'log.dirs': '/x' } })],
   ['IgnoredConfiguration', 'no.such.key', withKafka({ config: { 'no.such.key': 1 } })],
-  [
-    'IgnoredConfiguration',
-    'replica.selector.class',
-    withKafka({
-      config: {
-        'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector',
-      },
-    }),
-  ],
   ['IgnoredFields', 'spec.cruiseControl', { kafka: kafkaOf({ cruiseControl: {} }) }],
   ['IgnoredFields', 'spec.kafka.image', withKafka({ image: 'example.com/strimzi/kafka:1' })],
   [
@@ -199,6 +190,13 @@ test.for<[string, string, Partial<ClusterInput>]>([
   ],
 ])('the warning %s names %s', ([reason, words, input]) => {
   expect(warningOf(planOf(input), reason)).toContain(words)
+})
+
+test("Kafka's selector of replicas is passed on without a warning, and another class is refused", () => {
+  const withSelector = (name: string) => withKafka({ config: { 'replica.selector.class': name } })
+  const plan = planOf(withSelector('org.apache.kafka.common.replica.RackAwareReplicaSelector'))
+  expect(warningOf(plan, 'IgnoredConfiguration')).toBeUndefined()
+  expect(() => planOf(withSelector('com.example.Nearest'))).toThrow(RefusedResourceError)
 })
 
 const shared = { kraftMetadata: 'shared' } as const

@@ -84,7 +84,7 @@ export class FetchAnswer {
       // As Apache Kafka has it: none where the log was not asked, null where nobody wants to know.
       abortedTransactions:
         partition.isErroneous || (this.#isReadCommitted && !isError) ? abortedIn(read) : null,
-      preferredReadReplica: -1,
+      preferredReadReplica: partition.nearbyReplica,
       records: recordsOf(read),
       unknownTaggedFields: null,
     }

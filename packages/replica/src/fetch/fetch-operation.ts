@@ -10,7 +10,8 @@ import type { FetchOutcome } from './fetch-sessions.ts'
 import { FetchSweep } from './fetch-sweep.ts'
 import { RequestTerms } from './fetch-terms.ts'
 import { isCounted, type LeaderPace } from './leader-throttle.ts'
-import { endOf } from './look.ts'
+import { endOf, isCommitUntold } from './look.ts'
+import { isServed } from './nearby.ts'
 
 /** What the fetches of a node share. */
 export interface FetchEnvironment {
@@ -19,6 +20,8 @@ export interface FetchEnvironment {
   readonly wheel: Wheel
   readonly limits: FetchLimits
   readonly pace: LeaderPace
+  /** Consumers are sent to a replica in their rack. */
+  readonly selectsByRack: boolean
   /** Fetches that are answered later. */
   waitingCount: number
   /** `operation.onWoken` is called once the current turn is over. */
@@ -118,11 +121,11 @@ export class FetchOperation implements SessionPoll {
     partitions: FetchPartition[],
     wantsSession: boolean,
   ): FetchOutcome {
-    const { limits, clock } = this.#environment
+    const { limits, clock, replicas, selectsByRack } = this.#environment
     this.#isFinal = false
     this.#wantsSession = wantsSession
     this.#requester = requester
-    this.#terms = new RequestTerms(request, requester, this.#environment.replicas)
+    this.#terms = new RequestTerms(request, requester, replicas, selectsByRack)
     this.#partitions = partitions
     this.#bytesMax = Math.min(request.maxBytes, limits.responseBytesMax)
     const { quota } = requester
@@ -236,7 +239,8 @@ export class FetchOperation implements SessionPoll {
     for (const partition of this.#partitions) {
       const { replica } = partition
       if (replica === undefined || partition.isErroneous || partition.isForgotten) continue
-      if (replica.refusal !== ErrorCode.NONE) return Infinity
+      if (!isServed(replica, terms.acceptsFollower)) return Infinity
+      if (isCommitUntold(partition, replica, terms)) return Infinity
       if (replica.epochRefusal(partition.currentLeaderEpoch) !== ErrorCode.NONE) return Infinity
       if (replica.log.logStartOffset > partition.fetchOffset) return Infinity
       const more = partition.bytesNow(replica, endOf(replica, terms))

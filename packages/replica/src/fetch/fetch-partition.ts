@@ -1,8 +1,9 @@
-import { NO_LEADER_EPOCH, NO_OFFSET } from '@samsa/base'
+import { NO_LEADER_EPOCH, NO_NODE_ID, NO_OFFSET } from '@samsa/base'
 import type { NodeId, Offset, Uuid } from '@samsa/base'
 import type { EpochEndOffset, LogRead } from '@samsa/log'
 import { ErrorCode, type FetchRequestTopicPartition } from '@samsa/protocol'
 import { Watcher, type WatchList } from '../waiting/watch-list.ts'
+import { isServed } from './nearby.ts'
 import { CONSUMER, readsToEnd } from './replica-id.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
 
@@ -35,6 +36,7 @@ export class FetchPartition extends Watcher {
   replicaLogStart: Offset
   /** Of who looked at it last; below 0 for whoever is none. */
   replicaId: number
+  acceptsFollower: boolean
 
   /** As the client was told last; −1 for never, or in an error. */
   toldHighWatermark: Offset
@@ -51,6 +53,8 @@ export class FetchPartition extends Watcher {
   /** No look of this request has found its log yet: only until then can it be erroneous. */
   isAtDoor: boolean
   divergingEpoch: EpochEndOffset | undefined
+  /** Where the client is to read instead; −1 for here. */
+  nearbyReplica: NodeId
   highWatermark: Offset
   lastStableOffset: Offset
   logStartOffset: Offset
@@ -62,7 +66,7 @@ export class FetchPartition extends Watcher {
   /** Bytes that lay there for it at the latest look, and `LocalPartition.appendedBytes` then. */
   availableBytes: number
   appendedBytesThen: number
-  /** Records lay at `upTo` or behind it then: nobody counted their bytes. */
+  /** Records lay at `upTo` or behind it then, or came by replication: nobody counted their bytes. */
   hadMore: boolean
 
   constructor(owner: FetchOwner, topic: string, topicId: Uuid, asked: FetchRequestTopicPartition) {
@@ -78,6 +82,7 @@ export class FetchPartition extends Watcher {
     this.lastFetchedEpoch = NO_LEADER_EPOCH
     this.replicaLogStart = NO_OFFSET
     this.replicaId = CONSUMER
+    this.acceptsFollower = false
     this.toldHighWatermark = NO_OFFSET
     this.toldLogStart = NO_OFFSET
     this.order = 0
@@ -87,6 +92,7 @@ export class FetchPartition extends Watcher {
     this.isErroneous = false
     this.isAtDoor = true
     this.divergingEpoch = undefined
+    this.nearbyReplica = NO_NODE_ID
     this.highWatermark = NO_OFFSET
     this.lastStableOffset = NO_OFFSET
     this.logStartOffset = NO_OFFSET
@@ -112,8 +118,10 @@ export class FetchPartition extends Watcher {
   }
 
   /** Forgets what an earlier look found. */
-  beginLook(replicaId: number): void {
+  beginLook(replicaId: number, acceptsFollower: boolean): void {
     this.replicaId = replicaId
+    this.acceptsFollower = acceptsFollower
+    this.nearbyReplica = NO_NODE_ID
     this.isPaced = false
     this.errorCode = ErrorCode.NONE
     this.isErroneous = false
@@ -154,7 +162,7 @@ export class FetchPartition extends Watcher {
     let bytes = this.availableBytes
     if (upTo !== this.upTo) {
       // Only what came since was counted: it has to be all that may be given now, and no less.
-      if (this.hadMore || upTo < replica.log.logEndOffset) return -1
+      if (this.hadMore || !replica.isLeader || upTo < replica.log.logEndOffset) return -1
       bytes += replica.appendedBytes - this.appendedBytesThen
     }
     return Math.min(bytes, Math.max(0, this.maxBytes))
@@ -166,9 +174,18 @@ export class FetchPartition extends Watcher {
       this.read !== undefined ||
       this.errorCode !== ErrorCode.NONE ||
       this.divergingEpoch !== undefined ||
+      this.nearbyReplica >= 0 ||
       this.toldHighWatermark !== this.highWatermark ||
       this.toldLogStart !== this.logStartOffset
     )
+  }
+
+  /**
+   * For one that was told nothing yet: only a later high watermark ends its wait, or a follower without a session
+   * would never wait. It is named in the answer all the same, for its log start.
+   */
+  assumeTold(highWatermark: Offset): void {
+    if (this.toldHighWatermark === NO_OFFSET) this.toldHighWatermark = highWatermark
   }
 
   /** The client is told what the latest look found. */
@@ -187,7 +204,9 @@ export class FetchPartition extends Watcher {
     return (
       this.errorCode === ErrorCode.NONE &&
       this.divergingEpoch === undefined &&
-      replica.refusal === ErrorCode.NONE &&
+      this.nearbyReplica < 0 &&
+      isServed(replica, this.acceptsFollower) &&
+      replica.epochRefusal(this.currentLeaderEpoch) === ErrorCode.NONE &&
       this.fetchOffset >= this.#endOf(replica) &&
       this.toldHighWatermark === replica.highWatermark &&
       this.toldLogStart === replica.log.logStartOffset &&
@@ -217,6 +236,6 @@ export class FetchPartition extends Watcher {
   noteLog(replica: LocalPartition, upTo: Offset): void {
     this.upTo = upTo
     this.appendedBytesThen = replica.appendedBytes
-    this.hadMore = replica.log.logEndOffset > upTo
+    this.hadMore = replica.log.logEndOffset > upTo || !replica.isLeader
   }
 }

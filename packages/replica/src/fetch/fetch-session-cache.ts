@@ -24,6 +24,8 @@ export interface FetchSessionCacheOptions {
   readonly slotsMax: number
   /** `leader.replication.throttled.rate`, as it is now. */
   readonly throttledBytesPerSecond: () => number
+  /** `replica.selector.class` is the one that goes by racks. */
+  readonly selectsByRack?: boolean
 }
 
 /** Session ids are positive int32; 0 means none. */
@@ -42,6 +44,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
   readonly wheel: Wheel
   readonly limits: FetchLimits
   readonly pace: LeaderPace
+  readonly selectsByRack: boolean
   /** Fetches that are answered later. */
   waitingCount: number
   /** Sessions that made room for others. */
@@ -62,6 +65,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     this.wheel = options.wheel
     this.limits = options.limits
     this.pace = new Pace(options.clock, options.throttledBytesPerSecond)
+    this.selectsByRack = options.selectsByRack ?? false
     this.waitingCount = 0
     this.evictionCount = 0
     this.#turns = options.turns

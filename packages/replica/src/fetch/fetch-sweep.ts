@@ -4,7 +4,7 @@ import type { LogRead, ReadOptions } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
 import type { FetchPartition } from './fetch-partition.ts'
 import { isPaced, type LeaderPace } from './leader-throttle.ts'
-import { type FetchTerms, lookAt } from './look.ts'
+import { type FetchTerms, isCommitUntold, lookAt } from './look.ts'
 
 /** Of one read at a time: the log keeps it until the read is done. */
 class SweepRead implements ReadOptions {
@@ -25,7 +25,7 @@ export class FetchSweep {
   countedBytes: number
   /** Refused without a look at their logs. */
   erroneousCount: number
-  /** A log was asked and answered with an error, or with where it diverged; or a throttled turn was used. */
+  /** There is what cannot wait: a log's error, where it diverged, another replica, a commit, a throttled turn. */
   mustAnswer: boolean
   /** Until a partition that the throttle held back may have its turn; infinite where none was. */
   heldMs: number
@@ -130,7 +130,8 @@ export class FetchSweep {
       this.heldMs = Math.min(this.heldMs, pace.waitMs(id))
       return false
     }
-    pace.take(id, sizeBytes)
+    pace.spend(sizeBytes)
+    pace.endTurn(id)
     this.mustAnswer = true
     return true
   }
@@ -187,6 +188,8 @@ export class FetchSweep {
     this.countedBytes += partition.availableBytes
     if (partition.isErroneous) this.erroneousCount++
     else if (errorCode !== ErrorCode.NONE || partition.divergingEpoch !== undefined) {
+      this.mustAnswer = true
+    } else if (partition.nearbyReplica >= 0 || isCommitUntold(partition, replica!, this.#terms!)) {
       this.mustAnswer = true
     }
   }

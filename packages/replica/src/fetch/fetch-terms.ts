@@ -1,13 +1,17 @@
-import type { NodeId } from '@samsa/base'
+import { NO_NODE_ID, type NodeId, type Offset } from '@samsa/base'
 import type { Requester } from '../requester.ts'
 import type { FetchRequest } from '@samsa/protocol'
+import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
 import { type FollowerIdentity, UNTOLD_BROKER_EPOCH } from '../partition/role/follower-progress.ts'
 import type { FetchTerms } from './look.ts'
+import { nearbyReplicaOf } from './nearby.ts'
 import { readsToEnd } from './replica-id.ts'
 
 /** The replica id lies in a structure of its own from here on (KIP-903). */
 const REPLICA_STATE_VERSION = 15
+/** Consumers name their rack, and may read from followers, from here on (KIP-392). */
+const RACK_VERSION = 11
 /** Topics are named by id from here on (KIP-516). */
 export const TOPIC_ID_VERSION = 13
 
@@ -34,19 +38,31 @@ export class RequestTerms implements FetchTerms {
   readonly follower: FollowerIdentity | undefined
   readonly isReadCommitted: boolean
   readonly isReadToEnd: boolean
+  readonly acceptsFollower: boolean
+  readonly tellsCommits: boolean
   isNews: boolean
+  /** Of a consumer that may be sent to another replica; else ''. */
+  readonly #rack: string
   readonly #requester: Requester
   #topic: string | undefined
   #mayRead: boolean
 
-  constructor(request: FetchRequest, requester: Requester, replicas: ReplicaManager) {
+  constructor(
+    request: FetchRequest,
+    requester: Requester,
+    replicas: ReplicaManager,
+    selectsByRack: boolean,
+  ) {
     this.replicaId = replicaIdOf(request, requester.version)
     this.replicas = replicas
     this.usesTopicIds = requester.version >= TOPIC_ID_VERSION
     this.follower = followerOf(request, requester.version)
     this.isReadToEnd = readsToEnd(this.replicaId)
     this.isReadCommitted = request.isolationLevel === READ_COMMITTED && !this.isReadToEnd
+    this.acceptsFollower = requester.version >= RACK_VERSION && !this.isReadToEnd
+    this.tellsCommits = selectsByRack && this.follower !== undefined
     this.isNews = true
+    this.#rack = selectsByRack && this.acceptsFollower ? request.rackId : ''
     this.#requester = requester
     this.#topic = undefined
     this.#mayRead = false
@@ -58,6 +74,11 @@ export class RequestTerms implements FetchTerms {
       this.#mayRead = this.#ask(topic)
     }
     return this.#mayRead
+  }
+
+  nearbyReplica({ role }: LocalPartition, at: Offset): NodeId {
+    if (this.#rack === '' || role.name !== 'leading') return NO_NODE_ID
+    return nearbyReplicaOf(role, this.#rack, at, this.#requester)
   }
 
   /** Rights may be withdrawn while a fetch is parked. */

@@ -1,9 +1,10 @@
-import { type LeaderEpoch, NO_LEADER_EPOCH, type Offset, ZERO_UUID } from '@samsa/base'
+import { type LeaderEpoch, NO_LEADER_EPOCH, type NodeId, type Offset, ZERO_UUID } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import type { FollowerIdentity } from '../partition/role/follower-progress.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
 import type { FetchPartition } from './fetch-partition.ts'
+import { isServed } from './nearby.ts'
 
 /** Whose eyes a partition is looked at with. */
 export interface FetchTerms {
@@ -18,9 +19,18 @@ export interface FetchTerms {
   readonly isReadCommitted: boolean
   /** Reads to the log's end, committed or not. */
   readonly isReadToEnd: boolean
+  /** A consumer that is served by followers too, up to their high watermark. */
+  readonly acceptsFollower: boolean
+  /**
+   * A follower is told of a new high watermark at once. Only where consumers are sent to followers: it doubles
+   * the fetches of a partition that is written to now and then.
+   */
+  readonly tellsCommits: boolean
   /** The request has just come: what a follower asks for tells what it has. */
   readonly isNews: boolean
   mayRead(topic: string): boolean
+  /** Another replica that is to be read from; −1 for this one. */
+  nearbyReplica(replica: LocalPartition, at: Offset): NodeId
 }
 
 /**
@@ -29,7 +39,7 @@ export interface FetchTerms {
  * epoch, no leader, diverged, out of range.
  */
 export function lookAt(partition: FetchPartition, terms: FetchTerms): boolean {
-  partition.beginLook(terms.replicaId)
+  partition.beginLook(terms.replicaId, terms.acceptsFollower)
   const replica = resolve(partition, terms)
   if (replica === undefined) return false
   const refusal = refusalOf(partition, replica, terms)
@@ -45,6 +55,7 @@ export function lookAt(partition: FetchPartition, terms: FetchTerms): boolean {
   const isDiverged = partition.divergingEpoch !== undefined
   if (terms.follower !== undefined && terms.isNews && !isDiverged) {
     const { fetchOffset, replicaLogStart } = partition
+    if (terms.tellsCommits) partition.assumeTold(replica.highWatermark)
     if (!replica.noteFetch(terms.follower, fetchOffset, replicaLogStart)) {
       partition.fail(ErrorCode.NOT_LEADER_OR_FOLLOWER)
       return false
@@ -54,7 +65,19 @@ export function lookAt(partition: FetchPartition, terms: FetchTerms): boolean {
   partition.highWatermark = replica.highWatermark
   partition.lastStableOffset = replica.lastStableOffset
   partition.logStartOffset = replica.log.logStartOffset
-  return !isDiverged && partition.fetchOffset < partition.upTo
+  if (isDiverged) return false
+  partition.nearbyReplica = terms.nearbyReplica(replica, partition.fetchOffset)
+  return partition.nearbyReplica < 0 && partition.fetchOffset < partition.upTo
+}
+
+/** Whether a follower that consumers may be sent to has to hear of the high watermark now. */
+export function isCommitUntold(
+  partition: FetchPartition,
+  replica: LocalPartition,
+  { follower, tellsCommits }: FetchTerms,
+): boolean {
+  if (!tellsCommits || partition.toldHighWatermark === replica.highWatermark) return false
+  return replica.isInSync(follower!.id)
 }
 
 /** First offset that may not be given. */
@@ -100,14 +123,14 @@ function refuse(partition: FetchPartition, errorCode: number, isAtDoor: boolean)
 function refusalOf(
   partition: FetchPartition,
   replica: LocalPartition,
-  { follower }: FetchTerms,
+  { acceptsFollower, follower }: FetchTerms,
 ): number {
   const { refusal } = replica
   if (refusal !== ErrorCode.NONE && refusal !== ErrorCode.NOT_LEADER_OR_FOLLOWER) return refusal
   const epochRefusal = replica.epochRefusal(partition.currentLeaderEpoch)
   if (epochRefusal !== ErrorCode.NONE) return epochRefusal
-  if (refusal !== ErrorCode.NONE || follower === undefined) return refusal
-  if (replica.isFollowedBy(follower.id)) return ErrorCode.NONE
+  if (!isServed(replica, acceptsFollower)) return refusal
+  if (follower === undefined || replica.isFollowedBy(follower.id)) return ErrorCode.NONE
   // It may have heard of the replicas of today before this node.
   return partition.currentLeaderEpoch === NO_LEADER_EPOCH
     ? ErrorCode.NOT_LEADER_OR_FOLLOWER

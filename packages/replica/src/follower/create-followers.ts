@@ -115,6 +115,10 @@ class NodeFollowers implements RunningFollowers {
     })
   }
 
+  noteLogStart(partition: FollowedPartition): void {
+    this.#places.get(partition)?.replication?.onLogStart()
+  }
+
   lag(partition: FollowedPartition): number {
     return this.#places.get(partition)?.replication?.lag ?? -1
   }

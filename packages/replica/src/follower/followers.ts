@@ -24,4 +24,6 @@ export interface Followers {
    * may it be led, deleted or moved.
    */
   unfollow(partition: FollowedPartition, done: () => void): void
+  /** Its log begins later now: a leader must not send consumers here for what is gone. */
+  noteLogStart(partition: FollowedPartition): void
 }

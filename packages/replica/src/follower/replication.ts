@@ -159,6 +159,10 @@ export class Replication implements SessionMember {
     this.#enter(onError(this.#state, errorCode, this.#terms))
   }
 
+  onLogStart(): void {
+    if (!this.isOver) this.#owner?.onChange(this)
+  }
+
   onPauseOver(): void {
     if (this.phase === 'pausing') this.#state = onPauseOver(this.#state)
   }

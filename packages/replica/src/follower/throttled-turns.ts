@@ -96,7 +96,8 @@ export class ThrottledTurns {
       this.#onChange(replication)
     }
     // Ahead of the answer, so that other fetchers do not spend the same bytes.
-    pace.take(this, this.#takenBytes)
+    pace.reserve(this.#takenBytes)
+    pace.endTurn(this)
   }
 
   /** An answer has so many bytes of records for it. */
@@ -104,22 +105,27 @@ export class ThrottledTurns {
     if (bytes === 0 || !this.#isCounted(replication)) return
     const { pace } = this.#options
     if (!this.#admitted.has(replication)) return pace.count(bytes)
-    pace.correct(bytes)
+    this.#giveBack()
+    pace.spend(bytes)
     this.#owing.add(replication)
     this.#hasBrought = true
   }
 
   /** After a request, or a try to make one. */
   settle(isAnswered: boolean): void {
-    if (this.#takenBytes > 0) this.#options.pace.correct(-this.#takenBytes)
+    this.#giveBack()
     const isOver = this.#hasBrought || !isAnswered
-    this.#takenBytes = 0
     this.#hasBrought = false
     if (!isOver) return
     for (const replication of this.#admitted) {
       this.#admitted.delete(replication)
       this.#onChange(replication)
     }
+  }
+
+  #giveBack(): void {
+    if (this.#takenBytes > 0) this.#options.pace.reserve(-this.#takenBytes)
+    this.#takenBytes = 0
   }
 
   /** Frees those whose throttle is gone; not before each request, as there may be thousands. */

@@ -28,6 +28,8 @@ export class Pace<Taker> {
   #balanceBytes: number
   #balancedAtMs: number
   #askedAtMs: number
+  /** A turn has brought bytes. The time until then, as for dialling, is not made up for: that would be a burst. */
+  #hasBegun: boolean
 
   /** `bytesPerSecond` is asked each time; 2^53−1 is no limit. */
   constructor(clock: Pick<Clock, 'monotonicMs'>, bytesPerSecond: () => number) {
@@ -38,6 +40,7 @@ export class Pace<Taker> {
     this.#balanceBytes = 0
     this.#balancedAtMs = 0
     this.#askedAtMs = -Infinity
+    this.#hasBegun = false
   }
 
   get isLimited(): boolean {
@@ -54,6 +57,7 @@ export class Pace<Taker> {
     const nowMs = this.#update()
     if (nowMs - this.#askedAtMs > IDLE_MS) {
       this.#queue.clear()
+      this.#hasBegun = false
       this.#balanceBytes = Math.min(this.#balanceBytes, 0)
     }
     this.#askedAtMs = nowMs
@@ -73,16 +77,22 @@ export class Pace<Taker> {
     this.#queue.set(taker, bytes)
   }
 
-  /** Uses the turn. */
-  take(taker: Taker, bytes: number): void {
+  /** It has had its turn. */
+  endTurn(taker: Taker): void {
     this.#dropLate(taker)
     this.#queue.delete(taker)
+  }
+
+  /** Sets bytes aside for a turn that is under way; a negative number gives them back. */
+  reserve(bytes: number): void {
+    this.#update()
     this.#balanceBytes -= bytes
   }
 
-  /** A turn brought so many bytes more than were taken for it; fewer where negative. */
-  correct(bytes: number): void {
+  /** What a turn has brought. */
+  spend(bytes: number): void {
     this.#update()
+    this.#hasBegun = true
     this.#balanceBytes -= bytes
   }
 
@@ -112,7 +122,8 @@ export class Pace<Taker> {
     const grownBytes = this.#balanceBytes + (nowMs - this.#balancedAtMs) * before
     // What was saved or owed at a higher rate would last for ages at the lower one.
     const scale = bytesPerMs < before ? bytesPerMs / before : 1
-    const savedBytesMax = this.#neededBytes() + SAVED_MS_MAX * before
+    const savedBytesMax =
+      this.#neededBytes() + (this.#hasBegun ? SAVED_MS_MAX : GRACE_MS + 1) * before
     this.#balanceBytes = Math.min(grownBytes, savedBytesMax) * scale
     this.#bytesPerMs = bytesPerMs
     this.#balancedAtMs = nowMs

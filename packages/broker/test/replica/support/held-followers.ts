@@ -20,6 +20,8 @@ export class HeldFollowers implements Followers {
     else done()
   }
 
+  noteLogStart(): void {}
+
   partition(name: string): FollowedPartition {
     return this.#followed.get(name)!
   }

@@ -14,6 +14,8 @@ class NaiveLog {
   logStartOffset = 0
   logEndOffset = 0
   isLed = true
+  /** Here or elsewhere. */
+  hasLeader = true
   leaderEpoch = 0
 }
 
@@ -140,7 +142,7 @@ export class NaiveBroker {
     if (currentLeaderEpoch >= 0 && currentLeaderEpoch !== log.leaderEpoch) {
       return failed(partition, currentLeaderEpoch < log.leaderEpoch ? 74 : 75, false)
     }
-    if (!log.isLed) return failed(partition, 6, false)
+    if (!log.hasLeader) return failed(partition, 6, false)
     if (fetchOffset < log.logStartOffset || fetchOffset > log.logEndOffset) {
       return failed(partition, 1, false)
     }

@@ -1,0 +1,40 @@
+import { NO_NODE_ID, type NodeId, type Offset } from '@samsa/base'
+import { ErrorCode } from '@samsa/protocol'
+import type { LocalPartition } from '../partition/local-partition.ts'
+import type { FollowerProgress } from '../partition/role/follower-progress.ts'
+import type { Leading } from '../partition/role/role.ts'
+import type { Requester } from '../requester.ts'
+
+/** Whether the replica answers for its log; `acceptsFollower` for those that may read where it is not led. */
+export function isServed(replica: LocalPartition, acceptsFollower: boolean): boolean {
+  const { refusal } = replica
+  if (refusal === ErrorCode.NONE) return true
+  if (!acceptsFollower || refusal !== ErrorCode.NOT_LEADER_OR_FOLLOWER) return false
+  return !replica.isStopped && !replica.isOpening && replica.leader !== NO_NODE_ID
+}
+
+/**
+ * The follower that a consumer in `rack` is to read `at` from (KIP-392): in that rack, in sync, and known to have
+ * the offset; of several the one that is furthest. −1 where there is none, or the leader is in the rack itself.
+ */
+export function nearbyReplicaOf(
+  role: Leading,
+  rack: string,
+  at: Offset,
+  brokers: Pick<Requester, 'rackOf'>,
+): NodeId {
+  if (brokers.rackOf(role.leader) === rack) return NO_NODE_ID
+  let best: FollowerProgress | undefined
+  for (const follower of role.followers) {
+    const { id, logEndOffset, logStartOffset } = follower
+    if (logStartOffset > at || logEndOffset < at || !role.inSync.includes(id)) continue
+    if (brokers.rackOf(id) !== rack) continue
+    if (best === undefined || isAhead(follower, best)) best = follower
+  }
+  return best?.id ?? NO_NODE_ID
+}
+
+function isAhead(one: FollowerProgress, other: FollowerProgress): boolean {
+  if (one.logEndOffset !== other.logEndOffset) return one.logEndOffset > other.logEndOffset
+  return one.caughtUpMs === other.caughtUpMs ? one.id > other.id : one.caughtUpMs > other.caughtUpMs
+}

@@ -1,0 +1,186 @@
+import { ClientConnection, Consumer, Producer } from '@samsa/client'
+import {
+  ErrorCode,
+  fetchApi,
+  fetchRequest,
+  type FetchRequest,
+  fetchRequestTopic,
+  fetchRequestTopicPartition,
+  type FetchRequestTopicPartition,
+  type FetchResponseTopicPartition,
+} from '@samsa/protocol'
+import { expect, test } from 'vitest'
+import { CLIENT_PORT, configOf, nameOf } from './cluster/cluster-node.ts'
+import { ClusterWorld } from './cluster/cluster-world.ts'
+
+const KEY = 'replica.selector.class'
+const BY_RACK = `${KEY}=org.apache.kafka.common.replica.RackAwareReplicaSelector`
+const BY_LEADER = `${KEY}=org.apache.kafka.common.replica.LeaderSelector`
+const topic = 'near'
+
+interface Asked {
+  readonly version?: number
+  readonly request?: Partial<FetchRequest>
+  readonly partition?: Partial<FetchRequestTopicPartition>
+}
+
+/** Node N is in rack rN; node 1 leads a partition with two records. */
+class Racks {
+  readonly world: ClusterWorld
+  readonly #producer: Producer
+
+  constructor(properties: readonly string[]) {
+    const ownProperties = (id: number): string[] => [`broker.rack=r${id}`]
+    this.world = new ClusterWorld({ seed: 1, nodes: 3, properties, ownProperties })
+    this.#producer = new Producer({ ...this.world.operator.options, lingerMs: 0 })
+  }
+
+  play(story: () => Promise<void>): Promise<void> {
+    const { admin, nodes, operator, simulation } = this.world
+    return simulation.complete(async () => {
+      for (const node of nodes) await node.format()
+      for (const node of nodes) node.start()
+      await this.world.whole('after its start', 30_000)
+      await admin.createTopic({ name: topic, assignment: [[1, 2, 3]] })
+      for (const value of ['a', 'b']) await this.write(value)
+      await operator.pass(600)
+      await story()
+    })
+  }
+
+  write(value: string): Promise<unknown> {
+    return this.#producer.send({ topic, partition: 0, value })
+  }
+
+  async fetch(
+    node: number,
+    fetchOffset: number,
+    { partition, request, version = 12 }: Asked = {},
+  ): Promise<FetchResponseTopicPartition & { readonly bytes: number; readonly tookMs: number }> {
+    const { simulation } = this.world
+    const { clock, net } = simulation.host('operator').doors
+    const connection = await ClientConnection.open(
+      { host: nameOf(node), port: CLIENT_PORT },
+      { net, clock, clientId: 'test', requestMsMax: 60_000, responseBytesMax: 1_000_000 },
+    )
+    const asked = fetchRequestTopicPartition({ fetchOffset, partitionMaxBytes: 9999, ...partition })
+    const topics = [fetchRequestTopic({ topic, partitions: [asked] })]
+    const fromMs = simulation.nowMs
+    const whole = fetchRequest({ replicaId: -1, minBytes: 1, maxBytes: 9999, topics, ...request })
+    const { responses } = await connection.send(fetchApi, version, whole)
+    connection.close()
+    const answer = responses[0]!.partitions[0]!
+    return { ...answer, bytes: answer.records?.sizeBytes ?? 0, tookMs: simulation.nowMs - fromMs }
+  }
+
+  async named(rackId: string, at: number = 0): Promise<number> {
+    return (await this.fetch(1, at, { request: { rackId } })).preferredReadReplica
+  }
+}
+
+test("a leader names the replica in a consumer's rack, as long as that is in sync and has the offset", () => {
+  const racks = new Racks([BY_RACK])
+  const { nodes, operator } = racks.world
+  return racks.play(async () => {
+    const sent = await racks.fetch(1, 2, { request: { rackId: 'r2', maxWaitMs: 5000 } })
+    expect(sent).toMatchObject({ preferredReadReplica: 2, bytes: 0, highWatermark: 2 })
+    expect(sent.tookMs).toBeLessThan(50)
+    for (const rack of ['r1', 'r9', '']) expect(await racks.named(rack)).toBe(-1)
+    nodes[2]!.kill('process')
+    const written = racks.write('c')
+    await operator.pass(100)
+    expect([await racks.named('r3', 2), await racks.named('r3', 3)]).toEqual([3, -1])
+    // Node 2 has the third record, which is not committed.
+    expect(await racks.fetch(2, 2)).toMatchObject({ errorCode: 0, bytes: 0, highWatermark: 2 })
+    expect(await racks.fetch(2, 3)).toMatchObject({ errorCode: 0, bytes: 0 })
+    await written
+    expect(await racks.named('r3')).toBe(-1)
+  })
+})
+
+test('a fetch that waits at a follower is answered as soon as a record is committed', () => {
+  const racks = new Racks([BY_RACK])
+  return racks.play(async () => {
+    for (const [round, isolationLevel] of [0, 1, 0].entries()) {
+      const request = { maxWaitMs: 5000, isolationLevel }
+      const waiting = [2, 3].map((node) => racks.fetch(node, 2 + round, { request }))
+      await racks.world.operator.pass(100)
+      await racks.write('new')
+      for (const { bytes, lastStableOffset, tookMs } of await Promise.all(waiting)) {
+        expect([bytes > 0, lastStableOffset]).toEqual([true, 3 + round])
+        expect(tookMs).toBeLessThan(150)
+      }
+    }
+  })
+})
+
+test('with LeaderSelector nobody is sent on; followers serve who comes, and refuse as leaders do', () => {
+  const racks = new Racks([BY_LEADER])
+  return racks.play(async () => {
+    const codeOf = async (at: number, asked?: Asked): Promise<number> =>
+      (await racks.fetch(2, at, asked)).errorCode
+    expect(await racks.named('r2')).toBe(-1)
+    expect((await racks.fetch(2, 0)).records).toEqual((await racks.fetch(1, 0)).records)
+    expect(await codeOf(3)).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
+    expect(await codeOf(0, { version: 10 })).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+    expect(await codeOf(0, { request: { replicaId: 3 } })).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+    const early = { partition: { currentLeaderEpoch: 1 } }
+    expect(await codeOf(0, early)).toBe(ErrorCode.UNKNOWN_LEADER_EPOCH)
+    const waiting = racks.fetch(3, 2, {
+      request: { maxWaitMs: 20_000 },
+      partition: { currentLeaderEpoch: 0 },
+    })
+    await racks.world.nodes[0]!.stop()
+    expect((await waiting).errorCode).toBe(ErrorCode.FENCED_LEADER_EPOCH)
+    expect((await waiting).tookMs).toBeLessThan(5000)
+  })
+})
+
+test('a follower that has deleted records by its own retention is not named for them', () => {
+  const racks = new Racks([
+    BY_RACK,
+    'log.initial.task.delay.ms=0',
+    'log.retention.check.interval.ms=200',
+  ])
+  return racks.play(async () => {
+    const set = { 'log.retention.ms': '1' }
+    await racks.world.admin.alterConfigs([{ type: 'broker', name: '2', set }])
+    await racks.world.operator.pass(1500)
+    expect((await racks.fetch(2, 0)).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
+    expect([await racks.named('r2', 0), await racks.named('r2', 2)]).toEqual([-1, 2])
+  })
+})
+
+test('our consumer reads in its rack, and from the leader once that replica is gone', () => {
+  const racks = new Racks([BY_RACK])
+  const { nodes, operator } = racks.world
+  return racks.play(async () => {
+    const dialled = new Set<string>()
+    const net: typeof operator.options.net = Object.create(operator.options.net)
+    net.connect = (address, ...rest) => {
+      dialled.add(address.host)
+      return operator.options.net.connect(address, ...rest)
+    }
+    const bootstrap = [{ host: 'n1', port: CLIENT_PORT }]
+    const options = { ...operator.options, net, bootstrap }
+    const consumer = new Consumer({ ...options, rack: 'r3', offsetReset: 'earliest' })
+    await consumer.assign([{ topic, partition: 0 }])
+    const offsets: number[] = []
+    const readUpTo = async (count: number): Promise<void> => {
+      while (offsets.length < count) {
+        for (const { offset } of await consumer.poll(1000)) offsets.push(offset)
+      }
+    }
+    await readUpTo(2)
+    expect(dialled).toContain('n3')
+    nodes[2]!.kill('process')
+    await racks.write('c')
+    await readUpTo(3)
+    expect(offsets).toEqual([0, 1, 2])
+    await consumer.close()
+  })
+})
+
+test('a node does not start with a selector of another class', () => {
+  expect(() => configOf(1, 3, [`${KEY}=com.example.Nearest`])).toThrow(/no Java classes/)
+})
