@@ -12,8 +12,7 @@ import { clusterRefusal } from '../answers/authorized-operations.ts'
 
 /**
  * AlterPartitionReassignments, v0-1 (KIP-455, KIP-860). Decided by the controller. A move to a broker
- * that is registered and down begins, and goes on until it is cancelled or the broker is back. A move
- * to a broker that serves is refused.
+ * that is registered and down begins, and goes on until it is cancelled or the broker is back.
  */
 export const alterPartitionReassignmentsHandler: SharedHandler<
   AlterPartitionReassignmentsRequest,
@@ -32,7 +31,6 @@ export const alterPartitionReassignmentsHandler: SharedHandler<
       return answer(alterPartitionReassignmentsResponse({ errorMessage: '' }))
     }
     if (request.timeoutMs <= 0) return answer(refused(ErrorCode.REQUEST_TIMED_OUT))
-    const operation = alterPartitionReassignments(request, { allowsCopying: false })
-    return context.services.controller.submit(operation, refused)
+    return context.services.controller.submit(alterPartitionReassignments(request), refused)
   },
 }

@@ -47,6 +47,8 @@ export interface PartitionTopic {
  * | offline | KAFKA_STORAGE_ERROR        | stopped                                                   |
  * | stopped | UNKNOWN_TOPIC_OR_PARTITION | –                                                         |
  *
+ * One that is stopped because it has moved to other nodes says NOT_LEADER_OR_FOLLOWER.
+ *
  * One that is to lead after it has followed is opening until replication has let go of its log.
  *
  * The high watermark is what all replicas in sync have (`committedEndOf`), and stays where it is while there
@@ -86,6 +88,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   readonly #openingWaiters: Set<OpeningWaiter>
   #log: PartitionLog | undefined
   #isOffline: boolean
+  #stopRefusal: number
   /** Something waits until what this node appended in an earlier epoch is written. */
   #isQueueAwaited: boolean
 
@@ -118,6 +121,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.#openingWaiters = new Set()
     this.#log = undefined
     this.#isOffline = false
+    this.#stopRefusal = ErrorCode.NONE
     this.#isQueueAwaited = false
   }
 
@@ -209,8 +213,9 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.#changed(false)
   }
 
-  /** It is deleted, or hosted elsewhere from now on. */
-  stop(): void {
+  /** It is deleted, or hosted elsewhere from now on: `refusal` tells clients which. */
+  stop(refusal: number): void {
+    this.#stopRefusal = refusal
     this.isStopped = true
     this.#log?.setListener(undefined)
     this.#changed(false)
@@ -239,6 +244,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   onStartOffset(log: PartitionLog): void {
     this.#moveHighWatermark(log, offset(Math.max(this.highWatermark, log.logStartOffset)))
     this.#wakeAll()
+    this.#environment.followers?.noteLogStart(this)
   }
 
   onOffline(_log: PartitionLog, _error: BrokerError): void {
@@ -394,7 +400,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   /** What a client is told of an append that failed here: a log that is deleted answers as offline. */
   appendRefusal(errorCode: number): number {
     const isGone = this.isStopped && errorCode === ErrorCode.KAFKA_STORAGE_ERROR
-    return isGone ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode
+    return isGone ? this.#stopRefusal : errorCode
   }
 
   appendWritten(batch: Uint8Array, expectedLeaderEpoch: LeaderEpoch): Completion<InternalAppend> {
@@ -402,7 +408,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   #refusalNow(): number {
-    if (this.isStopped) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    if (this.isStopped) return this.#stopRefusal
     if (this.#isOffline) return ErrorCode.KAFKA_STORAGE_ERROR
     if (!this.isLeader || this.isOpening) return ErrorCode.NOT_LEADER_OR_FOLLOWER
     return ErrorCode.NONE

@@ -11,13 +11,14 @@ import {
 } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
 import type { TopicConfigs } from '@samsa/config'
-import type {
-  ControllerChannel,
-  MetadataDelta,
-  MetadataImage,
-  MetadataPublisher,
-  PartitionImage,
-  TopicImage,
+import {
+  type ControllerChannel,
+  isHeldByOthers,
+  type MetadataDelta,
+  type MetadataImage,
+  type MetadataPublisher,
+  type TopicImage,
+  UNASSIGNED_DIRECTORY,
 } from '@samsa/metadata'
 import type { Followers } from '../follower/followers.ts'
 import { InSyncChanges } from '../in-sync/in-sync-changes.ts'
@@ -39,7 +40,7 @@ export interface ReplicaManagerOptions extends ClientAppendsOptions {
   readonly logs: LogManager
   /** Told of a change of the metadata before this publisher. */
   readonly topicConfigs: TopicConfigs
-  /** Told of every log that a partition begins to use. */
+  /** Told of every log that a partition begins to use, and again where the metadata forgets its place. */
   readonly onOpened?: (log: PartitionLog) => void
   /** Replicates what other nodes lead; without it their partitions are as they were left here. */
   readonly followers?: Followers
@@ -247,6 +248,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   publish(delta: MetadataDelta, image: MetadataImage): void {
     const isFirst = this.#image === undefined
     this.#image = image
+    if (isFirst) this.#deleteMovedAway(image)
     for (const { id } of delta.topics.deleted) this.#deleteTopic(id)
     for (const { topic, partitions } of delta.topics.changed) {
       this.#applyTopic(topic, partitions, !isFirst)
@@ -255,12 +257,23 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     for (const partition of this.all()) if (hasFollower(partition)) partition.recheck()
   }
 
+  /** Moves have gone on between the loading of the logs and the first image that comes here. */
+  #deleteMovedAway({ topics }: MetadataImage): void {
+    const { logs, nodeId } = this.#options
+    for (const { name, partition, topic, topicId } of [...logs.all()]) {
+      const replicas = topics.byId(topicId)?.partitions[partition]?.replicas
+      if (replicas?.includes(nodeId) === false) {
+        this.#work.add(name, () => logs.delete(topic, partition))
+      }
+    }
+  }
+
   #deleteTopic(id: Uuid): void {
     const hosted = this.#byId.get(id)
     if (hosted === undefined) return
     this.#forget(hosted)
     for (const partition of hosted.partitions) {
-      if (partition !== undefined) this.#abandon(partition)
+      if (partition !== undefined) this.#abandon(partition, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
     }
   }
 
@@ -284,6 +297,9 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
       if (current === undefined || isAwaitedNoMore) {
         const isNew = isLater && current === undefined
         this.#open(partition, { isNew, isHeldElsewhere, directoryId })
+      } else if (directoryId === UNASSIGNED_DIRECTORY && partition.isOpen) {
+        // A replica that has left and come back within one delta keeps its log.
+        this.#options.onOpened?.(partition.log)
       }
     }
   }
@@ -304,7 +320,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   #unhost(hosted: HostedTopic, partition: LocalPartition): void {
     hosted.partitions[partition.partition] = undefined
     if (hosted.partitions.every((other) => other === undefined)) this.#forget(hosted)
-    this.#abandon(partition)
+    this.#abandon(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER)
   }
 
   #forget(hosted: HostedTopic): void {
@@ -314,8 +330,8 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   }
 
   /** The partition ends now, its log as soon as what is at work on it has ended. */
-  #abandon(partition: LocalPartition): void {
-    partition.stop()
+  #abandon(partition: LocalPartition, refusal: number): void {
+    partition.stop(refusal)
     this.#awaited.delete(partition)
     const { logs } = this.#options
     this.#work.add(partition.name, async () => {
@@ -408,12 +424,6 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
 /** It is led here, and has replicas on other nodes. */
 function hasFollower({ role }: LocalPartition): boolean {
   return role.name === 'leading' && role.followers.length > 0
-}
-
-/** Others are in sync, and this node is not to lead before it has fetched from them. */
-function isHeldByOthers(partition: PartitionImage, nodeId: NodeId): boolean {
-  const { eligibleLeaderReplicas, isr } = partition
-  return isr.length > 0 && !isr.includes(nodeId) && !eligibleLeaderReplicas.includes(nodeId)
 }
 
 function openPartition(topic: HostedTopic | undefined, index: number): Partition | undefined {

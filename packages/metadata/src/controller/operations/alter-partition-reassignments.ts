@@ -5,7 +5,6 @@ import {
   type AlterPartitionReassignmentsResponse,
   alterPartitionReassignmentsResponse,
   ErrorCode,
-  type PartitionChangeRecord,
 } from '@samsa/protocol'
 import type { MetadataImage, PartitionImage, TopicImage } from '../../image/image.ts'
 import type { ControllerOperation, MetadataRecord } from '../controller.ts'
@@ -14,7 +13,6 @@ import { partitionRules, type RuledPartition } from '../partition-rules.ts'
 import { manualAssignmentRefusal } from '../placement/manual-assignment.ts'
 import { isReassigning, reassignment, reverted } from '../reassignment.ts'
 import { excessiveRecords, type Refusal, REQUEST_RECORDS_MAX } from '../refusal.ts'
-import { isActive } from '../placement/new-partition.ts'
 
 type Request = AlterPartitionReassignmentsRequest
 type Response = AlterPartitionReassignmentsResponse
@@ -22,14 +20,8 @@ type Asked = AlterPartitionReassignmentsRequestTopicPartition
 /** The record that begins or ends a move; undefined where nothing changes. */
 type Change = Result<MetadataRecord | undefined, Refusal>
 
-/**
- * Begins moves of partitions, or cancels them (KIP-455), each partition for itself. Unless `allowsCopying`, a
- * new replica on a broker that serves is INVALID_REPLICA_ASSIGNMENT.
- */
-export function alterPartitionReassignments(
-  request: Request,
-  { allowsCopying = true }: { readonly allowsCopying?: boolean } = {},
-): ControllerOperation<Response> {
+/** Begins moves of partitions, or cancels them (KIP-455), each partition for itself. */
+export function alterPartitionReassignments(request: Request): ControllerOperation<Response> {
   return {
     name: 'alterPartitionReassignments',
     decide(image, { electionConfigs }) {
@@ -39,7 +31,6 @@ export function alterPartitionReassignments(
         const change = changeOf(image, topic, asked, ruled, request.allowReplicationFactorChange)
         if (!change.ok) return change.failure
         if (change.value === undefined) return null
-        if (!allowsCopying && beginsCopying(image, change.value)) return noCopying
         if (records.length === REQUEST_RECORDS_MAX) return excessiveRecords
         records.push(change.value)
         return null
@@ -47,16 +38,6 @@ export function alterPartitionReassignments(
       return { records, response }
     },
   }
-}
-
-const noCopying: Refusal = {
-  errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-  message: 'Moving a replica to another broker is not supported yet.',
-}
-
-function beginsCopying({ cluster }: MetadataImage, { message }: MetadataRecord): boolean {
-  const adding = (message as PartitionChangeRecord).addingReplicas ?? []
-  return adding.some((id) => isActive(cluster, id as NodeId))
 }
 
 /** The request and every partition in it with the same error. */

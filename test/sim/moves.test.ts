@@ -1,0 +1,222 @@
+import type { Uuid } from '@samsa/base'
+import type { RunningNode } from '@samsa/broker'
+import { Admin, Consumer, type NewReassignment, Producer, valueOf } from '@samsa/client'
+import {
+  buildBatch,
+  ErrorCode,
+  produceApi,
+  type ProduceRequest,
+  produceRequest,
+} from '@samsa/protocol'
+import { expect, test } from 'vitest'
+import { inCluster, type RoleCluster } from './support/role-cluster.ts'
+import { simulatedTools } from './support/simulated-node.ts'
+
+const SETTINGS = [
+  'controller.quorum.voters=1@c1:9093',
+  'offsets.topic.num.partitions=2',
+  'offsets.topic.replication.factor=2',
+  'log.segment.delete.delay.ms=100',
+].join('\n')
+const T0 = { topic: 't', partition: 0 }
+
+/** Brokers 4 to 6 with the topic `t` on 4 and 5, and somebody who works with them. */
+class Story {
+  readonly admin: Admin
+  readonly brokers: Map<number, RunningNode> = new Map()
+  readonly #cluster: RoleCluster
+
+  constructor(cluster: RoleCluster) {
+    this.#cluster = cluster
+    this.admin = new Admin(this.options)
+  }
+
+  get options() {
+    const { clock, net, random } = this.#cluster.simulation.host('client').doors
+    const bootstrap = ['b4', 'b5'].map((host) => ({ host, port: 9092 }))
+    return { clock, net, random, tools: simulatedTools(), bootstrap, clientId: 'test' }
+  }
+
+  async begin(): Promise<this> {
+    await this.#cluster.start('c1', SETTINGS)
+    for (const id of [4, 5, 6]) await this.start(id)
+    await this.admin.createTopic({ name: 't', assignment: [[4, 5]] })
+    return this
+  }
+
+  async start(id: number): Promise<void> {
+    this.brokers.set(id, await this.#cluster.start(`b${id}`, SETTINGS))
+  }
+
+  async order(moves: readonly NewReassignment[]): Promise<void> {
+    for (const outcome of await this.admin.alterPartitionReassignments(moves)) valueOf(outcome)
+  }
+
+  /** Resolves when the moves have ended, and all brokers have heard of it. */
+  async move(...moves: readonly NewReassignment[]): Promise<void> {
+    await this.order(moves)
+    while ((await this.admin.listPartitionReassignments()).length > 0) await this.#cluster.pass(100)
+    await this.#cluster.pass(1000)
+  }
+
+  async write(...values: readonly string[]): Promise<void> {
+    const producer = new Producer(this.options)
+    for (const value of values) await producer.send({ ...T0, value })
+    await producer.close()
+  }
+
+  async read(): Promise<string[]> {
+    const consumer = new Consumer({ ...this.options, offsetReset: 'earliest' })
+    await consumer.assign([T0])
+    const values: string[] = []
+    for await (const records of consumer.readToEnd()) {
+      for (const { value } of records) values.push(Buffer.from(value!).toString())
+    }
+    await consumer.close()
+    return values
+  }
+
+  /** Of partitions, without the random part of a name. */
+  foldersOn(id: number): string[] {
+    const paths = [...this.#cluster.simulation.host(`b${id}`).volume.filePaths()]
+    return paths
+      .filter((path) => path.endsWith('/partition.metadata') && !path.includes('__cluster'))
+      .map((path) =>
+        path
+          .split('/')
+          .at(-2)!
+          .replace(/\.\w+-/, '-'),
+      )
+      .sort()
+  }
+}
+
+function awaitedWrite(topicId: Uuid): ProduceRequest {
+  const batch = buildBatch(simulatedTools(), {}, [{ key: null, value: null, timestamp: 1 }])
+  const records = { pieces: [batch], sizeBytes: batch.length }
+  const partitionData = [{ index: 0, records, unknownTaggedFields: null }]
+  return produceRequest({
+    acks: -1,
+    timeoutMs: 10_000,
+    topicData: [{ name: 't', topicId, partitionData, unknownTaggedFields: null }],
+  })
+}
+
+function story(play: (story: Story, cluster: RoleCluster) => Promise<void>): () => Promise<void> {
+  return inCluster(async (cluster) => play(await new Story(cluster).begin(), cluster))
+}
+
+test(
+  'brokers that are emptied onto new ones and unregistered take no record and no committed offset with them',
+  story(async (it) => {
+    const { admin } = it
+    await it.write('a', 'b')
+    valueOf((await admin.alterGroupOffsets('g', [{ ...T0, offset: 2 }]))[0]!)
+    await it.start(7)
+    const partitions = (await admin.listTopics()).flatMap(({ name, partitions: all }) =>
+      all.map(({ partition }) => ({ topic: name, partition, replicas: [7, 6] })),
+    )
+    await Promise.all([it.move(...partitions), it.write('c', 'd', 'e')])
+    expect(await it.read()).toEqual(['a', 'b', 'c', 'd', 'e'])
+    expect([4, 5].flatMap((id) => it.foldersOn(id))).toEqual([])
+    expect(it.foldersOn(7)).toEqual(['__consumer_offsets-0', '__consumer_offsets-1', 't-0'])
+
+    await it.brokers.get(4)!.stop()
+    await admin.unregisterBroker(4)
+    const offsets = valueOf((await admin.listGroupOffsets(['g'])).get('g')!)
+    expect(offsets).toMatchObject([{ ...T0, offset: 2 }])
+    const [refused] = await admin.alterPartitionReassignments([{ ...T0, replicas: [4, 6] }])
+    expect(refused).toMatchObject({ failure: { errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT } })
+  }),
+)
+
+test(
+  'no replica is deleted before its move has ended, and a cancel takes the new ones away again',
+  story(async (it, cluster) => {
+    await it.write('a')
+    await it.start(7)
+    await it.brokers.get(7)!.stop()
+    await it.order([{ ...T0, replicas: [6, 7] }])
+    await cluster.pass(2000)
+    expect(await it.admin.listPartitionReassignments([T0])).toEqual([
+      { ...T0, replicas: [6, 7, 4, 5], addingReplicas: [6, 7], removingReplicas: [4, 5] },
+    ])
+    expect([4, 5, 6].map((id) => it.foldersOn(id))).toEqual([['t-0'], ['t-0'], ['t-0']])
+    await it.move({ ...T0, replicas: null })
+    expect([4, 5, 6].map((id) => it.foldersOn(id))).toEqual([['t-0'], ['t-0'], []])
+  }),
+)
+
+test(
+  'the replication factor goes up and down, unless the request forbids that',
+  story(async (it) => {
+    await it.write('a')
+    const [refused] = await it.admin.alterPartitionReassignments([{ ...T0, replicas: [4] }], {
+      allowsReplicationFactorChange: false,
+    })
+    expect(refused).toMatchObject({ failure: { errorCode: ErrorCode.INVALID_REPLICATION_FACTOR } })
+    for (const replicas of [[4, 5, 6], [6], [4]]) {
+      await it.move({ ...T0, replicas })
+      expect([4, 5, 6].filter((id) => it.foldersOn(id).length > 0)).toEqual(replicas)
+      expect(await it.read()).toEqual(['a'])
+    }
+  }),
+)
+
+test(
+  'a write that waits at a leader which is moved away is told NOT_LEADER_OR_FOLLOWER',
+  story(async (it, cluster) => {
+    await it.write('a')
+    const { topicId } = await it.admin.describeTopic('t')
+    cluster.simulation.network.newCuts().cut('b5', 'b4')
+    const writing = cluster.ask('b4', produceApi, awaitedWrite(topicId))
+    await cluster.pass(100)
+    await it.order([{ ...T0, replicas: [5] }])
+    const [answer] = (await writing).responses[0]!.partitionResponses
+    expect(answer!.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+  }),
+)
+
+test(
+  'a replica that is moved away while its broker waits to be registered is deleted',
+  story(async (it, cluster) => {
+    await it.write('a')
+    await it.brokers.get(4)!.stop()
+    const twin = await cluster.start('b4-twin', SETTINGS)
+    const starting = it.start(4)
+    await cluster.pass(2000)
+    await it.move({ ...T0, replicas: [5] })
+    await twin.stop()
+    await starting
+    await it.move()
+    expect(it.foldersOn(4)).toEqual([])
+  }),
+)
+
+test(
+  'replicas that were moved away while their broker was down are kept as strays, and hinder no move back even where they differ',
+  story(async (it, cluster) => {
+    const lone = new Producer({ ...it.options, acks: 1 })
+    for (const round of ['a', 'b']) {
+      await it.write(round)
+      const cuts = cluster.simulation.network.newCuts()
+      cuts.cut('b5', 'b4')
+      cuts.cut('b4', 'b5')
+      await lone.send({ ...T0, value: 'on 4 alone' })
+      cluster.simulation.host('b4').kill('process')
+      await it.move({ ...T0, replicas: [5] })
+      cuts.heal()
+      await it.write(round)
+      await it.start(4)
+      if (round === 'b') break
+      await it.move({ ...T0, replicas: [4, 5] })
+      valueOf((await it.admin.electPreferredLeaders([T0]))[0]!)
+    }
+    expect(it.foldersOn(4)).toEqual(['t-0-stray', 't-0-stray'])
+    await it.brokers.get(4)!.stop()
+    await it.order([{ ...T0, replicas: [4] }])
+    await it.start(4)
+    await it.move()
+    expect(await it.read()).toEqual(['a', 'a', 'b', 'b'])
+  }),
+)
