@@ -321,6 +321,8 @@ export interface LogManager {
   readonly unusable: LogDirectoriesLostError | undefined
   /** From now on these log directories get no new partitions while there are others (KIP-1066). */
   cordon(paths: ReadonlySet<string>): void
+  /** The paths of the last `cordon`. */
+  readonly cordoned: ReadonlySet<string>
   /** Room on the volume that a log directory lies on. Rejects with `DiskError`, after 5 s at the latest. */
   volumeOf(directory: LogDirectory): Promise<VolumeStatus>
   /** High watermarks as they stood in `replication-offset-checkpoint` at start; −1 when not known. */

@@ -13,6 +13,7 @@ export {
   inFull,
   stepwise,
 } from './configs/alter/operations.ts'
+export { addingNoCordon } from './configs/alter/alter-broker.ts'
 export { INVALID_REQUEST_MESSAGE, invalidConfig, invalidRequest } from './configs/alter/refusal.ts'
 export { validateTopicConfigs } from './configs/alter/validate-topic-configs.ts'
 export { describeResources } from './configs/describe/describe-resources.ts'

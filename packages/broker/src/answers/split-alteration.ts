@@ -1,6 +1,7 @@
 import { type Admission, answer, Completion } from '@samsa/base'
 import { layersOf, resourceType } from '@samsa/config'
 import {
+  addingNoCordon,
   alterConfigs,
   type AlterConfigsInput,
   type AlteredResource,
@@ -14,6 +15,7 @@ import type { SharedContext } from '../handlers/services.ts'
 import { remoteController } from './remote-controller.ts'
 import { securityValidation } from './security-alteration.ts'
 import { askForClient } from '../quorum/ask-for-client.ts'
+import { InnerConnection } from '../quorum/inner-connection.ts'
 
 /*
  * Only a broker itself knows its loggers, its keystores and the configuration that it was started with. It answers for
@@ -58,7 +60,8 @@ function decide<
 ): Admission<Response> {
   const channel = remoteController(context.services)
   if (channel === undefined) {
-    return context.services.controller.submit(alterConfigs(input), (errorCode) =>
+    const resources = input.resources.map((resource) => restricted(context, resource))
+    return context.services.controller.submit(alterConfigs({ ...input, resources }), (errorCode) =>
       refuseToAlter(input, errorCode),
     )
   }
@@ -77,6 +80,16 @@ function decide<
     return input.respond(local.responses.map((outcome) => decided.get(keyOf(outcome)) ?? outcome))
   })
   return { effect, response }
+}
+
+/** What comes to a controller's listener, and not in an Envelope, no broker has checked. */
+function restricted(
+  { connection, services }: SharedContext,
+  resource: AlteredResource,
+): AlteredResource {
+  const isFromBroker = 'toController' in services || connection instanceof InnerConnection
+  if (isFromBroker || resource.resourceType !== resourceType.broker) return resource
+  return { ...resource, alteration: addingNoCordon(resource.alteration) }
 }
 
 const keyOf = (outcome: AlterOutcome): string => `${outcome.resourceType} ${outcome.resourceName}`

@@ -183,6 +183,10 @@ class Manager implements LogManager, LogOwner {
     return new LogDirectoriesLostError(last.path, false, last.failure)
   }
 
+  get cordoned(): ReadonlySet<string> {
+    return this.#newLogs.cordoned
+  }
+
   cordon(paths: ReadonlySet<string>): void {
     this.#newLogs.cordon(paths)
   }

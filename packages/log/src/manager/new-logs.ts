@@ -34,6 +34,10 @@ export class NewLogs {
     this.missing = new Map()
   }
 
+  get cordoned(): ReadonlySet<string> {
+    return this.#choice.cordoned
+  }
+
   cordon(paths: ReadonlySet<string>): void {
     this.#choice.cordoned = paths
   }

@@ -37,6 +37,12 @@ export const logDirectoriesSection: Section = section<LogDirectory>({
       read: ({ isOffline }) => Number(isOffline),
     },
     {
+      name: 'kafka_log_logmanager_logdirectorycordoned',
+      type: 'gauge',
+      help: '1 where `cordoned.log.dirs` keeps new partitions out of the directory.',
+      read: ({ path }, { node }) => Number(node.logs?.cordoned.has(path) === true),
+    },
+    {
       name: 'samsa_log_directory_free_bytes',
       type: 'gauge',
       help: 'What may still be written to the volume that the directory lies on.',
@@ -59,6 +65,12 @@ export const logManagerSection: Section = single<LogManager>(
       type: 'gauge',
       help: 'Log directories that cannot be used.',
       read: ({ directories }) => directories.filter(({ isOffline }) => isOffline).length,
+    },
+    {
+      name: 'kafka_log_logmanager_cordonedlogdirectorycount',
+      type: 'gauge',
+      help: 'Log directories that get no new partitions.',
+      read: ({ cordoned }) => cordoned.size,
     },
   ],
 )

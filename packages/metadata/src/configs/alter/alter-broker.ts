@@ -72,6 +72,22 @@ const NOTHING: ReadonlyMap<string, string> = new Map()
 const CORDONED = 'cordoned.log.dirs'
 
 /**
+ * For a request that no broker has seen. Only a broker knows its paths, so cordons may be lifted that way and
+ * none added (KIP-1066).
+ */
+export function addingNoCordon(alteration: Alteration): Alteration {
+  const pathsOf = (text?: string | null): string[] => text?.trim().split(/\s*,\s*/) ?? []
+  return (current, rules) => {
+    const values = alteration(current, rules)
+    if (!values.ok) return values
+    const before = new Set(['', ...pathsOf(current.get(CORDONED))])
+    if (pathsOf(values.value.get(CORDONED)).every((path) => before.has(path))) return values
+    const message = `A controller can only take entries out of ${CORDONED}: ask a broker to add one.`
+    return failure(invalidConfig(message))
+  }
+}
+
+/**
  * What the levels of the cluster's features do not allow. With eligible leader replicas,
  * min.insync.replicas lives at the cluster level alone (KIP-966).
  */
