@@ -18,13 +18,15 @@ export interface Outcome {
 export interface Order {
   readonly seed: number
   readonly nodes: number
+  /** Partitions move between the nodes all the while. */
+  readonly hasMoves?: boolean
 }
 
 export async function carryOut(
-  { nodes, seed }: Order,
+  { hasMoves, nodes, seed }: Order,
   say?: (line: string) => void,
 ): Promise<Outcome> {
-  const world = worldOf(seed, { nodes, ...(say && { say }) })
+  const world = worldOf(seed, { nodes, hasMoves, ...(say && { say }) })
   let failure: string | undefined
   try {
     const { figures } = await survive(world)
@@ -36,8 +38,8 @@ export async function carryOut(
   return { seed, failure, simulatedMs, hash: trace.hash, seen: [...world.seen] }
 }
 
-export function replayOf({ nodes, seed }: Order): string {
-  return `pnpm sim:cluster --nodes ${nodes} --seed ${seed} --trace`
+export function replayOf({ hasMoves, nodes, seed }: Order): string {
+  return `pnpm sim:cluster --nodes ${nodes} --seed ${seed}${hasMoves === true ? ' --moves' : ''} --trace`
 }
 
 /** Each run makes a world and throws it away, and errors that somebody handles by the thousand. */

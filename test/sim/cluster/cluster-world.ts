@@ -11,9 +11,13 @@ export interface ClusterWorldOptions {
   readonly nodes: number
   /** Nothing happens but what operators do, and no client may notice that. */
   readonly isCalm?: boolean
+  /** Partitions move between the nodes all the while. */
+  readonly hasMoves?: boolean
   readonly settings?: Partial<SimulationSettings>
   /** Further lines of each node's configuration. */
   readonly properties?: readonly string[]
+  /** Those of one node. */
+  readonly ownProperties?: (id: number) => readonly string[]
   /** Told what happens, for whoever looks into a seed. */
   readonly say?: ((line: string) => void) | undefined
 }
@@ -35,14 +39,17 @@ export class ClusterWorld {
   /** How often each fault struck, and each rare thing was seen. */
   readonly seen: Map<string, number>
   readonly isCalm: boolean
+  readonly hasMoves: boolean
   /** Called with each operation as it is recorded. */
   onOperation: ((operation: Operation) => void) | undefined
   readonly #say: ((line: string) => void) | undefined
 
   constructor({
+    hasMoves = false,
     isCalm = false,
     nodes,
-    properties,
+    ownProperties = () => [],
+    properties = [],
     say,
     seed,
     settings = {},
@@ -52,11 +59,12 @@ export class ClusterWorld {
     this.history = []
     this.seen = new Map()
     this.isCalm = isCalm
+    this.hasMoves = hasMoves
     this.onOperation = undefined
     this.#say = say
     this.nodes = Array.from({ length: nodes }, (_, index) => {
       const host = this.simulation.host(nameOf(index + 1))
-      const config = configOf(index + 1, nodes, properties)
+      const config = configOf(index + 1, nodes, [...properties, ...ownProperties(index + 1)])
       return new ClusterNode(index + 1, host, config, this.#loggerOf(host.name), (node, error) =>
         this.fail(new Error(`${node.name}: ${error.message}`, { cause: error })),
       )

@@ -1,9 +1,10 @@
 /**
- * `pnpm sim:cluster [--seed S] [--seeds N] [--nodes N] [--trace] [--bail]`: lets clusters of whole nodes live
+ * `pnpm sim:cluster [--seed S] [--seeds N] [--nodes N] [--moves] [--trace] [--bail]`: lets clusters of whole nodes live
  * through faults in simulation, with clients around them, and holds them to what they told those. 100 seeds
  * from 1 on, or the one that is named, and that one twice, to see that it is the same again. Prints what was
  * broken with the command that does it again, what was met and how often, and `N passed, N failed`; exits 1
- * unless all passed. `--trace` prints what happens, `--bail` ends with the first failure.
+ * unless all passed. `--trace` prints what happens, `--bail` ends with the first failure. With `--moves`
+ * partitions move between the nodes all the while.
  */
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
@@ -18,6 +19,7 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     seeds: { type: 'string' },
     nodes: { type: 'string', default: '3' },
+    moves: { type: 'boolean', default: false },
     trace: { type: 'boolean', default: false },
     bail: { type: 'boolean', default: false },
   },
@@ -30,8 +32,11 @@ function say(line: string): void {
 const first = Number(values.seed ?? 1)
 const seeds = Number(values.seeds ?? (values.seed === undefined ? SEEDS : 1))
 const nodes = Number(values.nodes)
-if (!Number.isSafeInteger(first) || !(seeds >= 1) || !(nodes >= 1 && nodes <= 9)) {
-  process.stderr.write('Seeds are whole numbers, and a cluster has 1 to 9 nodes.\n')
+const hasMoves = values.moves
+if (!Number.isSafeInteger(first) || !(seeds >= 1) || !(nodes >= (hasMoves ? 2 : 1) && nodes <= 9)) {
+  process.stderr.write(
+    'Seeds are whole numbers, and a cluster has 1 to 9 nodes, 2 or more for moves.\n',
+  )
   process.exit(2)
 }
 
@@ -47,7 +52,9 @@ function take(outcome: Outcome): void {
   else {
     failed++
     const seconds = (outcome.simulatedMs / 1000).toFixed(3)
-    say(`FAIL seed ${seed}, after ${seconds} s: ${failure}\n     ${replayOf({ seed, nodes })}`)
+    say(
+      `FAIL seed ${seed}, after ${seconds} s: ${failure}\n     ${replayOf({ seed, nodes, hasMoves })}`,
+    )
   }
   if ((passed + failed) % PROGRESS_SEEDS === 0) say(`${passed + failed} of ${seeds} seeds`)
   if (values.bail && failed > 0) finish()
@@ -70,6 +77,7 @@ process.once('SIGTERM', finish)
 const orders: Order[] = Array.from({ length: seeds }, (_, index) => ({
   seed: first + index,
   nodes,
+  hasMoves,
 }))
 if (seeds === 1) {
   const outcome = await carryOut(orders[0]!, values.trace ? say : undefined)

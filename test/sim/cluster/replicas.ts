@@ -76,6 +76,22 @@ export function compareReplicas(nodes: readonly ClusterNode[]): void {
   }
 }
 
+/** Each partition lies on the nodes that are its replicas, once, and on no other. */
+export function ensurePlaced(
+  nodes: readonly ClusterNode[],
+  assignment: ReadonlyMap<string, readonly number[]>,
+): void {
+  for (const [partition, replicas] of assignment) {
+    const holders = nodes.flatMap(({ host, id }) => {
+      const paths = filesOf(host.volume, 'partition.metadata').get(partition) ?? []
+      return paths.map(() => id)
+    })
+    if (holders.join() !== replicas.toSorted((one, other) => one - other).join()) {
+      throw new Error(`${partition} belongs on ${replicas.join()}, and lies on ${holders.join()}`)
+    }
+  }
+}
+
 function compare(partition: string, one: Replica, other: Replica): void {
   const startOffset = Math.max(...[one, other].map(({ batches }) => batches[0]?.baseOffset ?? 0))
   const endOffset = Math.min(one.endOffset, other.endOffset)

@@ -3,10 +3,11 @@ import { checkHistory, describe, type HistoryReport } from '@samsa/testkit/histo
 import type { ClusterClient } from './cluster-client.ts'
 import { ClusterWorld } from './cluster-world.ts'
 import { harmNobody, harmOneByOne, killCoordinator, nag, restartInTurn } from './faults.ts'
+import { assignmentOf, keepMoving } from './moves.ts'
 import { OffsetWatch } from './offset-watch.ts'
 import { BATCH_BYTES_MAX, PARTITIONS, producing, TOPIC } from './producing.ts'
 import { auditing, following, GROUP, inGroup } from './reading.ts'
-import { compareReplicas } from './replicas.ts'
+import { compareReplicas, ensurePlaced } from './replicas.ts'
 
 const FAULTS_MS = 30_000
 const START_MS_MAX = 60_000
@@ -26,13 +27,17 @@ const slowLinks: Partial<SimulationSettings> = { netLatencyUs: { low: 200, high:
 
 export interface SurviveOptions {
   readonly nodes: number
+  readonly hasMoves?: boolean | undefined
   readonly say?: (line: string) => void
 }
 
-export function worldOf(seed: number, { nodes, say }: SurviveOptions): ClusterWorld {
+export function worldOf(
+  seed: number,
+  { hasMoves = false, nodes, say }: SurviveOptions,
+): ClusterWorld {
   const settings = { ...(seed % 4 === 1 && slowDisks), ...(seed % 5 === 2 && slowLinks) }
   const isCalm = nodes > 1 && seed % 8 === 3
-  return new ClusterWorld({ seed, nodes, isCalm, settings, say })
+  return new ClusterWorld({ seed, nodes, isCalm, hasMoves, settings, say })
 }
 
 /** The life of a cluster: faults, then healing. Throws what was broken. */
@@ -78,14 +83,18 @@ async function live(world: ClusterWorld): Promise<void> {
   const readers = [...members, world.client('follower', following)]
   const watch = new OffsetWatch(world)
   const watcher = world.client('watcher', (life) => watch.run(life))
+  let isOver = false
+  const moving = world.hasMoves ? keepMoving(world, () => isOver) : undefined
+  moving?.catch((error: unknown) => world.fail(error as Error))
   if (world.isCalm) await restartInTurn(world)
   else {
-    let isOver = false
     nag(world, [...producers, ...readers], () => isOver)
     await harmOneByOne(world, FAULTS_MS)
     isOver = true
     await killCoordinator(world, watch)
   }
+  isOver = true
+  if (moving !== undefined) await moving
   world.tell('nothing fails any more')
   await proceed(world, producers, progress)
   await Promise.all(producers.map((producer) => producer.finish()))
@@ -95,8 +104,10 @@ async function live(world: ClusterWorld): Promise<void> {
   await Promise.all([...readers, watcher].map((reader) => reader.finish()))
   await world.client('auditor', auditing).finish()
   world.tell('all is read')
+  const assignment = world.hasMoves ? await assignmentOf(world) : undefined
   world.close()
   for (const node of world.nodes) await node.stop()
+  if (assignment !== undefined) ensurePlaced(world.nodes, assignment)
 }
 
 /** Whoever produces gets on, those too that come back only now. */
