@@ -87,7 +87,10 @@ function restricted(
   { connection, services }: SharedContext,
   resource: AlteredResource,
 ): AlteredResource {
-  const isFromBroker = 'toController' in services || connection instanceof InnerConnection
+  const { controllerListenerNames } = services.config.startup
+  const isFromBroker =
+    !controllerListenerNames.includes(connection.listenerName) ||
+    connection instanceof InnerConnection
   if (isFromBroker || resource.resourceType !== resourceType.broker) return resource
   return { ...resource, alteration: addingNoCordon(resource.alteration) }
 }
