@@ -106,6 +106,8 @@ test('a consumer that is closed tries nothing any more, also where a partition i
     const consumer = new Consumer({
       ...world.options(),
       offsetReset: 'earliest',
+      // It could make the topic anew before the test does.
+      allowsTopicCreation: false,
       onTrouble: (trouble) => void troubles.push(trouble),
     })
     await consumer.assign(await consumer.partitionsOf(TOPIC))
