@@ -181,6 +181,9 @@ test('our consumer reads in its rack, and from the leader once that replica is g
   })
 })
 
-test('a node does not start with a selector of another class', () => {
-  expect(() => configOf(1, 3, [`${KEY}=com.example.Nearest`])).toThrow(/no Java classes/)
+test('a node with a selector of another class starts, and warns', () => {
+  const { warnings } = configOf(1, 3, [`${KEY}=com.example.Nearest`])
+  expect(warnings).toMatchObject([
+    { key: KEY, message: expect.stringContaining('no Java classes') },
+  ])
 })

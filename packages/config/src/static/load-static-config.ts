@@ -14,7 +14,7 @@ import { checkIds, checkNode } from './node-checks.ts'
 import { readListening, type Listening } from './read-listening.ts'
 import { checkSasl } from './read-sasl.ts'
 import { logDirectories, readValues, valueOrDefault, type ReadValues } from './read-values.ts'
-import { unsupportedSelector } from './replica-selector.ts'
+import { selectorWarnings } from './replica-selector.ts'
 import type { StaticConfig } from './static-config.ts'
 import { unsupportedClasses, unsupportedTiering } from './unsupported.ts'
 
@@ -101,7 +101,6 @@ function check(
     ...read.errors,
     ...unsupportedTiering(read.parsed),
     ...unsupportedClasses(read.parsed),
-    ...unsupportedSelector(read.parsed),
   ]
   if (early.length > 0) return failure(early)
 
@@ -110,7 +109,7 @@ function check(
   const crossed = [...checkIds(read.parsed), ...crossCheck(read.parsed)]
   if (!listening.ok) return failure([...listening.failure, ...crossed])
 
-  const warnings = [...gathered.warnings, ...read.warnings]
+  const warnings = [...gathered.warnings, ...read.warnings, ...selectorWarnings(gathered.values)]
   const config = build(gathered.values, { ...read, warnings }, listening.value)
   const errors = [
     ...crossed,

@@ -1,5 +1,6 @@
 import type { ConfigValue } from '../values/config-value.ts'
-import { ConfigError } from './config-error.ts'
+import type { GivenValue } from './given-values.ts'
+import type { ConfigWarning } from './static-config.ts'
 
 const KEY = 'replica.selector.class'
 const RACK_AWARE = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
@@ -10,9 +11,11 @@ export function selectsByRack(parsed: ReadonlyMap<string, ConfigValue>): boolean
   return parsed.get(KEY)?.text === RACK_AWARE
 }
 
-export function unsupportedSelector(parsed: ReadonlyMap<string, ConfigValue>): ConfigError[] {
-  const name = parsed.get(KEY)?.text ?? ''
+/** No refusal, as other classes get: files with this key have started nodes before, and leaders serve the same records. */
+export function selectorWarnings(given: ReadonlyMap<string, GivenValue>): ConfigWarning[] {
+  const { value = '', source = '' } = given.get(KEY) ?? {}
+  const name = value.trim()
   if (name === '' || name === RACK_AWARE || name === LEADER) return []
-  const message = `${KEY}=${name}: no Java classes are loaded here. For reading in a consumer's rack set it to ${RACK_AWARE}.`
-  return [new ConfigError('CONFIG_UNSUPPORTED', KEY, message)]
+  const message = `${KEY}=${name}: no Java classes are loaded here, so consumers read from leaders. For reading in their rack set it to ${RACK_AWARE}.`
+  return [{ key: KEY, source, message }]
 }

@@ -192,11 +192,13 @@ test.for<[string, string, Partial<ClusterInput>]>([
   expect(warningOf(planOf(input), reason)).toContain(words)
 })
 
-test("Kafka's selector of replicas is passed on without a warning, and another class is refused", () => {
+test("Kafka's selector of replicas is passed on without a warning, and another class is warned of", () => {
   const withSelector = (name: string) => withKafka({ config: { 'replica.selector.class': name } })
   const plan = planOf(withSelector('org.apache.kafka.common.replica.RackAwareReplicaSelector'))
   expect(warningOf(plan, 'IgnoredConfiguration')).toBeUndefined()
-  expect(() => planOf(withSelector('com.example.Nearest'))).toThrow(RefusedResourceError)
+  expect(warningOf(planOf(withSelector('com.example.Nearest')), 'IgnoredConfiguration')).toContain(
+    'replica.selector.class',
+  )
 })
 
 const shared = { kraftMetadata: 'shared' } as const
