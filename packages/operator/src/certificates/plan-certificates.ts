@@ -31,6 +31,7 @@ import type { CertificateInput, CertificatePlan } from './certificate-plan.ts'
 import { authoritySecrets, generateAuthority } from './generated-authority.ts'
 import { givenCertificates, type Leaf, leavesOf } from './leaves.ts'
 import { isInWindow } from './maintenance-window.ts'
+import { operatorTlsOf } from './operator-tls.ts'
 import { expiryWarnings, readOwnAuthority } from './own-authority.ts'
 import { certificatesOf, identityOf, isIssuedBy, ownCertificateOf } from './pem.ts'
 import { isDue, lifetimeOf, type Renewal } from './renewal.ts'
@@ -101,14 +102,7 @@ export function planCertificates(input: CertificateInput): CertificatePlan {
         { ...common, [annotation.serverCertHash]: hash },
       ]),
     ),
-    operatorTls: {
-      identity: issued[0]!.identity,
-      trusted: trustedOf(cluster),
-      versions: ['TLSv1.2', 'TLSv1.3'],
-      cipherSuites: [],
-      clientAuth: 'none',
-      checksHostName: true,
-    },
+    operatorTls: operatorTlsOf(issued[0]!.identity, trustedOf(cluster)),
     listenerCertificates: new Map(
       plan.listeners
         .filter(({ tls }) => tls)

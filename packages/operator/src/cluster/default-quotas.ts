@@ -1,15 +1,10 @@
 import type { Warn } from '../model/plan.ts'
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
+import { quotaKeys } from '../resources/quota-keys.ts'
 import type { ClusterAdmin } from './cluster-pass.ts'
 import { reasonOf } from './live-configs.ts'
 
 const DEFAULT_USER = { user: null } as const
-const KEYS = [
-  ['producerByteRate', 'producer_byte_rate'],
-  ['consumerByteRate', 'consumer_byte_rate'],
-  ['requestPercentage', 'request_percentage'],
-  ['controllerMutationRate', 'controller_mutation_rate'],
-] as const
 
 /** Makes the default user's quotas those of `spec.kafka.quotas`, or none. Resolves to whether any remain ours. */
 export async function applyDefaultQuotas(
@@ -19,7 +14,7 @@ export async function applyDefaultQuotas(
 ): Promise<boolean> {
   const given = quotas?.type === 'kafka' ? quotas : undefined
   const [found] = await admin.describeClientQuotas({ entity: DEFAULT_USER, isStrict: true })
-  const differing = KEYS.filter(([field, key]) => given?.[field] !== found?.quotas[key])
+  const differing = quotaKeys.filter(([field, key]) => given?.[field] !== found?.quotas[key])
   if (differing.length === 0) return given !== undefined
   const set = differing.flatMap(([field, key]) => {
     const value = given?.[field]

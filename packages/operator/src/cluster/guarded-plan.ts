@@ -1,5 +1,6 @@
 /** The plan, without the changes that would take replicas away with a broker or a volume. */
-import { failure, type TlsSettings } from '@samsa/base'
+import { failure } from '@samsa/base'
+import { operatorTlsOf } from '../certificates/operator-tls.ts'
 import { certificatesOf, identityOf } from '../certificates/pem.ts'
 import { claimKind, podKind, secretKind } from '../kube/kinds.ts'
 import { isPodReady } from '../kube/objects.ts'
@@ -79,14 +80,7 @@ function storedAskerOf(pass: ClusterPass, plan: ClusterPlan): Ask {
     const chain = certificatesOf(file(own, 'cluster-operator.crt'))
     const identity = identityOf(file(own, 'cluster-operator.key'), chain)
     if (identity === undefined) return failure({ message: 'The operator has no certificate yet.' })
-    const tls: TlsSettings = {
-      identity,
-      trusted: certificatesOf(file(trustBundleName(plan.name), 'cluster-ca.crt')).map(String),
-      versions: ['TLSv1.2', 'TLSv1.3'],
-      cipherSuites: [],
-      clientAuth: 'none',
-      checksHostName: true,
-    }
-    return askerOf(pass, plan, tls)(brokers, question)
+    const trusted = certificatesOf(file(trustBundleName(plan.name), 'cluster-ca.crt')).map(String)
+    return askerOf(pass, plan, operatorTlsOf(identity, trusted))(brokers, question)
   }
 }

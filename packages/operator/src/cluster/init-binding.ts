@@ -5,13 +5,12 @@ import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import type { KubeObject } from '../kube/objects.ts'
 import { initBindingName } from '../model/names.ts'
 import { label, managedSelector } from '../resources/labels.ts'
-import { type ClusterName, ownLabels } from './observe.ts'
+import { type ClusterName, isOwn } from './observe.ts'
 
 export async function removeInitBinding(api: KubeApi, cluster: ClusterName): Promise<void> {
   await unlessForbidden(async () => {
     const binding = await api.get(clusterRoleBindingKind, { name: initBindingName(cluster) })
-    const own = Object.entries(ownLabels(cluster.name))
-    if (binding && own.every(([key, value]) => binding.metadata.labels?.[key] === value)) {
+    if (binding && isOwn(cluster.name, binding)) {
       await api.delete(clusterRoleBindingKind, binding.metadata)
     }
   })

@@ -6,7 +6,7 @@ import { managedSelector } from '../resources/labels.ts'
 import { applyChanged } from '../runtime/apply-changed.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import { allEnded } from './all-ended.ts'
-import { ownLabels } from './observe.ts'
+import { isOwn } from './observe.ts'
 
 export interface Place {
   readonly kind: Kind
@@ -53,10 +53,9 @@ export class Inventory {
   /** Throws `RefusedResourceError` where an object that is not ours stands in one of these places. */
   async refuseForeign(places: readonly Place[]): Promise<void> {
     const found = await allEnded(places.map(({ kind, name }) => this.find(kind, name)))
-    const own = Object.entries(ownLabels(this.#cluster))
     const foreign = places.filter((_, at) => {
-      const metadata = found[at]?.metadata
-      return metadata !== undefined && own.some(([key, value]) => metadata.labels?.[key] !== value)
+      const object = found[at]
+      return object !== undefined && !isOwn(this.#cluster, object)
     })
     if (foreign.length > 0) throw foreignRefusal(foreign)
   }

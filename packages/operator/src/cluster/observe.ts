@@ -13,7 +13,7 @@ import {
   serviceAccountKind,
   serviceKind,
 } from '../kube/kinds.ts'
-import type { Labels } from '../kube/objects.ts'
+import type { KubeObject, Labels } from '../kube/objects.ts'
 import { selectorOf } from '../kube/selector.ts'
 import type { Desired } from '../model/plan.ts'
 import { nodePoolKind, podSetKind } from '../resources/kinds.ts'
@@ -49,6 +49,12 @@ const listedKinds: readonly Kind[] = [
 /** What all our objects of a cluster have. The kind keeps the Secrets of users out. */
 export function ownLabels(cluster: string): Labels {
   return { [label.cluster]: cluster, [label.kind]: 'Kafka', [label.managed]: 'true' }
+}
+
+export function isOwn(cluster: string, { metadata }: KubeObject): boolean {
+  return Object.entries(ownLabels(cluster)).every(
+    ([key, value]) => metadata.labels?.[key] === value,
+  )
 }
 
 /** All that we have made for a cluster in its namespace. */

@@ -1,5 +1,6 @@
 /** What a KafkaUser asks of Kafka, and whose a user of Kafka is. No I/O. */
 import type { Acl } from '@samsa/client'
+import { quotaKeys } from '../resources/quota-keys.ts'
 import type { AclRule, KafkaUser } from '../resources/user.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 
@@ -17,12 +18,6 @@ export interface Access {
 export const PRINCIPAL_PREFIX = 'User:'
 /** X.509's limit for a common name. */
 const COMMON_NAME_LENGTH_MAX = 64
-const quotaKeys = [
-  ['producerByteRate', 'producer_byte_rate'],
-  ['consumerByteRate', 'consumer_byte_rate'],
-  ['requestPercentage', 'request_percentage'],
-  ['controllerMutationRate', 'controller_mutation_rate'],
-] as const
 
 export function noAccess(name: string): Access {
   return { username: name, acls: [], quotas: {}, password: null }
