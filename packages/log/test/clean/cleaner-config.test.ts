@@ -77,10 +77,11 @@ test.for([true, false])('log.cleaner.enable=%s', async (isEnabled) => {
   await using workshop = await formatted()
   const { manager, compute } = await watched(workshop, { isEnabled, backoffMs: 1 })
   await dirty(manager, 50)
-  for (let turn = 0; turn < 200 && compute.tasks.length === 0; turn += 1) {
+  // A cleaner that is off gives no sign to wait for: it gets 200 of its back-offs to do wrong.
+  for (let turn = 0; !isEnabled && turn < 200; turn += 1) {
     await new Promise<void>((resolve) => workshop.clock.setTimer(1, resolve))
   }
-  expect(compute.tasks.length > 0).toBe(isEnabled)
+  await expect.poll(() => compute.tasks.length > 0).toBe(isEnabled)
 })
 
 test('log.cleaner.dedupe.buffer.size bounds the memory for keys, and what one cleaning takes', async () => {
@@ -134,11 +135,7 @@ test('log.cleaner.threads logs are cleaned at a time, from the moment it is chan
   for (let partition = 0; partition < 3; partition += 1) await dirty(manager, 50, partition)
   const logs = [...manager.all()] as Log[]
   const becomes = async (count: number, isCounted: (log: Log) => boolean): Promise<void> => {
-    const counted = (): number => logs.filter(isCounted).length
-    for (let turn = 0; turn < 1000 && counted() !== count; turn += 1) {
-      await new Promise<void>((resolve) => workshop.clock.setTimer(1, resolve))
-    }
-    expect(counted()).toBe(count)
+    await expect.poll(() => logs.filter(isCounted).length).toBe(count)
   }
   const letGo = compute.hold()
   manager.wakeCleaner()

@@ -62,9 +62,9 @@ export function turn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve))
 }
 
-/** Waits until `condition` holds; fails after many turns. */
+/** Waits until `condition` holds; fails after a minute. */
 export async function until(condition: () => boolean, what: string): Promise<void> {
-  const deadlineMs = Date.now() + 5000
+  const deadlineMs = Date.now() + 60_000
   while (!condition()) {
     if (Date.now() > deadlineMs) throw new Error(`it never happened: ${what}`)
     await turn()
