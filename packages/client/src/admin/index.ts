@@ -1,5 +1,6 @@
 export type { Acl, AclFilter } from './acls.ts'
 export { Admin } from './admin.ts'
+export type { PlacedBroker } from './broker-loads.ts'
 export type { FeatureUpdate } from './cluster-changes.ts'
 export type {
   BrokerDescription,
@@ -23,6 +24,13 @@ export type { PartitionLag } from './lag.ts'
 export type { LogDirectory, LogDirsQuery, ReplicaSize } from './log-dirs.ts'
 export type { FoundOffset, OffsetAt, OffsetQuery } from './offsets.ts'
 export { allOf, type Outcome, type Outcomes, valueOf } from './outcome.ts'
+export {
+  type Assignment,
+  type MovePlan,
+  type Placement,
+  planMoves,
+  type PlannedMove,
+} from './plan-moves.ts'
 export type { EntityQuotas, QuotaChange, QuotaEntity, QuotaFilter } from './quotas.ts'
 export type { NewReassignment, Reassignment, ReassignmentOptions } from './reassignments.ts'
 export { RefusedError } from './refused-error.ts'

@@ -1,0 +1,59 @@
+export interface PlacedBroker {
+  readonly nodeId: number
+  /** A broker without one shares a rack with no other. */
+  readonly rack?: string
+}
+
+interface Counted {
+  readonly topic: string
+  readonly replicas: readonly number[]
+}
+
+/** How many replicas and preferred leaders each broker has, while a plan of moves is made. */
+export class BrokerLoads {
+  readonly #racks: ReadonlyMap<number, string | undefined>
+  readonly #replicas = new Map<number, number>()
+  readonly #leaders = new Map<number, number>()
+  readonly #byTopic = new Map<string, Map<number, number>>()
+
+  constructor(brokers: readonly PlacedBroker[], partitions: readonly Counted[]) {
+    this.#racks = new Map(brokers.map(({ nodeId, rack }) => [nodeId, rack]))
+    for (const partition of partitions) this.count(partition, 1)
+  }
+
+  count({ topic, replicas }: Counted, change: 1 | -1): void {
+    const ofTopic = this.#byTopic.get(topic) ?? new Map<number, number>()
+    this.#byTopic.set(topic, ofTopic)
+    for (const [index, id] of replicas.entries()) {
+      this.#replicas.set(id, this.replicas(id) + change)
+      ofTopic.set(id, (ofTopic.get(id) ?? 0) + change)
+      if (index === 0) this.#leaders.set(id, this.leaders(id) + change)
+    }
+  }
+
+  replicas(id: number): number {
+    return this.#replicas.get(id) ?? 0
+  }
+
+  replicasOf(topic: string, id: number): number {
+    return this.#byTopic.get(topic)?.get(id) ?? 0
+  }
+
+  leaders(id: number): number {
+    return this.#leaders.get(id) ?? 0
+  }
+
+  /** How many of `others` are in the rack of `id`. */
+  rackMates(id: number, others: readonly number[]): number {
+    const rack = this.#racks.get(id)
+    return rack === undefined ? 0 : others.filter((one) => this.#racks.get(one) === rack).length
+  }
+
+  /** Among those of `others` in its rack, or like it in none: racks may hold different shares for good. */
+  isFullest(id: number, others: readonly number[]): boolean {
+    const rack = this.#racks.get(id)
+    return others.every(
+      (one) => this.#racks.get(one) !== rack || this.replicas(one) <= this.replicas(id),
+    )
+  }
+}

@@ -1,0 +1,154 @@
+/** Which partitions move where when brokers leave or join. No I/O, and the same plan for the same placement. */
+import type { TopicPartition } from '@samsa/base'
+import { byPartition } from './answers.ts'
+import { BrokerLoads, type PlacedBroker } from './broker-loads.ts'
+
+export interface Assignment extends TopicPartition {
+  /** Ids of brokers, the preferred leader first. */
+  readonly replicas: readonly number[]
+}
+
+export interface Placement {
+  /** Of all topics, since they are the brokers' load. For a partition that moves already: where it will be. */
+  readonly assignments: readonly Assignment[]
+  /** With those that leave, for their racks. A broker that is not named keeps its replicas, and gets none. */
+  readonly brokers: readonly PlacedBroker[]
+  /** Ids of the brokers that are to hold nothing. */
+  readonly leaving?: readonly number[]
+  /** Ids of those among `brokers` that are to get their share. */
+  readonly joining?: readonly number[]
+}
+
+export interface PlannedMove extends Assignment {
+  /** The replicas before the move. */
+  readonly from: readonly number[]
+}
+
+export interface MovePlan {
+  /** By topic and partition, as `alterPartitionReassignments` takes them. */
+  readonly moves: readonly PlannedMove[]
+  /** Partitions with more replicas than brokers would be left. They have no move. */
+  readonly stranded: readonly Assignment[]
+}
+
+/**
+ * Every partition keeps its replication factor, and its number of racks where the brokers that stay allow it. Within
+ * that, replicas go to the brokers with the fewest. Only replicas of leaving brokers, or for joining ones, are copied.
+ */
+export function planMoves(placement: Placement): MovePlan {
+  const { brokers, leaving = [], joining = [] } = placement
+  const staying = brokers.map(({ nodeId }) => nodeId).filter((id) => !leaving.includes(id))
+  const drafts = placement.assignments
+    .toSorted(byPartition)
+    .map(({ topic, partition, replicas }) => ({ topic, partition, replicas, from: replicas }))
+  const loads = new BrokerLoads(brokers, drafts)
+  const stranded: Draft[] = []
+  for (const draft of drafts) {
+    const gone = draft.replicas.filter((id) => leaving.includes(id))
+    if (gone.length === 0) continue
+    if (gone.length > outside(draft, staying).length) stranded.push(draft)
+    else for (const id of gone) replace(draft, id, bestPlace(draft, id, staying, loads), loads)
+  }
+  const movable = drafts.filter((draft) => !stranded.includes(draft))
+  const takers = staying.filter((id) => joining.includes(id))
+  fill(movable, takers, staying, loads)
+  const moves = drafts.filter(({ replicas, from }) => replicas.some((id) => !from.includes(id)))
+  for (const move of moves) settleLeader(move, staying, loads)
+  return {
+    moves,
+    stranded: stranded.map(({ topic, partition, replicas }) => ({ topic, partition, replicas })),
+  }
+}
+
+interface Draft extends PlannedMove {
+  replicas: readonly number[]
+}
+
+function outside({ replicas }: Assignment, ids: readonly number[]): number[] {
+  return ids.filter((id) => !replicas.includes(id))
+}
+
+function bestPlace(
+  draft: Draft,
+  gone: number,
+  staying: readonly number[],
+  loads: BrokerLoads,
+): number {
+  const kept = draft.replicas.filter((id) => id !== gone && staying.includes(id))
+  return outside(draft, staying).toSorted(
+    (one, other) =>
+      loads.rackMates(one, kept) - loads.rackMates(other, kept) ||
+      loads.replicas(one) - loads.replicas(other) ||
+      loads.replicasOf(draft.topic, one) - loads.replicasOf(draft.topic, other) ||
+      one - other,
+  )[0]!
+}
+
+function replace(draft: Draft, gone: number, come: number, loads: BrokerLoads): void {
+  assign(draft, draft.replicas.with(draft.replicas.indexOf(gone), come), loads)
+}
+
+function assign(draft: Draft, replicas: readonly number[], loads: BrokerLoads): void {
+  loads.count(draft, -1)
+  draft.replicas = replicas
+  loads.count(draft, 1)
+}
+
+/** First each topic's own share, or the new brokers would get the whole of the first topics. */
+function fill(
+  drafts: readonly Draft[],
+  takers: readonly number[],
+  staying: readonly number[],
+  loads: BrokerLoads,
+): void {
+  if (takers.length === 0) return
+  const givers = staying.filter((id) => !takers.includes(id))
+  for (const isTopicShare of [true, false]) {
+    let hasMoved = true
+    while (hasMoved) {
+      hasMoved = false
+      for (const draft of drafts) {
+        const step = stepOf(draft, givers, takers, loads, isTopicShare)
+        if (step === undefined) continue
+        replace(draft, step.giver, step.taker, loads)
+        hasMoved = true
+      }
+    }
+  }
+}
+
+/** The replica of `draft` whose move evens out most. Every step lessens a difference, so `fill` ends. */
+function stepOf(
+  draft: Draft,
+  givers: readonly number[],
+  takers: readonly number[],
+  loads: BrokerLoads,
+  isTopicShare: boolean,
+): { giver: number; taker: number } | undefined {
+  const { topic, replicas } = draft
+  const steps = replicas
+    .filter((id) => givers.includes(id))
+    .flatMap((giver) => outside(draft, takers).map((taker) => ({ giver, taker })))
+    .map((step) => ({ ...step, gap: loads.replicas(step.giver) - loads.replicas(step.taker) }))
+    .filter(({ giver, taker, gap }) => {
+      const kept = replicas.filter((id) => id !== giver)
+      const topicGap = loads.replicasOf(topic, giver) - loads.replicasOf(topic, taker)
+      return (
+        gap > 1 &&
+        (!isTopicShare || topicGap > 1) &&
+        loads.rackMates(taker, kept) <= loads.rackMates(giver, kept) &&
+        loads.isFullest(giver, givers)
+      )
+    })
+  return steps.toSorted((one, other) => other.gap - one.gap)[0]
+}
+
+/** The order of replicas costs no copying: the one whose broker leads least comes first. */
+function settleLeader(move: Draft, staying: readonly number[], loads: BrokerLoads): void {
+  const [first, ...others] = move.replicas as [number, ...number[]]
+  const [least] = others
+    .filter((id) => staying.includes(id))
+    .toSorted((one, other) => loads.leaders(one) - loads.leaders(other))
+  if (least === undefined || loads.leaders(first) - loads.leaders(least) <= 1) return
+  assign(move, [least, ...move.replicas.filter((id) => id !== least)], loads)
+}
