@@ -175,3 +175,36 @@ test.for(sides)(
     }, '*')
   },
 )
+
+test('with both throttles, batches of three seconds each are copied at the rate', () => {
+  const [leader, follower] = sides
+  const copy = new Copy(leader)
+  return copy.play(async () => {
+    const outcomes = await copy.world.admin.alterConfigs([
+      { type: 'topic', name: 'copied', set: { [follower.listKey]: '*' } },
+      { type: 'broker', name: '', set: { [follower.rateKey]: String(RATE) } },
+    ])
+    outcomes.forEach(valueOf)
+    await copy.write('copied', 0, 12, 3 * RATE)
+    await copy.startLate()
+    await copy.gained(4500)
+    expectNear(await copy.gained(15_000), 15 * RATE)
+  })
+})
+
+test('commits do not wait for a broker that was restarted a moment ago, and catches up under a throttle', () => {
+  const copy = new Copy(sides[1])
+  const { nodes, operator } = copy.world
+  return copy.play(async () => {
+    await copy.startLate()
+    await copy.world.whole('with the late node', WHOLE_MS_MAX)
+    await copy.write('copied', 0, 1, 100)
+    await nodes[LATE - 1]!.stop()
+    await copy.write('copied', 0, 10, RATE)
+    await copy.startLate()
+    for (let round = 0; round < 10; round++) {
+      expect(await copy.write('copied', 0, 1, 100)).toBeLessThan(40)
+      await operator.pass(100)
+    }
+  })
+})

@@ -30,6 +30,11 @@ export class Pace<Taker> {
   #askedAtMs: number
   /** A turn has brought bytes. The time until then, as for dialling, is not made up for: that would be a burst. */
   #hasBegun: boolean
+  /**
+   * The latest batch that was larger than a turn. A follower with a throttle of its own stays away for as long as
+   * the batch is worth: that is no end of the copy, and the time is saved for the next batch.
+   */
+  #batchBytes: number
 
   /** `bytesPerSecond` is asked each time; 2^53−1 is no limit. */
   constructor(clock: Pick<Clock, 'monotonicMs'>, bytesPerSecond: () => number) {
@@ -41,6 +46,7 @@ export class Pace<Taker> {
     this.#balancedAtMs = 0
     this.#askedAtMs = -Infinity
     this.#hasBegun = false
+    this.#batchBytes = 0
   }
 
   get isLimited(): boolean {
@@ -55,9 +61,11 @@ export class Pace<Taker> {
   /** 0 when it is the taker's turn. Else it has a place in the queue, and is to ask again after so long. */
   waitMs(taker: Taker): number {
     const nowMs = this.#update()
-    if (nowMs - this.#askedAtMs > IDLE_MS) {
+    const batchMs = this.#batchBytes === 0 ? 0 : this.#batchBytes / this.#bytesPerMs
+    if (nowMs - this.#askedAtMs > IDLE_MS + batchMs) {
       this.#queue.clear()
       this.#hasBegun = false
+      this.#batchBytes = 0
       this.#balanceBytes = Math.min(this.#balanceBytes, 0)
     }
     this.#askedAtMs = nowMs
@@ -75,6 +83,7 @@ export class Pace<Taker> {
   saveFor(taker: Taker, bytes: number): void {
     this.#dropLate(taker)
     this.#queue.set(taker, bytes)
+    this.#batchBytes = bytes
   }
 
   /** It has had its turn. */
@@ -123,7 +132,8 @@ export class Pace<Taker> {
     // What was saved or owed at a higher rate would last for ages at the lower one.
     const scale = bytesPerMs < before ? bytesPerMs / before : 1
     const savedBytesMax =
-      this.#neededBytes() + (this.#hasBegun ? SAVED_MS_MAX : GRACE_MS + 1) * before
+      Math.max(this.#neededBytes(), this.#batchBytes) +
+      (this.#hasBegun ? SAVED_MS_MAX : GRACE_MS + 1) * before
     this.#balanceBytes = Math.min(grownBytes, savedBytesMax) * scale
     this.#bytesPerMs = bytesPerMs
     this.#balancedAtMs = nowMs

@@ -69,8 +69,11 @@ export function fetched(known: FollowerProgress, fetch: FollowerFetch): Follower
  * One that fetches what there was at its fetch before was caught up then: else a follower of a busy partition,
  * which always finds something new, would never be in sync.
  */
-function caughtUpMs(known: FollowerProgress, { at, logEndOffset, nowMs }: FollowerFetch): number {
+function caughtUpMs(known: FollowerProgress, fetch: FollowerFetch): number {
+  const { at, brokerEpoch, logEndOffset, nowMs } = fetch
   if (at >= logEndOffset) return nowMs
+  // Commits wait for a follower that has lately caught up: not for all that a restarted one has missed.
+  if (known.brokerEpoch !== null && known.brokerEpoch !== brokerEpoch) return -Infinity
   const hadAll = at >= known.leaderEndOffset
   return hadAll ? Math.max(known.caughtUpMs, known.fetchedMs) : known.caughtUpMs
 }
