@@ -16,6 +16,7 @@ import { config, Directories } from './support/directories.ts'
 import { append } from './support/log-calls.ts'
 import { TOPIC_ID } from './support/workshop.ts'
 
+const HIGH_WATERMARKS = 'replication-offset-checkpoint'
 const OTHER_ID = uuid('vZkpshDwT8WYDQSkk0Bg5A')
 
 interface Told {
@@ -191,6 +192,19 @@ test('of two logs the one that has all the other has is kept, however they came 
   renameSync(join(directories.paths[1]!, stray!), join(directories.paths[1]!, 't-0'))
   const manager = await directories.open({}, {}, known)
   expect([ends(manager), directories.folders()]).toEqual([[['t-0', 6]], ['a t-0', 'b t-0.*-stray']])
+})
+
+test('the log that is kept does not get the high watermark of the one that is set aside', async () => {
+  await using directories = await Directories.make()
+  await written(directories, 5)
+  put(directories, 'copy', 0, 1)
+  const checkpoint = (index: number, at: number): void =>
+    writeFileSync(join(directories.paths[index]!, HIGH_WATERMARKS), `0\n1\nt 0 ${at}\n`)
+  checkpoint(0, 2)
+  checkpoint(1, 5)
+  const manager = await directories.open({}, {}, known)
+  expect(directories.folders()).toEqual(['a t-0', 'b t-0.*-stray'])
+  expect(manager.checkpointedHighWatermark('t', 0)).toBe(2)
 })
 
 test('a log that began anew while a disk was away does not push out what is on the disk', async () => {

@@ -225,11 +225,14 @@ class Manager implements LogManager, LogOwner {
     const target = { owner: this, places, configOf, found, progress }
     const loading = loadDirectories(this.#environment, this.#files, target)
     const loaded = await loading.finally(() => progress.end())
-    for (const { checkpoints } of loaded) {
-      for (const [name, at] of checkpoints.highWatermarks) this.#highWatermarks.set(name, at)
-    }
     if (this.unusable !== undefined) throw this.unusable
     await this.#settle(loaded, target)
+    // Of its own directory: another one may know the name by a log that was set aside.
+    for (const log of this.#logs.all()) {
+      const own = loaded.find(({ state }) => state === log.core.identity.directory)
+      const at = own?.checkpoints.highWatermarks.get(log.name)
+      if (at !== undefined) this.#highWatermarks.set(log.name, at)
+    }
     this.#environment.logger.log('info', 'logs loaded', {
       partitions: progress.loaded,
       tookMs: progress.tookMs,
