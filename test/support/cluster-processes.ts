@@ -13,6 +13,8 @@ export interface ClusterSetup {
   readonly propertiesOf?: (node: ClusterNode) => readonly string[]
   /** More words behind `samsa broker start FILE --format`. */
   readonly words?: readonly string[]
+  /** Options of Node itself. */
+  readonly nodeFlags?: readonly string[]
 }
 
 /** Three nodes, each broker and controller in a process of its own, on free ports and in one folder. */
@@ -85,6 +87,7 @@ export class ClusterProcesses {
       program: 'bundle',
       properties: [clusterNodeProperties(node, this.nodes), ...this.#extra, ...propertiesOf(node)],
       words: ['--format', `--cluster-id=${this.#clusterId}`, ...words],
+      nodeFlags: this.#setup.nodeFlags,
     })
     this.#running.set(id, server)
   }

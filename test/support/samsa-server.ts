@@ -21,6 +21,8 @@ export interface SamsaServerOptions {
   readonly properties: readonly string[]
   /** Behind `samsa broker start FILE`. */
   readonly words: readonly string[]
+  /** Options of Node itself. */
+  readonly nodeFlags?: readonly string[] | undefined
 }
 
 /** `samsa broker start FILE` as a process of its own. */
@@ -41,7 +43,9 @@ export class SamsaServer {
     await rm(ready, { force: true })
     const log = openSync(logFile, 'a')
     const argv = [programs[program], 'broker', 'start', file, '--ready-file', ready, ...words]
-    const child = spawn(process.execPath, argv, { stdio: ['ignore', 'ignore', log] })
+    const child = spawn(process.execPath, [...(options.nodeFlags ?? []), ...argv], {
+      stdio: ['ignore', 'ignore', log],
+    })
     closeSync(log)
     const isReady = async (): Promise<string | undefined> => {
       if (child.exitCode !== null) throw new Error('Samsa has exited')
