@@ -294,8 +294,8 @@ export class Admin {
   }
 
   /** All change, or none. Rejects with `RefusedError`, which has the controller's reason. */
-  updateFeatures(updates: readonly FeatureUpdate[]): Promise<void> {
-    return updateFeatures(this.#cluster, updates)
+  updateFeatures(updates: readonly FeatureUpdate[], options?: ChangeOptions): Promise<void> {
+    return updateFeatures(this.#cluster, updates, options)
   }
 
   describeQuorum(): Promise<QuorumDescription> {

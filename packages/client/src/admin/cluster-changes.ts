@@ -12,6 +12,7 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { ensureAccepted, withRetries } from '../cluster/retry.ts'
 import { answered, answersByPartition, byTopic } from './answers.ts'
 import { type Outcome, valueOf } from './outcome.ts'
+import type { ChangeOptions } from './topic-changes.ts'
 
 export interface FeatureUpdate {
   /** `metadata.version`, for one. */
@@ -25,7 +26,11 @@ const UPGRADE = 1
 const SAFE_DOWNGRADE = 2
 const PREFERRED = 0
 
-export function updateFeatures(cluster: Cluster, updates: readonly FeatureUpdate[]): Promise<void> {
+export function updateFeatures(
+  cluster: Cluster,
+  updates: readonly FeatureUpdate[],
+  { validateOnly = false }: ChangeOptions = {},
+): Promise<void> {
   const featureUpdates = updates.map(({ name, level, isDowngrade = false }) => ({
     feature: name,
     maxVersionLevel: level,
@@ -35,8 +40,8 @@ export function updateFeatures(cluster: Cluster, updates: readonly FeatureUpdate
   }))
   return withRetries('UpdateFeatures', cluster.settings, async () => {
     const connection = await cluster.anyBroker()
-    const version = connection.versionOf(updateFeaturesApi)
-    const request = updateFeaturesRequest({ featureUpdates })
+    const version = connection.versionOf({ ...updateFeaturesApi, versionMin: validateOnly ? 1 : 0 })
+    const request = updateFeaturesRequest({ featureUpdates, validateOnly })
     const response = await connection.send(updateFeaturesApi, version, request)
     for (const told of [response, ...response.results]) {
       valueOf(answered('UpdateFeatures', told, () => undefined))
