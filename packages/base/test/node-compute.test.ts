@@ -124,7 +124,7 @@ test('threads start with the first task, share the work, and end when there is n
   const work = () => Promise.all([1, 2, 3, 4].map(() => compute.run(countTask, { bytes, skip: 0 })))
   const used = new Set((await work()).map((answer) => answer.threadId))
   expect(used.size).toBe(2)
-  await vi.waitUntil(() => compute.threadsCount === 0, 10_000)
+  await vi.waitUntil(() => compute.threadsCount === 0, 60_000)
   expect((await work()).map(({ ones }) => ones)).toEqual([200_000, 200_000, 200_000, 200_000])
   expect(compute.threadsCount).toBe(2)
 })

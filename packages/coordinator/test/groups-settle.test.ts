@@ -156,4 +156,4 @@ test('whatever fails on the way, the clients that are left end in one generation
     }),
     { numRuns: 300 },
   )
-}, 60_000)
+})

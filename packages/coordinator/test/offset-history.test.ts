@@ -161,4 +161,4 @@ test('an offset that somebody was told, or told to be committed, outlives every 
     }),
     { numRuns: 500 },
   )
-}, 60_000)
+})

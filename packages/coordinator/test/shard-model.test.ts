@@ -278,7 +278,7 @@ test('a shard equals a naive model, whatever is written, lags, is refused or los
     }),
     { numRuns: 2000 },
   )
-}, 60_000)
+})
 
 function isOperation(given: Operation | Event): given is Operation {
   return ['write', 'transactional', 'end', 'delete', 'read'].includes(given.kind)

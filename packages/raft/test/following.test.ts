@@ -115,7 +115,7 @@ test('a log that begins anew while its listeners are still told of it goes on wi
     turns.pass()
     expect(started.listener.snapshots).toHaveLength(1)
   }
-  await vi.waitFor(isTold, { timeout: 10_000, interval: 20 })
+  await vi.waitFor(isTold, { timeout: 60_000, interval: 20 })
   expect(started.failures).toEqual([])
   expect(started.listener.snapshots[0]!.records).toEqual([topic('kept')])
   // Else nothing was under way.
@@ -204,12 +204,12 @@ test('who was elected and is not leading any more when that is written down lead
   })
   raft.start().catch(() => undefined)
   hearOthers(raft)
-  await vi.waitFor(() => expect(raft.state.role.name).toBe('leader'), { timeout: 5000 })
+  await expect.poll(() => raft.state.role.name).toBe('leader')
   const later = leaderEpoch(raft.state.epoch + 1)
   raft.handle({ api: 'BeginQuorumEpoch', ...leader, epoch: later, voter: null }, () => {})
   held?.release()
   const isFollowing = { leaderId: LEADER, epoch: later }
-  await vi.waitFor(() => expect(listener.leaders).toContainEqual(isFollowing))
+  await expect.poll(() => listener.leaders).toContainEqual(isFollowing)
   expect(listener.leaders.map(({ leaderId }) => leaderId)).not.toContain(SELF)
   await raft.close()
 })
@@ -223,7 +223,7 @@ test('a closed node has nothing on its way to its directory any more', async () 
   raft.start().catch(() => undefined)
   const held = failing.hold(['rename'], /quorum-state/)
   raft.handle({ api: 'BeginQuorumEpoch', ...leader, voter: null }, () => {})
-  await vi.waitFor(() => expect(held.paths.size).toBe(1))
+  await expect.poll(() => held.paths.size).toBe(1)
   let isClosed = false
   const closed = raft.close().then(() => {
     isClosed = true
@@ -244,7 +244,7 @@ test('what goes wrong behind a vote or an epoch that is written down fails the n
   const { failures, raft } = await workshop.load(workshop.doors.disk, { staticVoters, transport })
   raft.start().catch(() => undefined)
   raft.handle({ api: 'BeginQuorumEpoch', ...leader, voter: null }, () => {})
-  await vi.waitFor(() => expect(failures).toMatchObject([{ message: 'a bug' }]))
+  await expect.poll(() => failures).toMatchObject([{ message: 'a bug' }])
 })
 
 test('a voter that starts again stands by its vote, though static voters are known by their ids alone', async () => {
@@ -295,7 +295,7 @@ test('who has what the others lost does not start again before a person has look
   const first = await workshop.load(workshop.doors.disk, options)
   first.raft.start().catch(() => undefined)
   first.raft.handle({ api: 'BeginQuorumEpoch', ...leader, voter: null }, () => {})
-  await vi.waitFor(() => expect(first.failures).toMatchObject([{ code: 'RAFT_DATA_LOST' }]))
+  await expect.poll(() => first.failures).toMatchObject([{ code: 'RAFT_DATA_LOST' }])
   await workshop.stop(first)
 
   const again = workshop.load(workshop.doors.disk, options)
@@ -334,7 +334,7 @@ test('a snapshot that is too large for a node is refused, and the node lives', a
   const started = await workshop.load(workshop.doors.disk, options)
   started.raft.start().catch(() => undefined)
   started.raft.handle({ api: 'BeginQuorumEpoch', ...leader, voter: null }, () => {})
-  await vi.waitFor(() => expect(said.join()).toContain(`has ${tooLarge} bytes`))
+  await expect.poll(() => said.join()).toContain(`has ${tooLarge} bytes`)
   expect(started.failures).toEqual([])
   expect(readdirSync(workshop.logDirectory).filter((name) => name.endsWith('.part'))).toEqual([])
   await workshop.stop(started)

@@ -3,7 +3,7 @@ import { leaderEpoch, nodeId, offset, uuid } from '@samsa/base'
 import { topicRecord, topicRecordSchema } from '@samsa/protocol'
 import { metadataRecord, type RaftNode, type RaftTransport } from '@samsa/raft'
 import type { FetchResponse, RaftResponse, VoteRequest } from '@samsa/raft/core'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { buildRecordBatch } from '../src/record/batch-codec.ts'
 import { staticVoter, tools, Workshop } from './support/workshop.ts'
 
@@ -66,7 +66,7 @@ test('a first start needs all voters, and the node says which are missing', asyn
   expect(raft.awaitedVoters).toEqual([2])
   expect(await asks(raft, 2, 0, first)).toBe(true)
   expect(raft.awaitedVoters).toEqual([])
-  await vi.waitFor(() => expect(existsSync(mark)).toBe(false))
+  await expect.poll(() => existsSync(mark)).toBe(false)
   await raft.close()
 })
 
@@ -80,7 +80,7 @@ test('a voter with a new disk that stops half way does not vote before it has ca
   const first = await workshop.load(workshop.doors.disk, half)
   first.raft.start().catch(() => undefined)
   first.raft.handle({ api: 'BeginQuorumEpoch', ...leader, voter: null }, () => {})
-  await vi.waitFor(() => expect(first.raft.state.log.endOffset).toBe(2))
+  await expect.poll(() => first.raft.state.log.endOffset).toBe(2)
   await workshop.stop(first)
   expect(existsSync(mark)).toBe(true)
 
@@ -92,7 +92,7 @@ test('a voter with a new disk that stops half way does not vote before it has ca
   const { state } = second.raft
   const later = { ...leader, epoch: state.epoch, voter: null }
   second.raft.handle({ api: 'BeginQuorumEpoch', ...later }, () => {})
-  await vi.waitFor(() => expect(existsSync(mark)).toBe(false))
+  await expect.poll(() => existsSync(mark)).toBe(false)
   expect(await isVoting(second.raft)).toBe(true)
   await workshop.stop(second)
 })

@@ -22,7 +22,7 @@ import {
 } from '@samsa/raft'
 import { FailingDisk } from '@samsa/testkit/failing-disk'
 import { HeldDisk } from '@samsa/testkit/held-disk'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { readCommitted } from '../src/driver/log-replay.ts'
 import { SELF, type Started, staticVoter, tools, Workshop } from './support/workshop.ts'
 
@@ -34,7 +34,7 @@ const namesOf = (records: readonly MetadataRecord[]): string[] =>
 
 /** Waits until everything below `end` is committed. */
 async function committed({ raft }: Started, end: number): Promise<void> {
-  await vi.waitFor(() => expect(raft.highWatermark()).toBeGreaterThanOrEqual(end))
+  await expect.poll(() => raft.highWatermark()).toBeGreaterThanOrEqual(end)
 }
 
 test('a fresh directory gets epoch 1, and LeaderChange is the first thing in its log', async () => {
@@ -109,7 +109,7 @@ test('nothing counts before its own sync has resolved', async () => {
   const { epoch } = raft.leaderAndEpoch()
   held.isHolding = true
   raft.append(epoch, [topic('a')])
-  await vi.waitFor(() => expect(held.heldCount).toBe(1))
+  await expect.poll(() => held.heldCount).toBe(1)
   expect(log.logEndOffset).toBe(2)
   expect(raft.highWatermark()).toBe(1)
   expect(listener.records).toEqual([])
@@ -129,7 +129,7 @@ test('what comes while a group is written makes the next group, with one sync fo
   const before = quorumSyncs()
   held.isHolding = true
   for (let index = 0; index < 100; index++) raft.append(epoch, [topic(`t${index}`)])
-  await vi.waitFor(() => expect(held.heldCount).toBe(1))
+  await expect.poll(() => held.heldCount).toBe(1)
   expect(log.logEndOffset).toBe(2)
   held.release()
   await committed(started, 101)
@@ -145,7 +145,7 @@ test('a sync that fails fails the node, and nothing of it or after it commits', 
   held.isSyncFailing = true
   raft.append(epoch, [topic('a')])
   raft.append(epoch, [topic('b')])
-  await vi.waitFor(() => expect(failures).toHaveLength(1))
+  await expect.poll(() => failures).toHaveLength(1)
   expect(failures[0]).toBeInstanceOf(RaftLogFailedError)
   held.isSyncFailing = false
   expect(() => raft.append(epoch, [topic('c')])).toThrow(RaftLogFailedError)
@@ -162,7 +162,7 @@ test('behind a batch that a full disk did not take nothing is written', async ()
   const { epoch } = first.raft.leaderAndEpoch()
   const syncs = failing.hold(['datasync'], /\.log$/)
   first.raft.append(epoch, [topic('before')])
-  await vi.waitFor(() => expect(syncs.paths.size).toBe(1))
+  await expect.poll(() => syncs.paths.size).toBe(1)
   // Both wait, and are more than one write takes.
   first.raft.append(
     epoch,
@@ -172,10 +172,10 @@ test('behind a batch that a full disk did not take nothing is written', async ()
   const heal = failing.fail(['writev', 'writevNow'], /\.log$/, 'DISK_FULL')
   const cuts = failing.hold(['truncate'], /\.log$/)
   syncs.release()
-  await vi.waitFor(() => expect(cuts.paths.size).toBe(1))
+  await expect.poll(() => cuts.paths.size).toBe(1)
   heal()
   cuts.release()
-  await vi.waitFor(() => expect(first.failures).toHaveLength(1))
+  await expect.poll(() => first.failures).toHaveLength(1)
   expect(first.failures[0]).toBeInstanceOf(RaftLogFailedError)
   await workshop.stop(first)
 
@@ -200,10 +200,10 @@ test('where too many files are open the metadata waits, also where a segment beg
   const free = failing.fail(['open', 'syncDirectory'], /./, 'DISK_TOO_MANY_FILES')
   const before = asked
   for (const name of names) started.raft.append(epoch, [topic(name)])
-  await vi.waitFor(() => expect(asked).toBeGreaterThan(before + 1), 5000)
+  await expect.poll(() => asked).toBeGreaterThan(before + 1)
   expect([started.failures, namesOf(started.listener.records).length < 8]).toEqual([[], true])
   free()
-  await vi.waitFor(() => expect(namesOf(started.listener.records)).toEqual(names), 5000)
+  await expect.poll(() => namesOf(started.listener.records)).toEqual(names)
   expect(started.log.segmentCount).toBeGreaterThan(1)
 })
 
@@ -215,7 +215,7 @@ test('a listener that cannot take a batch fails the node', async () => {
     throw reason
   }
   raft.append(raft.leaderAndEpoch().epoch, [topic('a')])
-  await vi.waitFor(() => expect(failures).toEqual([reason]))
+  await expect.poll(() => failures).toEqual([reason])
 })
 
 test('a tail torn by a crash is cut off, and what came before it stays', async () => {

@@ -18,7 +18,7 @@ import {
   RaftLogFailedError,
 } from '@samsa/raft'
 import { HeldDisk } from '@samsa/testkit/held-disk'
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import {
   createTopics,
   FeatureLevelError,
@@ -139,7 +139,7 @@ test('static voters become the log’s own with kraft.version 1, for good', asyn
   const featureUpdates = [updateFeaturesRequestFeatureUpdate(feature)]
   const request = updateFeaturesRequest({ featureUpdates })
   controller.submit(updateFeatures({ request, nodeId: SELF, tellsFeatures: false }), unrefused)
-  await vi.waitFor(() => expect(raft.kraftVersion()).toBe(1))
+  await expect.poll(() => raft.kraftVersion()).toBe(1)
   expect(raft.voterStates()[0]!.directoryId).toBe(first.log.directoryId)
   await create(first, 'a')
   await expectReplayed(first)
@@ -211,7 +211,7 @@ test('an answer is not given before the quorum’s sync of its records', async (
   held.isHolding = true
   let isAnswered = false
   const answer = create(opened, 'a').then(() => (isAnswered = true))
-  await vi.waitFor(() => expect(held.heldCount).toBe(1))
+  await expect.poll(() => held.heldCount).toBe(1)
   expect([isAnswered, opened.metadata.reader.image().topics.size]).toEqual([false, 0])
   held.release()
   await answer
@@ -229,7 +229,7 @@ test('a disk that fails fails the node: nobody is answered, and nothing more is 
   let isAnswered = false
   void create(opened, 'a').then(() => (isAnswered = true))
   await expect(opened.broker.fence()).rejects.toThrow(RaftLogFailedError)
-  await vi.waitFor(() => expect(opened.failures).toHaveLength(1))
+  await expect.poll(() => opened.failures).toHaveLength(1)
   expect(opened.failures[0]).toBeInstanceOf(RaftLogFailedError)
   await expect(opened.broker.fence()).rejects.toThrow(RaftLogFailedError)
   expect([isAnswered, opened.metadata.reader.image().topics.size]).toEqual([false, 0])

@@ -9,7 +9,7 @@ import {
 } from '@samsa/protocol'
 import { decodeSnapshot, type MetadataRecord, metadataRecord, type Snapshot } from '@samsa/raft'
 import { snapshotIdOf } from '@samsa/raft'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import {
   emptyImage,
   ListInterner,
@@ -68,7 +68,7 @@ test('after so many bytes there is a snapshot, which says what the image said', 
     publish: (_delta, image) => images.set(image.offset, image),
   })
   for (let number = 1; number <= 6; number++) await write(opened, topicRecords(number))
-  await vi.waitFor(() => expect(snapshotsOf(workshop).length).toBeGreaterThanOrEqual(2))
+  await expect.poll(() => snapshotsOf(workshop).length).toBeGreaterThanOrEqual(2)
   await opened.metadata.close()
   const snapshots = snapshotsOf(workshop)
   for (const snapshot of snapshots) {
@@ -103,10 +103,10 @@ test('after so long there is a snapshot too, if anything was committed since the
   await using workshop = new Workshop()
   await workshop.format()
   const opened = await workshop.start({ snapshots: { ...quietSnapshots, intervalMsMax: 50 } })
-  await vi.waitFor(() => expect(snapshotsOf(workshop)).not.toEqual([]))
+  await expect.poll(() => snapshotsOf(workshop)).not.toEqual([])
   const before = snapshotsOf(workshop)
   await write(opened, topicRecords(1))
-  await vi.waitFor(() => expect(snapshotsOf(workshop).length).toBeGreaterThan(before.length))
+  await expect.poll(() => snapshotsOf(workshop).length).toBeGreaterThan(before.length)
   expect(snapshotsOf(workshop)[0]).toEqual(before[0])
   await workshop.stop(opened)
 })
@@ -120,7 +120,7 @@ test('a snapshot waits for the end of a transaction', async () => {
   const { epoch } = metadata.raft.leaderAndEpoch()
   const append = async (records: readonly MetadataRecord[]): Promise<void> => {
     const last = metadata.raft.append(epoch, records)
-    await vi.waitFor(() => expect(metadata.raft.highWatermark()).toBeGreaterThan(last))
+    await expect.poll(() => metadata.raft.highWatermark()).toBeGreaterThan(last)
   }
   const begin = metadataRecord(beginTransactionRecordSchema, beginTransactionRecord())
   await append([begin, ...topicRecords(1)])
@@ -128,7 +128,7 @@ test('a snapshot waits for the end of a transaction', async () => {
   await append(topicRecords(3))
   expect(snapshotsOf(workshop)).toEqual([])
   await append([metadataRecord(endTransactionRecordSchema, endTransactionRecord())])
-  await vi.waitFor(() => expect(snapshotsOf(workshop)).toHaveLength(1))
+  await expect.poll(() => snapshotsOf(workshop)).toHaveLength(1)
   expect(imageOf(snapshotsOf(workshop)[0]!).topics.size).toBe(3)
   await metadata.close()
 })

@@ -63,7 +63,7 @@ async function mounted(overrides: readonly string[] = []) {
   const look = async (afterMs = 5000): Promise<void> => {
     clock.standStill(afterMs)
     await clock.advance(0)
-    await expect.poll(() => clock.timerCount, { interval: 5, timeout: 20_000 }).toBe(1)
+    await expect.poll(() => clock.timerCount, { interval: 5 }).toBe(1)
   }
   const serves = ({ key }: TlsIdentity): boolean =>
     [certificates.ofListener('INNER')!.settings(), certificates.toListener('INNER')!()].every(

@@ -49,68 +49,50 @@ function refusal(run: () => unknown): DecodeError {
 }
 
 describe('bytes that are not what they claim', () => {
-  test(
-    'a mutated body is refused with DecodeError or read as a message that can be written',
-    { timeout: 60_000 },
-    () => {
-      fc.assert(
-        fc.property(
-          sample,
-          fc.array(mutation, { minLength: 1, maxLength: 4 }),
-          ({ codec, version, bytes }, mutations) => {
-            expect(checkHostile(codec, version, mutate(bytes, mutations))).toBeNull()
-          },
-        ),
-        { numRuns: 6_000 },
-      )
-    },
-  )
+  test('a mutated body is refused with DecodeError or read as a message that can be written', () => {
+    fc.assert(
+      fc.property(
+        sample,
+        fc.array(mutation, { minLength: 1, maxLength: 4 }),
+        ({ codec, version, bytes }, mutations) => {
+          expect(checkHostile(codec, version, mutate(bytes, mutations))).toBeNull()
+        },
+      ),
+      { numRuns: 6_000 },
+    )
+  })
 
-  test(
-    'a body cut short at any byte is a DecodeError, never a wrong message',
-    { timeout: 60_000 },
-    () => {
-      for (const { name, codec, version, bytes } of samples.filter(
-        (_, index) => index % 20 === 0,
-      )) {
-        const step = Math.max(1, Math.floor(bytes.byteLength / 64))
-        for (let size = 0; size < bytes.byteLength; size += step) {
-          const cut = bytes.subarray(0, size)
-          expect(() => codec.decode(new Reader(cut), version), name).toThrow(DecodeError)
+  test('a body cut short at any byte is a DecodeError, never a wrong message', () => {
+    for (const { name, codec, version, bytes } of samples.filter((_, index) => index % 20 === 0)) {
+      const step = Math.max(1, Math.floor(bytes.byteLength / 64))
+      for (let size = 0; size < bytes.byteLength; size += step) {
+        const cut = bytes.subarray(0, size)
+        expect(() => codec.decode(new Reader(cut), version), name).toThrow(DecodeError)
+      }
+    }
+  })
+
+  test('noise is refused by every decoder in every version with DecodeError and nothing else', () => {
+    fc.assert(
+      fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(), (bytes, pick) => {
+        const api = apis[pick % apis.length]!
+        for (let version = api.versionMin; version <= api.versionMax; version++) {
+          expect(checkHostile(api.request, version, bytes)).toBeNull()
+          expect(checkHostile(api.response, version, bytes)).toBeNull()
         }
-      }
-    },
-  )
+      }),
+      { numRuns: 500 },
+    )
+  })
 
-  test(
-    'noise is refused by every decoder in every version with DecodeError and nothing else',
-    { timeout: 60_000 },
-    () => {
-      fc.assert(
-        fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(), (bytes, pick) => {
-          const api = apis[pick % apis.length]!
-          for (let version = api.versionMin; version <= api.versionMax; version++) {
-            expect(checkHostile(api.request, version, bytes)).toBeNull()
-            expect(checkHostile(api.response, version, bytes)).toBeNull()
-          }
-        }),
-        { numRuns: 500 },
+  test('a version that the schema lacks is a DecodeError of its own code', () => {
+    for (const version of [-1, 5, 0.5 + 4, Number.NaN]) {
+      const error = refusal(() =>
+        heartbeatApi.request.decode(new Reader(new Uint8Array(64)), version),
       )
-    },
-  )
-
-  test(
-    'a version that the schema lacks is a DecodeError of its own code',
-    { timeout: 60_000 },
-    () => {
-      for (const version of [-1, 5, 0.5 + 4, Number.NaN]) {
-        const error = refusal(() =>
-          heartbeatApi.request.decode(new Reader(new Uint8Array(64)), version),
-        )
-        expect(error.code).toBe('PROTOCOL_UNSUPPORTED_VERSION')
-      }
-    },
-  )
+      expect(error.code).toBe('PROTOCOL_UNSUPPORTED_VERSION')
+    }
+  })
 })
 
 /**
@@ -230,31 +212,23 @@ describe('memory', () => {
   }
 
   for (const blowup of blowups) {
-    test(
-      `the largest message of ${blowup.name} takes at most 32 times its frame`,
-      { timeout: 60_000 },
-      () => {
-        const frame = largestAllowed(blowup)
-        const growth = growthBytes(() => blowup.codec.decode(new Reader(frame), blowup.version))
-        expect(growth).toBeGreaterThan(frameBytes)
-        expect(growth).toBeLessThan(32 * frameBytes)
-      },
-    )
+    test(`the largest message of ${blowup.name} takes at most 32 times its frame`, () => {
+      const frame = largestAllowed(blowup)
+      const growth = growthBytes(() => blowup.codec.decode(new Reader(frame), blowup.version))
+      expect(growth).toBeGreaterThan(frameBytes)
+      expect(growth).toBeLessThan(32 * frameBytes)
+    })
 
-    test(
-      `one more of ${blowup.name} is refused with a code of its own`,
-      { timeout: 60_000 },
-      () => {
-        const body = blowup.bodyOf(Math.floor(elementsMaxOf(frameBytes) / blowup.elements) + 1)
-        const frame = new Uint8Array(Math.max(frameBytes, body.byteLength))
-        frame.set(body)
-        const run = (): DecodeError => {
-          const reader = new Reader(frame, { elementsMax: elementsMaxOf(frameBytes) })
-          return refusal(() => blowup.codec.decode(reader, blowup.version))
-        }
-        expect(run().code).toBe('PROTOCOL_TOO_MANY_ELEMENTS')
-      },
-    )
+    test(`one more of ${blowup.name} is refused with a code of its own`, () => {
+      const body = blowup.bodyOf(Math.floor(elementsMaxOf(frameBytes) / blowup.elements) + 1)
+      const frame = new Uint8Array(Math.max(frameBytes, body.byteLength))
+      frame.set(body)
+      const run = (): DecodeError => {
+        const reader = new Reader(frame, { elementsMax: elementsMaxOf(frameBytes) })
+        return refusal(() => blowup.codec.decode(reader, blowup.version))
+      }
+      expect(run().code).toBe('PROTOCOL_TOO_MANY_ELEMENTS')
+    })
   }
 
   test('a list of millions of numbers or names is refused, since its answer would be far larger', () => {
@@ -274,38 +248,32 @@ describe('memory', () => {
     }
   })
 
-  test(
-    'a count or length beyond the bytes left is refused before anything is allocated',
-    { timeout: 60_000 },
-    () => {
-      const hostile = Buffer.alloc(64, 0xff)
-      hostile.writeInt32BE(0x7fffffff, 0)
-      const reads: readonly ((reader: Reader) => unknown)[] = [
-        (reader) => reader.array(1),
-        (reader) => reader.nullableArray(1),
-        (reader) => reader.bytes(),
-        (reader) => reader.nullableBytes(),
-        (reader) => reader.records(),
-      ]
-      for (const read of reads) {
-        const growth = leastGrowthBytes(() => refusal(() => read(new Reader(hostile))))
-        expect(growth).toBeLessThan(65_536)
-      }
-      const compactReads: readonly ((reader: Reader) => unknown)[] = [
-        (reader) => reader.compactArray(1),
-        (reader) => reader.compactBytes(),
-        (reader) => reader.compactString(),
-        (reader) => reader.compactRecords(),
-        (reader) => reader.tagCount(),
-        (reader) => reader.tagSize(),
-      ]
-      const compact = Buffer.from('ffffffff0700', 'hex')
-      for (const read of compactReads) {
-        const growth = leastGrowthBytes(() => refusal(() => read(new Reader(compact))))
-        expect(growth).toBeLessThan(65_536)
-      }
-    },
-  )
+  test('a count or length beyond the bytes left is refused before anything is allocated', () => {
+    const hostile = Buffer.alloc(64, 0xff)
+    hostile.writeInt32BE(0x7fffffff, 0)
+    const reads: readonly ((reader: Reader) => unknown)[] = [
+      (reader) => reader.array(1),
+      (reader) => reader.nullableArray(1),
+      (reader) => reader.bytes(),
+      (reader) => reader.nullableBytes(),
+      (reader) => reader.records(),
+    ]
+    const compactReads: readonly ((reader: Reader) => unknown)[] = [
+      (reader) => reader.compactArray(1),
+      (reader) => reader.compactBytes(),
+      (reader) => reader.compactString(),
+      (reader) => reader.compactRecords(),
+      (reader) => reader.tagCount(),
+      (reader) => reader.tagSize(),
+    ]
+    const compact = Buffer.from('ffffffff0700', 'hex')
+    // All at once: each measurement collects the whole heap several times.
+    const growth = leastGrowthBytes(() => [
+      ...reads.map((read) => refusal(() => read(new Reader(hostile)))),
+      ...compactReads.map((read) => refusal(() => read(new Reader(compact)))),
+    ])
+    expect(growth).toBeLessThan(65_536)
+  })
 })
 
 describe('time', () => {
@@ -337,20 +305,16 @@ describe('time', () => {
   }
 
   for (const { name, codec, version, bodyOf } of blowups) {
-    test(
-      `eight times as many of ${name} take nowhere near 64 times as long`,
-      { timeout: 60_000 },
-      () => {
-        const decode = (bytes: Uint8Array) => () =>
-          codec.decode(new Reader(bytes, { elementsMax: 10_000_000 }), version)
-        const boundMs = (smallMs: number): number => 32 * smallMs + 20
-        const [smallMs, largeMs] = bestMs(
-          decode(bodyOf(10_000)),
-          decode(bodyOf(80_000)),
-          (small, large) => large < boundMs(small),
-        )
-        expect(largeMs).toBeLessThan(boundMs(smallMs))
-      },
-    )
+    test(`eight times as many of ${name} take nowhere near 64 times as long`, () => {
+      const decode = (bytes: Uint8Array) => () =>
+        codec.decode(new Reader(bytes, { elementsMax: 10_000_000 }), version)
+      const boundMs = (smallMs: number): number => 32 * smallMs + 20
+      const [smallMs, largeMs] = bestMs(
+        decode(bodyOf(10_000)),
+        decode(bodyOf(80_000)),
+        (small, large) => large < boundMs(small),
+      )
+      expect(largeMs).toBeLessThan(boundMs(smallMs))
+    })
   }
 })
