@@ -35,15 +35,20 @@ function outcomeOf(group: Group, file: string, exitCode: number): Outcome {
   return { ...left, failed: 1 }
 }
 
-async function runGroup(group: Group, folder: string): Promise<Outcome> {
-  say(`\n-- ${group.name}`)
+/** Beside another group it gives way to that, and its output follows when both have ended. */
+async function runGroup(group: Group, folder: string, beside?: Promise<unknown>): Promise<Outcome> {
+  if (beside === undefined) say(`\n-- ${group.name}`)
   const file = join(folder, `${group.name}.json`)
-  const { exitCode, seconds } = await runCommand(['vitest', 'run', '--project', group.name], {
+  const command = ['vitest', 'run', '--project', group.name] as const
+  const { exitCode, output, seconds } = await runCommand(command, {
     root,
     minutesMax: group.minutesMax,
-    isShown: true,
+    isShown: beside === undefined,
+    givesWay: beside !== undefined,
     environment: { [OUTCOME_FILE]: file },
   })
+  await beside
+  if (beside !== undefined) say(`\n-- ${group.name}\n${output}`)
   const outcome = outcomeOf(group, file, exitCode)
   const { passed, failed, skipped } = outcome
   say(`${group.name}: ${passed}/${failed}/${skipped} in ${seconds.toFixed(1)} s`)
@@ -64,8 +69,12 @@ async function main(wanted: readonly string[]): Promise<void> {
     if (isWanted('check')) {
       for (const check of checks(root)) total = sum(total, await runCheck(check))
     }
-    for (const group of groups(root)) {
-      if (isWanted(group.name)) total = sum(total, await runGroup(group, folder))
+    const left = groups(root).filter(({ name }) => isWanted(name))
+    for (let group = left.shift(); group !== undefined; group = left.shift()) {
+      const next = group.fillsGaps === true ? left.shift() : undefined
+      const first = runGroup(next ?? group, folder)
+      if (next !== undefined) total = sum(total, await runGroup(group, folder, first))
+      total = sum(total, await first)
     }
   } finally {
     rmSync(folder, { recursive: true, force: true })

@@ -1,4 +1,6 @@
 import { spawn } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { constants, setPriority } from 'node:os'
 import { delimiter, join } from 'node:path'
 
 export interface CommandResult {
@@ -14,6 +16,8 @@ export interface CommandOptions {
   readonly minutesMax: number
   /** Show output as it comes, or keep it. */
   readonly isShown: boolean
+  /** At the lowest priority, which the processes that it starts inherit. */
+  readonly givesWay?: boolean
   readonly environment?: Readonly<Record<string, string>>
 }
 
@@ -25,6 +29,17 @@ function environment(options: CommandOptions): NodeJS.ProcessEnv {
     ...plain,
     ...options.environment,
     PATH: `${bin}${delimiter}${process.env['PATH'] ?? ''}`,
+  }
+}
+
+function giveWay(pid: number): void {
+  const lowest = constants.priority.PRIORITY_LOW
+  try {
+    setPriority(pid, lowest)
+    // Linux shares the processors among sessions first, and the command has one of its own.
+    writeFileSync(`/proc/${pid}/autogroup`, String(lowest))
+  } catch {
+    // Other systems have no such file.
   }
 }
 
@@ -44,6 +59,7 @@ export function runCommand(
     detached: true,
     stdio: options.isShown ? ['ignore', 'inherit', 'inherit'] : ['ignore', 'pipe', 'pipe'],
   })
+  if (options.givesWay === true && child.pid !== undefined) giveWay(child.pid)
   child.stdout?.on('data', (bytes: Buffer) => output.push(bytes))
   child.stderr?.on('data', (bytes: Buffer) => output.push(bytes))
 

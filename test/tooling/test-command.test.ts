@@ -61,6 +61,20 @@ test('a test that fails, a file that does not load and a hook that throws are fa
   expect(run.exitCode).toBe(1)
 })
 
+test('the simulation runs beside the next group, and its failures are counted and shown', () => {
+  const run = runTests(
+    {
+      'test/sim/a.test.ts': testFile(passing, failing),
+      'test/e2e/b.test.ts': testFile(passing),
+    },
+    'sim',
+    'e2e',
+  )
+  expect(run.lines.filter((line) => line.startsWith('-- '))).toEqual(['-- e2e', '-- sim'])
+  expect(run.lines.join('\n')).toContain('FAIL  |sim| test/sim/a.test.ts > number 1')
+  expect([run.lines.at(-1), run.exitCode]).toEqual(['2 passed, 1 failed, 0 skipped', 1])
+})
+
 test('a skip without a reason is a failure', () => {
   const run = runTests(
     { 'packages/one/test/a.test.ts': testFile(passing, '({ skip }) => { skip() }') },
