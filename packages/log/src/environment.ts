@@ -11,6 +11,7 @@ import type { Checksum, Compression } from '@samsa/protocol'
 import { TailCache } from './cache/tail-cache.ts'
 import { type CheckConfig, defaultCheckConfig } from './check/check-config.ts'
 import { AppendLoad } from './files/append-load.ts'
+import { FileShortage } from './files/file-shortage.ts'
 import { FileTable } from './files/file-table.ts'
 import { FullDiskLog } from './files/full-disk-log.ts'
 import { Pace } from './files/pace.ts'
@@ -26,6 +27,7 @@ import { AppendGathering } from './partition/append-gathering.ts'
 export interface LogEnvironment {
   readonly clock: Clock
   readonly compute: Compute
+  /** Waits where too many files are open. */
   readonly disk: Disk
   readonly random: Random
   readonly memory: MemoryPool
@@ -36,6 +38,7 @@ export interface LogEnvironment {
   readonly limits: LogLimits
   readonly checks: () => CheckConfig
   readonly files: FileTable
+  readonly shortage: FileShortage
   readonly fullDisks: FullDiskLog
   /** Segments that readers wait for: fewer files than stay open whatever the cap. */
   readonly openings: Slots
@@ -71,10 +74,17 @@ const WRITE_TURN_MS_MAX = 10
 const SEND_TURN_MS_MAX = 10
 
 export function createLogEnvironment(dependencies: LogDependencies): LogEnvironment {
-  const { clock, compute, disk, random } = dependencies.doors
+  const { doors, logger } = dependencies
+  const { clock, compute, random } = doors
   const limits = { ...defaultLogLimits, ...dependencies.limits }
   const wheel = dependencies.wheel ?? new Wheel(clock)
-  const files = new FileTable(disk, dependencies.logger, limits.openFilesMax)
+  const shortage = new FileShortage(clock, logger, () => files.evict())
+  const files: FileTable = new FileTable(
+    shortage.segmentDisk(doors.disk),
+    logger,
+    limits.openFilesMax,
+  )
+  const disk = shortage.patientDisk(doors.disk)
   return {
     clock,
     compute,
@@ -83,12 +93,13 @@ export function createLogEnvironment(dependencies: LogDependencies): LogEnvironm
     memory: dependencies.memory,
     checksum: dependencies.checksum,
     compression: dependencies.compression,
-    logger: dependencies.logger,
+    logger,
     metrics: new LogMetrics(dependencies.metrics),
     limits,
     checks: dependencies.checks ?? (() => defaultCheckConfig),
     files,
-    fullDisks: new FullDiskLog(clock, dependencies.logger),
+    shortage,
+    fullDisks: new FullDiskLog(clock, logger),
     openings: new Slots(() => OPENINGS_MAX),
     readPace: new Pace(clock, SLOW_READ_MS, READ_TURN_MS_MAX),
     sendPace: new Pace(clock, SLOW_SEND_MS, SEND_TURN_MS_MAX),

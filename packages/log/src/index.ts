@@ -67,6 +67,7 @@ export {
   writeFully,
 } from './files/atomic-file.ts'
 export type { FileContent, ReplaceOptions } from './files/atomic-file.ts'
+export { FileShortage } from './files/file-shortage.ts'
 export { openLogManager } from './manager/log-manager.ts'
 export { openPartitionLog } from './manager/open-partition-log.ts'
 export type { OpenPartitionLogOptions } from './manager/open-partition-log.ts'

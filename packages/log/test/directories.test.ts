@@ -149,15 +149,12 @@ test('where too many files are open things wait, and no directory is lost', asyn
   const log = await directories.make(manager)
   for (let index = 0; index < 60; index += 1) await append(log, sequenced(index))
   const free = directories.failing.fail(['open', 'syncDirectory'], /./, 'DISK_TOO_MANY_FILES')
-  await expect(log.flush('flush')).rejects.toMatchObject({ code: 'LOG_TOO_MANY_FILES' })
-  await expect(manager.writeCheckpoints()).rejects.toMatchObject({ code: 'LOG_TOO_MANY_FILES' })
-  await expect(directories.make(manager, 1)).rejects.toMatchObject({ code: 'LOG_TOO_MANY_FILES' })
-  await manager.runRetention()
-  expect([log.isOffline, directories.lost]).toEqual([false, []])
-  // As far as the flush behind a new segment had come by then.
-  expect(log.recoveryPoint).toBeLessThan(60)
+  const waiting = Promise.all([manager.writeCheckpoints(), directories.make(manager, 1)])
+  const { lines } = directories.workshop.logger
+  await expect.poll(() => lines.join()).toContain('too many files are open')
   free()
-  await manager.writeCheckpoints()
+  await waiting
+  expect([log.isOffline, directories.lost]).toEqual([false, []])
   expect(await log.flush('flush')).toBe(60)
   await manager.close()
   expect(await (await directories.open()).get('t', 0)!.flush('flush')).toBe(60)

@@ -4,6 +4,7 @@ import type { PartitionLog } from '@samsa/log'
 import { expect, test } from 'vitest'
 import type { Log } from '../src/partition/log.ts'
 import { batchOf, sequenced } from './support/batches.ts'
+import { Directories } from './support/directories.ts'
 import { append, read, readAll } from './support/log-calls.ts'
 import { Workshop } from './support/workshop.ts'
 
@@ -161,4 +162,29 @@ test('a log restarted at an offset is empty and goes on there', async () => {
   await log.abandon()
   const again = await workshop.open()
   expect([again.logStartOffset, again.logEndOffset]).toEqual([1000, 1001])
+})
+
+test('a log with many segments to delete keeps neither other logs nor its own flush waiting for all', async () => {
+  await using directories = await Directories.make()
+  const manager = await directories.open()
+  const [crowded, other] = [await directories.make(manager, 0), await directories.make(manager, 1)]
+  for (const [log, count] of [
+    [crowded, 20],
+    [other, 2],
+  ] as const) {
+    for (let index = 0; index < count; index += 1) {
+      await append(log, batchOf())
+      await log.roll()
+    }
+    await log.deleteRecordsBefore(offset(count - 1))
+  }
+  const held = directories.failing.hold(['rename'], /t-1\/.*\.log$/)
+  const retention = manager.runRetention()
+  await expect.poll(() => held.paths.size).toBe(1)
+  await crowded.flush('flush')
+  const left = crowded.segmentCount
+  held.release()
+  await retention
+  expect(left).toBeGreaterThan(2)
+  expect([crowded.segmentCount, other.segmentCount]).toEqual([2, 2])
 })

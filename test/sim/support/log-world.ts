@@ -7,7 +7,12 @@ import {
   uuid,
   ZERO_UUID,
 } from '@samsa/base'
-import { defaultLogConfig, openLogManager, writeMetaProperties } from '@samsa/log'
+import {
+  defaultLogConfig,
+  LogTooManyFilesError,
+  openLogManager,
+  writeMetaProperties,
+} from '@samsa/log'
 import type { AppendOutcome, LogManager, LogRead, PartitionLog } from '@samsa/log'
 import { BatchView, buildBatch, createChecksum, createCompression } from '@samsa/protocol'
 import { type CrashMode, Prng, type SimHost, Simulation } from '@samsa/testkit'
@@ -29,7 +34,7 @@ const config = {
 }
 
 /** Numbers of steps that tests ask for by name. */
-const steps = { flush: 0, move: 7, append: 14 } as const
+const steps = { flush: 0, checkpoint: 1, roll: 2, truncate: 5, move: 7, append: 14 } as const
 type Step = keyof typeof steps
 const STEPS = 15
 
@@ -43,6 +48,8 @@ export interface LogWorldOptions {
   readonly plan?: readonly Step[]
   /** Group writes on the pool, or at once. */
   readonly writeNowBytesMax?: number
+  /** Descriptors run out now and then: what is postponed is asked for again. */
+  readonly lacksFiles?: boolean
 }
 
 /**
@@ -120,15 +127,25 @@ export class LogWorld {
 
   async #script(): Promise<void> {
     const manager = await this.#start()
-    await this.#open(manager)
+    await this.#persist(() => this.#open(manager))
     for (let step = 0; step < this.#options.steps; step += 1) {
       const planned = this.#options.plan?.[step]
       const chosen = planned === undefined ? this.#random.integer(STEPS) : steps[planned]
-      await this.#step(chosen, manager, await this.#open(manager))
+      await this.#persist(async () => this.#step(chosen, manager, await this.#open(manager)))
     }
+    if (manager.directories.some(({ isOffline }) => isOffline)) throw this.#broken('a disk is lost')
     if (this.#random.integer(2) === 0) await manager.close()
     else await manager.abandon()
     this.isFinished = true
+  }
+
+  async #persist(work: () => Promise<unknown>): Promise<void> {
+    try {
+      await work()
+    } catch (error) {
+      if (this.#options.lacksFiles !== true || !(error instanceof LogTooManyFilesError)) throw error
+      await this.#persist(work)
+    }
   }
 
   async #open(manager: LogManager): Promise<PartitionLog> {
@@ -209,7 +226,10 @@ export class LogWorld {
 
   async #append(log: PartitionLog): Promise<void> {
     const bytes = this.#nextBatch(log.logEndOffset)
-    const outcome = await appendTo(log, bytes)
+    let outcome = await appendTo(log, bytes)
+    while (outcome.errorCode !== 0 && this.#options.lacksFiles === true && !log.isOffline) {
+      outcome = await appendTo(log, bytes)
+    }
     if (outcome.errorCode !== 0) throw new Error(`append answered ${outcome.errorCode}`)
     this.#promises.acknowledgedEnd = outcome.lastOffset + 1
     this.#promises.bases.push(outcome.baseOffset)

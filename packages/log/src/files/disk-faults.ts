@@ -6,6 +6,7 @@ import {
   type LogPostponedError,
   LogTooManyFilesError,
 } from '../errors.ts'
+import { lacksFiles } from './file-shortage.ts'
 import { partitionOfDirectoryName } from './names.ts'
 
 /**
@@ -28,8 +29,7 @@ export function isDiskFault(error: unknown): boolean {
  */
 export function postponementOf(what: string, error: unknown): LogPostponedError | undefined {
   if (isFullDisk(error)) return new LogDiskFullError(what, { cause: error })
-  if (!(error instanceof DiskError) || error.code !== 'DISK_TOO_MANY_FILES') return undefined
-  return new LogTooManyFilesError(what, { cause: error })
+  return lacksFiles(error) ? new LogTooManyFilesError(what, { cause: error }) : undefined
 }
 
 /** Why `what`, a log directory or a partition in it, cannot be used any more, by the first thing that failed. */

@@ -1,5 +1,7 @@
 import type { Disk, FileDescriptor, Logger, OpenMode } from '@samsa/base'
 
+type TableDisk = Pick<Disk, 'close' | 'open' | 'rename'>
+
 /** Not open. */
 export const CLOSED: FileDescriptor = -1
 
@@ -42,14 +44,14 @@ const EVICTED_SHARE = 1 / 16
  * right before each use.
  */
 export class FileTable {
-  readonly #disk: Disk
+  readonly #disk: TableDisk
   readonly #logger: Logger
   readonly #openFilesMax: number
   readonly #recentUses: number
   readonly #open: Set<LogFile>
   #useCount: number
 
-  constructor(disk: Disk, logger: Logger, openFilesMax: number) {
+  constructor(disk: TableDisk, logger: Logger, openFilesMax: number) {
     this.#disk = disk
     this.#logger = logger
     this.#openFilesMax = openFilesMax
@@ -97,7 +99,7 @@ export class FileTable {
     file.descriptor = await this.#disk.open(file.path, mode)
     this.#open.add(file)
     this.use(file)
-    if (this.#open.size > this.#openFilesMax) this.#evict()
+    if (this.#open.size > this.#openFilesMax) this.evict()
     return file.descriptor
   }
 
@@ -127,7 +129,8 @@ export class FileTable {
     await this.#disk.close(descriptor)
   }
 
-  #evict(): void {
+  /** Closes some of those that have not been used for longest. */
+  evict(): void {
     const count = Math.max(1, Math.floor(this.#openFilesMax * EVICTED_SHARE))
     const idle = [...this.#open].filter(
       ({ keeps, lastUse }) => keeps === 0 && lastUse < this.#useCount - this.#recentUses,

@@ -51,14 +51,13 @@ import { openInDirectory, type PartitionPlace } from './open-partition-log.ts'
 import { PartitionMap } from './partition-map.ts'
 import { PeriodicWork } from './periodic-work.ts'
 import { ReplicaMoves } from './replica-moves.ts'
+import { runRetentionRounds } from './retention-rounds.ts'
 import { sideBySide } from './side-by-side.ts'
 import { settleSpare } from './spare-logs.ts'
 import { tellGone } from './tell-gone.ts'
 import { Volumes } from './volumes.ts'
 
-/** Retention lets other work in after so many logs. */
-const LOGS_PER_TURN = 64
-/** So does the search for expired producers. */
+/** The search for expired producers lets other work in after so many. */
 const PRODUCERS_PER_TURN = 10_000
 
 /**
@@ -223,10 +222,13 @@ class Manager implements LogManager, LogOwner {
     const progress = new LoadProgress(this.#environment)
     const found = new FoundLogs(this.#logs)
     const target = { owner: this, places, configOf, found, progress }
-    const loading = loadDirectories(this.#environment, this.#files, target)
+    const { shortage } = this.#environment
+    const loading = shortage.insist('', () =>
+      loadDirectories(this.#environment, this.#files, target),
+    )
     const loaded = await loading.finally(() => progress.end())
     if (this.unusable !== undefined) throw this.unusable
-    await this.#settle(loaded, target)
+    await shortage.insist('', () => this.#settle(loaded, target))
     // Of its own directory: another one may know the name by a log that was set aside.
     for (const log of this.#logs.all()) {
       const own = loaded.find(({ state }) => state === log.core.identity.directory)
@@ -398,23 +400,11 @@ class Manager implements LogManager, LogOwner {
     this.#checker.start()
   }
 
-  async runRetention(): Promise<void> {
-    const { clock, logger } = this.#environment
-    let count = 0
-    for (const log of [...this.#logs.all()]) {
-      if (this.#work.isStopped) return
-      if (log.isOffline || (log.sizeBytes === 0 && log.segmentCount === 1)) continue
-      const highWatermark = this.#highWatermark(log)
-      if (highWatermark === undefined) continue
-      try {
-        await log.applyRetention(highWatermark, clock.wallMs())
-      } catch (error) {
-        // The others' turn comes all the same.
-        logger.log('warn', 'retention failed', { partition: log.name, error })
-      }
-      count += 1
-      if (count % LOGS_PER_TURN === 0) await new Promise<void>((next) => clock.afterIo(next))
-    }
+  runRetention(): Promise<void> {
+    return runRetentionRounds(this.#environment, this.#logs.all(), {
+      isStopped: () => this.#work.isStopped,
+      highWatermark: (log) => this.#highWatermark(log),
+    })
   }
 
   runCleaner(): Promise<void> {
@@ -533,6 +523,7 @@ class Manager implements LogManager, LogOwner {
   async abandon(): Promise<void> {
     if (this.#isClosed) return
     this.#isClosed = true
+    this.#environment.shortage.giveUp()
     this.#work.stop()
     await this.#cleaner.close()
     // It goes on to its next step at most: the logs under it are closed.

@@ -1,4 +1,12 @@
-import { type Disk, offset, type Offset, partitionName, type Uuid, ZERO_UUID } from '@samsa/base'
+import {
+  type Disk,
+  METADATA_TOPIC_ID,
+  offset,
+  type Offset,
+  partitionName,
+  type Uuid,
+  ZERO_UUID,
+} from '@samsa/base'
 import type { LogConfig } from '../config.ts'
 import { createLogEnvironment, type LogEnvironment } from '../environment.ts'
 import { LogFileFormatError, LogPlaceTakenError, LogTopicIdMismatchError } from '../errors.ts'
@@ -36,6 +44,8 @@ export async function openInDirectory(
   const { topic, partition, config } = place
   const name = partitionName(topic, partition)
   const path = `${directory.path}/${place.folder ?? name}`
+  // A quorum asks its log once, and ends the node where it is refused.
+  if (place.topicId === METADATA_TOPIC_ID) environment.shortage.insistAlways(`${path}/`)
   const isNew =
     hints.files === undefined && (await ensureDirectory(environment.disk, path, directory))
   // A new directory is not searched: each look is a trip through the disk's pool, for thousands of partitions.

@@ -1,7 +1,7 @@
 import { assert, type DiskError, type SyncClass, type TurnJob } from '@samsa/base'
 import { BatchView, ErrorCode, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import { LogDiskFullError, LogTooManyFilesError } from '../errors.ts'
-import { isFullDisk, postponementOf } from '../files/disk-faults.ts'
+import { isFullDisk } from '../files/disk-faults.ts'
 import type { AppendDone, AppendEntry, AppendOutcome } from '../types.ts'
 import { AppendQueue, type QueuedAppend } from './append-queue.ts'
 import type { AppendPlan } from './append-state.ts'
@@ -12,9 +12,6 @@ import { refused } from './outcomes.ts'
 import { planAppend } from './plan-append.ts'
 import { isAppendable, makeAppendable } from './segment-readiness.ts'
 import { stampBatches } from './stamp-batches.ts'
-
-/** Between two attempts of what lacks open files. */
-const FILES_AWAITED_MS = 250
 
 /** What the appender asks of the log around it. */
 export interface AppendHost {
@@ -49,8 +46,6 @@ export class Appender implements TurnJob {
   #isRunning: boolean
   /** `runTurn` will be called. */
   #isGathering: boolean
-  /** Told, and tried again. */
-  #isShortOfFiles: boolean
   #plan: AppendPlan | undefined
 
   constructor(host: AppendHost) {
@@ -64,7 +59,6 @@ export class Appender implements TurnJob {
     this.#isBusy = false
     this.#isRunning = false
     this.#isGathering = false
-    this.#isShortOfFiles = false
     this.#plan = undefined
   }
 
@@ -163,7 +157,7 @@ export class Appender implements TurnJob {
       await makeAppendable(environment, segment, config)
     } catch (error) {
       const failure = this.#core.failOrPostpone('opening of the active segment', error)
-      await this.#refuseOrWait('cannot open the active segment', failure)
+      this.#refuseForNow('cannot open the active segment', failure)
     }
   }
 
@@ -172,24 +166,8 @@ export class Appender implements TurnJob {
     try {
       await this.#host.rollNow()
     } catch (error) {
-      await this.#refuseOrWait('cannot roll the log', error)
+      this.#refuseForNow('cannot roll the log', error)
     }
-  }
-
-  /** A quorum asks its log once, and ends the node where it is refused: what lacks open files waits. */
-  async #refuseOrWait(what: string, error: unknown): Promise<void> {
-    const { environment, identity } = this.#core
-    const { clock, logger } = environment
-    const isQuorums = this.#queue.length > 0 && this.#queue.first.origin === 'raft'
-    const reason = postponementOf(`a segment of ${identity.name}`, error) ?? error
-    if (!isQuorums || !(reason instanceof LogTooManyFilesError)) {
-      return this.#refuseForNow(what, error)
-    }
-    if (!this.#isShortOfFiles) logger.log('warn', reason.message)
-    this.#isShortOfFiles = true
-    await new Promise<void>((resolve) => {
-      clock.setTimer(FILES_AWAITED_MS, resolve)
-    })
   }
 
   /** What waits is refused, later appends try again. */
@@ -197,7 +175,10 @@ export class Appender implements TurnJob {
     const { environment, identity } = this.#core
     const isFull = isFullDisk(error) || error instanceof LogDiskFullError
     if (isFull) environment.fullDisks.refused(identity.name, identity.directory.path)
-    else environment.logger.log('warn', what, { partition: identity.name, error })
+    // A shortage of files is told where it is met.
+    else if (!(error instanceof LogTooManyFilesError)) {
+      environment.logger.log('warn', what, { partition: identity.name, error })
+    }
     this.#refuseAll()
   }
 
@@ -212,7 +193,6 @@ export class Appender implements TurnJob {
   #finishWrite(error: DiskError | null): void {
     const plan = this.#plan
     assert(plan !== undefined, 'a write belongs to a plan')
-    this.#isShortOfFiles = false
     if (error !== null) return this.#wait(this.#undo(plan, error))
     commitAppend(this.#core, plan)
     if (this.#mustFlush()) return this.#wait(this.#flushThenSettle(plan))
@@ -248,7 +228,7 @@ export class Appender implements TurnJob {
     if (isFullDisk(cause)) environment.fullDisks.refused(identity.name, identity.directory.path)
     else environment.logger.log('warn', 'append failed', { partition: identity.name, error: cause })
     try {
-      const descriptor = await environment.files.open(segment.log, 'write')
+      const descriptor = await this.#core.insist(() => environment.files.open(segment.log, 'write'))
       await environment.disk.truncate(descriptor, segment.sizeBytes)
     } catch (error) {
       this.#core.fail('truncation after a failed append', error)

@@ -183,6 +183,11 @@ export class LogCore implements AppendState {
     return directory.failure!
   }
 
+  /** Runs what cannot be left half done: where too many files are open it waits. */
+  insist<Value>(work: () => Promise<Value>): Promise<Value> {
+    return this.environment.shortage.insist(`${this.identity.path}/`, work)
+  }
+
   /** Throws `LogOfflineError` when the log cannot be worked on. */
   ensureOnline(): void {
     const { name, directory } = this.identity

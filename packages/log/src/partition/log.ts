@@ -38,7 +38,7 @@ import { type LoadedLog, LogCore, type LogIdentity } from './log-core.ts'
 import { findMaxTimestamp, findOffsetForTimestamp } from './timestamp-lookup.ts'
 import { Reader } from './reader.ts'
 import { replaceSegments } from './replace-segments.ts'
-import { countDeletable, dropFirstSegments } from './retention.ts'
+import { countDeletable, dropFirstSegments, STEP_SEGMENTS } from './retention.ts'
 import { rollSegment } from './roll.ts'
 import { verifyTimeIndex } from './segment-readiness.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -261,7 +261,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
         this.core.ensureOnline()
         const { recoveryPoint, logStartOffset, firstDirtyOffset } = this.core
         try {
-          await work()
+          await this.core.insist(work)
           if (this.core.logStartOffset < logStartOffset) {
             await this.#owner.checkpointStartOffset(this)
           }
@@ -401,33 +401,30 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     this.core.setConfig(config)
   }
 
-  /**
-   * One pass of retention; none while the log is cleaned, after which the cleaner makes one. Rejects with
-   * the failure that took the directory offline.
-   */
   async applyRetention(highWatermark: Offset, nowMs: number): Promise<void> {
+    while (await this.retentionStep(highWatermark, nowMs));
+  }
+
+  /**
+   * Deletes a few segments, and answers whether more may be due. Nothing while the log is cleaned, after which
+   * the cleaner sees to it. Rejects with the failure that took the directory offline.
+   */
+  async retentionStep(highWatermark: Offset, nowMs: number): Promise<boolean> {
     const { core } = this
-    if (core.isOffline || this.isBeingCleaned) return
-    await this.#serial.run(async () => {
-      const count = await this.#countDeletable(highWatermark, nowMs)
-      if (count === core.segments.length) return
+    if (core.isOffline || this.isBeingCleaned) return false
+    const { count, isAll } = await this.#serial.run(async () => {
+      const found = core.isOffline ? 0 : await this.#countDeletable(highWatermark, nowMs)
+      if (found === core.segments.length) return { count: 0, isAll: true }
       try {
-        await this.#drop(count)
+        await this.#drop(found)
       } catch (error) {
         throw core.fail('retention', error)
       }
+      return { count: found, isAll: false }
     })
-    if (await this.#isWhollyDeletable(highWatermark, nowMs)) {
-      await this.roll()
-      await this.applyRetention(highWatermark, nowMs)
-    }
-  }
-
-  async #isWhollyDeletable(highWatermark: Offset, nowMs: number): Promise<boolean> {
-    const { core } = this
-    if (core.isOffline || highWatermark < core.logEndOffset) return false
-    const count = await this.#serial.run(() => this.#countDeletable(highWatermark, nowMs))
-    return count > 0 && count === core.segments.length
+    if (!isAll || highWatermark < core.logEndOffset) return count >= STEP_SEGMENTS
+    await this.roll()
+    return true
   }
 
   async #countDeletable(highWatermark: Offset, nowMs: number): Promise<number> {
@@ -471,8 +468,10 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
           pendingSnapshots.push({ at: endOffset, bytes })
           producerState.snapshotOffset = endOffset
         }
-        await this.#flusher.flushNow('flush')
-        await this.#closeActive()
+        await core.insist(async () => {
+          await this.#flusher.flushNow('flush')
+          await this.#closeActive()
+        })
         core.isClosed = true
       }),
     )

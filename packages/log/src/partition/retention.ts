@@ -4,8 +4,11 @@ import { deleteSegments } from './delete-segments.ts'
 import type { LogCore } from './log-core.ts'
 import { verifyTimeIndex } from './segment-readiness.ts'
 
+/** Segments that go at a time: each takes five renames, for which flushes of its log and other logs wait. */
+export const STEP_SEGMENTS = 16
+
 /**
- * How many segments, from the first, retention lets go: wholly below the log start offset, or, where
+ * How many segments, from the first, retention lets go in one step: wholly below the log start offset, or, where
  * the policy deletes, older than `retention.ms` or beyond `retention.bytes`. Nothing at or above the
  * high watermark; the active segment too, when it has batches (the caller rolls it first). One that
  * compaction has emptied goes with the next one that does. Rejects with `DiskError`.
@@ -31,6 +34,7 @@ export async function countDeletable(
     }
     excessBytes -= segment.sizeBytes
     count = index + 1
+    if (count >= STEP_SEGMENTS) break
   }
   return count
 }

@@ -1,10 +1,7 @@
 import { assert, type Clock, type LeaderEpoch, type Offset, offset, type Timer } from '@samsa/base'
-import { type AppendOutcome, LogTooManyFilesError, type PartitionLog } from '@samsa/log'
+import type { AppendOutcome, PartitionLog } from '@samsa/log'
 import { RaftLogFailedError } from '../errors.ts'
 import type { CommittedBatch } from '../raft-client.ts'
-
-/** Between two attempts of a sync that lacks open files. */
-const FILES_AWAITED_MS = 250
 
 /** A batch on its way into the log. */
 export interface PendingBatch {
@@ -119,7 +116,7 @@ export class QuorumAppendQueue {
     const batches = group.map(({ batch }) => batch)
     const end = offset(batches.at(-1)!.lastOffset + 1)
     // Begun first: whoever is told below may have more to write at once.
-    const flushed = this.#flush()
+    const flushed = log.flush('quorum')
     this.#guarded(() => onWritten(batches))
     flushed.then(
       (recoveryPoint) => {
@@ -134,21 +131,6 @@ export class QuorumAppendQueue {
         this.#ended()
       },
     )
-  }
-
-  /** What lacks nothing but open files is tried again. */
-  async #flush(): Promise<Offset> {
-    const { clock, log } = this.#options
-    for (;;) {
-      try {
-        return await log.flush('quorum')
-      } catch (error) {
-        if (!(error instanceof LogTooManyFilesError) || this.#isOver) throw error
-        await new Promise<void>((resolve) => {
-          clock.setTimer(FILES_AWAITED_MS, resolve)
-        })
-      }
-    }
   }
 
   #guarded(tell: () => void): void {

@@ -12,7 +12,7 @@ import {
   type Random,
   type Uuid,
 } from '@samsa/base'
-import type { PartitionLog } from '@samsa/log'
+import { FileShortage, type PartitionLog } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
 import {
   awaitedVoters,
@@ -105,6 +105,7 @@ export interface RaftNodeOptions {
 export class RaftNode implements RaftClient, RaftService {
   readonly nodeId: NodeId
   readonly #options: RaftNodeOptions
+  readonly #shortage: FileShortage
   readonly #feed: ListenerFeed
   readonly #snapshots: SnapshotStore
   readonly #foreignVoters: ForeignVoters
@@ -128,7 +129,8 @@ export class RaftNode implements RaftClient, RaftService {
   constructor(options: RaftNodeOptions) {
     const { clock, config, log, tools } = options
     this.nodeId = config.self.id
-    this.#options = options
+    this.#shortage = new FileShortage(clock, options.logger)
+    this.#options = { ...options, disk: this.#shortage.patientDisk(options.disk) }
     this.#config = config
     this.#feed = new ListenerFeed({
       clock,
@@ -138,7 +140,7 @@ export class RaftNode implements RaftClient, RaftService {
       isPast: (leader) => this.#isPast(leader),
       onFailed: (error) => this.#fail(error),
     })
-    this.#snapshots = new SnapshotStore(options)
+    this.#snapshots = new SnapshotStore(this.#options)
     this.#foreignVoters = new ForeignVoters(config.self, options.logger)
     this.#timer = new DeadlineTimer(clock, (event) => this.#handle(event))
     this.#answers = new Map()
@@ -491,6 +493,7 @@ export class RaftNode implements RaftClient, RaftService {
 
   #end(): void {
     this.#isOver = true
+    this.#shortage.giveUp()
     this.#timer.cancel()
     this.#feed.stop()
     this.#runner?.stop()
