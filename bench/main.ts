@@ -7,6 +7,7 @@ import { compareSaturation } from './compare/saturation.ts'
 import { compareTools } from './compare/tools.ts'
 import { embed } from './embed/command.ts'
 import { micro } from './micro/command.ts'
+import { compareOperations } from './operations/command.ts'
 import { records } from './records/command.ts'
 import { saturate } from './saturate/command.ts'
 import { compareSecurity } from './security/command.ts'
@@ -21,6 +22,7 @@ const USAGE = `usage: pnpm bench COMMAND [--help]
   compare-saturation   the same on Samsa and Apache Kafka, interleaved   (SAMSA_PEERS_KIT)
   compare-tools        Apache Kafka's own tools on both, interleaved     (SAMSA_PEERS_KIT)
   compare-cluster      three nodes of both: load, fail-over, many topics (SAMSA_PEERS_KIT)
+  compare-operations   moves, restarts and many partitions on both       (SAMSA_PEERS_KIT)
   compare-security     TLS traffic, handshake storms and logins on both  (SAMSA_PEERS_KIT)
   threads              several nodes in one process: start, memory, CPU, independence
   embed                how long a node for a test takes until its first record
@@ -37,6 +39,7 @@ const commands: ReadonlyMap<string, (args: readonly string[]) => Promise<void>> 
   ['compare-saturation', compareSaturation],
   ['compare-tools', compareTools],
   ['compare-cluster', compareCluster],
+  ['compare-operations', compareOperations],
   ['compare-security', compareSecurity],
   ['threads', threads],
   ['starts', starts],

@@ -11,7 +11,7 @@ import { eventually } from '@samsa/test/eventually'
 import { newBatchTools } from '../micro/batch-tools.ts'
 import { addressOf } from '../saturate/options.ts'
 
-const PATIENCE_MS = 600_000
+export const PATIENCE_MS = 600_000
 
 function optionsFor(bootstrap: string): ClusterOptions {
   const { clock, net, random } = createNodeDoors()
@@ -68,10 +68,15 @@ export function withTopic<Result>(
   bootstrap: string,
   assignment: ReplicaAssignment,
   use: (topic: KnownTopic, admin: Admin) => Promise<Result>,
+  configs: Readonly<Record<string, string>> = {},
 ): Promise<Result> {
   return withAdmin(bootstrap, async (admin) => {
     const name = `bench-${Date.now()}`
-    await admin.createTopic({ name, assignment, configs: { 'file.delete.delay.ms': '0' } })
+    await admin.createTopic({
+      name,
+      assignment,
+      configs: { 'file.delete.delay.ms': '0', ...configs },
+    })
     for (const partition of assignment.keys()) await admin.endOffset({ topic: name, partition })
     const result = await use(await whenInSync(admin, name), admin)
     await admin.deleteTopic(name)

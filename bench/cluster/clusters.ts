@@ -2,8 +2,12 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ClusterProcesses } from '@samsa/test/cluster-processes'
+import { eventually } from '@samsa/test/eventually'
 import { runTool } from '../compare/run-tool.ts'
 import { DELETE_AT_ONCE, peersKit } from '../compare/sides.ts'
+import { cpuSecondsOf, isRunning } from '../saturate/process-stats.ts'
+
+const STOP_MS_MAX = 600_000
 
 export const NODE_IDS: readonly number[] = [1, 2, 3]
 
@@ -20,15 +24,18 @@ export interface Cluster {
   readonly bootstrap: string
   /** In the order of `NODE_IDS`, while all of them run. */
   pids(): readonly number[]
-  /** Of a node that was sent SIGKILL; resolves once it serves. */
+  /** Of a node whose process was ended; resolves once it serves. */
   startAgain(id: number): Promise<void>
   kill(): Promise<void>
   /** Kills the nodes and deletes their data. */
   remove(): Promise<void>
 }
 
-export async function startSamsaCluster(): Promise<Cluster> {
-  const cluster = await ClusterProcesses.start(SETTINGS)
+/** With `profileFolder`, each process writes CPU profiles there when it stops, and `remove` lets it. */
+export async function startSamsaCluster(profileFolder?: string): Promise<Cluster> {
+  const nodeFlags =
+    profileFolder === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileFolder}`]
+  const cluster = await ClusterProcesses.start(SETTINGS, { nodeFlags })
   const kill = async (): Promise<void> =>
     void (await Promise.all(NODE_IDS.map((id) => cluster.kill(id))))
   return {
@@ -37,7 +44,8 @@ export async function startSamsaCluster(): Promise<Cluster> {
     pids: () => cluster.pids,
     startAgain: (id) => cluster.start(id),
     kill,
-    remove: () => kill().then(() => cluster.remove()),
+    remove: () =>
+      (profileFolder === undefined ? kill() : cluster.stop()).then(() => cluster.remove()),
   }
 }
 
@@ -61,4 +69,41 @@ export async function startApacheCluster(): Promise<Cluster> {
     kill: async () => void (await server('kill')),
     remove: async () => void (await server('kill', '--remove')),
   }
+}
+
+/** Removes the clusters that `use` adds, also when it fails or the process is interrupted. */
+export async function withCleanUp(use: (clusters: Cluster[]) => Promise<void>): Promise<void> {
+  const clusters: Cluster[] = []
+  let removed: Promise<unknown> | undefined
+  const remove = (): Promise<unknown> =>
+    (removed ??= Promise.all(clusters.map((one) => one.remove())))
+  const interrupted = (): void => void remove().finally(() => process.exit(130))
+  process.once('SIGINT', interrupted).once('SIGTERM', interrupted)
+  try {
+    await use(clusters)
+  } finally {
+    await remove()
+    process.off('SIGINT', interrupted).off('SIGTERM', interrupted)
+  }
+}
+
+/** Sends the signal at once, and resolves when the node's process has ended. All nodes must be running. */
+export async function endNode(
+  cluster: Cluster,
+  id: number,
+  signal: 'SIGKILL' | 'SIGTERM',
+): Promise<void> {
+  const pid = cluster.pids()[id - 1]!
+  process.kill(pid, signal)
+  await eventually(`node ${id} ends`, () => (isRunning(pid) ? undefined : true), STOP_MS_MAX)
+}
+
+/** CPU seconds that each node uses until `work` is done. */
+export async function cpuSecondsDuring(
+  cluster: Cluster,
+  work: () => Promise<unknown>,
+): Promise<number[]> {
+  const before = cluster.pids().map(cpuSecondsOf)
+  await work()
+  return cluster.pids().map((pid, at) => cpuSecondsOf(pid) - before[at]!)
 }

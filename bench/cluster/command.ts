@@ -4,7 +4,13 @@ import { runTool } from '../compare/run-tool.ts'
 import { progress } from '../progress.ts'
 import { residentMegabytesOf } from '../saturate/process-stats.ts'
 import { spreadOver, withTopic } from './clients.ts'
-import { type Cluster, NODE_IDS, startApacheCluster, startSamsaCluster } from './clusters.ts'
+import {
+  type Cluster,
+  NODE_IDS,
+  startApacheCluster,
+  startSamsaCluster,
+  withCleanUp,
+} from './clusters.ts'
 import { freezeLeader, killLeader } from './fail-over.ts'
 import { Figures } from './figures.ts'
 import { produceAtFixedRate } from './fixed-rate.ts'
@@ -66,22 +72,6 @@ export async function compareCluster(args: readonly string[]): Promise<void> {
     const text = `${figures.table()}\n\n${machineText()}.`
     process.stdout.write(`${text}\n\n`)
     if (values.markdown !== undefined) writeSection(values.markdown, `cluster ${name}`, text)
-  }
-}
-
-/** Removes the clusters that `use` adds, also when it fails or the process is interrupted. */
-async function withCleanUp(use: (clusters: Cluster[]) => Promise<void>): Promise<void> {
-  const clusters: Cluster[] = []
-  let removed: Promise<unknown> | undefined
-  const remove = (): Promise<unknown> =>
-    (removed ??= Promise.all(clusters.map((one) => one.remove())))
-  const interrupted = (): void => void remove().finally(() => process.exit(130))
-  process.once('SIGINT', interrupted).once('SIGTERM', interrupted)
-  try {
-    await use(clusters)
-  } finally {
-    await remove()
-    process.off('SIGINT', interrupted).off('SIGTERM', interrupted)
   }
 }
 

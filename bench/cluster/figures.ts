@@ -2,12 +2,21 @@ import { markdownTable } from '../compare/markdown.ts'
 import { median } from '../median.ts'
 import { progress } from '../progress.ts'
 
+/** Bounds for Samsa's median, or for its ratio to the other side's. */
+export interface Goal {
+  readonly of: 'value' | 'ratio'
+  readonly min?: number
+  readonly max: number
+}
+
 /** What was measured of each side, round by round. */
 export class Figures {
   readonly #values = new Map<string, Map<string, number[]>>()
   readonly #sides = new Set<string>()
+  readonly #goals = new Map<string, Goal>()
 
-  add(side: string, figure: string, value: number): void {
+  add(side: string, figure: string, value: number, goal?: Goal): void {
+    if (goal !== undefined) this.#goals.set(figure, goal)
     progress(`${side}: ${figure}: ${rounded(value)}`)
     const bySide = this.#values.get(figure) ?? new Map<string, number[]>()
     this.#values.set(figure, bySide.set(side, [...(bySide.get(side) ?? []), value]))
@@ -18,16 +27,33 @@ export class Figures {
   table(): string {
     const sides = [...this.#sides]
     const hasRatio = sides.length === 2
+    const hasGoals = this.#goals.size > 0
     const rows = [...this.#values].map(([figure, bySide]) => {
       const values = sides.map((side) => bySide.get(side) ?? [])
       const ratio = hasRatio ? [ratioOf(median(values[1]!), median(values[0]!))] : []
-      return [figure, ...values.map(cellOf), ...ratio]
+      const goal = hasGoals ? [goalText(this.#goals.get(figure), bySide)] : []
+      return [figure, ...values.map(cellOf), ...ratio, ...goal]
     })
     return markdownTable([
-      ['median (range; rounds)', ...sides, ...(hasRatio ? ['ratio'] : [])],
+      [
+        'median (range; rounds)',
+        ...sides,
+        ...(hasRatio ? ['ratio'] : []),
+        ...(hasGoals ? ['goal'] : []),
+      ],
       ...rows,
     ])
   }
+}
+
+function goalText(goal: Goal | undefined, bySide: ReadonlyMap<string, number[]>): string {
+  if (goal === undefined) return ''
+  const { max, min, of } = goal
+  const bounds = `${of === 'ratio' ? 'ratio ' : ''}${min === undefined ? '≤' : `${min} –`} ${max}`
+  const other = [...bySide].find(([side]) => side !== 'Samsa')?.[1] ?? []
+  const value = median(bySide.get('Samsa') ?? []) / (of === 'ratio' ? median(other) : 1)
+  if (Number.isNaN(value)) return bounds
+  return `${bounds}: ${value <= max && value >= (min ?? -Infinity) ? 'met' : 'missed'}`
 }
 
 function ratioOf(value: number, base: number): string {

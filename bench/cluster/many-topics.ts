@@ -1,11 +1,10 @@
 import { allOf, valueOf } from '@samsa/client'
-import { newProducer, withAdmin } from './clients.ts'
+import { newProducer, PATIENCE_MS, withAdmin } from './clients.ts'
 
 const TOPICS = 100
 const PARTITIONS = 100
 /** Apache Kafka takes no request that makes more than 10,000 records. */
 const TOPICS_A_REQUEST = 10
-const PATIENCE_MS = 600_000
 
 /** Milliseconds since the first request. */
 export interface TopicsMade {

@@ -1,10 +1,15 @@
 import { setTimeout as delay } from 'node:timers/promises'
 
 /** Calls `send` so many times a second, whatever becomes of earlier calls; what is late is made up for. */
-export async function paced(perSecond: number, seconds: number, send: () => void): Promise<void> {
+export async function paced(
+  perSecond: number,
+  seconds: number,
+  send: () => void,
+  signal?: AbortSignal,
+): Promise<void> {
   const beganMs = performance.now()
   const count = perSecond * seconds
-  for (let sent = 0; sent < count; await delay(1)) {
+  for (let sent = 0; sent < count && signal?.aborted !== true; await delay(1)) {
     const due = Math.min(count, ((performance.now() - beganMs) / 1000) * perSecond)
     for (; sent < due; sent++) send()
   }

@@ -5,6 +5,7 @@ import { tlsClientOptions } from '@samsa/base/node'
 import { apiVersionsApi, apiVersionsRequest } from '@samsa/protocol'
 import { Figures } from '../cluster/figures.ts'
 import { machineText, writeSection } from '../compare/markdown.ts'
+import { numberOf } from '../number-option.ts'
 import { frameOf } from '../saturate/frame.ts'
 import { compareLogin } from './login.ts'
 import { type SecuredSide, withSecuredSides } from './secured-sides.ts'
@@ -81,12 +82,6 @@ export async function compareSecurity(args: readonly string[]): Promise<void> {
     }
   })
   if (values.markdown !== undefined) writeSection(values.markdown, 'security', texts.join('\n\n'))
-}
-
-function numberOf(option: string, text: string, min: number): number {
-  const value = Number(text)
-  if (Number.isFinite(value) && value >= min) return value
-  throw new Error(`${option} wants a number of at least ${min}, not ${text}`)
 }
 
 /** What the side agrees on with the client of the logins; the traffic gets the same cipher. */

@@ -1,0 +1,82 @@
+import { parseArgs } from 'node:util'
+import { startApacheCluster, startSamsaCluster, withCleanUp } from '../cluster/clusters.ts'
+import { Figures } from '../cluster/figures.ts'
+import { machineText, writeSection } from '../compare/markdown.ts'
+import { runTool } from '../compare/run-tool.ts'
+import { numberOf } from '../number-option.ts'
+import { emptyBroker } from './empty.ts'
+import { failOver } from './fail-over.ts'
+import { idle } from './idle.ts'
+import { roll } from './roll.ts'
+import { moveThrottled } from './throttle.ts'
+import type { Trial } from './trial.ts'
+
+const USAGE = `usage: pnpm bench compare-operations [empty] [throttle] [roll] [idle] [fail-over]   (needs SAMSA_PEERS_KIT)
+Three nodes of Apache Kafka, then of Samsa. Needs twice --gigabytes on the disk.
+  --side NAME            only samsa (needs no kit) or only apache
+  --gigabytes N          on the broker that is emptied (10)
+  --seconds N            of each throttled move, and of each look at idle nodes (15)
+  --idle-partitions N,N  of each idle node (1000,4000)
+  --partitions N         that fail over; at least those of the idle nodes (10000)
+  --profile DIR          Samsa writes a .cpuprofile for each thread there when it stops
+  --markdown FILE        where the table goes: between the markers "operations", or as a new file`
+
+/** The cases share a cluster. The first warm it up; the last two leave their partitions there. */
+const cases = new Map<string, (trial: Trial) => Promise<void>>([
+  ['roll', roll],
+  ['throttle', moveThrottled],
+  ['empty', emptyBroker],
+  ['idle', idle],
+  ['fail-over', failOver],
+])
+
+/** `pnpm bench compare-operations`: one table, each figure with its goal. */
+export async function compareOperations(args: readonly string[]): Promise<void> {
+  const { positionals, values } = parseArgs({
+    args: [...args],
+    allowPositionals: true,
+    options: {
+      side: { type: 'string' },
+      gigabytes: { type: 'string', default: '10' },
+      seconds: { type: 'string', default: '15' },
+      'idle-partitions': { type: 'string', default: '1000,4000' },
+      partitions: { type: 'string', default: '10000' },
+      profile: { type: 'string' },
+      markdown: { type: 'string' },
+      help: { type: 'boolean', default: false },
+    },
+  })
+  if (values.help) return void process.stdout.write(`${USAGE}\n`)
+  const starts = Object.entries({
+    apache: startApacheCluster,
+    samsa: () => startSamsaCluster(values.profile),
+  }).filter(([kind]) => kind === (values.side ?? kind))
+  if (starts.length === 0 || positionals.some((name) => !cases.has(name))) throw new Error(USAGE)
+  const sizes = {
+    gigabytes: numberOf('--gigabytes', values.gigabytes, 0.01),
+    seconds: numberOf('--seconds', values.seconds, 1),
+    idlePartitions: values['idle-partitions']
+      .split(',')
+      .map((text) => numberOf('--idle-partitions', text, 1))
+      .toSorted((one, other) => one - other),
+    failOverPartitions: numberOf('--partitions', values.partitions, 1),
+  }
+  const figures = new Figures()
+  // Data is removed at the end: ext4 makes files slowly for a while after many were deleted.
+  await withCleanUp(async (clusters) => {
+    for (const [, start] of starts) {
+      await clusters.at(-1)?.kill()
+      await runTool('sync', [])
+      const cluster = await start()
+      clusters.push(cluster)
+      const note: Trial['note'] = (...figure) => figures.add(cluster.name, ...figure)
+      for (const [name, measure] of cases) {
+        if (positionals.length === 0 || positionals.includes(name))
+          await measure({ ...sizes, cluster, note })
+      }
+    }
+  })
+  const text = `${figures.table()}\n\n${machineText()}.`
+  process.stdout.write(`${text}\n`)
+  if (values.markdown !== undefined) writeSection(values.markdown, 'operations', text)
+}

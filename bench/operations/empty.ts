@@ -1,0 +1,30 @@
+import { cpuSecondsDuring } from '../cluster/clusters.ts'
+import { type FilledTopic, moveAway, withFilledTopic } from './moves.ts'
+import { produceDuring } from './steady-producer.ts'
+import type { Trial } from './trial.ts'
+
+const PARTITIONS = 100
+/** So much of the size is moved beforehand, to warm up. */
+const WARM_UP_SHARE = 0.1
+
+/** All partitions leave one broker, without a throttle, while a producer writes to them. */
+export async function emptyBroker({ cluster, gigabytes, note }: Trial): Promise<void> {
+  const measure = async (filled: FilledTopic) => {
+    let [seconds, cpuSeconds] = [0, 0]
+    const produced = await produceDuring(cluster.bootstrap, filled.topic, async () => {
+      const byNode = await cpuSecondsDuring(cluster, async () => (seconds = await moveAway(filled)))
+      cpuSeconds = byNode.reduce((sum, one) => sum + one)
+    })
+    return { ...produced, seconds, cpuSeconds }
+  }
+  const empty = (bytes: number) =>
+    withFilledTopic(cluster, { partitions: PARTITIONS, bytes }, measure)
+  await empty(gigabytes * 1e9 * WARM_UP_SHARE)
+  const { cpuSeconds, failed, latencies, seconds } = await empty(gigabytes * 1e9)
+  const what = `emptying ${gigabytes} GB`
+  note(`${what}: s`, seconds, { of: 'ratio', max: 1 })
+  note(`${what}: CPU s of all nodes`, cpuSeconds, { of: 'ratio', max: 0.6 })
+  note(`${what}: producer's p99 ms`, latencies.quantile(0.99), { of: 'ratio', max: 1 })
+  note(`${what}: producer's longest ms`, latencies.quantile(1))
+  note(`${what}: records that failed`, failed, { of: 'value', max: 0 })
+}

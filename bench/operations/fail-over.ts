@@ -1,0 +1,100 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import type { ClientConnection } from '@samsa/client'
+import { metadataApi, metadataRequest, metadataRequestTopic } from '@samsa/protocol'
+import { eventually } from '@samsa/test/eventually'
+import { PATIENCE_MS, withAdmin } from '../cluster/clients.ts'
+import { type Cluster, endNode, NODE_IDS } from '../cluster/clusters.ts'
+import { progress } from '../progress.ts'
+import { addressOf } from '../saturate/options.ts'
+import { type Stall, STALL_MS_MIN, StallProbe } from '../saturate/stall-probe.ts'
+import { connectTo } from '../starts/served-topic.ts'
+import { givePreferredLeaders, growTo, prefer, whenServed } from './many-partitions.ts'
+import type { Trial } from './trial.ts'
+
+const METADATA_VERSION = 9
+/** Before the signal, and after it once all have leaders: followers turn to them, and checkpoints are written. */
+const SETTLE_MS = 3000
+const ENDS = [
+  ['controlled shutdown', 'SIGTERM'],
+  ['kill', 'SIGKILL'],
+] as const
+
+/** A node that leads every partition and is not the active controller ends: in order, and then by a kill. */
+export async function failOver({ cluster, failOverPartitions, note }: Trial): Promise<void> {
+  const names = await withAdmin(cluster.bootstrap, (admin) => growTo(admin, failOverPartitions))
+  let ended: number | undefined
+  for (const [how, signal] of ENDS) {
+    if (ended !== undefined) await cluster.startAgain(ended)
+    const id = await withAdmin(cluster.bootstrap, async (admin) => {
+      const { leaderId } = await admin.describeQuorum()
+      const victim = NODE_IDS.find((one) => one !== leaderId)!
+      await prefer(admin, names, victim)
+      await givePreferredLeaders(admin, names)
+      await whenServed(admin, names)
+      return victim
+    })
+    await delay(SETTLE_MS)
+    const { ledMs, longestWaitMs } = await endLeader(cluster, names, id, signal)
+    const what = `${failOverPartitions.toLocaleString('en')} partitions, ${how}`
+    note(`${what}: longest stall ms`, longestWaitMs, { of: 'value', max: STALL_MS_MIN })
+    note(`${what}: ms until all have leaders`, ledMs)
+    ended = id
+  }
+}
+
+async function endLeader(
+  cluster: Cluster,
+  names: readonly string[],
+  id: number,
+  signal: 'SIGKILL' | 'SIGTERM',
+): Promise<{ readonly ledMs: number; readonly longestWaitMs: number }> {
+  const survivors = await Promise.all(
+    NODE_IDS.filter((other) => other !== id).map(async (other) => {
+      const address = addressOf(cluster.bootstrap.split(',')[other - 1]!)
+      const probe = await StallProbe.open(address, cluster.pids()[other - 1])
+      return { id: other, probe, witness: await connectTo(address.port, address.host) }
+    }),
+  )
+  try {
+    const beganMs = performance.now()
+    const gone = endNode(cluster, id, signal)
+    const led = Promise.all(survivors.map(({ witness }) => whenReplaced(witness, names, id))).then(
+      () => performance.now() - beganMs,
+    )
+    const work = Promise.all([gone, led.then(() => delay(SETTLE_MS))])
+    const waits = await Promise.all(survivors.map(({ probe }) => probe.during(work)))
+    for (const [at, { stalls }] of waits.entries()) {
+      for (const stall of stalls) progress(`node ${survivors[at]!.id}: ${stallText(stall)}`)
+    }
+    return { ledMs: await led, longestWaitMs: Math.max(...waits.map((one) => one.longestWaitMs)) }
+  } finally {
+    for (const { probe, witness } of survivors) {
+      probe.close()
+      witness.close()
+    }
+  }
+}
+
+/** Asks for one topic at a time: answers about all would be much of the load. */
+async function whenReplaced(
+  witness: ClientConnection,
+  names: readonly string[],
+  id: number,
+): Promise<void> {
+  for (const name of names) {
+    const request = metadataRequest({ topics: [metadataRequestTopic({ name })] })
+    const isReplaced = async (): Promise<true | undefined> => {
+      const { topics } = await witness.send(metadataApi, METADATA_VERSION, request)
+      const { partitions } = topics[0]!
+      const areLed = partitions.every(({ leaderId }) => leaderId >= 0 && leaderId !== id)
+      return (partitions.length > 0 && areLed) || undefined
+    }
+    await eventually(`${name} has new leaders`, isReplaced, PATIENCE_MS)
+  }
+}
+
+function stallText({ atMs, loopTime, ownPauseMs, tookMs }: Stall): string {
+  const ms = (value = 0): string => `${value.toFixed(0)} ms`
+  const thread = `its main thread ran for ${ms(loopTime?.runningMs)} and waited ${ms(loopTime?.queuedMs)} for a core`
+  return `a stall of ${ms(tookMs)} at ${ms(atMs)}; ${thread}; the probe paused for ${ms(ownPauseMs)}`
+}

@@ -1,0 +1,79 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { type Admin, allOf, valueOf } from '@samsa/client'
+import { PATIENCE_MS, spreadOver } from '../cluster/clients.ts'
+import { NODE_IDS } from '../cluster/clusters.ts'
+
+const PARTITIONS_A_TOPIC = 100
+/** Apache Kafka limits the records that one request may make, and the elections. */
+const TOPICS_A_REQUEST = 10
+const POLL_MS = 250
+
+/**
+ * Adds topics of 100 partitions with a replica on every node until there are `count` partitions of them, or
+ * up to 99 more. Resolves with their names once all leaders serve.
+ */
+export async function growTo(admin: Admin, count: number): Promise<readonly string[]> {
+  const names = Array.from(
+    { length: Math.ceil(count / PARTITIONS_A_TOPIC) },
+    (_, at) => `many-${at}`,
+  )
+  const present = new Set((await admin.listTopics()).map(({ name }) => name))
+  const assignment = spreadOver(NODE_IDS, PARTITIONS_A_TOPIC, NODE_IDS.length)
+  for (const some of inRequests(names.filter((name) => !present.has(name)))) {
+    allOf(await admin.createTopics(some.map((name) => ({ name, assignment }))))
+  }
+  await admin.describeTopic(names.at(-1)!)
+  await whenServed(admin, names)
+  return names
+}
+
+/** Resolves once the leader of every partition answers ListOffsets. */
+export async function whenServed(admin: Admin, names: readonly string[]): Promise<void> {
+  for (const some of inRequests(names)) {
+    const partitions = await partitionsOf(admin, some)
+    const ends = await admin.listOffsets(
+      partitions.map(({ topic, partition }) => ({ topic, partition, at: 'latest' })),
+    )
+    for (const end of ends) valueOf(end)
+  }
+}
+
+/** Makes the node the preferred leader of all partitions; the other two come second in turn. */
+export async function prefer(admin: Admin, names: readonly string[], id: number): Promise<void> {
+  const others = NODE_IDS.filter((other) => other !== id)
+  for (const some of inRequests(names)) {
+    const moves = (await partitionsOf(admin, some)).map(({ topic, partition }) => ({
+      topic,
+      partition,
+      replicas: [id, ...(partition % 2 === 0 ? others : others.toReversed())],
+    }))
+    for (const outcome of await admin.alterPartitionReassignments(moves)) valueOf(outcome)
+  }
+}
+
+/** Resolves once all replicas are in sync and each partition is led by its first one. */
+export async function givePreferredLeaders(admin: Admin, names: readonly string[]): Promise<void> {
+  const deadlineMs = performance.now() + PATIENCE_MS
+  for (const some of inRequests(names)) {
+    for (; ; await delay(POLL_MS)) {
+      if (performance.now() > deadlineMs) throw new Error('the preferred leaders do not lead')
+      const partitions = await partitionsOf(admin, some)
+      if (partitions.some((one) => one.inSyncReplicas.length < one.replicas.length)) continue
+      const misled = partitions.filter(({ leaderId, replicas }) => leaderId !== replicas[0])
+      if (misled.length === 0) break
+      await admin.electPreferredLeaders(misled)
+    }
+  }
+}
+
+async function partitionsOf(admin: Admin, names: readonly string[]) {
+  const topics = [...(await admin.describeTopics(names)).values()].map(valueOf)
+  return topics.flatMap(({ name, partitions }) =>
+    partitions.map((one) => ({ ...one, topic: name })),
+  )
+}
+
+function* inRequests(names: readonly string[]): Generator<readonly string[]> {
+  for (let at = 0; at < names.length; at += TOPICS_A_REQUEST)
+    yield names.slice(at, at + TOPICS_A_REQUEST)
+}

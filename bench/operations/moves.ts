@@ -1,0 +1,73 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { type Admin, type KnownTopic, valueOf } from '@samsa/client'
+import { eventually } from '@samsa/test/eventually'
+import { PATIENCE_MS, withTopic } from '../cluster/clients.ts'
+import type { Cluster } from '../cluster/clusters.ts'
+import { runTool } from '../compare/run-tool.ts'
+import { addressOf } from '../saturate/options.ts'
+import { batchOf } from '../saturate/payload.ts'
+import { produceFrame, ProduceLoad } from '../saturate/produce-load.ts'
+import { SHAPES } from '../saturate/shapes.ts'
+import { Tally } from '../saturate/tally.ts'
+
+/** The broker that partitions leave. */
+export const SOURCE_ID = 3
+const SHAPE = SHAPES.find(({ name }) => name === 'produce 1KiB p12')!
+const IN_FLIGHT = 4
+const POLL_MS = 100
+
+export interface FilledTopic {
+  readonly topic: KnownTopic
+  readonly admin: Admin
+  /** Of all batches in it. */
+  readonly bytes: number
+}
+
+/** A topic of one replica on the source, with about `bytes` in it, all on the disk; it is deleted afterwards. */
+export function withFilledTopic<Result>(
+  { bootstrap }: Cluster,
+  size: { readonly partitions: number; readonly bytes: number },
+  use: (filled: FilledTopic) => Promise<Result>,
+): Promise<Result> {
+  const assignment = Array.from({ length: size.partitions }, () => [SOURCE_ID])
+  const batch = batchOf(SHAPE, 0)
+  const requestBytes = batch.length * size.partitions
+  const requests = Math.ceil(size.bytes / requestBytes)
+  const fillAndUse = async (topic: KnownTopic, admin: Admin): Promise<Result> => {
+    const frame = produceFrame(
+      topic.name,
+      assignment.map((_, partition) => [partition, batch]),
+      1,
+    )
+    const address = addressOf(bootstrap.split(',')[SOURCE_ID - 1]!)
+    const failure = Promise.withResolvers<never>()
+    const load = new ProduceLoad(address, frame, requestBytes, new Tally(), failure.reject)
+    const isFull = (): true | undefined => load.accepted === requests || undefined
+    load.startCounted(requests, IN_FLIGHT)
+    try {
+      await Promise.race([eventually('the topic is filled', isFull, PATIENCE_MS), failure.promise])
+    } finally {
+      load.destroy()
+    }
+    await runTool('sync', [])
+    return use({ topic, admin, bytes: requests * requestBytes })
+  }
+  // The new replica counts from the start of a move: with 2, acks=all would wait for its end.
+  return withTopic(bootstrap, assignment, fillAndUse, { 'min.insync.replicas': '1' })
+}
+
+/** Moves the partitions to the other two brokers at once; seconds until no move is listed any more. */
+export async function moveAway({ admin, topic }: FilledTopic): Promise<number> {
+  const moves = topic.partitions.map(({ partition }) => ({
+    topic: topic.name,
+    partition,
+    replicas: [1 + (partition % 2)],
+  }))
+  const beganMs = performance.now()
+  for (const outcome of await admin.alterPartitionReassignments(moves)) valueOf(outcome)
+  while ((await admin.listPartitionReassignments()).length > 0) {
+    if (performance.now() - beganMs > PATIENCE_MS) throw new Error('the moves do not end')
+    await delay(POLL_MS)
+  }
+  return (performance.now() - beganMs) / 1000
+}

@@ -1,0 +1,57 @@
+import type { KnownTopic } from '@samsa/client'
+import { newProducer } from '../cluster/clients.ts'
+import { paced } from '../cluster/paced.ts'
+import { progress } from '../progress.ts'
+import { Tally } from '../saturate/tally.ts'
+
+const RECORDS_PER_SECOND = 1000
+const RECORD_BYTES = 1024
+const WARM_UP_SECONDS = 2
+
+export interface Produced {
+  /** From `send` to the acknowledgement. */
+  readonly latencies: Tally
+  /** Of the records that were sent while `isCritical` said so. */
+  readonly criticalLatencies: Tally
+  /** Those of the warm-up too. */
+  readonly acknowledged: number
+  readonly failed: number
+}
+
+/** Sends 1,000 records a second to the partitions in turn while `work` runs, so that a pause of any one shows. */
+export async function produceDuring(
+  bootstrap: string,
+  { name: topic, partitions }: KnownTopic,
+  work: () => Promise<void>,
+  isCritical: () => boolean = () => false,
+): Promise<Produced> {
+  const producer = newProducer(bootstrap)
+  const value = Buffer.alloc(RECORD_BYTES, 'x')
+  const [latencies, criticalLatencies] = [new Tally(), new Tally()]
+  let [sent, acknowledged, failed] = [0, 0, 0]
+  const send = (): void => {
+    const sentMs = performance.now()
+    const tallies = isCritical() ? [latencies, criticalLatencies] : [latencies]
+    producer.send({ topic, partition: sent++ % partitions.length, value }).then(
+      () => {
+        acknowledged++
+        for (const tally of tallies) tally.addLatency(performance.now() - sentMs)
+      },
+      (error: Error) => void (failed++ === 0 && progress(error.message)),
+    )
+  }
+  await paced(RECORDS_PER_SECOND, WARM_UP_SECONDS, send)
+  await producer.flush()
+  latencies.begin()
+  criticalLatencies.begin()
+  const done = new AbortController()
+  const sending = paced(RECORDS_PER_SECOND, Infinity, send, done.signal)
+  try {
+    await work()
+  } finally {
+    done.abort()
+    await sending
+    await producer.close()
+  }
+  return { latencies, criticalLatencies, acknowledged, failed }
+}

@@ -1,0 +1,41 @@
+import { type ConfigChange, valueOf } from '@samsa/client'
+import { NODE_IDS } from '../cluster/clusters.ts'
+import { type FilledTopic, moveAway, withFilledTopic } from './moves.ts'
+import type { Trial } from './trial.ts'
+
+const PARTITIONS = 12
+const MEGABYTES_PER_SECOND = [5, 50]
+const RATE_KEYS = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
+const REPLICAS_KEYS = [
+  'leader.replication.throttled.replicas',
+  'follower.replication.throttled.replicas',
+]
+
+/** Moves with a throttle on leaders and followers, as `kafka-reassign-partitions --throttle` sets it. */
+export async function moveThrottled({ cluster, note, seconds }: Trial): Promise<void> {
+  for (const megabytes of MEGABYTES_PER_SECOND) {
+    const rate = megabytes * 1e6
+    const size = { partitions: PARTITIONS, bytes: rate * seconds }
+    const reached = await withFilledTopic(cluster, size, (filled) => rateReached(filled, rate))
+    const goal = { of: 'value', min: 90, max: 110 } as const
+    note(`throttled to ${megabytes} MB/s: % of that rate`, (100 * reached) / rate, goal)
+  }
+}
+
+/** Bytes a second. */
+async function rateReached(filled: FilledTopic, rate: number): Promise<number> {
+  const { admin, bytes, topic } = filled
+  const alter = async (changes: readonly ConfigChange[]): Promise<void> => {
+    for (const change of changes) valueOf((await admin.alterConfigs([change]))[0]!)
+  }
+  const allSetTo = (keys: readonly string[], value: string) =>
+    Object.fromEntries(keys.map((key) => [key, value]))
+  const brokers = NODE_IDS.map((id) => ({ type: 'broker', name: String(id) }) as const)
+  await alter([
+    ...brokers.map((broker) => ({ ...broker, set: allSetTo(RATE_KEYS, String(rate)) })),
+    { type: 'topic', name: topic.name, set: allSetTo(REPLICAS_KEYS, '*') },
+  ])
+  const seconds = await moveAway(filled)
+  await alter(brokers.map((broker) => ({ ...broker, remove: RATE_KEYS })))
+  return bytes / seconds
+}
