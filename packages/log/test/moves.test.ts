@@ -149,6 +149,15 @@ test('offsets that compaction left without records at the end are not given out 
   expect((await append(again, batchOf())).baseOffset).toBe(20)
 })
 
+test('a move that a full disk refuses leaves no copy for the next start to go on with', async () => {
+  await using directories = await Directories.make()
+  const manager = await directories.open(slowly)
+  await directories.make(manager)
+  directories.failing.fail(['writev', 'writevNow'], /-future\//, 'DISK_FULL')
+  await expect(manager.move('t', 0, manager.directories[1]!)).rejects.toThrow('full')
+  expect(directories.folders()).toEqual(['a t-0'])
+})
+
 test('where the new directory fails the partition stays, and serves on', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open(slowly)
