@@ -142,10 +142,49 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/cluster-info.ts')).clusterInfoCommand,
   },
   {
+    words: ['cluster', 'upgrade'],
+    summary: 'raise metadata.version, or the level of another feature',
+    load: async () => (await import('./commands/cluster-levels.ts')).clusterUpgradeCommand,
+  },
+  {
+    words: ['cluster', 'downgrade'],
+    summary: 'lower the level of a feature, where no metadata is lost by that',
+    load: async () => (await import('./commands/cluster-levels.ts')).clusterDowngradeCommand,
+  },
+  {
     words: ['broker', 'start'],
     summary: 'run a node from a properties file',
     elsewhere: ['start', 'server'],
     load: async () => (await import('./commands/broker-start.ts')).brokerStartCommand,
+  },
+  {
+    words: ['broker', 'fill'],
+    summary: 'move their share of the partitions to new brokers',
+    load: async () => (await import('./commands/broker-moves.ts')).brokerFillCommand,
+  },
+  {
+    words: ['broker', 'empty'],
+    summary: 'move all partitions off brokers',
+    elsewhere: ['broker drain', 'broker decommission'],
+    load: async () => (await import('./commands/broker-moves.ts')).brokerEmptyCommand,
+  },
+  {
+    words: ['broker', 'unregister'],
+    summary: 'forget a broker that is empty and stopped',
+    elsewhere: ['cluster unregister', 'broker remove'],
+    load: async () => (await import('./commands/broker-unregister.ts')).brokerUnregisterCommand,
+  },
+  {
+    words: ['controller', 'add'],
+    summary: 'give a controller a vote in the metadata quorum',
+    elsewhere: ['add-controller', 'cluster add-controller'],
+    load: async () => (await import('./commands/controller.ts')).controllerAddCommand,
+  },
+  {
+    words: ['controller', 'remove'],
+    summary: "take a controller's vote away",
+    elsewhere: ['remove-controller', 'cluster remove-controller'],
+    load: async () => (await import('./commands/controller.ts')).controllerRemoveCommand,
   },
   {
     words: ['operator', 'install'],

@@ -1,7 +1,8 @@
 import { parseInitialControllers, type StaticConfig } from '@samsa/broker'
-import { type FormatStorageOptions, needsClusterId, releaseLevel } from '@samsa/broker/server'
+import { type FormatStorageOptions, needsClusterId } from '@samsa/broker/server'
 import { scramUserOf } from './add-scram.ts'
 import { CommandError } from './command-error.ts'
+import { levelsOf, METADATA_VERSION } from './feature-levels.ts'
 import { flag, type Option, text, texts, type ValuesOf } from './frame/option.ts'
 import { UsageError } from './frame/usage-error.ts'
 
@@ -53,21 +54,13 @@ type Formatting = Pick<
 
 /** Throws `UsageError`. */
 export function formattingOf(given: ValuesOf<FormatOptions>): Formatting {
-  const release = given['release-version']
-  const level = release === undefined ? undefined : releaseLevel(release)
-  if (level?.ok === false) throw new UsageError(`--release-version: ${level.failure}.`)
-  const features = new Map(given.feature.map(featureOf))
-  const named = features.get(METADATA_VERSION)
-  if (named !== undefined && level !== undefined) {
-    throw new UsageError(
-      'Use --release-version instead of --feature metadata.version=X to avoid ambiguity.',
-    )
-  }
+  const features = levelsOf(given['release-version'], given.feature)
+  const metadataVersion = features.get(METADATA_VERSION)
   features.delete(METADATA_VERSION)
   return {
     features,
     initialQuorum: quorumOf(given),
-    metadataVersion: level?.value ?? named,
+    metadataVersion,
     scramUsers: given['add-scram']
       .flatMap((lines) => lines.split(/(?<=\])\s*\n(?=\s*SCRAM-)/))
       .map(scramUserOf),
@@ -84,14 +77,6 @@ export async function ensureClusterKnown(
     `node ${config.nodeId} is new, and one of several. Say with --cluster-id which cluster it is of, the same ` +
       'for all of them; samsa storage random-uuid prints an id.',
   )
-}
-
-const METADATA_VERSION = 'metadata.version'
-
-function featureOf(text: string): [name: string, level: number] {
-  const match = /^\s*([^=\s]+)\s*=\s*(\d{1,5})\s*$/.exec(text)
-  if (match !== null) return [match[1]!, Number(match[2])]
-  throw new UsageError(`--feature ${text}: expected NAME=LEVEL, for example kraft.version=1.`)
 }
 
 function quorumOf(given: ValuesOf<FormatOptions>): Formatting['initialQuorum'] {

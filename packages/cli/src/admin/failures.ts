@@ -49,12 +49,20 @@ function isRefused(error: ClientError): error is RefusedError {
   return 'reason' in error
 }
 
+export function isRefusedWith(errorName: string, outcome: Outcome<unknown>): boolean {
+  return !outcome.ok && isRefused(outcome.failure) && outcome.failure.errorName === errorName
+}
+
 /** What went wrong with some of the items, told together once the others are done. */
 export class Failures {
   readonly #lines: string[]
 
   constructor() {
     this.#lines = []
+  }
+
+  get count(): number {
+    return this.#lines.length
   }
 
   add(line: string): void {

@@ -4,6 +4,7 @@ import type {
   LogDirectory,
   PartitionDescription,
   QuorumDescription,
+  QuorumReplica,
   TopicDescription,
 } from '@samsa/client'
 import { counted, sizeText } from '../frame/text.ts'
@@ -122,20 +123,24 @@ export async function healthOf(admin: Admin): Promise<Health> {
 }
 
 /** By the leader's clock, which is in what it says of itself. */
-export function votersOf({ leaderId, voters }: QuorumDescription): readonly VoterHealth[] {
+export function isSilent(replica: QuorumReplica, { voters }: QuorumDescription): boolean {
   const nowMs = Math.max(...voters.map(({ lastFetchTimestamp }) => lastFetchTimestamp))
-  return voters
-    .map(({ lastFetchTimestamp, replicaId }) => ({
-      nodeId: replicaId,
-      isAway: replicaId !== leaderId && nowMs - lastFetchTimestamp > VOTER_SILENCE_MS_MAX,
+  return nowMs - replica.lastFetchTimestamp > VOTER_SILENCE_MS_MAX
+}
+
+export function votersOf(quorum: QuorumDescription): readonly VoterHealth[] {
+  return quorum.voters
+    .map((voter) => ({
+      nodeId: voter.replicaId,
+      isAway: voter.replicaId !== quorum.leaderId && isSilent(voter, quorum),
     }))
     .sort((one, other) => one.nodeId - other.nodeId)
 }
 
 /** Addresses and attempts are of no interest on a screen that tells who is away. */
 function reasonOf({ code, message }: BrokerError): string {
-  const isSilent = code === 'CLIENT_TIMED_OUT' || code === 'CLIENT_DISCONNECTED'
-  return isSilent ? 'no answer in time' : message.replace(/\.$/, '')
+  const isUnanswered = code === 'CLIENT_TIMED_OUT' || code === 'CLIENT_DISCONNECTED'
+  return isUnanswered ? 'no answer in time' : message.replace(/\.$/, '')
 }
 
 interface NamedPartition extends PartitionDescription {

@@ -10,13 +10,14 @@ export interface Ended {
 
 /**
  * Runs `samsa` in this process; `answers` is what somebody at the terminal types, without which nobody is there,
- * `input` what is piped in, in these chunks.
+ * `input` what is piped in, in these chunks, and `ctrlC` when Ctrl-C is pressed.
  */
 export async function run(
   argv: readonly string[],
   environment: Readonly<Record<string, string>> = {},
   answers?: readonly string[],
   input: readonly Uint8Array[] = [],
+  ctrlC?: Promise<unknown>,
 ): Promise<Ended> {
   const said = { stdout: '', stderr: '' }
   const left = answers === undefined ? undefined : [...answers]
@@ -24,7 +25,10 @@ export async function run(
     environment,
     isTyped: false,
     input: () => Readable.from(input),
-    onStop: () => () => {},
+    onStop: (stop) => {
+      void ctrlC?.then(() => stop('interrupted'))
+      return () => {}
+    },
     print: (data) => {
       said.stdout += typeof data === 'string' ? data : Buffer.from(data).toString()
       return undefined

@@ -1,0 +1,122 @@
+import type { Admin } from '@samsa/client'
+import { careOptions } from '../admin/confirm.ts'
+import { Failures } from '../admin/failures.ts'
+import { nodeIdOf } from '../admin/node-id.ts'
+import { withAdmin } from '../admin/with-admin.ts'
+import { brokerOptions } from '../broker-options.ts'
+import { command, ExitCode, type Command, type Given } from '../frame/command.ts'
+import { integer, type ValuesOf, words } from '../frame/option.ts'
+import { outputOption } from '../frame/output.ts'
+import { list, number, object, string } from '../frame/shape.ts'
+import { show } from '../frame/show.ts'
+import { table } from '../frame/table.ts'
+import type { Terminal } from '../frame/terminal.ts'
+import { counted, sizeText } from '../frame/text.ts'
+import { bytesToCopy, Mover, type SizedMove } from '../moves/mover.ts'
+import { type BrokerChange, planRound } from '../moves/plan-round.ts'
+import { nameOf } from '../moves/read-placement.ts'
+
+const json = list(
+  'partitions that were moved, or would be',
+  object('', {
+    topic: string('', 'orders'),
+    partition: number('', 0),
+    from: list('its brokers before', number('', 3)),
+    replicas: list('its brokers now', number('', 4)),
+    sizeBytes: number('of one replica', 1_048_576),
+  }),
+)
+
+const moveOptions = {
+  throttle: integer(
+    {
+      value: 'BYTES',
+      about: 'a second that each broker sends or gets for it',
+      without: 'no limit',
+    },
+    1,
+  ),
+  'dry-run': careOptions['dry-run'],
+  ...outputOption,
+  ...brokerOptions,
+}
+
+const NOTES = `Partitions are in use meanwhile, and keep their replication factor and their spread over racks. Ctrl-C takes back
+the moves that are under way; the same command moves the rest.
+
+--throttle replaces the replication throttles of all brokers and of the topics that move, and removes them at the end.`
+
+export const brokerFillCommand: Command = command({
+  words: { ids: words('ID', 'brokers that are to get partitions') },
+  options: moveOptions,
+  notes: NOTES,
+  examples: [{ line: 'samsa broker fill 4 5 --throttle 50000000' }],
+  json,
+  run: (given) => run(given, { leaving: [], joining: given.words.ids.map(nodeIdOf) }),
+})
+
+export const brokerEmptyCommand: Command = command({
+  words: { ids: words('ID', 'brokers that are to hold nothing; they may be down') },
+  options: moveOptions,
+  notes: `${NOTES}
+
+Only topics that this user may describe are moved. New topics may land on the broker again until it is stopped.`,
+  examples: [{ line: 'samsa broker empty 3 --dry-run' }, { line: 'samsa broker empty 3' }],
+  json,
+  run: (given) => run(given, { leaving: given.words.ids.map(nodeIdOf), joining: [] }),
+})
+
+async function run(
+  { options, terminal }: Given<unknown, ValuesOf<typeof moveOptions>>,
+  change: BrokerChange,
+): Promise<number> {
+  const failures = new Failures()
+  const isDryRun = options['dry-run']
+  const moves = await withAdmin(terminal, options, async (admin) =>
+    isDryRun
+      ? (await planRound(admin, change, new Set(), failures)).moves
+      : move(admin, change, { terminal, failures, bytesPerSecond: options.throttle }),
+  )
+  await show(terminal, options.output, json, moves, () => {
+    if (moves.length === 0) return failures.count === 0 ? 'Nothing to move.\n' : ''
+    return isDryRun
+      ? `${planText(moves)}Would move ${amountText(moves)}.\n`
+      : `Moved ${amountText(moves)}.\n`
+  })
+  failures.throwAny()
+  return ExitCode.done
+}
+
+interface Means {
+  readonly terminal: Terminal
+  readonly failures: Failures
+  readonly bytesPerSecond: number | undefined
+}
+
+/** A broker that leaves is looked at again after each round: topics may have been made meanwhile. */
+async function move(admin: Admin, change: BrokerChange, means: Means): Promise<SizedMove[]> {
+  const { terminal, failures } = means
+  const moved: SizedMove[] = []
+  const tried = new Set<string>()
+  do {
+    const { moves, brokerIds } = await planRound(admin, change, tried, failures)
+    if (moves.length === 0) break
+    terminal.tell(`Moving ${amountText(moves)}.`)
+    for (const planned of moves) tried.add(nameOf(planned))
+    for (const ended of await new Mover({ admin, brokerIds, ...means }, moves).run()) {
+      moved.push(ended)
+    }
+  } while (change.leaving.length > 0 && failures.count === 0)
+  return moved
+}
+
+function amountText(moves: readonly SizedMove[]): string {
+  return `${counted(moves.length, 'partition')}, ${sizeText(bytesToCopy(moves))}`
+}
+
+function planText(moves: readonly SizedMove[]): string {
+  return table(
+    ['PARTITION', 'FROM', 'TO', 'SIZE'],
+    moves.map((it) => [nameOf(it), it.from.join(), it.replicas.join(), sizeText(it.sizeBytes)]),
+  )
+}

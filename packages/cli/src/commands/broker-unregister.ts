@@ -1,0 +1,50 @@
+import type { Admin } from '@samsa/client'
+import { lookUntil, METADATA_LAG_MS_MAX } from '../admin/look-until.ts'
+import { nodeIdOf } from '../admin/node-id.ts'
+import { withAdmin } from '../admin/with-admin.ts'
+import { brokerOptions } from '../broker-options.ts'
+import { command, ExitCode, type Command } from '../frame/command.ts'
+import { flag, word } from '../frame/option.ts'
+import { counted } from '../frame/text.ts'
+import { nameOf, readPlacement } from '../moves/read-placement.ts'
+
+export const brokerUnregisterCommand: Command = command({
+  words: { id: word('ID', 'of the broker') },
+  options: {
+    force: flag({ about: 'although it runs, or has replicas' }),
+    ...brokerOptions,
+  },
+  notes: `A broker that is stopped for good but still registered gets replicas of new topics where others are too few, and
+holds back feature levels that it did not support. Started again, it registers anew.`,
+  examples: [{ line: 'samsa broker unregister 3' }],
+
+  async run({ words, options, terminal }) {
+    const brokerId = nodeIdOf(words.id)
+    const wasRegistered = await withAdmin(terminal, options, async (admin) => {
+      const { brokers } = await admin.describeCluster({ includesFenced: true })
+      if (!options.force)
+        await lookUntil(METADATA_LAG_MS_MAX, () => complaintAbout(admin, brokerId))
+      await admin.unregisterBroker(brokerId)
+      return brokers.some(({ nodeId }) => nodeId === brokerId)
+    })
+    await terminal.print(
+      wasRegistered
+        ? `Unregistered broker ${brokerId}.\n`
+        : `Broker ${brokerId} is not registered.\n`,
+    )
+    return ExitCode.done
+  },
+})
+
+async function complaintAbout(admin: Admin, brokerId: number): Promise<string | undefined> {
+  const { brokers, assignments, underWay } = await readPlacement(admin)
+  const held = new Set([
+    ...assignments.filter(({ replicas }) => replicas.includes(brokerId)).map(nameOf),
+    ...underWay.filter(({ from }) => from.includes(brokerId)).map(nameOf),
+  ])
+  if (held.size > 0) {
+    return `broker ${brokerId} has ${counted(held.size, 'replica')}: samsa broker empty ${brokerId} moves them.`
+  }
+  const isRunning = brokers.some(({ nodeId, isFenced }) => nodeId === brokerId && !isFenced)
+  return isRunning ? `broker ${brokerId} runs: stop it first.` : undefined
+}

@@ -1,0 +1,98 @@
+import type { FeatureDescription } from '@samsa/client'
+import { careOptions, ensureMeant } from '../admin/confirm.ts'
+import { withAdmin } from '../admin/with-admin.ts'
+import { brokerOptions } from '../broker-options.ts'
+import { levelsOf, METADATA_VERSION } from '../feature-levels.ts'
+import { command, ExitCode, type Command, type Given } from '../frame/command.ts'
+import { text, texts, type ValuesOf } from '../frame/option.ts'
+import { outputOption } from '../frame/output.ts'
+import { list, number, object, string } from '../frame/shape.ts'
+import { show } from '../frame/show.ts'
+import { UsageError } from '../frame/usage-error.ts'
+
+const json = list(
+  'features that were changed, or would be',
+  object('', {
+    name: string('', 'metadata.version'),
+    levelBefore: number('', 27),
+    level: number('', 30),
+  }),
+)
+
+type Changed = (typeof json)['example'][number]
+
+const levelOptions = {
+  'release-version': text({
+    short: 'r',
+    value: 'VERSION',
+    about: 'the release of Kafka whose metadata.version is wanted',
+  }),
+  feature: texts({ short: 'f', value: 'NAME=LEVEL', about: 'level of another feature' }),
+  ...careOptions,
+  ...outputOption,
+  ...brokerOptions,
+}
+
+export const clusterUpgradeCommand: Command = command({
+  options: levelOptions,
+  notes: `Without --release-version and --feature, metadata.version rises to the newest level of the broker that is asked.
+Every registered node has to support the level. Most upgrades cannot be taken back: on a terminal you are asked first.`,
+  examples: [
+    { line: 'samsa cluster upgrade' },
+    { line: 'samsa cluster upgrade --feature kraft.version=1' },
+  ],
+  json,
+  run: (given) => run(given, false),
+})
+
+export const clusterDowngradeCommand: Command = command({
+  options: levelOptions,
+  notes:
+    'metadata.version cannot fall below a level that brought new records, nor kraft.version at all.',
+  examples: [{ line: 'samsa cluster downgrade --feature eligible.leader.replicas.version=0' }],
+  json,
+  run: (given) => run(given, true),
+})
+
+async function run(
+  { options, terminal }: Given<unknown, ValuesOf<typeof levelOptions>>,
+  isDowngrade: boolean,
+): Promise<number> {
+  const wanted = levelsOf(options['release-version'], options.feature)
+  if (isDowngrade && wanted.size === 0) {
+    throw new UsageError('say what to lower: --release-version or --feature.')
+  }
+  const validateOnly = options['dry-run']
+  const changed = await withAdmin(terminal, options, async (admin) => {
+    const changes = changesOf(wanted, await admin.describeFeatures())
+    if (changes.length === 0) return changes
+    const updates = changes.map(({ name, level }) => ({ name, level, isDowngrade }))
+    await admin.updateFeatures(updates, { validateOnly: true })
+    if (validateOnly) return changes
+    await ensureMeant(terminal, `Change ${changes.map(changeText).join(', ')}?`, options.yes)
+    await admin.updateFeatures(updates)
+    return changes
+  })
+  const done = validateOnly ? 'Would change' : 'Changed'
+  await show(terminal, options.output, json, changed, (all) =>
+    all.length === 0
+      ? 'Nothing to change.\n'
+      : all.map((change) => `${done} ${changeText(change)}.\n`).join(''),
+  )
+  return ExitCode.done
+}
+
+function changesOf(
+  wanted: ReadonlyMap<string, number>,
+  features: readonly FeatureDescription[],
+): readonly Changed[] {
+  const known = new Map(features.map((feature) => [feature.name, feature]))
+  const newest = [METADATA_VERSION, known.get(METADATA_VERSION)?.levelMax ?? 0] as const
+  return (wanted.size === 0 ? [newest] : [...wanted])
+    .map(([name, level]) => ({ name, levelBefore: known.get(name)?.level ?? 0, level }))
+    .filter(({ name, level, levelBefore }) => level !== levelBefore || !known.has(name))
+}
+
+function changeText({ name, levelBefore, level }: Changed): string {
+  return `${name} from ${levelBefore} to ${level}`
+}

@@ -1,0 +1,146 @@
+import { setTimeout } from 'node:timers/promises'
+import type { Admin, ConfigChange, Outcome, PlannedMove } from '@samsa/client'
+import { type Failures, isRefusedWith } from '../admin/failures.ts'
+import type { Terminal } from '../frame/terminal.ts'
+import { counted, sizeText } from '../frame/text.ts'
+import { nameOf, replicaSizes } from './read-placement.ts'
+import { newReplicas, takenBack, throttleChanges } from './throttle-changes.ts'
+
+/** Moving partitions have more replicas than they need, and Ctrl-C loses what they have copied. */
+const MOVES_AT_ONCE_MAX = 100
+const LOOK_MS = 100
+const PROGRESS_MS = 5000
+
+export interface SizedMove extends PlannedMove {
+  /** Of one replica, when the plan was made. */
+  readonly sizeBytes: number
+}
+
+export interface MoverOptions {
+  readonly admin: Admin
+  readonly terminal: Terminal
+  readonly failures: Failures
+  /** Those that run. */
+  readonly brokerIds: readonly number[]
+  readonly bytesPerSecond: number | undefined
+}
+
+export const bytesToCopy = (moves: readonly SizedMove[]): number =>
+  moves.reduce((sum, move) => sum + move.sizeBytes * newReplicas(move).length, 0)
+
+/** Carries a plan out, some partitions at a time. Ctrl-C takes back those that are under way. */
+export class Mover {
+  readonly #options: MoverOptions
+  readonly #planned: readonly SizedMove[]
+  readonly #ended: SizedMove[]
+  #isInterrupted: boolean
+  #toldAtMs: number
+
+  constructor(options: MoverOptions, planned: readonly SizedMove[]) {
+    this.#options = options
+    this.#planned = planned
+    this.#ended = []
+    this.#isInterrupted = false
+    this.#toldAtMs = performance.now()
+  }
+
+  /** Resolves with the moves that have ended; `failures` has why others have not. */
+  async run(): Promise<readonly SizedMove[]> {
+    const { terminal, failures } = this.#options
+    const unwatch = terminal.onStop(() => void (this.#isInterrupted = true))
+    try {
+      for (let at = 0; at < this.#planned.length; at += MOVES_AT_ONCE_MAX) {
+        await this.#throttled(this.#planned.slice(at, at + MOVES_AT_ONCE_MAX))
+        if (this.#isInterrupted) break
+      }
+    } finally {
+      unwatch()
+    }
+    if (this.#isInterrupted) failures.add('interrupted. The same command moves the rest.')
+    return this.#ended
+  }
+
+  async #throttled(moves: readonly SizedMove[]): Promise<void> {
+    const { brokerIds, bytesPerSecond, failures } = this.#options
+    if (bytesPerSecond === undefined) return this.#move(moves)
+    const throttle = throttleChanges(moves, brokerIds, bytesPerSecond)
+    try {
+      if (!(await this.#configure('throttle', throttle))) failures.throwAny()
+      await this.#move(moves)
+    } finally {
+      await this.#configure('remove the throttle of', takenBack(throttle))
+    }
+  }
+
+  /** A topic that was deleted meanwhile is no failure. */
+  async #configure(what: string, changes: readonly ConfigChange[]): Promise<boolean> {
+    const { admin, failures } = this.#options
+    const outcomes = await admin.alterConfigs(changes)
+    const refused = changes.filter(({ type, name }, index) => {
+      const outcome = outcomes[index]!
+      return !isOfUnknownTopic(outcome) && !failures.take(`cannot ${what} ${type} ${name}`, outcome)
+    })
+    return refused.length === 0
+  }
+
+  async #move(moves: readonly SizedMove[]): Promise<void> {
+    const { admin, failures } = this.#options
+    // A broker that lags may have described a move that has ended, with old and new replicas as one list.
+    const options = { allowsReplicationFactorChange: false }
+    const outcomes = await admin.alterPartitionReassignments(moves, options)
+    const begun = moves.filter((move, index) => {
+      const outcome = outcomes[index]!
+      return !isOfUnknownTopic(outcome) && failures.take(`cannot move ${nameOf(move)}`, outcome)
+    })
+    const unfinished = await this.#waitFor(begun)
+    if (unfinished.length > 0) await this.#cancel(unfinished)
+    const ended = begun.filter((move) => !unfinished.includes(move))
+    // Where this fails the controller does it within `leader.imbalance.check.interval.seconds`.
+    if (ended.length > 0) await admin.electPreferredLeaders(ended)
+  }
+
+  /** Resolves with those that Ctrl-C has left unfinished. */
+  async #waitFor(begun: readonly SizedMove[]): Promise<readonly SizedMove[]> {
+    let moving = begun
+    while (moving.length > 0) {
+      const listed = await this.#options.admin.listPartitionReassignments(moving)
+      const names = new Set(listed.map(nameOf))
+      this.#ended.push(...moving.filter((move) => !names.has(nameOf(move))))
+      moving = moving.filter((move) => names.has(nameOf(move)))
+      if (this.#isInterrupted || moving.length === 0) break
+      if (performance.now() - this.#toldAtMs >= PROGRESS_MS) await this.#tellProgress(moving)
+      await setTimeout(LOOK_MS)
+    }
+    return moving
+  }
+
+  async #cancel(moves: readonly SizedMove[]): Promise<void> {
+    const { admin, failures } = this.#options
+    const cancels = moves.map(({ topic, partition }) => ({ topic, partition, replicas: null }))
+    for (const [index, outcome] of (await admin.alterPartitionReassignments(cancels)).entries()) {
+      if (isRefusedWith('NO_REASSIGNMENT_IN_PROGRESS', outcome)) continue
+      failures.take(`cannot take back the move of ${nameOf(moves[index]!)}`, outcome)
+    }
+  }
+
+  async #tellProgress(moving: readonly SizedMove[]): Promise<void> {
+    const { admin, terminal } = this.#options
+    const running = (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId)
+    const targets = [...new Set(moving.flatMap(newReplicas))]
+    const asked = targets.filter((id) => running.includes(id))
+    const away = targets.filter((id) => !running.includes(id))
+    const sizeOf = await replicaSizes(admin, asked, moving)
+    const copiedBytes = moving
+      .flatMap((move) => newReplicas(move).map((id) => Math.min(sizeOf(move, id), move.sizeBytes)))
+      .reduce((sum, bytes) => sum + bytes, bytesToCopy(this.#ended))
+    terminal.tell(
+      `${this.#ended.length} of ${counted(this.#planned.length, 'partition')} moved, ` +
+        `${sizeText(copiedBytes)} of ${sizeText(bytesToCopy(this.#planned))} copied` +
+        (away.length === 0 ? '' : `; waiting for broker ${away.join(', ')}`),
+    )
+    this.#toldAtMs = performance.now()
+  }
+}
+
+const isOfUnknownTopic = (outcome: Outcome<void>): boolean =>
+  isRefusedWith('UNKNOWN_TOPIC_OR_PARTITION', outcome)

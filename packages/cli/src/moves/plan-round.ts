@@ -1,0 +1,87 @@
+import type { Admin, PlannedMove } from '@samsa/client'
+import type { Failures } from '../admin/failures.ts'
+import { lookUntil, METADATA_LAG_MS_MAX } from '../admin/look-until.ts'
+import { CommandError } from '../command-error.ts'
+import { counted } from '../frame/text.ts'
+import type { SizedMove } from './mover.ts'
+import { nameOf, type ReadPlacement, readPlacement, replicaSizes } from './read-placement.ts'
+import { newReplicas } from './throttle-changes.ts'
+
+/** One of the two is empty. */
+export interface BrokerChange {
+  readonly leaving: readonly number[]
+  readonly joining: readonly number[]
+}
+
+export interface Round {
+  readonly moves: readonly SizedMove[]
+  /** The brokers that run. */
+  readonly brokerIds: readonly number[]
+}
+
+/**
+ * What is left to move, but for the partitions named in `moved`, which a broker that lags may still show in their
+ * old place. Throws `CommandError` where the change cannot be completed.
+ */
+export async function planRound(
+  admin: Admin,
+  change: BrokerChange,
+  moved: ReadonlySet<string>,
+  failures: Failures,
+): Promise<Round> {
+  const { planMoves } = await import('@samsa/client')
+  let placement!: ReadPlacement
+  await lookUntil(METADATA_LAG_MS_MAX, async () => {
+    placement = await readPlacement(admin)
+    return complaintAbout(change, placement)
+  })
+  const { leaving, joining } = change
+  const brokerIds = runningOf(placement)
+  const brokers = placement.brokers.filter((it) => !it.isFenced || leaving.includes(it.nodeId))
+  const plan = planMoves({ assignments: placement.assignments, brokers, ...change })
+  const [stranded, ...more] = plan.stranded.filter((it) => !moved.has(nameOf(it)))
+  if (stranded !== undefined) {
+    throw new CommandError(
+      `too few brokers would be left for the ${counted(stranded.replicas.length, 'replica')} of ${nameOf(stranded)}` +
+        (more.length === 0 ? '' : `, and for ${counted(more.length, 'other partition')}`) +
+        '. Start another broker first.',
+    )
+  }
+  const isPart = (move: PlannedMove): boolean =>
+    move.from.some((id) => leaving.includes(id)) ||
+    newReplicas(move).some((id) => joining.includes(id))
+  const all = [...placement.underWay.filter(isPart), ...plan.moves]
+  const moves = [...new Map(all.map((move) => [nameOf(move), move]))].flatMap(([name, move]) => {
+    if (moved.has(name)) return []
+    if (!placement.leaderless.has(name)) return [move]
+    failures.add(`cannot move ${name}: it has no leader to copy from; samsa status says why.`)
+    return []
+  })
+  if (moves.length === 0) return { moves: [], brokerIds }
+  const sizeOf = await replicaSizes(admin, brokerIds, moves)
+  const sized = (move: PlannedMove): SizedMove => ({
+    ...move,
+    sizeBytes: Math.max(...move.from.map((id) => sizeOf(move, id))),
+  })
+  return { moves: moves.map(sized), brokerIds }
+}
+
+function complaintAbout(
+  { leaving, joining }: BrokerChange,
+  placement: ReadPlacement,
+): string | undefined {
+  const running = runningOf(placement)
+  const isKnown = (id: number): boolean =>
+    placement.brokers.some(({ nodeId }) => nodeId === id) ||
+    placement.assignments.some(({ replicas }) => replicas.includes(id))
+  const unknown = leaving.find((id) => !isKnown(id))
+  const away = joining.find((id) => !running.includes(id))
+  if (unknown === undefined && away === undefined) return undefined
+  const complaint =
+    unknown === undefined ? `broker ${away} does not run` : `there is no broker ${unknown}`
+  return `${complaint}. Brokers that run: ${running.join(', ')}.`
+}
+
+function runningOf({ brokers }: ReadPlacement): readonly number[] {
+  return brokers.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId)
+}

@@ -1,0 +1,51 @@
+import { partitionName, type TopicPartition } from '@samsa/base'
+import type { Admin, Assignment, BrokerDescription, PlannedMove } from '@samsa/client'
+
+/** Where the partitions of a cluster are, or will be once the moves under way have ended. */
+export interface ReadPlacement {
+  /** All that are registered, fenced ones too. */
+  readonly brokers: readonly BrokerDescription[]
+  readonly assignments: readonly Assignment[]
+  readonly underWay: readonly PlannedMove[]
+  /** Names of the partitions that have no leader. */
+  readonly leaderless: ReadonlySet<string>
+}
+
+export const nameOf = ({ topic, partition }: TopicPartition): string =>
+  partitionName(topic, partition)
+
+export async function readPlacement(admin: Admin): Promise<ReadPlacement> {
+  const { brokers } = await admin.describeCluster({ includesFenced: true })
+  const underWay = (await admin.listPartitionReassignments()).map((move) => ({
+    topic: move.topic,
+    partition: move.partition,
+    from: move.replicas.filter((id) => !move.addingReplicas.includes(id)),
+    replicas: move.replicas.filter((id) => !move.removingReplicas.includes(id)),
+  }))
+  const moving = new Map(underWay.map((move) => [nameOf(move), move]))
+  const partitions = (await admin.listTopics()).flatMap(({ name, partitions: ofTopic }) =>
+    ofTopic.map((partition) => ({ topic: name, ...partition })),
+  )
+  const assignments = partitions.map((known) => {
+    const { topic, partition, replicas } = moving.get(nameOf(known)) ?? known
+    return { topic, partition, replicas }
+  })
+  const leaderless = new Set(partitions.filter(({ leaderId }) => leaderId < 0).map(nameOf))
+  return { brokers, assignments, underWay, leaderless }
+}
+
+/** Bytes of each partition's replicas by broker, as far as the brokers that are asked answer. */
+export async function replicaSizes(
+  admin: Admin,
+  brokerIds: readonly number[],
+  partitions: readonly TopicPartition[],
+): Promise<(partition: TopicPartition, brokerId: number) => number> {
+  const sizes = new Map<string, number>()
+  for (const [brokerId, outcome] of await admin.describeLogDirs({ brokerIds, partitions })) {
+    const replicas = outcome.ok ? outcome.value.flatMap((directory) => directory.replicas) : []
+    for (const replica of replicas) {
+      if (!replica.isFuture) sizes.set(`${brokerId} ${nameOf(replica)}`, replica.sizeBytes)
+    }
+  }
+  return (partition, brokerId) => sizes.get(`${brokerId} ${nameOf(partition)}`) ?? 0
+}

@@ -1,0 +1,29 @@
+import type { ConfigChange, PlannedMove } from '@samsa/client'
+
+const RATES = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
+const LEADERS = 'leader.replication.throttled.replicas'
+const FOLLOWERS = 'follower.replication.throttled.replicas'
+
+export const newReplicas = ({ replicas, from }: PlannedMove): readonly number[] =>
+  replicas.filter((id) => !from.includes(id))
+
+/** The configs that throttle these moves (KIP-73): any old replica may lead, and the new ones follow. */
+export function throttleChanges(
+  moves: readonly PlannedMove[],
+  brokerIds: readonly number[],
+  bytesPerSecond: number,
+): readonly ConfigChange[] {
+  const rates = Object.fromEntries(RATES.map((key) => [key, String(bytesPerSecond)]))
+  const ofTopics = [...Map.groupBy(moves, ({ topic }) => topic)].map(([name, ofTopic]) => {
+    const listed = (idsOf: (move: PlannedMove) => readonly number[]): string =>
+      ofTopic.flatMap((move) => idsOf(move).map((id) => `${move.partition}:${id}`)).join(',')
+    const set = { [LEADERS]: listed(({ from }) => from), [FOLLOWERS]: listed(newReplicas) }
+    return { type: 'topic', name, set } as const
+  })
+  const ofBrokers = brokerIds.map((id) => ({ type: 'broker', name: `${id}`, set: rates }) as const)
+  return [...ofBrokers, ...ofTopics]
+}
+
+export function takenBack(changes: readonly ConfigChange[]): readonly ConfigChange[] {
+  return changes.map(({ type, name, set = {} }) => ({ type, name, remove: Object.keys(set) }))
+}

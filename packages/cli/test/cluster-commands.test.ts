@@ -1,0 +1,132 @@
+/** The commands that change a cluster, against three nodes with a static quorum. */
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { silentLogger } from '@samsa/base'
+import { createNodeDoors } from '@samsa/base/node'
+import { Admin, valueOf } from '@samsa/client'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { addressesOf } from '../src/broker-options.ts'
+import { findCommand } from '../src/command-tree.ts'
+import { DevCluster } from '../src/dev-cluster.ts'
+import { type Ended, run } from './support/run.ts'
+import { shapeFaults } from './support/shape-faults.ts'
+
+let folder: string
+let cluster: DevCluster
+let admin: Admin
+let environment: Readonly<Record<string, string>>
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'samsa-cluster-commands-'))
+  const places = { folder, port: 0, httpPort: 0, overrides: ['samsa.http.address='] }
+  const options = { brokers: 3, ...places, logger: silentLogger, security: undefined }
+  cluster = await DevCluster.start(options, new AbortController().signal)
+
+  const { bootstrap } = cluster
+  environment = { SAMSA_BOOTSTRAP_SERVERS: bootstrap }
+  admin = new Admin({ ...createNodeDoors(), bootstrap: addressesOf(bootstrap, ''), clientId: 't' })
+})
+
+afterAll(async () => {
+  admin.close()
+  await cluster.stop()
+  await rm(folder, { recursive: true })
+})
+
+let marks = 0
+
+/** Resolves once every broker knows all that has happened: a command may ask any of them. */
+async function settled(): Promise<void> {
+  const [key, value] = ['log.flush.interval.ms', `${1_000_000 + marks++}`]
+  await admin.alterConfigs([{ type: 'broker', name: '', set: { [key]: value } }])
+  const brokers = ['1', '2', '3'].map((name) => ({ type: 'broker', name, keys: [key] }) as const)
+  const told = async (): Promise<unknown> =>
+    (await admin.describeConfigs(brokers)).map((outcome) => valueOf(outcome)[0]?.value)
+  await expect.poll(told).toEqual([value, value, value])
+}
+
+async function samsa(line: string, answers?: readonly string[]): Promise<Ended> {
+  await settled()
+  return run(line.split(' '), environment, answers)
+}
+
+async function json(line: string): Promise<unknown> {
+  const { code, stdout } = await samsa(`${line} -o json`)
+  expect(code).toBe(0)
+  const { json: shape } = await findCommand(line.split(' '))!.entry.load()
+  const printed: unknown = JSON.parse(stdout)
+  expect(shapeFaults(shape!, printed)).toEqual([])
+  return printed
+}
+
+async function replicasOf(topic: string): Promise<unknown> {
+  const { partitions } = await admin.describeTopic(topic)
+  return partitions.map(({ replicas }) => replicas.toSorted((one, other) => one - other))
+}
+
+async function throttlesOf(type: 'topic' | 'broker', name: string): Promise<readonly string[]> {
+  const [outcome] = await admin.describeConfigs([{ type, name }])
+  return valueOf(outcome!)
+    .filter((entry) => entry.name.includes('throttled') && entry.source.startsWith('DYNAMIC'))
+    .map((entry) => entry.name)
+}
+
+test('Ctrl-C takes back moves and throttles, and the same command then empties the broker', async () => {
+  await settled()
+  await admin.createTopic({ name: 'orders', assignment: [[3, 1]] })
+  const records = Array.from({ length: 20 }, () => Buffer.from(`${'x'.repeat(100_000)}\n`))
+  expect((await run(['produce', 'orders'], environment, undefined, records)).code).toBe(0)
+  expect(await json('broker empty 3 --dry-run')).toMatchObject([
+    { topic: 'orders', from: [3, 1], replicas: [2, 1] },
+  ])
+
+  const ctrlC = Promise.withResolvers<void>()
+  const words = 'broker empty 3 --throttle 1'.split(' ')
+  const interrupted = run(words, environment, undefined, [], ctrlC.promise)
+  await expect.poll(() => admin.listPartitionReassignments()).toHaveLength(1)
+  await expect.poll(() => throttlesOf('topic', 'orders')).toHaveLength(2)
+  await expect.poll(() => throttlesOf('broker', '2')).toHaveLength(2)
+  ctrlC.resolve()
+  expect((await interrupted).stderr).toContain('interrupted. The same command moves the rest.')
+  expect(await admin.listPartitionReassignments()).toEqual([])
+  await expect.poll(() => throttlesOf('topic', 'orders')).toEqual([])
+  await expect.poll(() => throttlesOf('broker', '2')).toEqual([])
+  await expect.poll(() => replicasOf('orders')).toEqual([[1, 3]])
+
+  expect((await samsa('broker empty 3')).stdout).toMatch(/^Moved 1 partition, 1\.9 MiB\.\n$/)
+  await expect.poll(() => replicasOf('orders')).toEqual([[1, 2]])
+})
+
+test('a broker is not emptied where too few would be left, and nothing moves', async () => {
+  await admin.createTopic({ name: 'wide', assignment: [[1, 2, 3]] })
+  const { code, stderr } = await samsa('broker empty 1')
+  expect(stderr).toContain('too few brokers would be left for the 3 replicas of wide-0.')
+  expect([code, await admin.listPartitionReassignments()]).toEqual([1, []])
+})
+
+test.for([
+  ['broker empty 9', 1, 'there is no broker 9. Brokers that run: 1, 2, 3.'],
+  ['broker fill 9', 1, 'broker 9 does not run.'],
+  ['broker fill four', 2, '"four" is no node id'],
+  ['broker unregister 1', 1, 'samsa broker empty 1 moves them.'],
+  ['controller add 4 localhost:9093', 2, 'is no listener such as'],
+  ['controller remove 3', 1, 'samsa cluster upgrade --feature kraft.version=1'],
+  ['cluster downgrade', 2, 'say what to lower'],
+  ['cluster downgrade --release-version 3.5', 1, 'might delete metadata'],
+] as const)('samsa %s is refused, and says why', async ([line, code, reason]) => {
+  const ended = await samsa(line)
+  expect([ended.code, ended.stderr]).toEqual([code, expect.stringContaining(reason)])
+})
+
+test('a level is lowered and raised, and a dry run or a no changes nothing', async () => {
+  const name = 'eligible.leader.replicas.version'
+  const lower = `cluster downgrade --feature ${name}=0`
+  const lowered = [{ name, levelBefore: 1, level: 0 }]
+  expect(await json(`${lower} --dry-run`)).toEqual(lowered)
+  expect((await samsa(lower, ['n'])).stderr).toContain('nothing was changed')
+  expect(await json(lower)).toEqual(lowered)
+  const raise = `cluster upgrade --feature ${name}=1 --dry-run`
+  expect(await json(raise)).toEqual([{ name, levelBefore: 0, level: 1 }])
+  expect((await samsa('cluster upgrade')).stdout).toBe('Nothing to change.\n')
+})
