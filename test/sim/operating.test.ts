@@ -6,7 +6,7 @@ import {
   type RunningNode,
   startNode,
 } from '@samsa/broker'
-import { Producer } from '@samsa/client'
+import { Admin, Producer } from '@samsa/client'
 import { featureRecords, METADATA_VERSION_MAX, writeBootstrap } from '@samsa/metadata'
 import { type SimHost, Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
@@ -154,6 +154,34 @@ test('a node that lacks a finalized feature level names it', () =>
     )
     await expect(joining).rejects.toThrow('future.version finalized at level 1')
   }))
+
+test.each([
+  ['bootstrap.checkpoint', 0],
+  ['its last snapshot', 1000],
+])('a node starts once a level that it lacks is lowered, though %s has it', (_, snapshotMs) =>
+  operate(async (site) => {
+    const records = featureRecords(METADATA_VERSION_MAX, new Map([['group.version', 1]]))
+    for (const id of IDS) {
+      await writeBootstrap((await site.format(id)).doors.disk, DATA, records, tools, 0)
+    }
+    const tolerant = 'samsa.features.tolerate=true'
+    await site.start(IDS, tolerant, `metadata.log.max.snapshot.interval.ms=${snapshotMs}`)
+    await site.pass(3000)
+    await site.stop([3])
+    await expect(site.start([3])).rejects.toThrow('group.version finalized at level 1')
+    await site.start([3], tolerant)
+    const admin = new Admin({
+      ...site.doors,
+      bootstrap: [{ host: 'n1', port: 9092 }],
+      clientId: 'test',
+    })
+    await admin.updateFeatures([{ name: 'group.version', level: 0, isDowngrade: true }])
+    admin.close()
+    await site.stop([3])
+    await site.start([3])
+    expect(await site.readiness(3)).toMatchObject({ status: 'ready' })
+  }),
+)
 
 test.each([
   [1, 2],

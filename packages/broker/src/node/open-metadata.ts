@@ -26,9 +26,11 @@ import {
   dutyRules,
   emptyImage,
   featureLevel,
+  FeatureLevelError,
   ListInterner,
   METADATA_VERSION,
   MetadataDeltaBuilder,
+  type MetadataImage,
   MetadataLoader,
   MissingBrokers,
   readBootstrap,
@@ -38,6 +40,7 @@ import {
 } from '@samsa/metadata'
 import { LeaderWatch } from '../quorum/leader-watch.ts'
 import { Failure } from './failure.ts'
+import { levelsAtLogEnd } from './levels-at-log-end.ts'
 import { NodeMetadata } from './node-metadata.ts'
 
 /** What the metadata of a node is opened with. */
@@ -102,9 +105,7 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
   checkOnlyVote(raft.state, quorum.self)
   if (raft.kraftVersion() === 0) checkVotersKept(options, storedVoters)
   await loader.whenIdle()
-  const { features } = loader.image()
-  checkFeatures(features, options.toleratesFeatures)
-  const bootstrapRecords = features.metadataVersion > 0 ? [] : await bootstrapOf(options)
+  const bootstrapRecords = await checkedBootstrap(options, loader.image())
 
   const electionConfigs = electionConfigsOf(options.startup)
   const missingBrokers = new MissingBrokers({
@@ -198,14 +199,31 @@ function staticVoter(id: NodeId, endpoints: Voter['endpoints']): Voter {
   }
 }
 
-/** The records for an empty log, found to be supported. */
-async function bootstrapOf(options: OpenMetadataOptions): Promise<readonly MetadataRecord[]> {
-  const records = await readBootstrap(options.doors.disk, options.directory, options.tools)
+/** The records for an empty log, once the levels that the node will run at are found to be supported. */
+async function checkedBootstrap(
+  options: OpenMetadataOptions,
+  image: MetadataImage,
+): Promise<readonly MetadataRecord[]> {
+  const { directory, doors, log, toleratesFeatures, tools } = options
+  const isLoaded = image.features.metadataVersion > 0
+  const records = isLoaded ? [] : await readBootstrap(doors.disk, directory, tools)
+  try {
+    checkFeatures(isLoaded ? image.features : featuresOf(records), toleratesFeatures)
+  } catch (error) {
+    if (!(error instanceof FeatureLevelError)) throw error
+    // A node of several has loaded only a snapshot so far, or nothing: the level may have been lowered since.
+    const latest = await levelsAtLogEnd(image, log, doors.clock, tools)
+    if (latest.metadataVersion === 0) throw error
+    checkFeatures(latest, toleratesFeatures)
+  }
+  return records
+}
+
+function featuresOf(records: readonly MetadataRecord[]): MetadataImage['features'] {
   const builder = new MetadataDeltaBuilder(emptyImage, new ListInterner())
   for (const record of records) builder.replay(record, 0)
   const { features } = builder.build(emptyImage.offset, emptyImage.leaderEpoch).image
   const level = featureLevel(records, METADATA_VERSION)
   const levels = new Map([...features.levels, [METADATA_VERSION, level] as const])
-  checkFeatures({ metadataVersion: level, levels }, options.toleratesFeatures)
-  return records
+  return { metadataVersion: level, levels }
 }

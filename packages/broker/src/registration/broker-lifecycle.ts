@@ -328,7 +328,7 @@ function reasonOf(nodeId: NodeId, errorCode: number): string {
     case ErrorCode.INVALID_REGISTRATION:
       return 'one of its listeners has no address that others can dial. Correct advertised.listeners.'
     case ErrorCode.UNSUPPORTED_VERSION:
-      return 'the cluster has finalized features that this release does not have.'
+      return 'the cluster has finalized features that this release does not have. Lower their levels with kafka-features.'
     case ErrorCode.REQUEST_TIMED_OUT:
       return 'no active controller has answered within initial.broker.registration.timeout.ms.'
     default:
