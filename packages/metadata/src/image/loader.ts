@@ -1,5 +1,5 @@
 import type { Clock } from '@samsa/base'
-import type { CommittedBatch, LeaderAndEpoch, RaftListener, Snapshot } from '@samsa/raft'
+import type { CommittedBatch, LeaderAndEpoch, RaftListener, SnapshotStream } from '@samsa/raft'
 import { deltaBetween } from './diff.ts'
 import { emptyImage } from './empty-image.ts'
 import type { MetadataImage } from './image.ts'
@@ -10,6 +10,8 @@ import { MetadataReplay, type MetadataStep } from './replay.ts'
 /** A slice of replaying ends after so many records or so much time, whatever comes first. */
 const SLICE_RECORDS_MAX = 1000
 const SLICE_MS_MAX = 5
+/** A batch that brings so many records together ends its slice: publishers get a delta in one turn, however large. */
+const DELTA_RECORDS = 500
 /** The clock is asked once for so many records. */
 const CLOCK_EVERY_RECORDS = 128
 
@@ -20,6 +22,8 @@ type Work =
       readonly kind: 'snapshot'
       readonly slices: Generator<void, MetadataStep, void>
       readonly timestampMs: number
+      /** Its records are needed no more. */
+      readonly release: () => void
     }
   | { readonly kind: 'leader'; readonly leader: LeaderAndEpoch }
 
@@ -57,6 +61,8 @@ export class MetadataLoader implements RaftListener, MetadataReader {
   #imageTimestampMs: number
   /** Records of the first batch in the queue that were replayed in earlier slices. */
   #replayedOfFirst: number
+  /** Records that were replayed since the publishers were told last. */
+  #untoldRecords: number
   #isScheduled: boolean
   #failure: Error | undefined
   #onIdle: (() => void)[]
@@ -72,6 +78,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
     this.#replayedTimestampMs = 0
     this.#imageTimestampMs = 0
     this.#replayedOfFirst = 0
+    this.#untoldRecords = 0
     this.#isScheduled = false
     this.#failure = undefined
     this.#onIdle = []
@@ -117,10 +124,15 @@ export class MetadataLoader implements RaftListener, MetadataReader {
     if (!this.#isScheduled) this.#drain()
   }
 
-  handleLoadSnapshot(snapshot: Snapshot): void {
-    const { lastContainedLogTimestampMs: timestampMs } = snapshot
-    this.#queue.push({ kind: 'snapshot', slices: this.#replay.snapshot(snapshot), timestampMs })
-    if (!this.#isScheduled) this.#drain()
+  /** Resolves when it is replayed, or cannot be. */
+  handleLoadSnapshot(snapshot: SnapshotStream): Promise<void> {
+    if (this.#failure !== undefined) return Promise.resolve()
+    return new Promise((release) => {
+      const slices = this.#replay.snapshot(snapshot)
+      const { lastContainedLogTimestampMs: timestampMs } = snapshot
+      this.#queue.push({ kind: 'snapshot', slices, timestampMs, release })
+      if (!this.#isScheduled) this.#drain()
+    })
   }
 
   /** Told once all that came before it is in the image. */
@@ -153,7 +165,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
       const work = this.#queue[0]!
       if (work.kind === 'batch') this.#runBatch(work.batch, budget)
       else if (work.kind === 'leader') this.#changeLeader(work.leader)
-      else this.#runSnapshot(work.slices, work.timestampMs, budget)
+      else this.#runSnapshot(work, budget)
     }
     if (this.#replayedOfFirst === 0) this.#publishSteps()
   }
@@ -182,22 +194,25 @@ export class MetadataLoader implements RaftListener, MetadataReader {
     this.#replayedOfFirst = 0
     this.#replayedTimestampMs = batch.appendTimestampMs
     this.#queue.shift()
+    this.#untoldRecords += records.length
+    if (this.#untoldRecords >= DELTA_RECORDS) budget.spend()
   }
 
   #runSnapshot(
-    slices: Generator<void, MetadataStep, void>,
-    timestampMs: number,
+    { release, slices, timestampMs }: Extract<Work, { kind: 'snapshot' }>,
     budget: SliceBudget,
   ): void {
     const { done, value } = slices.next()
     budget.spend()
     if (done !== true) return
     this.#queue.shift()
+    release()
     this.#replayedTimestampMs = timestampMs
     this.#publish(value)
   }
 
   #publishSteps(): void {
+    this.#untoldRecords = 0
     for (const step of this.#replay.steps()) this.#publish(step)
   }
 
@@ -210,6 +225,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
 
   #fail(error: Error): void {
     this.#failure = error
+    for (const work of this.#queue) if (work.kind === 'snapshot') work.release()
     if (this.#onIdle.length === 0) this.#options.onFailure(error)
   }
 }

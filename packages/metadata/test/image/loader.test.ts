@@ -130,7 +130,7 @@ test('a snapshot is replayed in slices too', async () => {
   loader.subscribe(heard)
   const records = [topic('a', A)]
   for (let number = 0; number < 2000; number++) records.push(partition(A, number))
-  loader.handleLoadSnapshot({
+  const loaded = loader.handleLoadSnapshot({
     id: { offset: offset(5000), epoch: leaderEpoch(3) },
     lastContainedLogTimestampMs: 0,
     kraftVersion: 0,
@@ -141,6 +141,7 @@ test('a snapshot is replayed in slices too', async () => {
   expect(loader.image().topics.byName('old')).toBeDefined()
   let turns = 0
   for (; clock.waitingCount > 0; turns++) clock.turn()
+  await loaded
   await loader.whenIdle()
   expect(turns).toBeGreaterThanOrEqual(4)
   expect([...loader.image().topics.values()].map(({ name }) => name)).toEqual(['a', 'b'])
@@ -191,4 +192,22 @@ test('a publisher that throws fails the node', () => {
   })
   loader.handleCommit([batch(0, [topic('a', A)])])
   expect(failures).toEqual([reason])
+})
+
+test('publishers hear of a long run of batches piece by piece, one piece in a turn', () => {
+  const { clock, loader } = setUp()
+  loader.handleCommit([batch(0, [topic('a', A)])])
+  const heard = new Heard('one')
+  loader.subscribe(heard)
+  const partitionsFrom = (first: number): MetadataRecord[] =>
+    Array.from({ length: 499 }, (_, at) => partition(A, first + at))
+  loader.handleCommit(
+    [0, 499, 998, 1497, 1996].map((first) => batch(1 + first, partitionsFrom(first))),
+  )
+  const offsets = (): number[] => heard.told.map(([at]) => at)
+  expect(offsets()).toEqual([0, 998])
+  clock.turn()
+  expect(offsets()).toEqual([0, 998, 1996])
+  clock.turn()
+  expect(offsets()).toEqual([0, 998, 1996, 2495])
 })
