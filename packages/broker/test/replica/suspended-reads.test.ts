@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { offset } from '@samsa/base'
 import type { Disk, FileDescriptor, TransferDone } from '@samsa/base'
 import type { FetchResponse } from '@samsa/protocol'
@@ -143,4 +143,17 @@ test('a poll on a new connection does not wait for a read of the old one', async
   await until(() => reads.held.length === 2, 'the second read is under way')
   reads.releaseAll()
   expect(partitionsOf(await next)).toHaveLength(1)
+})
+
+test('a fetch of thousands of partitions lets others have turns, and is answered for all of them', async () => {
+  await using node = await TestNode.start()
+  await node.createTopic('t')
+  using client = node.client()
+  await put(client, 't', 'a')
+  const unknown = Array.from({ length: 2500 }, (_, at) => ['t', 1 + at, 0] as const)
+  const afterIo = vi.spyOn(node.clock, 'afterIo')
+  const answer = await fetch(client, [...unknown, ['t', 0, 0]])
+  expect(afterIo.mock.calls.length).toBeGreaterThanOrEqual(2)
+  expect(told(answer)).toHaveLength(2501)
+  expect(told(answer)[0]).toBe('t-0: a')
 })

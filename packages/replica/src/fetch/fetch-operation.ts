@@ -83,7 +83,12 @@ export class FetchOperation implements SessionPoll {
   constructor(environment: FetchEnvironment, session: FetchSession | undefined) {
     this.#environment = environment
     this.#session = session
-    this.#sweep = new FetchSweep(environment.pace, () => this.#swept())
+    this.#sweep = new FetchSweep(
+      environment.clock,
+      environment.pace,
+      () => this.#swept(),
+      (error) => this.#fail(error),
+    )
     this.#onDeadline = () => this.#expire()
     this.#onClose = () => this.#closed()
     this.#state = 'idle'

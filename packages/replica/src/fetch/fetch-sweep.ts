@@ -1,10 +1,13 @@
 import { assert, offset } from '@samsa/base'
-import type { Offset } from '@samsa/base'
+import type { Clock, Offset } from '@samsa/base'
 import type { LogRead, ReadOptions } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
 import type { FetchPartition } from './fetch-partition.ts'
 import { isPaced, type LeaderPace } from './leader-throttle.ts'
 import { type FetchTerms, isCommitUntold, lookAt } from './look.ts'
+
+/** So many partitions are looked at in a turn of the event loop. */
+const TURN_PARTITIONS_MAX = 1024
 
 /** Of one read at a time: the log keeps it until the read is done. */
 class SweepRead implements ReadOptions {
@@ -18,7 +21,8 @@ class SweepRead implements ReadOptions {
 /**
  * One pass over a fetch's partitions: looks at each and reads, in order, as long as there is room
  * (KIP-74: the first that has data gives one batch at least). Reads that complete at once cost no
- * promise and no callback of their own; one that has to wait suspends the pass.
+ * promise and no callback of their own; one that has to wait suspends the pass, and so does the end of
+ * a turn.
  */
 export class FetchSweep {
   /** Bytes that count for `minBytes`: a partition that has more than fits counts in full. */
@@ -29,31 +33,46 @@ export class FetchSweep {
   mustAnswer: boolean
   /** Until a partition that the throttle held back may have its turn; infinite where none was. */
   heldMs: number
+  readonly #clock: Clock
   readonly #pace: LeaderPace
   readonly #onSwept: () => void
+  /** A bug in a later turn, where no caller would catch it. */
+  readonly #onFailure: (error: Error) => void
   readonly #onRead: (read: LogRead) => void
   readonly #options: SweepRead
   #partitions: FetchPartition[]
   #terms: FetchTerms | undefined
   #at: number
+  /** The first partition of the next turn. */
+  #turnEnd: number
+  #isBetweenTurns: boolean
   #bytesLeft: number
   #hasData: boolean
   #isRunning: boolean
   #isReadOut: boolean
   #isSuspended: boolean
 
-  constructor(pace: LeaderPace, onSwept: () => void) {
+  constructor(
+    clock: Clock,
+    pace: LeaderPace,
+    onSwept: () => void,
+    onFailure: (error: Error) => void,
+  ) {
     this.countedBytes = 0
     this.erroneousCount = 0
     this.mustAnswer = false
     this.heldMs = Infinity
+    this.#clock = clock
     this.#pace = pace
     this.#onSwept = onSwept
+    this.#onFailure = onFailure
     this.#onRead = (read) => this.#received(read)
     this.#options = new SweepRead()
     this.#partitions = []
     this.#terms = undefined
     this.#at = 0
+    this.#turnEnd = 0
+    this.#isBetweenTurns = false
     this.#bytesLeft = 0
     this.#hasData = false
     this.#isRunning = false
@@ -61,12 +80,12 @@ export class FetchSweep {
     this.#isSuspended = false
   }
 
-  /** False while a read is under way, also one of a sweep that was stopped. */
+  /** False while a read or the next turn is awaited, also by a sweep that was stopped. */
   get isIdle(): boolean {
-    return !this.#isRunning && !this.#isReadOut
+    return !this.#isRunning && !this.#isReadOut && !this.#isBetweenTurns
   }
 
-  /** `onSwept` is called in here, unless a read has to wait. What is added meanwhile is looked at too. */
+  /** `onSwept` is called in here, unless the pass is suspended. What is added meanwhile is looked at too. */
   start(partitions: FetchPartition[], terms: FetchTerms, bytesMax: number): void {
     assert(this.isIdle, 'a sweep begins when the one before has ended')
     this.countedBytes = 0
@@ -76,6 +95,7 @@ export class FetchSweep {
     this.#partitions = partitions
     this.#terms = terms
     this.#at = 0
+    this.#turnEnd = TURN_PARTITIONS_MAX
     this.#bytesLeft = bytesMax
     this.#hasData = false
     this.#isRunning = true
@@ -92,6 +112,7 @@ export class FetchSweep {
   #go(): void {
     const terms = this.#terms!
     for (; this.#at < this.#partitions.length; this.#at++) {
+      if (this.#at === this.#turnEnd) return this.#awaitTurn()
       const partition = this.#partitions[this.#at]!
       partition.dropRead()
       if (partition.isForgotten) continue
@@ -104,6 +125,19 @@ export class FetchSweep {
     this.#isRunning = false
     this.#forget()
     this.#onSwept()
+  }
+
+  #awaitTurn(): void {
+    this.#isBetweenTurns = true
+    this.#turnEnd += TURN_PARTITIONS_MAX
+    this.#clock.afterIo(() => {
+      this.#isBetweenTurns = false
+      try {
+        if (this.#isRunning) this.#go()
+      } catch (error) {
+        this.#onFailure(error as Error)
+      }
+    })
   }
 
   #forget(): void {

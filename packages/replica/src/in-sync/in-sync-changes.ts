@@ -7,6 +7,8 @@ import type { ProposalAnswer } from './proposals.ts'
 
 /** After an answer that is none for any partition. */
 const AGAIN_MS = 50
+/** Both ends go through a request and its answer in one turn each. */
+const REQUEST_PARTITIONS_MAX = 1000
 
 /** A partition that this node leads, or did. */
 export interface ProposingPartition {
@@ -30,7 +32,7 @@ export interface InSyncChangesOptions {
 
 /**
  * Asks the active controller for other replicas in sync (KIP-497): one request at a time, with all that is due
- * by then. What has no answer is asked for again until metadata ends it.
+ * by then, up to a limit. What has no answer is asked for again until metadata ends it.
  */
 export class InSyncChanges {
   readonly #options: InSyncChangesOptions
@@ -59,12 +61,13 @@ export class InSyncChanges {
   #send(): void {
     const sent: [ProposingPartition, ProposedChange][] = []
     for (const partition of this.#due) {
+      if (sent.length === REQUEST_PARTITIONS_MAX) break
+      this.#due.delete(partition)
       const { partition: index, leading: role, topicId } = partition
       const proposal = role?.proposal
       if (role === undefined || proposal === undefined) continue
       sent.push([partition, { topicId, partition: index, role, proposal }])
     }
-    this.#due.clear()
     if (sent.length === 0) {
       this.#isBusy = false
       return

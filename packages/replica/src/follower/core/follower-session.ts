@@ -45,7 +45,7 @@ export interface SessionRequest {
 
 export interface SessionStep<Member> {
   readonly request: SessionRequest
-  /** They are forgotten with this request, and come again with the next one. */
+  /** They are forgotten with this request, or find no room in it, and come again with the next one. */
   readonly postponed: readonly Member[]
 }
 
@@ -58,10 +58,13 @@ export interface Asked<Member> {
 
 const FIRST_EPOCH = 0
 const EPOCH_MAX = 0x7fffffff
+/** Partitions that one request adds to a session: both ends go through a request in one turn. */
+export const NEWCOMERS_MAX = 1000
 
 /**
  * A follower's half of its fetch session with a leader (KIP-227): the first request names every partition,
- * later ones only those that have changed since, so that a poll costs no more than that.
+ * later ones only those that have changed since, so that a poll costs no more than that. Thousands enter
+ * over several requests, unless the leader keeps no session: then those left out would never be asked for.
  *
  * | state | request | then |
  * | --- | --- | --- |
@@ -75,6 +78,7 @@ export class FollowerSession<Member extends SessionMember> {
   #epoch: number
   /** Partitions that the answer to the present request has to name. */
   #awaitedCount: number
+  #newcomersMax: number
 
   constructor(partitionBytesMax: number) {
     this.#partitionBytesMax = partitionBytesMax
@@ -82,6 +86,7 @@ export class FollowerSession<Member extends SessionMember> {
     this.#id = 0
     this.#epoch = FIRST_EPOCH
     this.#awaitedCount = 0
+    this.#newcomersMax = NEWCOMERS_MAX
   }
 
   /** Whether the next request names everything. */
@@ -99,9 +104,15 @@ export class FollowerSession<Member extends SessionMember> {
     const left: Member[] = []
     const postponed: Member[] = []
     this.#awaitedCount = 0
+    let room = this.#newcomersMax
     for (const member of members) {
-      const { index, position, topicId } = member
+      const { index, topicId } = member
       const known = this.find(topicId, index)
+      if (known === undefined && room === 0) {
+        postponed.push(member)
+        continue
+      }
+      const { position } = member
       if (position === undefined) left.push(member)
       else if (known !== undefined && known.heard !== member.heard) {
         left.push(known.member)
@@ -110,6 +121,7 @@ export class FollowerSession<Member extends SessionMember> {
         this.#note(member, position)
         topicOf(topics, topicId).partitions.push(this.#line(member, position))
         if (this.isNew) this.#awaitedCount++
+        if (known === undefined) room--
       }
     }
     const request = {
@@ -135,6 +147,8 @@ export class FollowerSession<Member extends SessionMember> {
     const wrong =
       errorCode === ErrorCode.NONE ? this.#strangenessOf(response) : errorName(errorCode)
     const isNew = this.isNew
+    if (wrong !== '' || (isNew && sessionId === 0)) this.#newcomersMax = Infinity
+    else if (!isNew) this.#newcomersMax = NEWCOMERS_MAX
     if (wrong !== '') {
       this.restart()
       if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#id = 0

@@ -11,6 +11,7 @@ import { expect, test } from 'vitest'
 import {
   type FetchPosition,
   FollowerSession,
+  NEWCOMERS_MAX,
   type SessionMember,
   type SessionRequest,
 } from '../../../src/follower/core/follower-session.ts'
@@ -148,4 +149,37 @@ test('an answer about other partitions, or another session, is of no use', () =>
   expect(take({ responses: [], throttleTimeMs: 100 })).toBe('')
   expect(take({ responses: [] }, 2)).toBe('')
   expect(take({ responses: [], sessionId: 78 }, 2)).toMatch(/session 78, not of 77/)
+})
+
+const thousands = (): Member[] =>
+  Array.from({ length: NEWCOMERS_MAX * 2.5 }, (_, place) => memberAt(place, 1))
+
+const countIn = ({ topics }: SessionRequest): number =>
+  topics.flatMap(({ partitions }) => partitions).length
+
+test('thousands of partitions enter a session over several requests, and those in it are heard of meanwhile', () => {
+  const session = new FollowerSession<Member>(1000)
+  const leader = new LeaderSession()
+  const members = thousands()
+  const counts: number[] = []
+  for (let waiting: readonly Member[] = members; waiting.length > 0;) {
+    members[0]!.position = at(2 + counts.length)
+    const { postponed, request } = session.next(new Set([...waiting, members[0]!]))
+    leader.take(request)
+    expect(session.take(answer(request))).toBe('')
+    counts.push(countIn(request))
+    waiting = postponed
+  }
+  expect(counts).toEqual([NEWCOMERS_MAX, NEWCOMERS_MAX + 1, NEWCOMERS_MAX / 2 + 1])
+  expect(leader.offsets.size).toBe(members.length)
+})
+
+test.each([
+  ['has no place for a session', { sessionId: 0 }],
+  ['has dropped the session', { errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND }],
+])('a leader that %s is asked for all partitions at once', (_, init) => {
+  const session = new FollowerSession<Member>(1000)
+  const members = thousands()
+  session.take(answer(session.next(members).request, init))
+  expect(countIn(session.next(members).request)).toBe(members.length)
 })
