@@ -6,12 +6,11 @@
  * failed, and leaves the histories and the data.
  */
 import { join } from 'node:path'
-import { describe, HistoryChecker } from '@samsa/testkit/history'
 import { Kafka, logLevel } from 'kafkajs'
-import { mergedHistory } from '../history/history-files.ts'
 import { ClusterProcesses } from '../support/cluster-processes.ts'
 import { eventually } from '../support/eventually.ts'
 import { JavaConsumer, JavaProducer } from './cluster/java-clients.ts'
+import { judge } from './cluster/judge.ts'
 import {
   readToEnd,
   recordOffsets,
@@ -158,24 +157,14 @@ class Campaign {
   }
 }
 
-async function judge(histories: readonly string[]): Promise<number> {
-  const checker = new HistoryChecker({ gaps: {} })
-  for await (const operation of mergedHistory(histories)) checker.add(operation)
-  const report = checker.finish()
-  for (const line of describe(report, () => undefined)) say(line)
-  const { keptRecords, operations } = report.figures
-  const anomalies = [...report.counts.values()].reduce((sum, each) => sum + each, 0)
-  say(`\n${operations} operations, ${keptRecords} kept records read, ${anomalies} anomalies`)
-  return anomalies
-}
-
 async function main(kills: number): Promise<void> {
   const cluster = await ClusterProcesses.start()
   const campaign = new Campaign(cluster)
   let failure: string | undefined
   try {
     await campaign.run(kills)
-    if ((await judge(campaign.histories)) > 0) failure = 'clients were told what is not so'
+    const { counts } = await judge(campaign.histories, say)
+    if (counts.size > 0) failure = 'clients were told what is not so'
   } catch (error) {
     failure = String(error)
   }

@@ -1,7 +1,7 @@
 /**
  * `pnpm mutants [NAME…]`: plants one bug after the other and runs the general suites on it, until one of
- * them fails. Prints a row a mutant; exits 1 when one lives. The names `controller` and `replication`
- * stand for all bugs of that part.
+ * them fails. Prints a row a mutant; exits 1 when one lives. The names `controller`, `replication` and
+ * `operations` stand for all bugs of that part.
  */
 import { spawnSync } from 'node:child_process'
 import process from 'node:process'
@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url'
 import { controllerMutants } from './controller-mutants.ts'
 import { type Mutant, planted } from './mutant.ts'
 import { mutants } from './mutants.ts'
+import { operationsMutants, RATES_SUITE } from './operations-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -29,6 +30,9 @@ const vitest = (file: string): readonly string[] => [
 
 /** What follows the first `FAIL` of a suite. */
 const COMPLAINT = /FAIL [^\n]*\n\s*([^\n]{1,110})/
+
+/** What the simulation of clusters says instead. */
+const FAILED_SEED = /FAIL (seed \d+), after [\d.]+ s(: [^\n]{1,110})/
 
 /** The quickest first. */
 const storageSuites: readonly Suite[] = [
@@ -74,6 +78,13 @@ const simulatedCluster: Suite = {
   words: ['test/sim/cluster/main.ts', '--nodes', '3', '--seeds', '8', '--bail'],
 }
 
+const movingCluster: Suite = {
+  name: 'simulated cluster with moves',
+  words: ['test/sim/cluster/main.ts', '--moves', '--seeds', '100', '--bail'],
+}
+
+const rates: Suite = { name: RATES_SUITE, words: vitest('test/sim/throttles.test.ts') }
+
 /** By the folder that they look at. They reach orders of events that one fault at a time seldom brings. */
 const models: readonly (readonly [folder: RegExp, name: string, file: string])[] = [
   [
@@ -104,6 +115,8 @@ const modelSuites = models.map(([folder, name, file]) => ({ folder, name, words:
 /** Those that are general about what the bug is in. */
 function suitesFor(mutant: Mutant): readonly Suite[] {
   const { file, likeliestSuite } = mutant
+  if (operationsMutants.includes(mutant))
+    return [likeliestSuite === rates.name ? rates : movingCluster]
   if (controllerMutants.includes(mutant) || replicationMutants.includes(mutant)) {
     const suites = [...modelSuites.filter(({ folder }) => folder.test(file)), simulatedCluster]
     const rank = ({ name }: Suite): number => (name === likeliestSuite ? 0 : 1)
@@ -133,6 +146,8 @@ function complaintOf({ words }: Suite, mutant: string): string | undefined {
   if (status === 0) return undefined
   if (/SyntaxError|ReferenceError/.test(stderr))
     throw new Error(`${mutant} does not run: ${stderr}`)
+  const failedSeed = FAILED_SEED.exec(stdout)
+  if (failedSeed !== null) return failedSeed.slice(1).join('')
   return (
     COMPLAINT.exec(stdout + stderr)?.[1] ?? (status === null ? 'it does not end' : `exit ${status}`)
   )
@@ -145,6 +160,7 @@ function say(line: string): void {
 const parts = new Map([
   ['controller', controllerMutants],
   ['replication', replicationMutants],
+  ['operations', operationsMutants],
 ])
 const wanted = process.argv
   .slice(2)
@@ -159,14 +175,21 @@ if (chosen.length < new Set(wanted).size) {
 for (const mutant of chosen) planted(mutant)
 
 /** A suite that fails on what it should pass catches nothing; asked when it has failed. */
-const soundness = new Map<Suite, boolean>()
+const soundness = new Map<string, boolean>()
 
-function isSound(suite: Suite): boolean {
-  const known = soundness.get(suite)
+/** Of a suite that names the seed that failed, only that one is run. */
+function isSound({ name, words }: Suite, failure: string): boolean {
+  const seed = /^seed (\d+)/.exec(failure)?.[1]
+  const suite = {
+    name,
+    words: seed === undefined ? words : [...words, '--seed', seed, '--seeds', '1'],
+  }
+  const key = suite.words.join(' ')
+  const known = soundness.get(key)
   if (known !== undefined) return known
   const complaint = complaintOf(suite, '')
-  if (complaint !== undefined) say(`"${suite.name}" fails without a mutant: ${complaint}`)
-  soundness.set(suite, complaint === undefined)
+  if (complaint !== undefined) say(`"${name}" fails without a mutant: ${complaint}`)
+  soundness.set(key, complaint === undefined)
   return complaint === undefined
 }
 
@@ -177,7 +200,7 @@ for (const mutant of chosen) {
   let complaint: string | undefined
   const suite = suitesFor(mutant).find((one) => {
     complaint = complaintOf(one, name)
-    return complaint !== undefined && isSound(one)
+    return complaint !== undefined && isSound(one, complaint)
   })
   if (suite === undefined) alive += 1
   const seconds = ((performance.now() - startMs) / 1000).toFixed(0)

@@ -1,5 +1,6 @@
 import { controllerMutants } from './controller-mutants.ts'
 import type { Mutant } from './mutant.ts'
+import { operationsMutants } from './operations-mutants.ts'
 import { raftMutants } from './raft-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
 import { storageMutants } from './storage-mutants.ts'
@@ -9,4 +10,5 @@ export const mutants: readonly Mutant[] = [
   ...raftMutants,
   ...controllerMutants,
   ...replicationMutants,
+  ...operationsMutants,
 ]

@@ -27,13 +27,8 @@ import {
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { getPage } from '../support/http-page.ts'
-import {
-  CONTROLLERS,
-  inCluster,
-  quorumQuestion,
-  type RoleCluster,
-  STATIC_VOTERS,
-} from './support/role-cluster.ts'
+import { quorumQuestion } from './support/quorum-question.ts'
+import { CONTROLLERS, inCluster, type RoleCluster, STATIC_VOTERS } from './support/role-cluster.ts'
 import { connectFrom, formatHost, startSimulatedNode } from './support/simulated-node.ts'
 
 const { NONE, TOPIC_AUTHORIZATION_FAILED } = ErrorCode

@@ -7,7 +7,7 @@ const orders: readonly Order[] = [
   ...[3, 6, 2013].map((seed) => ({ nodes: 3, seed })),
   // A member is given a partition while it still believes in a deposed leader, which lacks the committed offset.
   { nodes: 3, seed: 190 },
-  { nodes: 3, seed: 8, hasMoves: true },
+  { nodes: 4, seed: 8, hasMoves: true },
 ]
 
 test.for(orders.map((order): [number, number, Order] => [order.nodes, order.seed, order]))(

@@ -17,13 +17,8 @@ import {
   updateFeaturesRequestFeatureUpdate,
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import {
-  CONTROLLERS,
-  inCluster,
-  quorumQuestion,
-  type RoleCluster,
-  STATIC_VOTERS,
-} from './support/role-cluster.ts'
+import { quorumQuestion } from './support/quorum-question.ts'
+import { CONTROLLERS, inCluster, type RoleCluster, STATIC_VOTERS } from './support/role-cluster.ts'
 
 const { NONE, INVALID_REQUEST } = ErrorCode
 const resourceType = { topic: 2, broker: 4, brokerLogger: 8 } as const

@@ -1,7 +1,8 @@
 import { nodeId } from '@samsa/base'
 import { describeQuorumApi, metadataApi, metadataRequest } from '@samsa/protocol'
 import { expect, test } from 'vitest'
-import { CONTROLLERS, inCluster, quorumQuestion, STATIC_VOTERS } from './support/role-cluster.ts'
+import { quorumQuestion } from './support/quorum-question.ts'
+import { CONTROLLERS, inCluster, STATIC_VOTERS } from './support/role-cluster.ts'
 
 test(
   'brokers that listen on all addresses advertise their host names, and replicate',

@@ -4,7 +4,7 @@ import { lineOf, type Operation } from '@samsa/testkit/history'
 type WithoutClient<Kind> = Kind extends Operation ? Omit<Kind, 'client' | 'atMs'> : never
 type Told = WithoutClient<Operation>
 
-/** The history of one client as a file, for `pnpm check:history`. */
+/** A history as a file, for `pnpm check:history`: of one client, unless operations name theirs. */
 export class Recorder {
   readonly path: string
   readonly #client: string
@@ -16,6 +16,6 @@ export class Recorder {
   }
 
   tell(operation: Told, atMs: number = Date.now()): void {
-    appendFileSync(this.path, lineOf({ ...operation, client: this.#client, atMs } as Operation))
+    appendFileSync(this.path, lineOf({ client: this.#client, ...operation, atMs } as Operation))
   }
 }

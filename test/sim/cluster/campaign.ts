@@ -18,7 +18,7 @@ export interface Outcome {
 export interface Order {
   readonly seed: number
   readonly nodes: number
-  /** Partitions move between the nodes all the while. */
+  /** Partitions and voters move all the while. */
   readonly hasMoves?: boolean
 }
 

@@ -1,18 +1,22 @@
+import type { Address, Doors } from '@samsa/base'
 import type { ProducerOptions } from '@samsa/client'
 import type { Operation } from '@samsa/testkit/history'
 import type { Prng, SimHost } from '@samsa/testkit'
 import { simulatedTools } from '../support/simulated-node.ts'
-import { CLIENT_PORT } from './cluster-node.ts'
 
 /** What a client needs of the cluster and of the run that it takes part in. */
-export interface ClientPlace {
-  readonly host: SimHost
+export interface LifePlace {
   readonly random: Prng
   /** Addresses to ask first. */
-  readonly brokers: readonly string[]
+  readonly bootstrap: readonly Address[]
   /** Of the world, whoever looks at it. */
   readonly nowMs: () => number
   readonly record: (operation: Operation) => void
+}
+
+/** The same in a simulation. */
+export interface ClientPlace extends LifePlace {
+  readonly host: SimHost
   /** What no client may meet: the run is over. */
   fail(error: Error): void
 }
@@ -26,8 +30,8 @@ export class ClientLife {
   readonly record: (operation: Operation) => void
   isOver: boolean
 
-  constructor(name: string, { brokers, host, nowMs, random, record }: ClientPlace) {
-    const { clock, net, random: chance } = host.doors
+  constructor(name: string, { bootstrap, nowMs, random, record }: LifePlace, doors: Doors) {
+    const { clock, net, random: chance } = doors
     this.name = name
     this.random = random
     this.nowMs = nowMs
@@ -35,7 +39,7 @@ export class ClientLife {
     this.isOver = false
     this.options = {
       ...{ net, clock, random: chance, tools: simulatedTools(), clientId: name },
-      bootstrap: brokers.map((broker) => ({ host: broker, port: CLIENT_PORT })),
+      bootstrap,
       connectMsMax: 2000,
       requestMsMax: 4000,
       operationMsMax: 20_000,
@@ -98,7 +102,7 @@ export class ClusterClient {
   }
 
   #newLife(): ClientLife {
-    return new ClientLife(`${this.name}.${this.#lives++}`, this.#place)
+    return new ClientLife(`${this.name}.${this.#lives++}`, this.#place, this.#place.host.doors)
   }
 
   #begin(): Promise<void> {

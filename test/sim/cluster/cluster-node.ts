@@ -1,4 +1,4 @@
-import { type Disk, type Logger, nodeId, uuid } from '@samsa/base'
+import { type Address, type Disk, type Logger, nodeId, uuid } from '@samsa/base'
 import {
   formatNode,
   loadStaticConfig,
@@ -9,6 +9,12 @@ import {
 import { newDirectoryId, writeMetaProperties } from '@samsa/log'
 import type { KillMode, SimHost } from '@samsa/testkit'
 import { DATA, simulatedTools } from '../support/simulated-node.ts'
+import {
+  firstDirectoryId,
+  type NodeFiles,
+  type OperatedNode,
+  quickProperties,
+} from './operated-node.ts'
 
 export const CLIENT_PORT = 9092
 const CONTROLLER_PORT = 9093
@@ -18,14 +24,16 @@ const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
 
 export const nameOf = (id: number): string => `n${id}`
 
-/** A broker and controller that is one of `count`, as its operator configures it. */
+/** A broker and controller that is one of `count`, as its operator configures it; `properties` count last. */
 export function configOf(
   id: number,
   count: number,
   properties: readonly string[] = [],
+  quorum: 'static' | 'dynamic' = 'static',
 ): StaticConfig {
   const ids = Array.from({ length: count }, (_, index) => index + 1)
   const voters = ids.map((voter) => `${voter}@${nameOf(voter)}:${CONTROLLER_PORT}`)
+  const servers = ids.map((server) => `${nameOf(server)}:${CONTROLLER_PORT}`)
   const inSyncMin = Math.min(count, 2)
   const loaded = loadStaticConfig({
     propertiesText: [
@@ -34,18 +42,17 @@ export function configOf(
       `listeners=PLAINTEXT://:${CLIENT_PORT},CONTROLLER://:${CONTROLLER_PORT}`,
       `advertised.listeners=PLAINTEXT://${nameOf(id)}:${CLIENT_PORT}`,
       'controller.listener.names=CONTROLLER',
-      `controller.quorum.voters=${voters.join()}`,
+      ...(quorum === 'static'
+        ? [`controller.quorum.voters=${voters.join()}`]
+        : [
+            `controller.quorum.bootstrap.servers=${servers.join()}`,
+            `advertised.listeners=PLAINTEXT://${nameOf(id)}:${CLIENT_PORT},CONTROLLER://${servers[id - 1]}`,
+          ]),
       `log.dirs=${DATA},${SECOND_DIRECTORY}`,
       `default.replication.factor=${count}`,
       `min.insync.replicas=${inSyncMin}`,
       `offsets.topic.replication.factor=${count}`,
-      'offsets.topic.num.partitions=3',
-      'group.initial.rebalance.delay.ms=0',
-      // Much happens in little time.
-      'metadata.log.max.record.bytes.between.snapshots=2000',
-      'broker.heartbeat.interval.ms=500',
-      'broker.session.timeout.ms=3000',
-      'replica.lag.time.max.ms=3000',
+      ...quickProperties,
       // What only one node has must outlast a power cut.
       ...(count === 1 ? ['log.flush.interval.messages=1'] : []),
       ...properties,
@@ -56,10 +63,16 @@ export function configOf(
 }
 
 /** A node of the cluster on a host of its own, through all its lives. */
-export class ClusterNode {
-  readonly id: number
+export class ClusterNode implements OperatedNode {
+  id: number
   readonly host: SimHost
-  readonly #config: StaticConfig
+  readonly address: Address
+  readonly controllerAddress: Address
+  readonly directories: readonly string[] = [DATA, SECOND_DIRECTORY]
+  /** While its disk is full: a node stops that finds no room for metadata. */
+  mayFail: boolean
+  readonly #configOf: (id: number) => StaticConfig
+  #config: StaticConfig
   readonly #logger: Logger
   readonly #onFailure: (node: ClusterNode, error: Error) => void
   /** Gives the start up that is under way. */
@@ -70,13 +83,17 @@ export class ClusterNode {
   constructor(
     id: number,
     host: SimHost,
-    config: StaticConfig,
+    configOfId: (id: number) => StaticConfig,
     logger: Logger,
     onFailure: (node: ClusterNode, error: Error) => void,
   ) {
     this.id = id
     this.host = host
-    this.#config = config
+    this.address = { host: host.name, port: CLIENT_PORT }
+    this.controllerAddress = { host: host.name, port: CONTROLLER_PORT }
+    this.mayFail = false
+    this.#configOf = configOfId
+    this.#config = configOfId(id)
     this.#logger = logger
     this.#onFailure = onFailure
     this.#starting = undefined
@@ -87,14 +104,38 @@ export class ClusterNode {
     return this.host.name
   }
 
-  async format(): Promise<void> {
+  get files(): NodeFiles {
+    return this.host.volume
+  }
+
+  get isServing(): boolean {
+    return this.running !== undefined
+  }
+
+  /** A dynamic quorum names its first `voters`; a node that is not among them has no vote. */
+  async format(voters?: readonly ClusterNode[]): Promise<void> {
     const { doors } = this.host
+    const first = voters?.map(({ controllerAddress, id }) => ({
+      id: nodeId(id),
+      ...controllerAddress,
+      directoryId: firstDirectoryId(id),
+    }))
     await formatNode({
       config: this.#config,
       doors,
       tools: simulatedTools(),
       clusterId: CLUSTER_ID,
+      initialQuorum: voters?.includes(this) === false ? 'found' : first,
     })
+  }
+
+  async wipe(id: number): Promise<void> {
+    if (this.host.state === 'running') this.kill('process')
+    const { disk } = this.host.restart()
+    for (const directory of this.directories) await remove(disk, directory)
+    this.id = id
+    this.#config = this.#configOf(id)
+    await this.format([])
   }
 
   /** Starts it, on a machine that is turned on first where it is down. What goes wrong is told. */
@@ -102,7 +143,9 @@ export class ClusterNode {
     if (this.host.state !== 'running') this.host.restart()
     const { doors, process } = this.host
     const tell = (error: Error): void => {
-      if (process.isAlive) this.#onFailure(this, error)
+      if (!process.isAlive) return
+      if (this.mayFail) this.kill('process')
+      else this.#onFailure(this, error)
     }
     const abort = new AbortController()
     const { signal } = abort

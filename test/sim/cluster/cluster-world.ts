@@ -1,17 +1,16 @@
 import { type LogFields, type Logger, type LogLevel, silentLogger } from '@samsa/base'
-import { Admin, ClientError } from '@samsa/client'
 import { type Prng, Simulation, type SimulationSettings } from '@samsa/testkit'
 import type { Operation } from '@samsa/testkit/history'
 import { ClientLife, type ClientPlace, ClusterClient, type Work } from './cluster-client.ts'
-import { ClusterNode, configOf, nameOf } from './cluster-node.ts'
-import { ClusterView } from './cluster-view.ts'
+import { CLIENT_PORT, ClusterNode, configOf, nameOf } from './cluster-node.ts'
+import { OperatedCluster } from './operated-cluster.ts'
 
 export interface ClusterWorldOptions {
   readonly seed: number
   readonly nodes: number
   /** Nothing happens but what operators do, and no client may notice that. */
   readonly isCalm?: boolean
-  /** Partitions move between the nodes all the while. */
+  /** The quorum is a dynamic one, and partitions and voters move all the while. */
   readonly hasMoves?: boolean
   readonly settings?: Partial<SimulationSettings>
   /** Further lines of each node's configuration. */
@@ -22,22 +21,12 @@ export interface ClusterWorldOptions {
   readonly say?: ((line: string) => void) | undefined
 }
 
-const LOOK_AGAIN_MS = 100
-/** A broker whose connection to the controller has gone silent forwards nothing until that times out. */
-const FORWARDED_MS_MAX = 90_000
-
 /** Whole nodes on simulated hosts, clients around them, and all that those were told. */
-export class ClusterWorld {
+export class ClusterWorld extends OperatedCluster<ClusterNode> {
   readonly simulation: Simulation
   readonly random: Prng
   readonly nodes: readonly ClusterNode[]
   readonly history: Operation[]
-  readonly view: ClusterView
-  /** Of somebody whom no fault reaches. */
-  readonly operator: ClientLife
-  readonly admin: Admin
-  /** How often each fault struck, and each rare thing was seen. */
-  readonly seen: Map<string, number>
   readonly isCalm: boolean
   readonly hasMoves: boolean
   /** Called with each operation as it is recorded. */
@@ -54,24 +43,30 @@ export class ClusterWorld {
     seed,
     settings = {},
   }: ClusterWorldOptions) {
-    this.simulation = new Simulation({ seed, settings })
+    const simulation = new Simulation({ seed, settings })
+    const hosts = Array.from({ length: nodes }, (_, index) => simulation.host(nameOf(index + 1)))
+    const place = {
+      random: simulation.random('client/operator'),
+      bootstrap: hosts.map(({ name }) => ({ host: name, port: CLIENT_PORT })),
+      nowMs: () => simulation.nowMs,
+      record: () => undefined,
+    }
+    super(new ClientLife('operator', place, simulation.host('operator').doors))
+    this.simulation = simulation
     this.random = this.simulation.random('faults')
     this.history = []
-    this.seen = new Map()
     this.isCalm = isCalm
     this.hasMoves = hasMoves
     this.onOperation = undefined
     this.#say = say
-    this.nodes = Array.from({ length: nodes }, (_, index) => {
-      const host = this.simulation.host(nameOf(index + 1))
-      const config = configOf(index + 1, nodes, [...properties, ...ownProperties(index + 1)])
+    this.nodes = hosts.map((host, index) => {
+      const own = [...properties, ...ownProperties(index + 1)]
+      const config = (id: number) =>
+        configOf(index + 1, nodes, [...own, `node.id=${id}`], hasMoves ? 'dynamic' : 'static')
       return new ClusterNode(index + 1, host, config, this.#loggerOf(host.name), (node, error) =>
         this.fail(new Error(`${node.name}: ${error.message}`, { cause: error })),
       )
     })
-    this.operator = new ClientLife('operator', this.#placeOf('operator'))
-    this.admin = new Admin(this.operator.options)
-    this.view = new ClusterView(this.simulation.host('operator'))
   }
 
   client(name: string, work: Work): ClusterClient {
@@ -86,68 +81,15 @@ export class ClusterWorld {
     this.simulation.fail(error)
   }
 
-  saw(what: string): void {
-    this.seen.set(what, (this.seen.get(what) ?? 0) + 1)
-  }
-
   tell(what: string): void {
     this.#say?.(`${(this.simulation.nowMs / 1000).toFixed(3).padStart(8)} ${what}`)
-  }
-
-  /** Waits for `missing` to name nothing any more; throws what it named last when that takes longer. */
-  async eventually(
-    what: string,
-    withinMs: number,
-    missing: () => string | undefined | Promise<string | undefined>,
-  ): Promise<void> {
-    const endMs = this.simulation.nowMs + withinMs
-    for (;;) {
-      const left = await missing()
-      if (left === undefined) return
-      if (this.simulation.nowMs >= endMs) throw new Error(`${what}: not in ${withinMs} ms; ${left}`)
-      await this.operator.pass(LOOK_AGAIN_MS)
-    }
-  }
-
-  /** All nodes serve, and say of all partitions that they have a leader and all replicas in sync. */
-  async whole(when: string, withinMs: number): Promise<void> {
-    await this.eventually(`the cluster is whole ${when}`, withinMs, async () => {
-      for (const node of this.nodes) {
-        const missing = node.running === undefined ? `${node.name} does not serve` : undefined
-        const found = missing ?? (await this.view.whatIsMissing(node))
-        if (found !== undefined) return found
-      }
-      return undefined
-    })
-  }
-
-  /** The node that leads the metadata quorum; undefined where nobody says so. */
-  async activeController(): Promise<ClusterNode | undefined> {
-    let leaderId = -1
-    await this.eventually('the quorum is described', FORWARDED_MS_MAX, async () => {
-      try {
-        ;({ leaderId } = await this.admin.describeQuorum())
-        return undefined
-      } catch (error) {
-        if (!(error instanceof ClientError) || error.code !== 'CLIENT_TIMED_OUT') throw error
-        this.saw('DescribeQuorum times out in a whole cluster')
-        return error.message
-      }
-    })
-    return this.nodes.find(({ id }) => id === leaderId)
-  }
-
-  /** Ends the operator's connections. */
-  close(): void {
-    this.view.close()
-    this.admin.close()
   }
 
   #placeOf(name: string): ClientPlace {
     return {
       host: this.simulation.host(name),
       random: this.simulation.random(`client/${name}`),
-      brokers: this.nodes.map((node) => node.name),
+      bootstrap: this.operator.options.bootstrap,
       nowMs: () => this.simulation.nowMs,
       record: (operation) => {
         this.history.push(operation)

@@ -3,14 +3,18 @@ import type { ClusterClient } from './cluster-client.ts'
 import { type ClusterNode, SECOND_DIRECTORY } from './cluster-node.ts'
 import type { ClusterWorld } from './cluster-world.ts'
 import type { OffsetWatch } from './offset-watch.ts'
+import { type Operations, roles } from './operations.ts'
 
 /** How long after a fault all must be well again. */
-const WHOLE_MS_MAX = 60_000
+export const WHOLE_MS_MAX = 60_000
 const DOWN_MS_MAX = 8000
 const REST_MS_MAX = 3000
 
 /** Harms one node, and has it well again; resolves when nothing keeps it from working any more. */
 type Fault = (world: ClusterWorld, node: ClusterNode) => Promise<void>
+
+/** Resolves when the next node may come to harm. */
+type Whole = (when: string) => Promise<void>
 
 /** Half of them are back before anybody misses them, some while the controller just looks for them. */
 function down({ operator, random }: ClusterWorld): Promise<void> {
@@ -100,6 +104,45 @@ const faults: Readonly<Record<string, Fault>> = {
   },
 }
 
+/** Beside those, where partitions and voters move. */
+const operatedFaults: Readonly<Record<string, Fault>> = {
+  ...faults,
+  async 'has slow links'(world, node) {
+    const mend = world.simulation.network.delay(node.name, world.random.between(20, 1500))
+    await world.operator.pass(500 + world.random.integer(DOWN_MS_MAX))
+    mend()
+  },
+  async 'has a full disk for partitions'(world, node) {
+    const where = { path: SECOND_DIRECTORY, times: Number.POSITIVE_INFINITY }
+    const fault = node.host.volume.inject({ operation: 'write', code: 'DISK_FULL', ...where })
+    await world.operator.pass(500 + world.random.integer(DOWN_MS_MAX))
+    fault.remove()
+  },
+  async 'has no room at all'(world, node) {
+    const { volume } = node.host
+    const { sizeBytesMax } = volume
+    volume.sizeBytesMax = volume.usedBytes + world.random.integer(2000)
+    node.mayFail = true
+    await world.operator.pass(500 + world.random.integer(DOWN_MS_MAX))
+    volume.sizeBytesMax = sizeBytesMax
+    // A node that has just met the full disk takes a moment to stop.
+    await world.operator.pass(1000)
+    node.mayFail = false
+    if (!node.isServing) node.start()
+  },
+  async 'loses all its disks'(world, node) {
+    node.kill('process')
+    await down(world)
+    await node.wipe(node.id)
+    node.start()
+  },
+  async 'is killed with all others'(world) {
+    for (const node of world.nodes) node.kill('process')
+    await down(world)
+    for (const node of world.nodes) node.start()
+  },
+}
+
 async function cutting(world: ClusterWorld, cut: (cuts: SimCuts) => void): Promise<void> {
   const cuts = world.simulation.network.newCuts()
   cut(cuts)
@@ -138,11 +181,42 @@ export async function harmOneByOne(world: ClusterWorld, forMs: number): Promise<
   }
 }
 
+/** The same while partitions and voters move: faults strike nodes for their roles, and some nodes are replaced. */
+export async function harmByRole(
+  world: ClusterWorld,
+  operations: Operations<ClusterNode>,
+  watch: OffsetWatch,
+  forMs: number,
+): Promise<void> {
+  const { operator, random, simulation } = world
+  const endMs = simulation.nowMs + forMs
+  const names = someOf(Object.keys(operatedFaults), random)
+  const harm = async (): Promise<void> => {
+    await operator.pass(random.integer(REST_MS_MAX / 3))
+    const [node, role] = await operations.find(random.pick(roles), watch)
+    const name = random.pick(names)
+    world.tell(`${node.name}, ${role}, ${name}`)
+    world.saw(`a node ${name}`)
+    world.saw(`a fault strikes ${role}`)
+    await operatedFaults[name]!(world, node)
+    world.tell(`${node.name} is well again`)
+    await operations.whole(`after ${node.name} ${name}`)
+    world.tell('the cluster is whole')
+  }
+  while (simulation.nowMs < endMs) {
+    await (random.chance(0.1) ? operations.replace(random.pick(world.nodes), harm) : harm())
+  }
+}
+
 /**
  * The coordinator dies as a commit is acknowledged. Its followers have the commit, and may never hear of the high
  * watermark that covers it.
  */
-export async function killCoordinator(world: ClusterWorld, watch: OffsetWatch): Promise<void> {
+export async function killCoordinator(
+  world: ClusterWorld,
+  watch: OffsetWatch,
+  whole: Whole,
+): Promise<void> {
   const node = await new Promise<ClusterNode | undefined>((resolve) => {
     // The members may all be down.
     world.after(REST_MS_MAX, () => resolve(undefined))
@@ -160,17 +234,17 @@ export async function killCoordinator(world: ClusterWorld, watch: OffsetWatch): 
   node.kill('process')
   await world.operator.pass(1000)
   node.start()
-  await world.whole(`after ${node.name} was killed as the coordinator`, WHOLE_MS_MAX)
+  await whole(`after ${node.name} was killed as the coordinator`)
 }
 
 /** Each node in turn is stopped and started, as for a new release. */
-export async function restartInTurn(world: ClusterWorld): Promise<void> {
+export async function restartInTurn(world: ClusterWorld, whole: Whole): Promise<void> {
   for (const node of world.nodes) {
     await world.operator.pass(world.random.integer(REST_MS_MAX))
     world.tell(`${node.name} is restarted`)
     world.saw('a node is restarted in its turn')
     await restart(world, node)
-    await world.whole(`after ${node.name} was restarted`, WHOLE_MS_MAX)
+    await whole(`after ${node.name} was restarted`)
     world.tell('the cluster is whole')
   }
 }

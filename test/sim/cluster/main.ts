@@ -4,7 +4,7 @@
  * from 1 on, or the one that is named, and that one twice, to see that it is the same again. Prints what was
  * broken with the command that does it again, what was met and how often, and `N passed, N failed`; exits 1
  * unless all passed. `--trace` prints what happens, `--bail` ends with the first failure. With `--moves`
- * partitions move between the nodes all the while.
+ * partitions and voters move all the while, among four nodes. `--processes N` runs so many seeds side by side.
  */
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
@@ -18,7 +18,8 @@ const { values } = parseArgs({
   options: {
     seed: { type: 'string' },
     seeds: { type: 'string' },
-    nodes: { type: 'string', default: '3' },
+    nodes: { type: 'string' },
+    processes: { type: 'string', default: `${availableParallelism()}` },
     moves: { type: 'boolean', default: false },
     trace: { type: 'boolean', default: false },
     bail: { type: 'boolean', default: false },
@@ -31,17 +32,18 @@ function say(line: string): void {
 
 const first = Number(values.seed ?? 1)
 const seeds = Number(values.seeds ?? (values.seed === undefined ? SEEDS : 1))
-const nodes = Number(values.nodes)
 const hasMoves = values.moves
-if (!Number.isSafeInteger(first) || !(seeds >= 1) || !(nodes >= (hasMoves ? 2 : 1) && nodes <= 9)) {
+const nodes = Number(values.nodes ?? (hasMoves ? 4 : 3))
+if (!Number.isSafeInteger(first) || !(seeds >= 1) || !(nodes >= (hasMoves ? 4 : 1) && nodes <= 9)) {
   process.stderr.write(
-    'Seeds are whole numbers, and a cluster has 1 to 9 nodes, 2 or more for moves.\n',
+    'Seeds are whole numbers, and a cluster has 1 to 9 nodes, 4 or more for moves.\n',
   )
   process.exit(2)
 }
 
 const startMs = performance.now()
 const seen = new Map<string, number>()
+const failedSeeds: number[] = []
 let [passed, failed, simulatedMs] = [0, 0, 0]
 
 function take(outcome: Outcome): void {
@@ -51,6 +53,7 @@ function take(outcome: Outcome): void {
   if (failure === undefined) passed++
   else {
     failed++
+    failedSeeds.push(seed)
     const seconds = (outcome.simulatedMs / 1000).toFixed(3)
     say(
       `FAIL seed ${seed}, after ${seconds} s: ${failure}\n     ${replayOf({ seed, nodes, hasMoves })}`,
@@ -66,6 +69,7 @@ function finish(): never {
   }
   const seconds = (performance.now() - startMs) / 1000
   say(`${(simulatedMs / 1000).toFixed(0)} simulated seconds in ${seconds.toFixed(0)} s`)
+  if (failedSeeds.length > 0) say(`Failed seeds: ${failedSeeds.join(', ')}`)
   say(`\n${passed} passed, ${failed} failed`)
   process.exit(failed === 0 && passed === seeds ? 0 : 1)
 }
@@ -87,5 +91,5 @@ if (seeds === 1) {
     failed++
     say(`FAIL seed ${first} is another run the second time: ${outcome.hash} and ${hash}`)
   }
-} else await campaign(orders, availableParallelism(), take)
+} else await campaign(orders, Math.max(1, Number(values.processes) || 1), take)
 finish()

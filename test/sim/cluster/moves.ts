@@ -1,13 +1,23 @@
-import { ClientError, type NewReassignment } from '@samsa/client'
-import { ErrorCode } from '@samsa/protocol'
-import type { ClusterWorld } from './cluster-world.ts'
+import { ClientError, type NewReassignment, valueOf } from '@samsa/client'
+import {
+  alterReplicaLogDirsApi,
+  alterReplicaLogDirsRequest,
+  alterReplicaLogDirsRequestDir,
+  alterReplicaLogDirsRequestDirTopic,
+  ErrorCode,
+  errorName,
+} from '@samsa/protocol'
+import type { Prng } from '@samsa/testkit'
+import { ClusterView } from './cluster-view.ts'
+import type { OperatedCluster } from './operated-cluster.ts'
+import type { OperatedNode } from './operated-node.ts'
+import { TOPIC } from './producing.ts'
 
-const PAUSE_MS_MAX = 4000
+const PAUSE_MS_MAX = 2500
 /** Long enough for some moves to end, and too short for others. */
 const SECOND_THOUGHT_MS_MAX = 150
-const SETTLED_MS_MAX = 120_000
-/** A power cut may cost one replica what it has not synced. */
-const REPLICAS_MIN = 2
+const STANDSTILL_MS_MAX = 1500
+const SIDES = ['leader', 'follower'] as const
 
 /** The move has ended meanwhile, or only its new replicas are in sync. */
 const cancelRefusals: ReadonlySet<number | undefined> = new Set([
@@ -15,71 +25,175 @@ const cancelRefusals: ReadonlySet<number | undefined> = new Set([
   ErrorCode.INVALID_REPLICA_ASSIGNMENT,
 ])
 
-/** Replicas by the names of their partitions. */
-export type Assignment = ReadonlyMap<string, readonly number[]>
+/** The node has not heard of the topic or the replica yet, has it no more, or one of its disks is bad or full. */
+const directoryRefusals: ReadonlySet<number> = new Set([
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.REPLICA_NOT_AVAILABLE,
+  ErrorCode.KAFKA_STORAGE_ERROR,
+])
 
-/**
- * Until `isOver`, partitions of all topics go to any two nodes or more, whatever else happens. Some moves are
- * cancelled, replaced or undone at once. Resolves when none is under way any more.
- */
-export async function keepMoving(world: ClusterWorld, isOver: () => boolean): Promise<void> {
-  const { admin, operator, simulation } = world
-  const random = simulation.random('moves')
-  while (!isOver()) {
-    await operator.pass(random.integer(PAUSE_MS_MAX))
-    await moveSome(world, random).catch((error: unknown) => {
-      if (!(error instanceof ClientError) || error.code !== 'CLIENT_TIMED_OUT') throw error
-      world.saw('a move is asked for, and nobody answers')
-    })
-  }
-  await world.eventually('all moves have ended', SETTLED_MS_MAX, async () => {
-    const moving = await admin.listPartitionReassignments().catch(String)
-    return moving.length === 0 ? undefined : JSON.stringify(moving)
-  })
-  await world.whole('after all moves', SETTLED_MS_MAX)
+export interface Place extends NewReassignment {
+  readonly replicas: readonly number[]
 }
 
-export async function assignmentOf(world: ClusterWorld): Promise<Assignment> {
-  const places = await placesOf(world)
-  return new Map(places.map((it) => [`${it.topic}-${it.partition}`, it.replicas]))
+export interface MoveLimits {
+  /** 2 at least: a power cut may cost one replica what it has not synced. */
+  readonly replicasMin: number
+  /** About what producers write. */
+  readonly loadBytesPerSecond: number
 }
 
-async function placesOf({ admin }: ClusterWorld) {
+export async function placesOf({ admin }: OperatedCluster): Promise<readonly Place[]> {
   return (await admin.listTopics()).flatMap(({ name: topic, partitions }) =>
     partitions.map(({ partition, replicas }) => ({ topic, partition, replicas })),
   )
 }
 
-async function moveSome(world: ClusterWorld, random: ClusterWorld['random']): Promise<void> {
-  const chosen = (await placesOf(world)).filter(() => random.chance(0.5))
-  // Where no write may fail, one replica has to be spare while its node restarts.
-  const replicasMin = world.isCalm ? REPLICAS_MIN + 1 : REPLICAS_MIN
-  const anywhere = (): NewReassignment[] =>
-    chosen.map((place) => {
-      const ids = world.nodes.map(({ id }) => id)
-      const length = random.between(Math.min(replicasMin, ids.length), ids.length)
+/**
+ * Sends partitions of all topics to any nodes and log directories, under throttles that change, whatever else
+ * happens. Some moves are cancelled, replaced or undone at once.
+ */
+export class Moves {
+  /** Is emptied, and gets nothing. */
+  leaving: OperatedNode | undefined
+  readonly #cluster: OperatedCluster
+  readonly #random: Prng
+  readonly #limits: MoveLimits
+  readonly #view: ClusterView
+  readonly #startMs: number
+
+  constructor(cluster: OperatedCluster, random: Prng, limits: MoveLimits) {
+    this.leaving = undefined
+    this.#cluster = cluster
+    this.#random = random
+    this.#limits = limits
+    this.#view = new ClusterView(cluster.operator.options)
+    this.#startMs = cluster.operator.nowMs()
+  }
+
+  async run(isOver: () => boolean): Promise<void> {
+    const random = this.#random
+    while (!isOver()) {
+      if (random.chance(0.4)) await this.#unlessUnanswered(this.#changeThrottles())
+      await this.#unlessUnanswered(this.#moveSome())
+      await this.#cluster.operator.pass(random.integer(PAUSE_MS_MAX))
+    }
+    this.#view.close()
+  }
+
+  /** Other replicas for each of these. */
+  anywhere(places: readonly Place[]): readonly Place[] {
+    const random = this.#random
+    return places.map((place) => {
+      const ids = this.#stayingIds()
+      const length = random.between(Math.min(this.#limits.replicasMin, ids.length), ids.length)
       const replicas = Array.from({ length }, () => ids.splice(random.integer(ids.length), 1)[0]!)
       return { ...place, replicas }
     })
-  await order(world, 'begun', anywhere())
-  await world.operator.pass(random.integer(SECOND_THOUGHT_MS_MAX))
-  const cancels = chosen.map((place) => ({ ...place, replicas: null }))
-  if (random.chance(0.25)) await order(world, 'cancelled', cancels)
-  if (random.chance(0.25)) await order(world, 'replaced', anywhere())
-  if (random.chance(0.25)) await order(world, 'undone', chosen)
-}
+  }
 
-async function order(
-  world: ClusterWorld,
-  what: string,
-  moves: readonly NewReassignment[],
-): Promise<void> {
-  world.tell(`moves are ${what}: ${JSON.stringify(moves.map(Object.values))}`)
-  const outcomes = await world.admin.alterPartitionReassignments(moves)
-  for (const [index, outcome] of outcomes.entries()) {
-    if (outcome.ok) world.saw(`a move is ${what}`)
-    else if (moves[index]!.replicas !== null || !cancelRefusals.has(outcome.failure.errorCode)) {
-      throw outcome.failure
+  async order(what: string, moves: readonly NewReassignment[]): Promise<void> {
+    const cluster = this.#cluster
+    if (moves.length === 0) return
+    cluster.tell(`moves are ${what}: ${JSON.stringify(moves.map(Object.values))}`)
+    const outcomes = await cluster.admin.alterPartitionReassignments(moves)
+    for (const [index, outcome] of outcomes.entries()) {
+      const { replicas } = moves[index]!
+      if (outcome.ok) cluster.saw(`a move is ${what}`)
+      else if (replicas === null && cancelRefusals.has(outcome.failure.errorCode)) continue
+      else if (replicas?.every((id) => this.#stayingIds().includes(id)) !== false) {
+        throw outcome.failure
+      }
     }
+  }
+
+  #stayingIds(): number[] {
+    return this.#cluster.nodes.filter((node) => node !== this.leaving).map(({ id }) => id)
+  }
+
+  async #unlessUnanswered(work: Promise<void>): Promise<boolean> {
+    try {
+      await work
+      return true
+    } catch (error) {
+      if (!(error instanceof ClientError) || error.code !== 'CLIENT_TIMED_OUT') throw error
+      this.#cluster.saw('an order is given, and nobody answers')
+      return false
+    }
+  }
+
+  async #moveSome(): Promise<void> {
+    const random = this.#random
+    const places = await placesOf(this.#cluster)
+    const staying = this.#stayingIds()
+    const astray = places.filter(({ replicas }) => replicas.some((id) => !staying.includes(id)))
+    if (astray.length > 0) return this.order('begun', this.anywhere(astray))
+    const chosen = places.filter(() => random.chance(0.4))
+    await this.order('begun', this.anywhere(chosen))
+    await this.#cluster.operator.pass(random.integer(SECOND_THOUGHT_MS_MAX))
+    const cancels = chosen.map((place) => ({ ...place, replicas: null }))
+    if (random.chance(0.2)) await this.order('cancelled', cancels)
+    if (random.chance(0.2)) await this.order('replaced', this.anywhere(chosen))
+    if (random.chance(0.2)) await this.order('undone', chosen)
+    for (const place of places) if (random.chance(0.25)) await this.#changeDirectory(place)
+  }
+
+  async #changeDirectory({ partition, replicas, topic }: Place): Promise<void> {
+    const cluster = this.#cluster
+    const node = cluster.nodeOf(this.#random.pick(replicas))
+    if (node?.isServing !== true) return
+    const path = this.#random.pick(node.directories)
+    cluster.tell(`${topic}-${partition} is to lie in ${path} of ${node.name}`)
+    const topics = [alterReplicaLogDirsRequestDirTopic({ name: topic, partitions: [partition] })]
+    const dirs = [alterReplicaLogDirsRequestDir({ path, topics })]
+    const request = alterReplicaLogDirsRequest({ dirs })
+    const response = await this.#view.ask(node.address, alterReplicaLogDirsApi, request)
+    const errorCode = response?.results[0]?.partitions[0]?.errorCode
+    if (errorCode === ErrorCode.NONE) cluster.saw('a replica is sent to a log directory')
+    else if (errorCode !== undefined && !directoryRefusals.has(errorCode)) {
+      throw new Error(
+        `${node.name} refuses ${topic}-${partition} in ${path}: ${errorName(errorCode)}`,
+      )
+    }
+  }
+
+  /** Now and then all copies stand still first. */
+  async #changeThrottles(): Promise<void> {
+    const random = this.#random
+    if (random.chance(0.2)) {
+      await this.#unlessUnanswered(this.#throttle(0))
+      await this.#cluster.operator.pass(random.integer(STANDSTILL_MS_MAX))
+    }
+    // A leader sends the load to each follower; what is left copies all there is in a few seconds.
+    const seconds = (this.#cluster.operator.nowMs() - this.#startMs) / 1000
+    const loads = 2 * this.#cluster.nodes.length + seconds * (0.15 + random.fraction() / 2)
+    const rate = Math.round(this.#limits.loadBytesPerSecond * loads)
+    while (!(await this.#unlessUnanswered(this.#throttle(rate))));
+  }
+
+  async #throttle(rate: number): Promise<void> {
+    const cluster = this.#cluster
+    const someReplicas = (): string =>
+      cluster.nodes.map(({ id }) => `${this.#random.integer(3)}:${id}`).join()
+    const rates: Record<string, string> = {
+      'replica.alter.log.dirs.io.max.bytes.per.second': `${rate || this.#limits.loadBytesPerSecond}`,
+    }
+    const lists: Record<string, string> = {}
+    for (const side of SIDES) {
+      rates[`${side}.replication.throttled.rate`] = `${rate}`
+      lists[`${side}.replication.throttled.replicas`] = this.#random.pick([
+        '*',
+        '*',
+        someReplicas(),
+        '',
+      ])
+    }
+    cluster.tell(`throttles are ${rate} bytes a second for ${JSON.stringify(Object.values(lists))}`)
+    const outcomes = await cluster.admin.alterConfigs([
+      { type: 'broker', name: '', set: rates },
+      { type: 'topic', name: TOPIC, set: lists },
+    ])
+    for (const outcome of outcomes) valueOf(outcome)
+    cluster.saw('throttles are changed')
   }
 }

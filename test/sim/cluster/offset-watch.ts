@@ -10,12 +10,10 @@ import {
   offsetFetchRequestTopic,
 } from '@samsa/protocol'
 import type { ClientLife } from './cluster-client.ts'
-import { CLIENT_PORT, nameOf } from './cluster-node.ts'
-import type { ClusterWorld } from './cluster-world.ts'
+import type { OperatedCluster } from './operated-cluster.ts'
 import { PARTITIONS, TOPIC } from './producing.ts'
 import { GROUP } from './reading.ts'
 
-const PAUSE_MS = 250
 /** A new coordinator's high watermark is behind for a few milliseconds only. */
 const FAIL_OVER_PAUSE_MS = 2
 const FAIL_OVER_TRIES_MAX = 150
@@ -39,12 +37,14 @@ interface Leadership {
 export class OffsetWatch {
   /** The node that returned offsets in the last round; undefined where none did. */
   coordinatorId: number | undefined
-  readonly #world: ClusterWorld
+  readonly #world: OperatedCluster
+  readonly #pauseMsMax: number
   readonly #connections: Map<number, ClientConnection>
   /** Nodes that still owe an answer. */
   readonly #busy: Set<number>
 
-  constructor(world: ClusterWorld) {
+  constructor(world: OperatedCluster, pauseMsMax = 250) {
+    this.#pauseMsMax = pauseMsMax
     this.coordinatorId = undefined
     this.#world = world
     this.#connections = new Map()
@@ -58,7 +58,7 @@ export class OffsetWatch {
       this.coordinatorId = await this.#round(life)
       failures = this.coordinatorId === undefined ? failures + 1 : 0
       const isFailingOver = failures > 0 && failures < FAIL_OVER_TRIES_MAX
-      await life.pass(isFailingOver ? FAIL_OVER_PAUSE_MS : life.random.integer(PAUSE_MS))
+      await life.pass(isFailingOver ? FAIL_OVER_PAUSE_MS : life.random.integer(this.#pauseMsMax))
     }
     for (const connection of this.#connections.values()) connection.close()
   }
@@ -102,10 +102,10 @@ export class OffsetWatch {
     id: number,
     send: (connection: ClientConnection) => Promise<Answer>,
   ): Promise<Answer | undefined> {
-    if (this.#busy.has(id)) return undefined
+    const address = this.#world.nodeOf(id)?.address
+    if (address === undefined || this.#busy.has(id)) return undefined
     this.#busy.add(id)
     try {
-      const address = { host: nameOf(id), port: CLIENT_PORT }
       const options = { net, clock, clientId, requestMsMax: 1000, responseBytesMax: 65_536 }
       const connection =
         this.#connections.get(id) ?? (await ClientConnection.open(address, options))

@@ -7,8 +7,13 @@ export const PARTITIONS = 3
 /** `max.message.bytes` of the topic. */
 export const BATCH_BYTES_MAX = 3000
 
-const PAUSE_MS_MAX = 200
 const BURST_MAX = 8
+/** With its share of a batch's header. */
+const RECORD_BYTES = 170
+
+/** About what one producer writes. */
+export const bytesPerSecondOf = (pauseMsMax: number): number =>
+  Math.round(((BURST_MAX + 1) * RECORD_BYTES * 1000) / pauseMsMax)
 
 /** The first word of a record says which one it is; the rest is ballast. */
 export function valueOf(record: { readonly value: Uint8Array | null }): string {
@@ -18,7 +23,11 @@ export function valueOf(record: { readonly value: Uint8Array | null }): string {
 }
 
 /** Sends records in bursts, each with a value of its own, and tells what it is told of them. */
-export function producing(acks: Acks, onAcknowledged: (sentAtMs: number) => void): Work {
+export function producing(
+  acks: Acks,
+  onAcknowledged: (sentAtMs: number) => void,
+  pauseMsMax = 200,
+): Work {
   return async (life) => {
     const deliveryMsMax = life.random.between(2000, 15_000)
     const settings = { acks, deliveryMsMax, batchBytesMax: BATCH_BYTES_MAX - 500, lingerMs: 2 }
@@ -30,7 +39,7 @@ export function producing(acks: Acks, onAcknowledged: (sentAtMs: number) => void
         sending.add(one)
         void one.then(() => sending.delete(one))
       }
-      await life.pass(life.random.integer(PAUSE_MS_MAX))
+      await life.pass(life.random.integer(pauseMsMax))
     }
     await Promise.all(sending)
     await producer.close()

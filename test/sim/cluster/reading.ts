@@ -2,11 +2,13 @@ import type { TopicPartition } from '@samsa/base'
 import { ClientError, type ConsumedRecord, Consumer } from '@samsa/client'
 import { ErrorCode } from '@samsa/protocol'
 import type { ClientLife, Work } from './cluster-client.ts'
-import { TOPIC, valueOf } from './producing.ts'
+import type { OperatedCluster } from './operated-cluster.ts'
+import { PARTITIONS, TOPIC, valueOf } from './producing.ts'
 
 export const GROUP = 'readers'
 
 const POLL_MS = 500
+const CONSUMED_MS_MAX = 60_000
 /** The client's shortest pause before it sends a request again. */
 const RETRY_MS_MIN = 80
 
@@ -112,6 +114,17 @@ export const auditing: Work = async (life) => {
     life.record({ kind: 'end', client: life.name, topic, partition, offset })
   }
   await consumer.close()
+}
+
+/** The group comes to the end of all partitions, and says so. */
+export async function consumeAll(cluster: OperatedCluster): Promise<void> {
+  await cluster.eventually('the group has read everything', CONSUMED_MS_MAX, async () => {
+    const lags = (await cluster.admin.groupLag([GROUP])).get(GROUP)
+    if (lags?.ok !== true) return `its offsets are not known: ${lags?.failure.message}`
+    const behind = lags.value.filter(({ lag }) => lag !== 0)
+    if (behind.length === 0 && lags.value.length === PARTITIONS) return undefined
+    return `it is behind in ${behind.map(({ lag, partition }) => `${partition} by ${lag}`).join()}`
+  })
 }
 
 function ensureClientError(error: unknown): asserts error is ClientError {

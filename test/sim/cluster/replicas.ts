@@ -1,9 +1,13 @@
 import { BatchView, BatchWalker } from '@samsa/protocol'
-import type { SimVolume } from '@samsa/testkit'
-import type { ClusterNode } from './cluster-node.ts'
+import type { Place } from './moves.ts'
+import type { NodeFiles, OperatedNode } from './operated-node.ts'
 import { TOPIC } from './producing.ts'
 
 const METADATA = '__cluster_metadata-0'
+/** What a node was formatted with: only the first voters have voters in it. */
+const BOOTSTRAP_SNAPSHOT = '00000000000000000000-0000000000.checkpoint'
+
+const ascending = (one: number, other: number): number => one - other
 
 interface StoredBatch {
   readonly baseOffset: number
@@ -18,9 +22,9 @@ interface Replica {
 }
 
 /** Paths of files by the partition's folder, those of a log in their order. */
-function filesOf(volume: SimVolume, suffix: string): ReadonlyMap<string, readonly string[]> {
+function filesOf(files: NodeFiles, suffix: string): ReadonlyMap<string, readonly string[]> {
   const found = new Map<string, string[]>()
-  for (const path of volume.filePaths()) {
+  for (const path of files.filePaths()) {
     const [folder = '', name = ''] = path.split('/').slice(-2)
     if (!name.endsWith(suffix) || !/-\d+$/.test(folder)) continue
     const paths = found.get(folder)
@@ -45,8 +49,8 @@ function contentOf(snapshot: Uint8Array): Uint8Array {
   return Buffer.concat(batchesIn(snapshot).map(({ bytes }) => new BatchView(bytes).payload))
 }
 
-function replicaOf({ host, name }: ClusterNode, paths: readonly string[]): Replica {
-  const batches = paths.flatMap((path) => batchesIn(host.volume.bytesOf(path)!))
+function replicaOf({ files, name }: OperatedNode, paths: readonly string[]): Replica {
+  const batches = paths.flatMap((path) => batchesIn(files.bytesOf(path)!))
   return { node: name, batches, endOffset: batches.at(-1)?.nextOffset ?? 0 }
 }
 
@@ -54,21 +58,23 @@ function replicaOf({ host, name }: ClusterNode, paths: readonly string[]): Repli
  * All that two nodes both have of a partition is the same to the byte, epochs and producers' sequences too,
  * and snapshots of the same metadata have the same records. Only for nodes that have stopped.
  */
-export function compareReplicas(nodes: readonly ClusterNode[]): void {
+export function compareReplicas(nodes: readonly OperatedNode[]): void {
   const replicas = new Map<string, Replica>()
   const snapshots = new Map<string, { readonly node: string; readonly bytes: Uint8Array }>()
   for (const node of nodes) {
-    const { volume } = node.host
-    for (const [partition, paths] of filesOf(volume, '.log')) {
+    const { files } = node
+    for (const [partition, paths] of filesOf(files, '.log')) {
       const replica = replicaOf(node, paths)
       const known = replicas.get(partition)
       if (known === undefined) replicas.set(partition, replica)
       else compare(partition, known, replica)
     }
-    for (const path of filesOf(volume, '.checkpoint').get(METADATA) ?? []) {
-      const bytes = contentOf(volume.bytesOf(path)!)
-      const known = snapshots.get(path)
-      if (known === undefined) snapshots.set(path, { node: node.name, bytes })
+    for (const path of filesOf(files, '.checkpoint').get(METADATA) ?? []) {
+      if (path.endsWith(BOOTSTRAP_SNAPSHOT)) continue
+      const bytes = contentOf(files.bytesOf(path)!)
+      const name = path.split('/').at(-1)!
+      const known = snapshots.get(name)
+      if (known === undefined) snapshots.set(name, { node: node.name, bytes })
       else if (Buffer.compare(known.bytes, bytes) !== 0) {
         throw new Error(`${path} differs between ${known.node} and ${node.name}`)
       }
@@ -77,16 +83,14 @@ export function compareReplicas(nodes: readonly ClusterNode[]): void {
 }
 
 /** Each partition lies on the nodes that are its replicas, once, and on no other. */
-export function ensurePlaced(
-  nodes: readonly ClusterNode[],
-  assignment: ReadonlyMap<string, readonly number[]>,
-): void {
-  for (const [partition, replicas] of assignment) {
-    const holders = nodes.flatMap(({ host, id }) => {
-      const paths = filesOf(host.volume, 'partition.metadata').get(partition) ?? []
+export function ensurePlaced(nodes: readonly OperatedNode[], places: readonly Place[]): void {
+  for (const { partition: index, replicas, topic } of places) {
+    const partition = `${topic}-${index}`
+    const holders = nodes.flatMap(({ files, id }) => {
+      const paths = filesOf(files, 'partition.metadata').get(partition) ?? []
       return paths.map(() => id)
     })
-    if (holders.join() !== replicas.toSorted((one, other) => one - other).join()) {
+    if (holders.toSorted(ascending).join() !== replicas.toSorted(ascending).join()) {
       throw new Error(`${partition} belongs on ${replicas.join()}, and lies on ${holders.join()}`)
     }
   }

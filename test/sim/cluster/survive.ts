@@ -1,15 +1,28 @@
 import type { SimulationSettings } from '@samsa/testkit'
 import { checkHistory, describe, type HistoryReport } from '@samsa/testkit/history'
 import type { ClusterClient } from './cluster-client.ts'
+import type { ClusterNode } from './cluster-node.ts'
 import { ClusterWorld } from './cluster-world.ts'
-import { harmNobody, harmOneByOne, killCoordinator, nag, restartInTurn } from './faults.ts'
-import { assignmentOf, keepMoving } from './moves.ts'
+import {
+  harmByRole,
+  harmNobody,
+  harmOneByOne,
+  killCoordinator,
+  nag,
+  restartInTurn,
+  WHOLE_MS_MAX,
+} from './faults.ts'
 import { OffsetWatch } from './offset-watch.ts'
-import { BATCH_BYTES_MAX, PARTITIONS, producing, TOPIC } from './producing.ts'
-import { auditing, following, GROUP, inGroup } from './reading.ts'
+import { Operations } from './operations.ts'
+import { BATCH_BYTES_MAX, bytesPerSecondOf, PARTITIONS, producing, TOPIC } from './producing.ts'
+import { auditing, consumeAll, following, inGroup } from './reading.ts'
 import { compareReplicas, ensurePlaced } from './replicas.ts'
+import { VOTERS_MIN } from './voters.ts'
 
 const FAULTS_MS = 30_000
+const MOVING_FAULTS_MS = 24_000
+/** Records and what they cause are most of what a run costs: where much else happens, there are fewer. */
+const SPARSE_PAUSE_MS_MAX = 900
 const START_MS_MAX = 60_000
 const PROGRESS_MS_MAX = 60_000
 const RUN_MS_MAX = 1_800_000
@@ -25,6 +38,8 @@ const slowDisks: Partial<SimulationSettings> = {
 }
 const slowLinks: Partial<SimulationSettings> = { netLatencyUs: { low: 200, high: 60_000 } }
 
+const fewPieces: Partial<SimulationSettings> = { tinyDeliveryChance: 0.01 }
+
 export interface SurviveOptions {
   readonly nodes: number
   readonly hasMoves?: boolean | undefined
@@ -35,7 +50,11 @@ export function worldOf(
   seed: number,
   { hasMoves = false, nodes, say }: SurviveOptions,
 ): ClusterWorld {
-  const settings = { ...(seed % 4 === 1 && slowDisks), ...(seed % 5 === 2 && slowLinks) }
+  const settings = {
+    ...(seed % 4 === 1 && slowDisks),
+    ...(seed % 5 === 2 && slowLinks),
+    ...(hasMoves && fewPieces),
+  }
   const isCalm = nodes > 1 && seed % 8 === 3
   return new ClusterWorld({ seed, nodes, isCalm, hasMoves, settings, say })
 }
@@ -60,7 +79,8 @@ export async function survive(world: ClusterWorld): Promise<HistoryReport> {
 }
 
 async function live(world: ClusterWorld): Promise<void> {
-  for (const node of world.nodes) await node.format()
+  const voters = world.hasMoves ? world.nodes.slice(0, VOTERS_MIN) : undefined
+  for (const node of world.nodes) await node.format(voters)
   for (const node of world.nodes) node.start()
   await world.whole('after its start', START_MS_MAX)
   await world.admin.createTopic({
@@ -69,32 +89,24 @@ async function live(world: ClusterWorld): Promise<void> {
     replicationFactor: world.nodes.length,
     configs: { 'max.message.bytes': `${BATCH_BYTES_MAX}` },
   })
-  if (world.isCalm) await harmNobody(world)
+  if (world.isCalm && !world.hasMoves) await harmNobody(world)
   /** When what was acknowledged last had been sent, by producer. */
   const progress = new Map<string, number>()
+  const pauseMsMax = world.hasMoves ? SPARSE_PAUSE_MS_MAX : undefined
   const producers = ([-1, -1, 1] as const).map((acks, index) => {
     const name = `producer${index + 1}`
     return world.client(
       name,
-      producing(acks, (sentAtMs) => void progress.set(name, sentAtMs)),
+      producing(acks, (sentAtMs) => void progress.set(name, sentAtMs), pauseMsMax),
     )
   })
   const members = [1, 2].map((number) => world.client(`member${number}`, inGroup))
   const readers = [...members, world.client('follower', following)]
-  const watch = new OffsetWatch(world)
+  const watch = new OffsetWatch(world, pauseMsMax)
   const watcher = world.client('watcher', (life) => watch.run(life))
-  let isOver = false
-  const moving = world.hasMoves ? keepMoving(world, () => isOver) : undefined
-  moving?.catch((error: unknown) => world.fail(error as Error))
-  if (world.isCalm) await restartInTurn(world)
-  else {
-    nag(world, [...producers, ...readers], () => isOver)
-    await harmOneByOne(world, FAULTS_MS)
-    isOver = true
-    await killCoordinator(world, watch)
-  }
-  isOver = true
-  if (moving !== undefined) await moving
+  const operations = world.hasMoves ? operate(world, producers.length) : undefined
+  await harm(world, operations, watch, [...producers, ...readers])
+  const places = await operations?.finish()
   world.tell('nothing fails any more')
   await proceed(world, producers, progress)
   await Promise.all(producers.map((producer) => producer.finish()))
@@ -104,10 +116,34 @@ async function live(world: ClusterWorld): Promise<void> {
   await Promise.all([...readers, watcher].map((reader) => reader.finish()))
   await world.client('auditor', auditing).finish()
   world.tell('all is read')
-  const assignment = world.hasMoves ? await assignmentOf(world) : undefined
   world.close()
   for (const node of world.nodes) await node.stop()
-  if (assignment !== undefined) ensurePlaced(world.nodes, assignment)
+  if (places !== undefined) ensurePlaced(world.nodes, places)
+}
+
+function operate(world: ClusterWorld, producers: number): Operations<ClusterNode> {
+  return new Operations(world, (name) => world.simulation.random(name), {
+    // Where no write may fail, one replica has to be spare while its node restarts.
+    replicasMin: world.isCalm ? 3 : 2,
+    loadBytesPerSecond: producers * bytesPerSecondOf(SPARSE_PAUSE_MS_MAX),
+  })
+}
+
+async function harm(
+  world: ClusterWorld,
+  operations: Operations<ClusterNode> | undefined,
+  watch: OffsetWatch,
+  clients: readonly ClusterClient[],
+): Promise<void> {
+  const whole = (when: string): Promise<void> =>
+    operations?.whole(when) ?? world.whole(when, WHOLE_MS_MAX)
+  if (world.isCalm) return restartInTurn(world, whole)
+  let isOver = false
+  nag(world, clients, () => isOver)
+  if (operations === undefined) await harmOneByOne(world, FAULTS_MS)
+  else await harmByRole(world, operations, watch, MOVING_FAULTS_MS)
+  isOver = true
+  await killCoordinator(world, watch, whole)
 }
 
 /** Whoever produces gets on, those too that come back only now. */
@@ -129,15 +165,4 @@ function ensureNothingFailed({ history }: ClusterWorld): void {
   if (failed.length > 0) {
     throw new Error(`${failed.length} records were not written while nodes were restarted in turn`)
   }
-}
-
-/** The group comes to the end of all partitions, and says so. */
-async function consumeAll(world: ClusterWorld): Promise<void> {
-  await world.eventually('the group has read everything', PROGRESS_MS_MAX, async () => {
-    const lags = (await world.admin.groupLag([GROUP])).get(GROUP)
-    if (lags?.ok !== true) return `its offsets are not known: ${lags?.failure.message}`
-    const behind = lags.value.filter(({ lag }) => lag !== 0)
-    if (behind.length === 0 && lags.value.length === PARTITIONS) return undefined
-    return `it is behind in ${behind.map(({ lag, partition }) => `${partition} by ${lag}`).join()}`
-  })
 }

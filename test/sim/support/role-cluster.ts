@@ -7,31 +7,18 @@ import {
   createTopicsRequest,
   createTopicsRequestTopic,
   describeQuorumApi,
-  describeQuorumRequest,
-  type DescribeQuorumRequest,
-  describeQuorumRequestTopic,
-  describeQuorumRequestTopicPartition,
-  CLUSTER_METADATA,
   metadataApi,
   metadataRequest,
 } from '@samsa/protocol'
 import type { ScramUser } from '@samsa/security'
 import { Simulation } from '@samsa/testkit'
 import { remove } from '../cluster/cluster-node.ts'
+import { quorumQuestion } from './quorum-question.ts'
 import { DATA, simulatedTools } from './simulated-node.ts'
 
 export const CLUSTER_ID: string = uuid('Xn4T2NfGSnq7zQqTzP3uWg')
 export const CONTROLLERS: readonly string[] = ['c1', 'c2', 'c3']
 export const STATIC_VOTERS = 'controller.quorum.voters=1@c1:9093,2@c2:9093,3@c3:9093'
-
-export const quorumQuestion: DescribeQuorumRequest = describeQuorumRequest({
-  topics: [
-    describeQuorumRequestTopic({
-      topicName: CLUSTER_METADATA,
-      partitions: [describeQuorumRequestTopicPartition()],
-    }),
-  ],
-})
 
 const isController = (name: string): boolean => name.startsWith('c')
 

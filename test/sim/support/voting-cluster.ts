@@ -11,7 +11,8 @@ import {
   removeRaftVoterApi,
   removeRaftVoterRequest,
 } from '@samsa/protocol'
-import { CLUSTER_ID, CONTROLLERS, quorumQuestion, RoleCluster } from './role-cluster.ts'
+import { quorumQuestion } from './quorum-question.ts'
+import { CLUSTER_ID, CONTROLLERS, RoleCluster } from './role-cluster.ts'
 import { simulatedTools } from './simulated-node.ts'
 
 export const BOOTSTRAP = 'controller.quorum.bootstrap.servers=c1:9093,c2:9093,c3:9093'

@@ -34,6 +34,8 @@ export class SimNetwork implements Wire {
   readonly #cuts: SimCuts
   /** Names of hosts that let nobody in. */
   readonly #refusing: Set<string>
+  /** By the names of hosts whose links are slow. */
+  readonly #delaysUs: Map<string, number>
   #nextPort: number
 
   constructor(simulation: SimWorld, hosts: () => readonly SimMachine[]) {
@@ -46,6 +48,7 @@ export class SimNetwork implements Wire {
     this.#causes = []
     this.#cuts = this.newCuts()
     this.#refusing = new Set()
+    this.#delaysUs = new Map()
     this.#nextPort = EPHEMERAL_PORT_FIRST
   }
 
@@ -96,6 +99,12 @@ export class SimNetwork implements Wire {
     return () => void this.#refusing.delete(name)
   }
 
+  /** What `name` sends to other hosts and gets from them takes `ms` longer, until the returned function is called. */
+  delay(name: string, ms: number): () => void {
+    this.#delaysUs.set(name, Math.round(ms * 1000))
+    return () => void this.#delaysUs.delete(name)
+  }
+
   /** Ends of connections that have not said their last word, of nodes that live. */
   get openSockets(): number {
     let count = 0
@@ -113,7 +122,8 @@ export class SimNetwork implements Wire {
   latencyUs(from: SimMachine, to: SimMachine): number {
     const { netLatencyUs, loopbackLatencyUs } = this.#simulation.settings
     const { low, high } = from === to ? loopbackLatencyUs : netLatencyUs
-    return this.random.between(low, high)
+    const delayUs = this.#delaysUs.get(from.name) ?? this.#delaysUs.get(to.name) ?? 0
+    return this.random.between(low, high) + (from === to ? 0 : delayUs)
   }
 
   /** A machine came back: what was sent to it meanwhile arrives, and is answered with resets. */

@@ -28,7 +28,8 @@ export interface VolumeImage {
 
 /** The file system of a host. It outlives the host's nodes; a crash leaves what `CrashMode` says. */
 export class SimVolume {
-  readonly sizeBytesMax: number
+  /** Set to `usedBytes`, it makes the volume full. */
+  sizeBytesMax: number
   journal: NameJournal
   readonly faults: DiskFaults
   /** Paths locked by the node that runs. */

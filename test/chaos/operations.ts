@@ -1,0 +1,100 @@
+/**
+ * `pnpm chaos [--minutes M] [--seed S]`: three voters and a spare node, each a process, live through one fault
+ * after the other while clients write and read, and partitions and voters move. Prints a row a fault, then
+ * what it all came to, and `N passed, N failed`; exits 1 when anything failed, and leaves the evidence. Needs
+ * Linux with user namespaces: network and mounts are the campaign's own.
+ */
+import { execFileSync } from 'node:child_process'
+import { parseArgs } from 'node:util'
+import type { AnomalyName, HistoryReport } from '@samsa/testkit/history'
+import { canMount } from '../support/broker-process.ts'
+import { judge } from './cluster/judge.ts'
+import { Campaign } from './operations/campaign.ts'
+import { ProcessCluster } from './operations/process-cluster.ts'
+
+const INTERRUPTED = 130
+
+const { values } = parseArgs({
+  args: process.argv.slice(2).filter((word) => word !== '--'),
+  options: {
+    minutes: { type: 'string', default: '30' },
+    seed: { type: 'string', default: '1' },
+    'in-namespaces': { type: 'boolean', default: false },
+  },
+})
+
+function say(line: string): void {
+  process.stdout.write(`${line}\n`)
+}
+
+function refuse(why: string): never {
+  process.stderr.write(`${why}\n`)
+  process.exit(2)
+}
+
+/** This process goes on as the same command, with mounts and a loopback that nobody else has. */
+function enterNamespaces(): never {
+  if (!canMount()) refuse('pnpm chaos needs namespaces, and unshare cannot make them here.')
+  const unshare = ['unshare', '--user', '--map-root-user', '--mount', '--net']
+  const self = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--in-namespaces']
+  return process.execve!('/usr/bin/env', ['env', ...unshare, ...self], process.env)
+}
+
+function summarize(
+  { acknowledged, seen }: ProcessCluster,
+  campaign: Campaign,
+  { counts }: HistoryReport,
+  areReplicasEqual: boolean,
+): void {
+  const count = (...names: readonly AnomalyName[]): number =>
+    names.reduce((sum, name) => sum + (counts.get(name) ?? 0), 0)
+  const rows: readonly (readonly [string, number | string])[] = [
+    ...campaign.struck,
+    ['faults in all', campaign.faults],
+    ...[...seen].sort(([one], [other]) => one.localeCompare(other)),
+    ['records acknowledged', acknowledged],
+    ['records lost', count('lost-write', 'unseen', 'vanished')],
+    ['records doubled', count('duplicate')],
+    ['anomalies in all', count(...counts.keys())],
+    ['replicas equal', areReplicasEqual ? 'yes' : 'not shown'],
+  ]
+  say('')
+  for (const [what, value] of rows) say(`${String(value).padStart(9)}  ${what}`)
+}
+
+async function main(minutes: number, seed: number): Promise<never> {
+  execFileSync('ip', ['link', 'set', 'lo', 'up'])
+  const interrupt = new Promise<'interrupted'>((resolve) => {
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+      process.on(signal, () => resolve('interrupted'))
+    }
+  })
+  const cluster = new ProcessCluster(seed)
+  process.on('uncaughtException', cluster.fail)
+  const campaign = new Campaign(cluster, seed, say)
+  const ended = Promise.race([campaign.run(minutes), cluster.failed])
+  const outcome = await Promise.race([ended.then(() => undefined, String), interrupt])
+  if (outcome === 'interrupted') {
+    await cluster.dispose(false)
+    say(`\nInterrupted after ${campaign.faults} faults; nothing was judged.`)
+    process.exit(INTERRUPTED)
+  }
+  // What is still under way after a failure must not change the evidence.
+  await cluster.halt()
+  const report = await judge([cluster.history.path], say)
+  const failure =
+    outcome ?? (report.counts.size > 0 ? 'Clients were told what is not so' : undefined)
+  summarize(cluster, campaign, report, outcome === undefined)
+  await cluster.dispose(failure !== undefined)
+  if (failure !== undefined)
+    say(`\n${failure}\nHistory, logs and data are left in ${cluster.folder}`)
+  say(failure === undefined ? `\n${campaign.faults} passed, 0 failed` : '\n0 passed, 1 failed')
+  process.exit(failure === undefined ? 0 : 1)
+}
+
+const [minutes, seed] = [Number(values.minutes), Number(values.seed)]
+if (!(minutes > 0) || !Number.isSafeInteger(seed)) {
+  refuse('Minutes are above 0, and a seed is a whole number: pnpm chaos [--minutes M] [--seed S]')
+}
+if (!values['in-namespaces']) enterNamespaces()
+await main(minutes, seed)

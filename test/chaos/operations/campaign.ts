@@ -1,0 +1,149 @@
+import { Prng } from '@samsa/testkit'
+import { OffsetWatch } from '../../sim/cluster/offset-watch.ts'
+import { Operations, roles } from '../../sim/cluster/operations.ts'
+import {
+  BATCH_BYTES_MAX,
+  bytesPerSecondOf,
+  PARTITIONS,
+  producing,
+  TOPIC,
+} from '../../sim/cluster/producing.ts'
+import { auditing, consumeAll, inGroup } from '../../sim/cluster/reading.ts'
+import { compareReplicas, ensurePlaced } from '../../sim/cluster/replicas.ts'
+import { type Columns, tableHead, tableRow } from '../support/table-row.ts'
+import { faults } from './faults.ts'
+import type { NodeProcess } from './node-process.ts'
+import type { ProcessCluster } from './process-cluster.ts'
+
+const START_MS_MAX = 90_000
+const PROGRESS_MS_MAX = 90_000
+const FAULT_MS_MAX = 7000
+const REST_MS_MAX = 1500
+/** A broker is replaced during one fault of so many. */
+const REPLACEMENT_FAULTS = 12
+const PRODUCERS = ['producer1', 'producer2'] as const
+/** Of a producer. Longer runs write more slowly, so that there are never more than some 20 MB. */
+const pauseMsMaxOf = (minutes: number): number => 300 * Math.max(1, minutes / 30)
+
+const columns: Columns = [
+  ['fault', 5],
+  ['at s', 5],
+  ['kind', 17],
+  ['node', 4],
+  ['as', 20],
+  ['for ms', 6],
+  ['whole ms', 8],
+  ['acknowledged', 12],
+  ['', 0],
+]
+
+/** Each item once in any order, again and again: a short run has them all. */
+function* dealt<Item>(items: readonly Item[], random: Prng): Generator<Item, never> {
+  for (;;) {
+    const left = [...items]
+    while (left.length > 0) yield left.splice(random.integer(left.length), 1)[0]!
+  }
+}
+
+/** Load, moves and faults on a cluster of processes. The seed gives kinds, roles and lengths of the faults. */
+export class Campaign {
+  /** By kind. */
+  readonly struck: Map<string, number>
+  readonly #cluster: ProcessCluster
+  readonly #seed: number
+  readonly #say: (line: string) => void
+  readonly #watch: OffsetWatch
+  /** When what was acknowledged last had been sent, by producer. */
+  readonly #progress: Map<string, number>
+
+  constructor(cluster: ProcessCluster, seed: number, say: (line: string) => void) {
+    this.struck = new Map(Object.keys(faults).map((kind) => [kind, 0]))
+    this.#cluster = cluster
+    this.#seed = seed
+    this.#say = say
+    this.#watch = new OffsetWatch(cluster, 1000)
+    this.#progress = new Map()
+  }
+
+  get faults(): number {
+    return [...this.struck.values()].reduce((sum, count) => sum + count, 0)
+  }
+
+  /** Throws what was broken, other than what the history shows. */
+  async run(minutes: number): Promise<void> {
+    const cluster = this.#cluster
+    for (const node of cluster.nodes) node.start()
+    await cluster.whole('after its start', START_MS_MAX)
+    const configs = { 'max.message.bytes': `${BATCH_BYTES_MAX}`, 'segment.bytes': '1048576' }
+    const topic = { name: TOPIC, partitions: PARTITIONS, replicationFactor: 3, configs }
+    await cluster.admin.createTopic(topic)
+    const pauseMsMax = pauseMsMaxOf(minutes)
+    const producers = PRODUCERS.map((name) => {
+      const onAcknowledged = (sentAtMs: number): void => void this.#progress.set(name, sentAtMs)
+      return cluster.client(name, producing(-1, onAcknowledged, pauseMsMax))
+    })
+    const readers = [
+      ...['member1', 'member2'].map((name) => cluster.client(name, inGroup)),
+      cluster.client('watcher', (life) => this.#watch.run(life)),
+    ]
+    const operations = new Operations(cluster, (name) => Prng.of(this.#seed, name), {
+      replicasMin: 2,
+      loadBytesPerSecond: PRODUCERS.length * bytesPerSecondOf(pauseMsMax),
+    })
+    await this.#harm(operations, minutes * 60_000)
+    const places = await operations.finish()
+    await Promise.all(producers.map((finish) => finish()))
+    await consumeAll(cluster)
+    await Promise.all(readers.map((finish) => finish()))
+    await cluster.client('auditor', auditing)()
+    await cluster.whole('at the end', START_MS_MAX)
+    cluster.close()
+    for (const node of cluster.nodes) await node.stop()
+    ensurePlaced(cluster.nodes, places)
+    compareReplicas(cluster.nodes)
+  }
+
+  async #harm(operations: Operations<NodeProcess>, forMs: number): Promise<void> {
+    const cluster = this.#cluster
+    const plan = Prng.of(this.#seed, 'plan')
+    const [kinds, victims] = [dealt(Object.keys(faults), plan), dealt(roles, plan)]
+    const startMs = performance.now()
+    const strike = async (): Promise<void> => {
+      const kind = kinds.next().value
+      // Some nodes are back before anybody misses them.
+      const lastsMs = plan.chance(0.25) ? plan.integer(500) : plan.between(1000, FAULT_MS_MAX)
+      const random = new Prng(plan.word())
+      await cluster.operator.pass(plan.integer(REST_MS_MAX))
+      const [node, role] = await operations.find(victims.next().value, this.#watch)
+      const seconds = Math.round((performance.now() - startMs) / 1000)
+      cluster.tell(`${node.name}, ${role}: ${kind}`)
+      this.struck.set(kind, this.struck.get(kind)! + 1)
+      const last = (): Promise<void> => cluster.operator.pass(lastsMs)
+      const note = (await faults[kind]!({ cluster, node, random, last })) ?? ''
+      const healedMs = performance.now()
+      cluster.tell(`${node.name} is well again`)
+      await operations.whole(`after fault ${this.faults}, ${kind} at ${node.name}`)
+      const wholeMs = Math.round(performance.now() - healedMs)
+      await this.#proceed(healedMs)
+      const cells = [seconds, kind, node.name, role, lastsMs, wholeMs, cluster.acknowledged, note]
+      this.#say(tableRow(columns, [this.faults, ...cells]))
+    }
+    this.#say(tableHead(columns))
+    while (performance.now() - startMs < forMs) {
+      if (this.faults % REPLACEMENT_FAULTS !== REPLACEMENT_FAULTS / 2) await strike()
+      else {
+        const node = plan.pick(cluster.nodes)
+        await operations.replace(node, strike)
+        this.#say(
+          `${node.name} was emptied and unregistered; node ${node.id} is filled in its place`,
+        )
+      }
+    }
+  }
+
+  #proceed(sinceMs: number): Promise<void> {
+    return this.#cluster.eventually('all producers get on', PROGRESS_MS_MAX, () =>
+      PRODUCERS.find((name) => (this.#progress.get(name) ?? -1) < sinceMs),
+    )
+  }
+}

@@ -1,0 +1,124 @@
+import { execFileSync } from 'node:child_process'
+import fs from 'node:fs'
+import { join } from 'node:path'
+import type { Prng } from '@samsa/testkit'
+import type { NodeFiles } from '../../sim/cluster/operated-node.ts'
+
+const VOLUME_BYTES = 512 * 1024 * 1024
+const SECTOR_BYTES = 512
+/** What a volume is shrunk to has this much room, for what is written meanwhile; a file takes the rest. */
+const SLACK_BYTES = 16 * 1024 * 1024
+const FILLER = 'filler'
+
+/** What becomes of the bytes of a file that were not synced. */
+export const powerCutImages = ['dropped', 'torn', 'zeroed'] as const
+export type PowerCutImage = (typeof powerCutImages)[number]
+
+const mount = (...words: readonly string[]): void => void execFileSync('mount', words)
+
+/** The volumes of a node: in memory, and mounted for the campaign alone. */
+export class Disks implements NodeFiles {
+  readonly directories: readonly string[]
+  /** Written by `sync-journal.ts`. */
+  readonly journal: string
+  readonly #volumes: readonly string[]
+
+  constructor(folder: string) {
+    this.#volumes = ['first', 'second'].map((name) => join(folder, name))
+    this.directories = this.#volumes.map((volume) => join(volume, 'data'))
+    this.journal = join(folder, 'syncs')
+    for (const volume of this.#volumes) {
+      fs.mkdirSync(volume, { recursive: true })
+      mount('-t', 'tmpfs', '-o', `size=${VOLUME_BYTES}`, 'none', volume)
+    }
+  }
+
+  filePaths(): readonly string[] {
+    return this.directories.flatMap((directory) => fs.globSync(`${directory}/{*,*/*}`)).sort()
+  }
+
+  bytesOf(path: string): Uint8Array | undefined {
+    return fs.existsSync(path) ? fs.readFileSync(path) : undefined
+  }
+
+  wipe(): void {
+    for (const directory of this.directories) fs.rmSync(directory, { recursive: true, force: true })
+  }
+
+  /** Nodes keep them for their operator to delete. */
+  removeStrays(): void {
+    for (const stray of fs.globSync(this.directories.map((directory) => `${directory}/*-stray`))) {
+      fs.rmSync(stray, { recursive: true })
+    }
+  }
+
+  /** Leaves no room on a volume, until the returned function is called. */
+  fill(index: number): () => void {
+    const volume = this.#volumes[index]!
+    const filler = join(volume, FILLER)
+    const { bfree, blocks, bsize } = fs.statfsSync(volume)
+    mount('-o', `remount,size=${(blocks - bfree) * bsize + SLACK_BYTES}`, volume)
+    const takeRoom = (): void => {
+      const roomBytes = fs.statfsSync(volume).bfree * bsize
+      try {
+        fs.appendFileSync(filler, Buffer.alloc(roomBytes))
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error
+      }
+    }
+    takeRoom()
+    // Replicas that move away make room.
+    const timer = setInterval(takeRoom, 100)
+    return () => {
+      clearInterval(timer)
+      fs.rmSync(filler)
+      mount('-o', `remount,size=${VOLUME_BYTES}`, volume)
+    }
+  }
+
+  /**
+   * For a node that is down: takes from its files what was not synced, and returns how many bytes that were.
+   * Names stay as they are, and so do bytes that were written over synced ones.
+   */
+  cutPower(image: PowerCutImage, random: Prng): number {
+    const synced = this.#syncedBytes()
+    const lines: string[] = []
+    let lostBytes = 0
+    for (const path of this.filePaths()) {
+      const status = fs.statSync(path)
+      if (!status.isFile()) continue
+      const key = `${status.dev}:${status.ino}`
+      const safe = Math.min(status.size, synced.get(key) ?? 0)
+      const torn = random.between(safe, status.size)
+      const kept = image === 'torn' ? Math.max(safe, torn - (torn % SECTOR_BYTES)) : safe
+      fs.truncateSync(path, kept)
+      if (image === 'zeroed') fs.truncateSync(path, status.size)
+      lostBytes += status.size - kept
+      lines.push(`${key} synced ${fs.statSync(path).size}\n`)
+    }
+    fs.writeFileSync(this.journal, lines.join(''))
+    return lostBytes
+  }
+
+  /** Copies what the volumes hold to where it outlasts them. */
+  keep(): void {
+    for (const [index, directory] of this.directories.entries()) {
+      const copy = `${this.#volumes[index]}-kept`
+      if (fs.existsSync(directory)) fs.cpSync(directory, copy, { recursive: true })
+    }
+  }
+
+  unmount(): void {
+    execFileSync('umount', ['--lazy', ...this.#volumes])
+  }
+
+  #syncedBytes(): ReadonlyMap<string, number> {
+    const synced = new Map<string, number>()
+    for (const line of fs.readFileSync(this.journal, 'utf8').split('\n')) {
+      const [key = '', what, bytes] = line.split(' ')
+      const bytesMax = what === 'cut' ? (synced.get(key) ?? 0) : Number.POSITIVE_INFINITY
+      synced.set(key, Math.min(bytesMax, Number(bytes)))
+    }
+    return synced
+  }
+}

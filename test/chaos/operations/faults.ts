@@ -1,0 +1,92 @@
+import type { Prng } from '@samsa/testkit'
+import { powerCutImages } from './disks.ts'
+import type { Trouble } from './links.ts'
+import type { NodeProcess } from './node-process.ts'
+import type { ProcessCluster } from './process-cluster.ts'
+
+const CUT = Number.POSITIVE_INFINITY
+/** A node that has just met a full disk takes a moment to stop. */
+const AFTERMATH_MS = 1000
+
+export interface Blow {
+  readonly cluster: ProcessCluster
+  readonly node: NodeProcess
+  readonly random: Prng
+  /** Resolves when the fault has lasted long enough. */
+  readonly last: () => Promise<void>
+}
+
+/** Harms a node, and resolves when nothing keeps it from working any more: with what else there is to say. */
+type Fault = (blow: Blow) => Promise<string | undefined>
+
+/** `change` is done to it while it is down. */
+async function down({ last, node }: Blow, change?: () => unknown): Promise<undefined> {
+  await node.kill()
+  await change?.()
+  await last()
+  node.start()
+}
+
+async function troubled({ cluster, last }: Blow, trouble: Trouble): Promise<undefined> {
+  cluster.links.set(trouble)
+  await last()
+  cluster.links.set()
+}
+
+/** Only one node at a time loses data, and only while all replicas are in sync: no more is promised. */
+export const faults: Readonly<Record<string, Fault>> = {
+  SIGKILL: (blow) => down(blow),
+  async 'SIGKILL of all'({ cluster: { nodes }, last }) {
+    await Promise.all(nodes.map((node) => node.kill()))
+    await last()
+    for (const node of nodes) node.start()
+    return undefined
+  },
+  async 'graceful stop'(blow) {
+    await blow.node.stop()
+    return down(blow, () => blow.node.files.removeStrays())
+  },
+  async SIGSTOP({ last, node }) {
+    node.signal('SIGSTOP')
+    await last()
+    node.signal('SIGCONT')
+    return undefined
+  },
+  'cut both ways': (blow) => troubled(blow, (...ends) => (ends.includes(blow.node.id) ? CUT : 0)),
+  async 'cut one way'(blow) {
+    const isDeaf = blow.random.chance(0.5)
+    await troubled(blow, (from, to) => ((isDeaf ? to : from) === blow.node.id ? CUT : 0))
+    return isDeaf ? 'it does not hear' : 'it is not heard'
+  },
+  async 'cut from one node'(blow) {
+    const { cluster, node, random } = blow
+    const other = random.pick(cluster.nodes.filter((one) => one !== node))
+    await troubled(blow, (...ends) => (ends.includes(node.id) && ends.includes(other.id) ? CUT : 0))
+    return `from ${other.name}`
+  },
+  async delay(blow) {
+    const delayMs = blow.random.between(20, 1500)
+    await troubled(blow, (...ends) => (ends.includes(blow.node.id) ? delayMs : 0))
+    return `${delayMs} ms each way`
+  },
+  async 'full disk'({ cluster, last, node, random }) {
+    const index = random.integer(node.directories.length)
+    node.mayFail = index === 0
+    const makeRoom = node.files.fill(index)
+    await last()
+    makeRoom()
+    await cluster.operator.pass(AFTERMATH_MS)
+    node.mayFail = false
+    if (node.isRunning) return index === 0 ? 'that of the metadata' : 'one of partitions'
+    node.start()
+    return 'that of the metadata: the node stopped'
+  },
+  async 'power cut'(blow) {
+    const { node, random } = blow
+    const image = random.pick(powerCutImages)
+    let lostBytes = 0
+    await down(blow, () => (lostBytes = node.files.cutPower(image, random)))
+    return `${lostBytes} bytes ${image}`
+  },
+  'all disks lost': (blow) => down(blow, () => blow.node.wipe(blow.node.id)),
+}

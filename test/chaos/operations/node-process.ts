@@ -1,0 +1,176 @@
+import { type ChildProcess, spawn } from 'node:child_process'
+import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import type { Address } from '@samsa/base'
+import {
+  directoryIdOf,
+  firstDirectoryId,
+  type OperatedNode,
+  quickProperties,
+} from '../../sim/cluster/operated-node.ts'
+import { VOTERS_MIN } from '../../sim/cluster/voters.ts'
+import { endProcess } from '../../support/end-process.ts'
+import { Disks } from './disks.ts'
+import type { Links } from './links.ts'
+
+/** Numbered from 1: the first voters, and a spare one for partitions and votes to go to. */
+export const MACHINES: readonly number[] = Array.from({ length: VOTERS_MIN + 1 }, (_, at) => at + 1)
+const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
+const STOP_MS_MAX = 60_000
+
+/** The campaign has a network of its own, so all ports are free. */
+const at = (base: number, machine: number): Address => ({ host: '127.0.0.1', port: base + machine })
+export const addressOf = (machine: number): Address => at(9000, machine)
+const controllerAddressOf = (machine: number): Address => at(9100, machine)
+const behindProxy = ({ host, port }: Address): Address => ({ host, port: port + 1000 })
+const textOf = ({ host, port }: Address): string => `${host}:${port}`
+
+export interface NodePlace {
+  readonly folder: string
+  /** The bundle that is run. */
+  readonly program: string
+  readonly links: Links
+  fail(error: Error): void
+}
+
+/** A broker and controller as a process behind proxies, through all its lives. */
+export class NodeProcess implements OperatedNode {
+  id: number
+  readonly name: string
+  readonly address: Address
+  readonly controllerAddress: Address
+  readonly directories: readonly string[]
+  readonly files: Disks
+  /** While its disk is full: a node stops that finds no room for metadata. */
+  mayFail: boolean
+  readonly #place: NodePlace
+  readonly #folder: string
+  #child: ChildProcess | undefined
+  #isFirstVoter: boolean
+  #isRetired: boolean
+
+  constructor(machine: number, place: NodePlace) {
+    this.id = machine
+    this.name = `n${machine}`
+    this.address = addressOf(machine)
+    this.controllerAddress = controllerAddressOf(machine)
+    this.#place = place
+    this.#folder = join(place.folder, this.name)
+    this.files = new Disks(this.#folder)
+    this.directories = this.files.directories
+    this.mayFail = false
+    this.#child = undefined
+    this.#isFirstVoter = machine <= VOTERS_MIN
+    this.#isRetired = false
+  }
+
+  get isRunning(): boolean {
+    return this.#child !== undefined
+  }
+
+  get isServing(): boolean {
+    return this.isRunning && existsSync(join(this.#folder, 'ready.json'))
+  }
+
+  start(): void {
+    if (this.#isRetired) return
+    const [file, ready] = [
+      join(this.#folder, 'server.properties'),
+      join(this.#folder, 'ready.json'),
+    ]
+    writeFileSync(file, this.#properties().join('\n'))
+    rmSync(ready, { force: true })
+    const words = ['broker', 'start', file, '--ready-file', ready, ...this.#formatWords()]
+    const hook = fileURLToPath(new URL('sync-journal.ts', import.meta.url))
+    const command = [process.execPath, '--import', hook, this.#place.program, ...words]
+    const log = openSync(join(this.#folder, 'samsa.log'), 'a')
+    // No node outlives the campaign, however that ends.
+    const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], {
+      stdio: ['ignore', 'ignore', log],
+      env: { ...process.env, SAMSA_SYNC_JOURNAL: this.files.journal },
+      detached: true,
+    })
+    closeSync(log)
+    this.#child = child
+    const proxies = [this.address, this.controllerAddress].map((address) =>
+      this.#place.links.open(this.id, address, behindProxy(address)),
+    )
+    child.once('exit', (code, signal) => {
+      for (const proxy of proxies) void proxy.then((server) => server.close())
+      if (this.#child !== child) return
+      this.#child = undefined
+      if (!this.mayFail) this.#place.fail(new Error(`${this.name} has ended: ${code ?? signal}`))
+    })
+  }
+
+  async stop(): Promise<void> {
+    const late = new Error(`${this.name} does not stop in ${STOP_MS_MAX} ms`)
+    const timer = setTimeout(() => this.#place.fail(late), STOP_MS_MAX)
+    const code = await this.#end('SIGTERM')
+    clearTimeout(timer)
+    if (code !== 0) throw new Error(`${this.name} is stopped in order, and exits with ${code}`)
+  }
+
+  async kill(): Promise<void> {
+    await this.#end('SIGKILL')
+  }
+
+  /** Kills it; a fault that is under way neither starts nor wipes it any more. */
+  retire(): Promise<void> {
+    this.#isRetired = true
+    return this.kill()
+  }
+
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    this.#child?.kill(signal)
+  }
+
+  wipe(id: number): Promise<void> {
+    if (!this.#isRetired) this.files.wipe()
+    this.id = id
+    this.#isFirstVoter = false
+    return Promise.resolve()
+  }
+
+  async #end(signal: 'SIGTERM' | 'SIGKILL'): Promise<number | null> {
+    const child = this.#child
+    this.#child = undefined
+    return child === undefined ? null : endProcess(child, signal)
+  }
+
+  #formatWords(): readonly string[] {
+    if (directoryIdOf(this) !== undefined) return []
+    const voters = MACHINES.slice(0, VOTERS_MIN).map(
+      (id) => `${id}@${textOf(controllerAddressOf(id))}:${firstDirectoryId(id)}`,
+    )
+    const quorum = this.#isFirstVoter
+      ? `--initial-controllers=${voters.join()}`
+      : '--no-initial-controllers'
+    return ['--format', `--cluster-id=${CLUSTER_ID}`, quorum]
+  }
+
+  #properties(): readonly string[] {
+    const listeners = (client: Address, controller: Address): string =>
+      `PLAINTEXT://${textOf(client)},CONTROLLER://${textOf(controller)}`
+    return [
+      'process.roles=broker,controller',
+      `node.id=${this.id}`,
+      `listeners=${listeners(behindProxy(this.address), behindProxy(this.controllerAddress))}`,
+      `advertised.listeners=${listeners(this.address, this.controllerAddress)}`,
+      'controller.listener.names=CONTROLLER',
+      `controller.quorum.bootstrap.servers=${MACHINES.map(controllerAddressOf).map(textOf).join()}`,
+      `log.dirs=${this.directories.join()}`,
+      'default.replication.factor=3',
+      'min.insync.replicas=2',
+      'samsa.http.address=',
+      ...quickProperties,
+      // The start of the metadata log is deleted, so that a new disk begins with a snapshot.
+      'metadata.log.max.record.bytes.between.snapshots=20000',
+      'metadata.log.segment.ms=30000',
+      'metadata.max.retention.ms=60000',
+      // A replica that has moved away leaves its room soon.
+      'log.segment.delete.delay.ms=1000',
+    ]
+  }
+}

@@ -1,0 +1,137 @@
+import type { Mutant } from './mutant.ts'
+
+const controller = 'packages/metadata/src/controller'
+const replica = 'packages/replica/src'
+const log = 'packages/log/src'
+const changeVoters = 'packages/raft/src/core/change-voters.ts'
+
+/** For bugs that only miss a rate, and neither lose anything nor stop it. */
+export const RATES_SUITE = 'rates of throttles'
+
+/** Bugs in moves between brokers and log directories, in throttles, and in changes of the voters. */
+export const operationsMutants: readonly Mutant[] = [
+  {
+    name: 'move-ends-before-it-has-copied',
+    file: `${controller}/reassignment.ts`,
+    find: 'return isComplete ? { replicas, isr,',
+    replace: 'return isComplete || adding.length > 0 ? { replicas, isr,',
+  },
+  {
+    name: 'old-replicas-stay-in-sync',
+    file: `${controller}/reassignment.ts`,
+    find: 'const isr = without(moving.isr, removing)',
+    replace: 'const { isr } = moving',
+  },
+  {
+    name: 'cancel-drops-the-old-replicas',
+    file: `${controller}/reassignment.ts`,
+    find: 'const replicas = without(partition.replicas, partition.addingReplicas)',
+    replace: 'const replicas = without(partition.replicas, partition.removingReplicas)',
+  },
+  {
+    name: 'new-replicas-begin-in-sync',
+    file: `${controller}/operations/alter-partition-reassignments.ts`,
+    find: 'partitionIndex), targetAssignment }))',
+    replace: 'partitionIndex), targetAssignment, targetIsr: targetAssignment.replicas }))',
+  },
+  {
+    name: 'order-of-replicas-is-no-change',
+    file: `${controller}/partition-change.ts`,
+    find: 'if (!sameNodes(replicas, partition.replicas)) {',
+    replace: 'if (!sameNodes(replicas.toSorted(), partition.replicas.toSorted())) {',
+  },
+  {
+    name: 'leader-ignores-added-replicas',
+    file: `${replica}/partition/role/role.ts`,
+    find: 'followers: replicas.filter((id) => id !== self).map(progressOf),',
+    replace: 'followers: led?.followers ?? replicas.filter((id) => id !== self).map(progressOf),',
+  },
+  {
+    name: 'log-that-moved-away-is-kept',
+    file: `${replica}/partition/local-replica-manager.ts`,
+    find: 'await logs.delete(partition.topic, partition.partition)',
+    replace:
+      'if (refusal !== ErrorCode.NOT_LEADER_OR_FOLLOWER) await logs.delete(partition.topic, partition.partition)',
+  },
+  {
+    name: 'unregistered-broker-stays',
+    file: `${controller}/operations/unregister-broker.ts`,
+    find: 'records: isSame(latest) ? [',
+    replace: 'records: !isSame(latest) ? [',
+  },
+  {
+    name: 'copy-is-swapped-in-without-the-rest',
+    file: `${log}/move/replica-move.ts`,
+    find: 'while (!this.#copier.isComplete) {',
+    replace: 'while (this.#isCalledOff && !this.#copier.isComplete) {',
+  },
+  {
+    name: 'old-directory-keeps-the-partition',
+    file: `${log}/manager/swap-names.ts`,
+    find: 'await disk.rename(left.path, aside)',
+    replace: 'await disk.makeDirectory(aside)',
+  },
+  {
+    name: 'copy-outlives-its-partition',
+    file: `${log}/manager/log-manager.ts`,
+    find: 'this.#moves.cancel(name).then(',
+    replace: 'Promise.resolve().then(',
+  },
+  {
+    name: 'held-partition-gets-no-turn',
+    file: `${replica}/follower/throttled-turns.ts`,
+    find: 'if (isFetching) this.#held.add(replication)',
+    replace: 'if (isFetching) return',
+  },
+  {
+    name: 'rate-of-zero-is-for-good',
+    file: `${replica}/throttle/pace.ts`,
+    find: 'this.#bytesPerMs = bytesPerMs',
+    replace: 'this.#bytesPerMs = before === 0 && this.#balancedAtMs > 0 ? 0 : bytesPerMs',
+  },
+  {
+    name: 'leader-does-not-pay-for-a-turn',
+    file: `${replica}/fetch/fetch-sweep.ts`,
+    find: 'pace.spend(sizeBytes)',
+    replace: 'pace.spend(0)',
+    likeliestSuite: RATES_SUITE,
+  },
+  {
+    name: 'follower-does-not-pay-for-a-turn',
+    file: `${replica}/follower/throttled-turns.ts`,
+    find: 'pace.spend(bytes)',
+    replace: 'pace.spend(0)',
+    likeliestSuite: RATES_SUITE,
+  },
+  {
+    name: 'added-voter-is-not-written',
+    file: changeVoters,
+    find: 'voters: withVoter(turn.voters, added)',
+    replace: 'voters: turn.voters',
+  },
+  {
+    name: 'added-voter-has-the-leaders-directory',
+    file: changeVoters,
+    find: 'const added: Voter = { ...voter,',
+    replace: 'const added: Voter = { ...voter, directoryId: turn.config.self.directoryId,',
+  },
+  {
+    name: 'leader-removes-itself-instead',
+    file: changeVoters,
+    find: 'withoutVoter(voters, key.id)',
+    replace: 'withoutVoter(voters, config.self.id)',
+  },
+  {
+    name: 'committed-change-bars-the-next',
+    file: changeVoters,
+    find: 'return endChange(turn, accepted)',
+    replace: 'return answerChange(turn, accepted)',
+  },
+  {
+    name: 'silent-new-voter-bars-all-changes',
+    file: changeVoters,
+    find: 'which kraft.version it can run.`\n    return endChange(',
+    replace:
+      "which kraft.version it can run.`\n    setChange(turn, { ...change, stage: 'appending' })\n    return answerChange(",
+  },
+]

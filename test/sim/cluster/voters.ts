@@ -1,0 +1,170 @@
+import type { Uuid } from '@samsa/base'
+import {
+  addRaftVoterApi,
+  addRaftVoterRequest,
+  addRaftVoterRequestListener,
+  type DescribeQuorumResponseTopicPartition as Quorum,
+  errorName,
+  removeRaftVoterApi,
+  removeRaftVoterRequest,
+} from '@samsa/protocol'
+import type { Prng } from '@samsa/testkit'
+import { ClusterView } from './cluster-view.ts'
+import type { OperatedCluster } from './operated-cluster.ts'
+import { directoryIdOf, type OperatedNode } from './operated-node.ts'
+
+/** So many survive the loss of one. */
+export const VOTERS_MIN = 3
+const PAUSE_MS_MAX = 4000
+const AGAIN_MS = 200
+const CHANGE_MS_MAX = 2000
+/** With faults, which may keep the node away that is to be added. */
+const CHANGED_MS_MAX = 120_000
+
+/** A change that meets one of these is asked for again; the last two may be answers to a repetition. */
+const passingErrors: ReadonlySet<string> = new Set([
+  'REQUEST_TIMED_OUT',
+  'NOT_LEADER_OR_FOLLOWER',
+  'DUPLICATE_VOTER',
+  'VOTER_NOT_FOUND',
+])
+
+interface Voter {
+  readonly replicaId: number
+  readonly replicaDirectoryId: Uuid
+}
+
+interface Change extends Voter {
+  /** The node that is added; absent where the voter is removed. */
+  readonly joining?: OperatedNode
+}
+
+const isNode = (voter: Voter, node: OperatedNode): boolean =>
+  voter.replicaId === node.id && voter.replicaDirectoryId === directoryIdOf(node)
+
+const has = ({ currentVoters }: Quorum, voter: Voter): boolean =>
+  currentVoters.some(
+    (one) =>
+      one.replicaId === voter.replicaId && one.replicaDirectoryId === voter.replicaDirectoryId,
+  )
+
+/** Adds and removes voters all the time, whatever else happens, and replaces those that lost their disks. */
+export class VoterChanges {
+  /** Is to lose its vote, and gets none. */
+  leaving: OperatedNode | undefined
+  /** Called as a node is asked to be added. */
+  onJoining: ((node: OperatedNode) => void) | undefined
+  readonly #cluster: OperatedCluster
+  readonly #random: Prng
+  /** Its own: a change holds up the connection that it waits on. */
+  readonly #view: ClusterView
+  /** Ids in requests without a clear answer, which may still be carried out at any time. */
+  readonly #doubtful: Set<number>
+
+  constructor(cluster: OperatedCluster, random: Prng) {
+    this.leaving = undefined
+    this.onJoining = undefined
+    this.#cluster = cluster
+    this.#random = random
+    this.#view = new ClusterView(cluster.operator.options, CHANGE_MS_MAX + 500)
+    this.#doubtful = new Set()
+  }
+
+  async run(isOver: () => boolean): Promise<void> {
+    const { nodes, operator } = this.#cluster
+    while (!isOver()) {
+      const quorum = await this.#view.quorum(nodes)
+      const change = quorum && this.#choose(quorum)
+      if (change !== undefined) await this.#carryOut(change)
+      const isUrgent = quorum === undefined || this.#lackOf(quorum) !== undefined
+      await operator.pass(isUrgent ? AGAIN_MS : this.#random.integer(PAUSE_MS_MAX))
+    }
+    this.#view.close()
+  }
+
+  /** Why the quorum would not survive the loss of a node, or has the one that leaves; else undefined. */
+  async whatIsMissing(): Promise<string | undefined> {
+    const quorum = await this.#cluster.view.quorum(this.#cluster.nodes)
+    return quorum === undefined ? 'nobody leads the quorum' : this.#lackOf(quorum)
+  }
+
+  #lackOf(quorum: Quorum): string | undefined {
+    const unwanted = this.#unwantedOf(quorum)
+    if (unwanted !== undefined) return `${unwanted.replicaId} is still a voter`
+    const count = quorum.currentVoters.length
+    return count < VOTERS_MIN ? `there are ${count} voters` : undefined
+  }
+
+  #unwantedOf({ currentVoters }: Quorum): Voter | undefined {
+    const staying = this.#cluster.nodes.filter((node) => node !== this.leaving)
+    return currentVoters.find((voter) => !staying.some((node) => isNode(voter, node)))
+  }
+
+  #choose(quorum: Quorum): Change | undefined {
+    const { currentVoters: voters, leaderId } = quorum
+    const random = this.#random
+    const spare = this.#cluster.nodes.filter(
+      (node) =>
+        node !== this.leaving &&
+        directoryIdOf(node) !== undefined &&
+        !voters.some(({ replicaId }) => replicaId === node.id),
+    )
+    const unwanted = this.#unwantedOf(quorum)
+    const mayShrink = voters.length > VOTERS_MIN
+    if (spare.length > 0 && (!mayShrink || (unwanted === undefined && random.chance(0.5)))) {
+      const joining = random.pick(spare)
+      return { replicaId: joining.id, replicaDirectoryId: directoryIdOf(joining)!, joining }
+    }
+    if (unwanted !== undefined || !mayShrink) return unwanted
+    const leader = voters.find(({ replicaId }) => replicaId === leaderId)
+    return (random.chance(0.4) ? leader : undefined) ?? random.pick(voters)
+  }
+
+  /** One change is seen through before the next: two removals that both come true might leave too few. */
+  async #carryOut(change: Change): Promise<void> {
+    const cluster = this.#cluster
+    const { joining, replicaId } = change
+    const what = joining === undefined ? 'removed' : 'added'
+    cluster.tell(`voter ${replicaId} is to be ${what}`)
+    let answer = ''
+    await cluster.eventually(`voter ${replicaId} is ${what}`, CHANGED_MS_MAX, async () => {
+      if (joining !== undefined && (joining === this.leaving || !isNode(change, joining))) {
+        return undefined
+      }
+      if (answer !== 'NONE' || this.#doubtful.has(replicaId)) answer = await this.#ask(change)
+      const quorum = await this.#view.quorum(cluster.nodes)
+      if (quorum === undefined || has(quorum, change) !== (joining !== undefined)) {
+        await cluster.operator.pass(AGAIN_MS)
+        return `the last answer was ${answer}`
+      }
+      cluster.tell(`voter ${replicaId} is ${what}`)
+      cluster.saw(`a voter is ${what}`)
+      return undefined
+    })
+  }
+
+  /** Through any broker; the name of the error. */
+  async #ask({ joining, replicaDirectoryId, replicaId }: Change): Promise<string> {
+    const { address } = this.#random.pick(this.#cluster.nodes)
+    const voter = { clusterId: null, voterId: replicaId, voterDirectoryId: replicaDirectoryId }
+    const add = (node: OperatedNode) => {
+      const listener = addRaftVoterRequestListener({
+        name: 'CONTROLLER',
+        ...node.controllerAddress,
+      })
+      const request = { ...voter, timeoutMs: CHANGE_MS_MAX, listeners: [listener] }
+      this.onJoining?.(node)
+      return this.#view.ask(address, addRaftVoterApi, addRaftVoterRequest(request))
+    }
+    const response = await (joining === undefined
+      ? this.#view.ask(address, removeRaftVoterApi, removeRaftVoterRequest(voter))
+      : add(joining))
+    if (response === undefined) {
+      this.#doubtful.add(replicaId)
+      return 'none'
+    }
+    const answer = errorName(response.errorCode)
+    if (answer === 'NONE' || passingErrors.has(answer)) return answer
+    throw new Error(`a change of voter ${replicaId} meets ${answer}: ${response.errorMessage}`)
+  }
+}
