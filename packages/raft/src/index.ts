@@ -22,14 +22,14 @@ export {
   buildRecordBatch,
   decodeBatch,
 } from './record/batch-codec.ts'
-export type { Snapshot } from './snapshot/snapshot.ts'
+export type { Snapshot, SnapshotHead, SnapshotStream } from './snapshot/snapshot.ts'
 export { buildSnapshot } from './snapshot/build-snapshot.ts'
 export { decodeSnapshot } from './snapshot/decode-snapshot.ts'
 export { snapshotFileName, type SnapshotId, snapshotIdOf } from './snapshot/snapshot-id.ts'
 export {
   latestSnapshotIn,
-  readSnapshot,
   readSnapshotFile,
+  readSnapshotHead,
   writeSnapshot,
 } from './store/snapshot-files.ts'
 export {

@@ -2,7 +2,7 @@ import type { Address, LeaderEpoch, NodeId, Offset, Uuid } from '@samsa/base'
 import type { VoterEndpoint } from './core/index.ts'
 import type { ControlRecord } from './record/control-record.ts'
 import type { MetadataRecord } from './record/metadata-record.ts'
-import type { Snapshot } from './snapshot/snapshot.ts'
+import type { SnapshotStream } from './snapshot/snapshot.ts'
 
 /** Who leads the quorum, in which epoch. */
 export interface LeaderAndEpoch {
@@ -45,8 +45,11 @@ export interface ReplicaState {
 export interface RaftListener {
   /** Batches in order; the first one begins where the last call ended. */
   handleCommit(batches: readonly CommittedBatch[]): void
-  /** Drop all state, and take it from the snapshot; commits go on after its last offset. */
-  handleLoadSnapshot(snapshot: Snapshot): void
+  /**
+   * Drop all state, and take it from the snapshot; commits go on after its last offset. Its records are read
+   * from their file: during the call, or until the promise that it answers has settled.
+   */
+  handleLoadSnapshot(snapshot: SnapshotStream): Promise<void> | void
   /**
    * The leader has changed. The node that became leader is told only after it was handed every
    * batch of earlier epochs, so it may decide on what it has replayed.

@@ -1,6 +1,11 @@
 import { readdirSync, readFileSync, rmSync } from 'node:fs'
-import { type Clock, leaderEpoch, nodeId, offset, silentLogger, uuid } from '@samsa/base'
-import { topicRecord, topicRecordSchema } from '@samsa/protocol'
+import { type Clock, leaderEpoch, nodeId, offset, uuid } from '@samsa/base'
+import {
+  topicRecord,
+  topicRecordSchema,
+  userScramCredentialRecord,
+  userScramCredentialRecordSchema,
+} from '@samsa/protocol'
 import {
   metadataRecord,
   type MetadataRecord,
@@ -313,29 +318,38 @@ test('who has what the others lost does not start again before a person has look
   await workshop.stop(emptied)
 })
 
-test('a snapshot that is too large for a node is refused, and the node lives', async () => {
+test('a snapshot is fetched and loaded without being in memory as a whole', async () => {
   await using workshop = new Workshop()
   const id = { offset: offset(90_000), epoch }
-  const tooLarge = 2 ** 30
-  let pieces = 0
-  const transport = leading(workshop.doors.clock, ({ api }) => {
-    if (api === 'FetchSnapshot') {
-      const bytes = new Uint8Array(100)
-      // It grows while it is fetched.
-      const sizeBytes = pieces++ === 0 ? 1000 : tooLarge
-      const position = pieces === 1 ? 0 : 100
-      return { api, ...leader, snapshot: id, position, sizeBytes, bytes }
-    }
-    return api === 'Fetch' ? { ...fetched, highWatermark: offset(-1), snapshot: id } : undefined
+  // Batches of several sizes, the first one larger than a slice.
+  const records = Array.from({ length: 8000 }, (_, index) => {
+    const salt = new Uint8Array(index < 1024 ? 300 : 100).fill(index)
+    return metadataRecord(userScramCredentialRecordSchema, userScramCredentialRecord({ salt }))
   })
-  const said: string[] = []
-  const logger = { ...silentLogger, log: (_level: string, text: string) => void said.push(text) }
-  const options = { staticVoters: threeVoters, transport, logger }
-  const started = await workshop.load(workshop.doors.disk, options)
+  const head = { id, lastContainedLogTimestampMs: 7, kraftVersion: 0, voters: null }
+  const file = buildSnapshot(tools, { ...head, records }, 7)
+  let isSent = false
+  const transport = leading(workshop.doors.clock, (request) => {
+    if (request.api === 'FetchSnapshot') {
+      const { api, position } = request
+      const bytes = file.subarray(position, position + 300_000)
+      isSent = position + bytes.length === file.length
+      return { api, ...leader, snapshot: id, position, sizeBytes: file.length, bytes }
+    }
+    if (request.api !== 'Fetch' || isSent) return undefined
+    return { ...fetched, highWatermark: offset(-1), snapshot: id }
+  })
+  const { disk } = workshop.doors
+  const reads = [vi.spyOn(disk, 'read'), vi.spyOn(disk, 'readNow')]
+  const readFile = vi.spyOn(disk, 'readFile')
+  const started = await workshop.load(disk, { staticVoters: threeVoters, transport })
   started.raft.start().catch(() => undefined)
   started.raft.handle({ api: 'BeginQuorumEpoch', ...leader, voter: null }, () => {})
-  await expect.poll(() => said.join()).toContain(`has ${tooLarge} bytes`)
-  expect(started.failures).toEqual([])
-  expect(readdirSync(workshop.logDirectory).filter((name) => name.endsWith('.part'))).toEqual([])
+  await expect.poll(() => started.listener.snapshots.length, { timeout: 10_000 }).toBe(1)
+  const loaded = buildSnapshot(tools, started.listener.snapshots[0]!, 7)
+  expect(Buffer.compare(loaded, file)).toBe(0)
+  const sizes = reads.flatMap(({ mock }) => mock.calls.map(([, into]) => into.length))
+  expect(Math.max(...sizes)).toBeLessThan(file.length / 3)
+  expect(readFile).not.toHaveBeenCalled()
   await workshop.stop(started)
 })

@@ -13,7 +13,7 @@ import {
   MetadataBatchError,
   metadataRecord,
   RaftFileFormatError,
-  readSnapshot,
+  readSnapshotFile,
   type Snapshot,
   snapshotFileName,
   snapshotIdOf,
@@ -45,6 +45,20 @@ function snapshotOf(names: readonly string[]): Snapshot {
     ],
   }
 }
+
+test('a snapshot file that is cut short, goes on behind its footer or has a wrong length is refused', async () => {
+  await using workshop = new Workshop()
+  const path = `${workshop.directory}/snapshot`
+  const whole = Buffer.from(buildSnapshot(tools, snapshotOf(['a']), 5))
+  const tooLong = Buffer.from(whole)
+  tooLong.writeInt32BE(0x7fffff00, 8)
+  const cut = [0, 5, 100, whole.length - 1].map((length) => whole.subarray(0, length))
+  for (const bytes of [...cut, tooLong, Buffer.concat([whole, whole])]) {
+    writeFileSync(path, bytes)
+    const read = readSnapshotFile(workshop.doors.disk, path, id, tools)
+    await expect(read).rejects.toThrow(RaftFileFormatError)
+  }
+})
 
 test('what is built is read again: id, time, voters and records', () => {
   const topicNames = fc.array(fc.string({ minLength: 1, maxLength: 20 }), { maxLength: 50 })
@@ -132,6 +146,11 @@ test('the newest snapshot of a directory is found, among leftovers of others', a
   const latest = await latestSnapshotIn(doors.disk, directory)
   expect(latest).toEqual({ offset: 138, epoch: 1 })
   expect(existsSync(`${directory}/${snapshotFileName(latest!)}.part`)).toBe(false)
-  const read = await readSnapshot(doors.disk, directory, latest!, tools)
+  const read = await readSnapshotFile(
+    doors.disk,
+    `${directory}/${snapshotFileName(latest!)}`,
+    latest!,
+    tools,
+  )
   expect(read).toEqual(snapshotOf([]))
 })

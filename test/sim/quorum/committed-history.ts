@@ -1,4 +1,4 @@
-import { type CommittedBatch, type ControlRecord, type Snapshot, votersOf } from '@samsa/raft'
+import { type CommittedBatch, type ControlRecord, type SnapshotHead, votersOf } from '@samsa/raft'
 import type { VoterSet } from '@samsa/raft/core'
 
 /** Voters as of an offset, as text. */
@@ -73,7 +73,7 @@ export class CommittedHistory {
     this.#records += records.length
   }
 
-  loaded(who: string, { id, voters }: Snapshot, values: readonly string[]): void {
+  loaded(who: string, { id, voters }: SnapshotHead, values: readonly string[]): void {
     this.#expect(this.#states, id.offset, values.join(' '), who)
     if (voters !== null) this.haveVoters(`${who}, by its snapshot`, id.offset, votersOf(voters))
   }

@@ -19,7 +19,7 @@ import {
   type MetadataRecord,
   RaftNode,
   readSnapshotFile,
-  type Snapshot,
+  type SnapshotStream,
   snapshotFileName,
   votersOf,
 } from '@samsa/raft'
@@ -233,7 +233,7 @@ export class QuorumNode {
     if (snapshotRecords > 0 && this.#recordsSinceSnapshot >= snapshotRecords) this.takeSnapshot()
   }
 
-  #take(records: readonly MetadataRecord[]): void {
+  #take(records: Iterable<MetadataRecord>): void {
     for (const { message } of records) {
       const { name } = message as { readonly name: string }
       this.#values[Number(name.slice(1)) % KEYS] = name
@@ -284,7 +284,7 @@ export class QuorumNode {
   }
 
   /** Somebody may begin with it, long after the log before it is gone. */
-  async #checkSnapshot(id: Snapshot['id']): Promise<void> {
+  async #checkSnapshot(id: SnapshotStream['id']): Promise<void> {
     const { disk } = this.host.doors
     // It may have been let go already, for a newer one.
     const name = `${METADATA}/${snapshotFileName(id)}`
@@ -294,7 +294,7 @@ export class QuorumNode {
     this.options.history.haveVoters(`a snapshot of ${this.name}`, id.offset, voters)
   }
 
-  #load(snapshot: Snapshot): void {
+  #load(snapshot: SnapshotStream): void {
     const { id, records } = snapshot
     this.#values.fill('')
     this.#take(records)

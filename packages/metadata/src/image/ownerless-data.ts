@@ -1,7 +1,7 @@
 import { BrokerError, type Disk, type Random, type Uuid } from '@samsa/base'
 import { newDirectoryId } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
-import { latestSnapshotIn, readSnapshot } from '@samsa/raft'
+import { latestSnapshotIn, readSnapshotHead } from '@samsa/raft'
 import { partitionsWithData } from './partitions-with-data.ts'
 import { METADATA_LOG_DIRECTORY } from './storage-info.ts'
 import type { StorageSurvey } from './storage-survey.ts'
@@ -68,7 +68,7 @@ async function loneVoterIn(disk: Disk, path: string, tools: BatchTools) {
   const directory = `${path}/${METADATA_LOG_DIRECTORY}`
   try {
     const id = await latestSnapshotIn(disk, directory)
-    const snapshot = id && (await readSnapshot(disk, directory, id, tools))
+    const snapshot = id && (await readSnapshotHead({ disk, tools }, directory, id))
     const voters = snapshot?.voters?.voters ?? []
     return voters.length === 1 ? voters[0] : undefined
   } catch {

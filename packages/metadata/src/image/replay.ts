@@ -4,7 +4,7 @@ import {
   beginTransactionRecordSchema,
   endTransactionRecordSchema,
 } from '@samsa/protocol'
-import type { ControlRecord, MetadataRecord, Snapshot } from '@samsa/raft'
+import type { ControlRecord, MetadataRecord, SnapshotStream } from '@samsa/raft'
 import { MetadataDeltaBuilder } from '../delta/delta-builder.ts'
 import type { MetadataDelta } from './delta.ts'
 import { deltaBetween } from './diff.ts'
@@ -103,13 +103,14 @@ export class MetadataReplay {
    * Drops all and takes the snapshot's state, in slices of `SNAPSHOT_SLICE_RECORDS`; the step tells
    * the difference to the last image. Nothing else is called before it is done.
    */
-  *snapshot(snapshot: Snapshot): Generator<void, MetadataStep, void> {
+  *snapshot(snapshot: SnapshotStream): Generator<void, MetadataStep, void> {
     const before = this.#image
     const builder = new MetadataDeltaBuilder(emptyImage, this.#interner)
     const last = offset(snapshot.id.offset - 1)
-    for (const [index, record] of snapshot.records.entries()) {
+    let count = 0
+    for (const record of snapshot.records) {
       builder.replay(record, last)
-      if (index % SNAPSHOT_SLICE_RECORDS === SNAPSHOT_SLICE_RECORDS - 1) yield
+      if (++count % SNAPSHOT_SLICE_RECORDS === 0) yield
     }
     builder.setKraftVersion(snapshot.kraftVersion)
     const { image } = builder.build(last, snapshot.id.epoch)

@@ -3,8 +3,8 @@ import type {
   CommittedBatch,
   LeaderAndEpoch,
   RaftListener,
-  Snapshot,
   SnapshotContent,
+  SnapshotStream,
 } from '@samsa/raft'
 import type { MetadataLoader } from '../image/loader.ts'
 import { imageRecords } from './image-records.ts'
@@ -60,7 +60,7 @@ export class SnapshotGenerator implements RaftListener {
     this.#consider()
   }
 
-  handleLoadSnapshot(_snapshot: Snapshot): void {
+  handleLoadSnapshot(_snapshot: SnapshotStream): void {
     // It is on this node's disk: what is counted is what has come since.
     this.#recordBytes = 0
     this.#lastMs = this.#options.clock.monotonicMs()

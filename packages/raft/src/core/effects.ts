@@ -80,8 +80,6 @@ export type RaftEffect =
       readonly snapshot: OffsetAndEpoch
       readonly position: number
       readonly bytes: Uint8Array
-      /** Of the whole, as far as the leader has said or sent it. */
-      readonly sizeBytes: number
       readonly isLast: boolean
     }
   /** The log does not count as new any more, after a restart either. */

@@ -178,7 +178,5 @@ export function onFetchSnapshotResponse(
   const following = turn.state.role as Follower
   occupyLog(turn)
   turn.update({ role: { ...following, snapshot: progress } })
-  const wholeBytes = Math.max(sizeBytes, end)
-  const piece = { snapshot: id, position, bytes, sizeBytes: wholeBytes, isLast }
-  turn.emit({ kind: 'storeSnapshot', ...piece })
+  turn.emit({ kind: 'storeSnapshot', snapshot: id, position, bytes, isLast })
 }

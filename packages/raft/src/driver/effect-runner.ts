@@ -22,11 +22,10 @@ import {
   votersOf,
   votersRecords,
 } from '../record/voters-record.ts'
-import { completeSnapshot, dropPieces, readPiece, storePiece } from '../snapshot/snapshot-pieces.ts'
+import { completeSnapshot, readPiece, storePiece } from '../snapshot/snapshot-pieces.ts'
 import { noteDataLost } from '../store/data-lost.ts'
 import { unmarkNew } from '../store/new-log.ts'
 import { writeQuorumState } from '../store/quorum-state.ts'
-import { SNAPSHOT_BYTES_MAX } from '../store/snapshot-files.ts'
 import type { RaftTransport } from '../transport.ts'
 import { QuorumAppendQueue } from './append-queue.ts'
 import type { ListenerFeed } from './listener-feed.ts'
@@ -258,28 +257,19 @@ export class EffectRunner {
   }
 
   /** It is asked for again and again: once is enough to know why this replica falls behind. */
-  #logRefusal(
-    why = 'what the leader of the metadata log sent is damaged or does not continue the log',
-  ): void {
+  #logRefusal(): void {
     const { log, logger } = this.#options
     const { endOffset } = log.view
     if (endOffset === this.#refusedAt) return
     this.#refusedAt = endOffset
+    const why = 'what the leader of the metadata log sent is damaged or does not continue the log'
     logger.log('warn', why, { path: log.log.path, offset: endOffset })
   }
 
   async #storeSnapshot(effect: EffectOf<'storeSnapshot'>): Promise<void> {
     const { clock, disk, feed, log, tools } = this.#options
-    const { bytes, isLast, position, sizeBytes, snapshot: id } = effect
+    const { bytes, isLast, position, snapshot: id } = effect
     const directory = log.log.path
-    if (sizeBytes > SNAPSHOT_BYTES_MAX) {
-      await dropPieces(disk, directory, id)
-      this.#logRefusal(
-        `the leader's snapshot of the metadata has ${sizeBytes} bytes, and at most ` +
-          `${SNAPSHOT_BYTES_MAX} are read: this node cannot follow`,
-      )
-      return this.#settled({ isRefused: true })
-    }
     await storePiece(disk, directory, id, position, bytes)
     if (!isLast) return this.#settled()
     const snapshot = await completeSnapshot(disk, directory, id, tools, clock)

@@ -2,15 +2,15 @@ import { assert, type Clock, type Offset, offset } from '@samsa/base'
 import type { PartitionLog } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
 import type { CommittedBatch, LeaderAndEpoch, RaftListener } from '../raft-client.ts'
-import type { Snapshot } from '../snapshot/snapshot.ts'
+import type { SnapshotStream } from '../snapshot/snapshot.ts'
 import { readCommitted } from './log-replay.ts'
 
 export interface ListenerFeedOptions {
   readonly clock: Clock
   readonly log: PartitionLog
   readonly tools: BatchTools
-  /** The newest snapshot on disk; undefined without one. */
-  readonly loadSnapshot: () => Promise<Snapshot | undefined>
+  /** Hands the newest snapshot on disk to `tell`; nothing without one. */
+  readonly loadSnapshot: (tell: (snapshot: SnapshotStream) => Promise<void>) => Promise<void>
   /** A leader that is known to be none any more: another change of leader follows. */
   readonly isPast: (leader: LeaderAndEpoch) => boolean
   /** Once: a listener threw, or what is committed cannot be read. */
@@ -178,12 +178,14 @@ export class ListenerFeed {
   async #readOn(): Promise<void> {
     const { clock, loadSnapshot, log, tools } = this.#options
     if (this.#next < log.logStartOffset || this.#next < 0) {
-      const snapshot = await loadSnapshot()
+      let next = offset(0)
+      await loadSnapshot(async (snapshot) => {
+        if (this.#isOver) return
+        next = snapshot.id.offset
+        await Promise.all(this.#listeners.map(async (one) => one.handleLoadSnapshot(snapshot)))
+      })
       if (this.#isOver) return
-      this.#next = snapshot?.id.offset ?? offset(0)
-      if (snapshot !== undefined) {
-        for (const listener of this.#listeners) listener.handleLoadSnapshot(snapshot)
-      }
+      this.#next = next
     }
     await readCommitted(log, this.#next, this.#committed, clock, tools, (batches) => {
       if (this.#isOver || this.#isHeld) return false

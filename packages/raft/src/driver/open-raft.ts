@@ -11,7 +11,7 @@ import {
 import { RaftFileFormatError } from '../errors.ts'
 import { batchSteps } from '../record/batch-codec.ts'
 import { votersChangesIn, votersOf } from '../record/voters-record.ts'
-import type { Snapshot } from '../snapshot/snapshot.ts'
+import type { SnapshotHead } from '../snapshot/snapshot.ts'
 import { readSlices } from './log-replay.ts'
 
 /** Throws `RaftFileFormatError` where records are missing between the newest snapshot and the log. */
@@ -39,7 +39,7 @@ export interface FoundVoters {
 /** Who votes as snapshot and log say, all of it read; `configured` where they say nothing. */
 export async function readVoters(
   log: PartitionLog,
-  snapshot: Snapshot | undefined,
+  snapshot: SnapshotHead | undefined,
   configured: VoterSet,
   clock: Clock,
   tools: BatchTools,
@@ -65,7 +65,7 @@ export async function readVoters(
   return { history, endOffset }
 }
 
-function votersAsOf(snapshot: Snapshot | undefined, configured: VoterSet): VoterHistory {
+function votersAsOf(snapshot: SnapshotHead | undefined, configured: VoterSet): VoterHistory {
   if (snapshot === undefined || snapshot.voters === null) return initialVoters(configured, 0)
   const { id, kraftVersion, voters } = snapshot
   // That of formatting stands for no part of the log: there the voters are still to be written.

@@ -50,12 +50,10 @@ import type {
 import { buildRecordBatch } from '../record/batch-codec.ts'
 import type { MetadataRecord } from '../record/metadata-record.ts'
 import { votersRecordOf } from '../record/voters-record.ts'
-import type { SnapshotDraft } from '../snapshot/build-snapshot.ts'
-import type { Snapshot } from '../snapshot/snapshot.ts'
+import type { SnapshotStream } from '../snapshot/snapshot.ts'
 import { checkNothingLost } from '../store/data-lost.ts'
 import { isMarkedNew, markNew } from '../store/new-log.ts'
 import { readQuorumState } from '../store/quorum-state.ts'
-import { latestSnapshotIn, readSnapshot } from '../store/snapshot-files.ts'
 import type { RaftService, RaftTransport } from '../transport.ts'
 import { DeadlineTimer } from './deadline-timer.ts'
 import { EffectRunner } from './effect-runner.ts'
@@ -69,7 +67,7 @@ import { type SnapshotRetention, SnapshotStore } from './snapshot-store.ts'
 const BATCH_BYTES_MAX = 8_388_608
 
 /** State of the metadata at an offset; the voters are the quorum's own affair. */
-export type SnapshotContent = Omit<SnapshotDraft, 'kraftVersion' | 'voters'>
+export type SnapshotContent = Omit<SnapshotStream, 'kraftVersion' | 'voters'>
 
 export interface RaftNodeOptions {
   readonly clock: Clock
@@ -115,8 +113,6 @@ export class RaftNode implements RaftClient, RaftService {
   #state: RaftState | undefined
   #log: MetadataLog | undefined
   #runner: EffectRunner | undefined
-  /** Read once for the voters, and again told to the listeners. */
-  #snapshot: Snapshot | undefined
   #nextInbound: InboundId
   #hasMoved: boolean
   #isStarted: boolean
@@ -136,7 +132,7 @@ export class RaftNode implements RaftClient, RaftService {
       clock,
       log,
       tools,
-      loadSnapshot: () => this.#loadSnapshot(),
+      loadSnapshot: (tell) => this.#snapshots.readNewest(tell),
       isPast: (leader) => this.#isPast(leader),
       onFailed: (error) => this.#fail(error),
     })
@@ -147,7 +143,6 @@ export class RaftNode implements RaftClient, RaftService {
     this.#state = undefined
     this.#log = undefined
     this.#runner = undefined
-    this.#snapshot = undefined
     this.#nextInbound = 1
     this.#hasMoved = false
     this.#isStarted = false
@@ -249,11 +244,11 @@ export class RaftNode implements RaftClient, RaftService {
       kept.map(({ id }) => id),
       tools,
     )
-    this.#snapshot = newest && (await readSnapshot(disk, log.path, newest, tools, { clock }))
+    const head = newest && (await this.#snapshots.check(newest))
     if (newest !== undefined && this.#log.isBehind(newest)) await this.#log.beginAfter(newest)
     // What a process wrote before it was killed is in the log, and perhaps not on the platter.
     await log.flush('quorum')
-    const found = await readVoters(log, this.#snapshot, staticVoters, clock, tools)
+    const found = await readVoters(log, head, staticVoters, clock, tools)
     const { endOffset } = found
     const { formerDirectories = new Set<Uuid>() } = this.#options
     const moved = votersOfMoved(found.history, config.self, formerDirectories)
@@ -480,15 +475,6 @@ export class RaftNode implements RaftClient, RaftService {
       },
       onFailed: (error) => this.#fail(error),
     })
-  }
-
-  async #loadSnapshot(): Promise<Snapshot | undefined> {
-    const { clock, disk, log, tools } = this.#options
-    const known = this.#snapshot
-    this.#snapshot = undefined
-    const newest = await latestSnapshotIn(disk, log.path)
-    if (newest === undefined || newest.offset === known?.id.offset) return known
-    return readSnapshot(disk, log.path, newest, tools, { clock })
   }
 
   #end(): void {

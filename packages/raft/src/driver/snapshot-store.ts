@@ -1,9 +1,16 @@
 import { assert, type Clock, type Disk, type Logger, type Offset } from '@samsa/base'
 import type { PartitionLog } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
-import { type SnapshotDraft, snapshotBatches } from '../snapshot/build-snapshot.ts'
+import { snapshotBatches } from '../snapshot/build-snapshot.ts'
+import type { SnapshotHead, SnapshotStream } from '../snapshot/snapshot.ts'
 import { snapshotFileName, type SnapshotId, snapshotIdOf } from '../snapshot/snapshot-id.ts'
-import { leftoverOf, writeSnapshotFile } from '../store/snapshot-files.ts'
+import { SnapshotReader } from '../snapshot/snapshot-reader.ts'
+import {
+  latestSnapshotIn,
+  leftoverOf,
+  readSnapshotHead,
+  writeSnapshotFile,
+} from '../store/snapshot-files.ts'
 
 /** How much of the past is kept beside the newest snapshot and the log behind it. */
 export interface SnapshotRetention {
@@ -37,16 +44,41 @@ export interface KeptSnapshot {
  */
 export class SnapshotStore {
   readonly #options: SnapshotStoreOptions
+  /** Of the last `check`. */
+  #checked: SnapshotHead | undefined
 
   constructor(options: SnapshotStoreOptions) {
     this.#options = options
+    this.#checked = undefined
+  }
+
+  /** Rejects with `RaftFileFormatError`, `MetadataBatchError`, `DiskError`. */
+  async check(id: SnapshotId): Promise<SnapshotHead> {
+    this.#checked = await readSnapshotHead(this.#options, this.#options.log.path, id)
+    return this.#checked
+  }
+
+  /** Keeps the newest one open during `tell`; does nothing without one. Rejects as `check`. */
+  async readNewest(tell: (snapshot: SnapshotStream) => Promise<void>): Promise<void> {
+    const { disk, log } = this.#options
+    const id = await latestSnapshotIn(disk, log.path)
+    if (id === undefined) return
+    const known = this.#checked?.id.offset === id.offset ? this.#checked : undefined
+    await SnapshotReader.use(
+      this.#options,
+      `${log.path}/${snapshotFileName(id)}`,
+      async (reader) => {
+        const head = known ?? (await reader.check(id, 'checksums'))
+        await tell({ ...head, records: await reader.records() })
+      },
+    )
   }
 
   /**
    * Writes a snapshot of committed records, a batch at a time; on the platter when it resolves. Rejects
    * with `DiskError`.
    */
-  async write(draft: SnapshotDraft): Promise<void> {
+  async write(draft: SnapshotStream): Promise<void> {
     const { clock, disk, log, logger, tools } = this.#options
     assert(draft.id.offset <= log.recoveryPoint, 'a snapshot stands for what is on the platter')
     const name = snapshotFileName(draft.id)

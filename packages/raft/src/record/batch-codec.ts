@@ -100,17 +100,15 @@ export function* batchSteps(
   const records: MetadataRecord[] = []
   const controlRecords: ControlRecord[] = []
   const { baseOffset } = batch
+  checkBatch(batch, source, tools)
   try {
-    if (batch.magic !== MAGIC_V2) throw new DecodeError(`its format is ${batch.magic}.`)
-    ensureValid(batch, tools.checksum)
     const cursor = openRecords(batch, tools.compression)
     while (cursor.next()) {
-      decodeRecord(cursor, batch.isControl, records, controlRecords)
-      if (records.length > 0 && records.length % STEP_RECORDS === 0) yield
+      if (batch.isControl) controlRecords.push(decodeControlRecord(cursor.key, valueAt(cursor)))
+      else if (records.push(decodeMetadataRecord(valueAt(cursor))) % STEP_RECORDS === 0) yield
     }
   } catch (error) {
-    if (!(error instanceof BrokerError)) throw error
-    throw new MetadataBatchError(source, baseOffset, error.message, { cause: error })
+    throw batchError(batch, source, error)
   }
   return {
     baseOffset,
@@ -123,14 +121,37 @@ export function* batchSteps(
   }
 }
 
-function decodeRecord(
-  cursor: RecordCursor,
-  isControl: boolean,
-  records: MetadataRecord[],
-  controlRecords: ControlRecord[],
-): void {
-  const { value } = cursor
-  if (value === null) throw new DecodeError(`the record at offset ${cursor.offset} has no value.`)
-  if (isControl) controlRecords.push(decodeControlRecord(cursor.key, value))
-  else records.push(decodeMetadataRecord(value))
+/** The records of a batch that is no control batch, one by one. Throws as `decodeBatch`. */
+export function* recordsIn(
+  batch: BatchView,
+  source: string,
+  tools: BatchTools,
+): Generator<MetadataRecord, void, void> {
+  checkBatch(batch, source, tools)
+  try {
+    const cursor = openRecords(batch, tools.compression)
+    while (cursor.next()) yield decodeMetadataRecord(valueAt(cursor))
+  } catch (error) {
+    throw batchError(batch, source, error)
+  }
+}
+
+/** Looks at format and CRC. Throws `MetadataBatchError`. */
+export function checkBatch(batch: BatchView, source: string, tools: BatchTools): void {
+  try {
+    if (batch.magic !== MAGIC_V2) throw new DecodeError(`its format is ${batch.magic}.`)
+    ensureValid(batch, tools.checksum)
+  } catch (error) {
+    throw batchError(batch, source, error)
+  }
+}
+
+function batchError({ baseOffset }: BatchView, source: string, error: unknown): unknown {
+  if (!(error instanceof BrokerError)) return error
+  return new MetadataBatchError(source, baseOffset, error.message, { cause: error })
+}
+
+function valueAt({ offset: at, value }: RecordCursor): Uint8Array {
+  if (value === null) throw new DecodeError(`the record at offset ${at} has no value.`)
+  return value
 }

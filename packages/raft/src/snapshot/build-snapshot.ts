@@ -7,20 +7,15 @@ import {
 import { buildControlRecordBatch, buildRecordBatch } from '../record/batch-codec.ts'
 import type { ControlRecord } from '../record/control-record.ts'
 import type { MetadataRecord } from '../record/metadata-record.ts'
-import type { Snapshot } from './snapshot.ts'
+import type { SnapshotStream } from './snapshot.ts'
 
 /** Records of one batch of a snapshot: some 60 KB of partitions, 1 ms. */
 const BATCH_RECORDS_MAX = 1024
 
-/** A snapshot that is still to be written: its records may be made while they are asked for. */
-export type SnapshotDraft = Omit<Snapshot, 'records'> & {
-  readonly records: Iterable<MetadataRecord>
-}
-
 /** The content of a `.checkpoint` file at once. */
 export function buildSnapshot(
   tools: BatchTools,
-  snapshot: SnapshotDraft,
+  snapshot: SnapshotStream,
   nowMs: number,
 ): Uint8Array {
   return Buffer.concat([...snapshotBatches(tools, snapshot, nowMs)])
@@ -32,7 +27,7 @@ export function buildSnapshot(
  */
 export function* snapshotBatches(
   tools: BatchTools,
-  snapshot: SnapshotDraft,
+  snapshot: SnapshotStream,
   nowMs: number,
 ): Generator<Uint8Array, void, void> {
   let baseOffset = 0
@@ -60,7 +55,7 @@ function* partsOf(records: Iterable<MetadataRecord>): Generator<readonly Metadat
   if (part.length > 0) yield part
 }
 
-function headOf(snapshot: SnapshotDraft): ControlRecord[] {
+function headOf(snapshot: SnapshotStream): ControlRecord[] {
   const header: ControlRecord = {
     kind: 'snapshotHeader',
     message: snapshotHeaderRecord({

@@ -1,15 +1,19 @@
-import { type BatchTools, BatchWalker, InvalidBatchHeaderError } from '@samsa/protocol'
+import {
+  type BatchTools,
+  type BatchView,
+  BatchWalker,
+  InvalidBatchHeaderError,
+} from '@samsa/protocol'
 import { RaftFileFormatError } from '../errors.ts'
+import { decodeBatch } from '../record/batch-codec.ts'
 import type { ControlRecord } from '../record/control-record.ts'
-import { batchSteps } from '../record/batch-codec.ts'
 import type { MetadataRecord } from '../record/metadata-record.ts'
-import { atOnce, type Steps } from '../steps.ts'
-import type { Snapshot } from './snapshot.ts'
+import type { Snapshot, SnapshotHead } from './snapshot.ts'
 import type { SnapshotId } from './snapshot-id.ts'
 
 /**
- * Reads the content of a `.checkpoint` file (`docs/formats/snapshot.md`): header first, footer last,
- * nothing behind it. Throws `RaftFileFormatError` and `MetadataBatchError`.
+ * Reads the content of a `.checkpoint` file (`docs/formats/snapshot.md`) at once. Throws `RaftFileFormatError`
+ * and `MetadataBatchError`.
  */
 export function decodeSnapshot(
   bytes: Uint8Array,
@@ -17,51 +21,63 @@ export function decodeSnapshot(
   id: SnapshotId,
   tools: BatchTools,
 ): Snapshot {
-  return atOnce(snapshotSteps(bytes, path, id, tools))
-}
-
-/** `decodeSnapshot` in steps. */
-export function* snapshotSteps(
-  bytes: Uint8Array,
-  path: string,
-  id: SnapshotId,
-  tools: BatchTools,
-): Steps<Snapshot> {
-  const controls: ControlRecord[] = []
+  const frame = new SnapshotFrame(path, id)
   const records: MetadataRecord[] = []
   const walker = new BatchWalker(bytes)
-  while (nextBatch(walker, path)) {
-    const batch = yield* batchSteps(walker.batch, path, tools)
-    if (controls.at(-1)?.kind === 'snapshotFooter') {
-      throw new RaftFileFormatError(path, `there is a batch behind its footer`)
-    }
+  for (const view of batchesOf(walker, path)) {
+    const batch = decodeBatch(view, path, tools)
+    frame.add(batch.controlRecords)
     for (const record of batch.records) records.push(record)
-    controls.push(...batch.controlRecords)
-    yield
   }
-  const [header] = controls
-  if (header?.kind !== 'snapshotHeader') throw new RaftFileFormatError(path, 'it has no header')
-  if (controls.at(-1)?.kind !== 'snapshotFooter' || walker.partialBytes > 0) {
-    throw new RaftFileFormatError(path, 'it is cut short: it has no footer')
-  }
-  return {
-    id,
-    lastContainedLogTimestampMs: header.message.lastContainedLogTimestamp,
-    kraftVersion: kraftVersionIn(controls),
-    voters: controls.find((record) => record.kind === 'voters')?.message ?? null,
-    records,
-  }
+  return { ...frame.head(walker.partialBytes), records }
 }
 
-function nextBatch(walker: BatchWalker, path: string): boolean {
+/** Each is valid until the next. Throws `RaftFileFormatError`. */
+export function* batchesOf(walker: BatchWalker, path: string): Generator<BatchView, void, void> {
   try {
-    return walker.next()
+    while (walker.next()) yield walker.batch
   } catch (error) {
     if (!(error instanceof InvalidBatchHeaderError)) throw error
     throw new RaftFileFormatError(path, error.message, { cause: error })
   }
 }
 
-function kraftVersionIn(controls: readonly ControlRecord[]): number {
-  return controls.find((record) => record.kind === 'kraftVersion')?.message.kRaftVersion ?? 0
+/** The control records of a snapshot: header first, footer last, nothing behind it. */
+export class SnapshotFrame {
+  readonly #path: string
+  readonly #id: SnapshotId
+  readonly #controls: ControlRecord[]
+
+  constructor(path: string, id: SnapshotId) {
+    this.#path = path
+    this.#id = id
+    this.#controls = []
+  }
+
+  /** For each batch, also one that has none. Throws `RaftFileFormatError`. */
+  add(controlRecords: readonly ControlRecord[]): void {
+    if (this.#controls.at(-1)?.kind === 'snapshotFooter') {
+      throw new RaftFileFormatError(this.#path, `there is a batch behind its footer`)
+    }
+    this.#controls.push(...controlRecords)
+  }
+
+  /** `restBytes` lie behind the last whole batch. Throws `RaftFileFormatError`. */
+  head(restBytes: number): SnapshotHead {
+    const controls = this.#controls
+    const [header] = controls
+    if (header?.kind !== 'snapshotHeader') {
+      throw new RaftFileFormatError(this.#path, 'it has no header')
+    }
+    if (controls.at(-1)?.kind !== 'snapshotFooter' || restBytes > 0) {
+      throw new RaftFileFormatError(this.#path, 'it is cut short: it has no footer')
+    }
+    const version = controls.find((record) => record.kind === 'kraftVersion')
+    return {
+      id: this.#id,
+      lastContainedLogTimestampMs: header.message.lastContainedLogTimestamp,
+      kraftVersion: version?.message.kRaftVersion ?? 0,
+      voters: controls.find((record) => record.kind === 'voters')?.message ?? null,
+    }
+  }
 }

@@ -2,9 +2,10 @@ import { type Clock, type Disk, DiskError, type FileDescriptor } from '@samsa/ba
 import { isNotFound, syncFile, transferred, writeFully } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
 import { isOfNewerRelease } from '../errors.ts'
-import { PART_SUFFIX, readSnapshot } from '../store/snapshot-files.ts'
-import type { Snapshot } from './snapshot.ts'
+import { PART_SUFFIX } from '../store/snapshot-files.ts'
+import type { SnapshotHead } from './snapshot.ts'
 import { snapshotFileName, type SnapshotId } from './snapshot-id.ts'
+import { SnapshotReader } from './snapshot-reader.ts'
 
 /** Snapshots on their way from one replica to another, in pieces (KIP-630). */
 
@@ -58,7 +59,7 @@ export async function storePiece(
 }
 
 /** Nothing will come of what was kept so far. */
-export async function dropPieces(disk: Disk, directory: string, id: SnapshotId): Promise<void> {
+async function dropPieces(disk: Disk, directory: string, id: SnapshotId): Promise<void> {
   const part = partPath(directory, id)
   if ((await disk.status(part)) !== undefined) await disk.unlink(part)
 }
@@ -74,7 +75,7 @@ export async function completeSnapshot(
   id: SnapshotId,
   tools: BatchTools,
   clock: Clock,
-): Promise<Snapshot | undefined> {
+): Promise<SnapshotHead | undefined> {
   const snapshot = await decoded(disk, directory, id, tools, clock)
   if (snapshot === undefined) {
     await dropPieces(disk, directory, id)
@@ -98,10 +99,12 @@ async function decoded(
   id: SnapshotId,
   tools: BatchTools,
   clock: Clock,
-): Promise<Snapshot | undefined> {
-  const name = `${snapshotFileName(id)}${PART_SUFFIX}`
+): Promise<SnapshotHead | undefined> {
+  const part = partPath(directory, id)
   try {
-    return await readSnapshot(disk, directory, id, tools, { name, clock })
+    return await SnapshotReader.use({ clock, disk, tools }, part, (reader) =>
+      reader.check(id, 'records'),
+    )
   } catch (error) {
     if (error instanceof DiskError || isOfNewerRelease(error)) throw error
     return undefined

@@ -1,19 +1,15 @@
-import type { Clock, Disk, SyncClass } from '@samsa/base'
+import type { Disk, SyncClass } from '@samsa/base'
 import { type FileContent, replaceFile } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
 import { buildSnapshot } from '../snapshot/build-snapshot.ts'
-import { snapshotSteps } from '../snapshot/decode-snapshot.ts'
-import type { Snapshot } from '../snapshot/snapshot.ts'
+import type { Snapshot, SnapshotHead } from '../snapshot/snapshot.ts'
 import {
   latestSnapshotOf,
   snapshotFileName,
   type SnapshotId,
   snapshotIdOf,
 } from '../snapshot/snapshot-id.ts'
-import { atOnce, inTurns } from '../steps.ts'
-
-/** Some 5 million partitions; a larger file is none of ours. */
-export const SNAPSHOT_BYTES_MAX = 536_870_912
+import { SnapshotReader, type SnapshotSource } from '../snapshot/snapshot-reader.ts'
 
 /** The newest snapshot in the directory of the metadata log; undefined when there is none. */
 export async function latestSnapshotIn(
@@ -23,28 +19,20 @@ export async function latestSnapshotIn(
   return latestSnapshotOf(await disk.list(directory))
 }
 
-export interface SnapshotReading {
-  /** By default that of its id. */
-  readonly name?: string
-  /** Where others must not wait for it: it is decoded in turns. */
-  readonly clock?: Clock
-}
-
 /**
- * A snapshot. Rejects with `RaftFileFormatError`,
+ * What a snapshot says of itself, once all its CRCs were found right. Rejects with `RaftFileFormatError`,
  * `MetadataBatchError`, `DiskError`.
  */
-export async function readSnapshot(
-  disk: Disk,
+export function readSnapshotHead(
+  source: SnapshotSource,
   directory: string,
   id: SnapshotId,
-  tools: BatchTools,
-  { clock, name = snapshotFileName(id) }: SnapshotReading = {},
-): Promise<Snapshot> {
-  return readSnapshotAt(disk, `${directory}/${name}`, id, tools, clock)
+): Promise<SnapshotHead> {
+  const path = `${directory}/${snapshotFileName(id)}`
+  return SnapshotReader.use(source, path, (reader) => reader.check(id, 'checksums'))
 }
 
-/** A file in a snapshot's format under a name of its own; undefined when it does not exist. */
+/** All of a small file in a snapshot's format; undefined when it does not exist. Rejects likewise. */
 export async function readSnapshotFile(
   disk: Disk,
   path: string,
@@ -52,18 +40,10 @@ export async function readSnapshotFile(
   tools: BatchTools,
 ): Promise<Snapshot | undefined> {
   if ((await disk.status(path)) === undefined) return undefined
-  return readSnapshotAt(disk, path, id, tools)
-}
-
-async function readSnapshotAt(
-  disk: Disk,
-  path: string,
-  id: SnapshotId,
-  tools: BatchTools,
-  clock?: Clock,
-): Promise<Snapshot> {
-  const steps = snapshotSteps(await disk.readFile(path, SNAPSHOT_BYTES_MAX), path, id, tools)
-  return clock === undefined ? atOnce(steps) : inTurns(clock, steps)
+  return SnapshotReader.use({ disk, tools }, path, async (reader) => ({
+    ...(await reader.check(id, 'checksums')),
+    records: [...(await reader.records())],
+  }))
 }
 
 /**

@@ -31,6 +31,7 @@ import {
   RaftNode,
   type RaftNodeOptions,
   type Snapshot,
+  type SnapshotStream,
   unconnected,
 } from '@samsa/raft'
 
@@ -64,8 +65,8 @@ export class HeardListener implements RaftListener {
     this.batches.push(...batches)
   }
 
-  handleLoadSnapshot(snapshot: Snapshot): void {
-    this.snapshots.push(snapshot)
+  handleLoadSnapshot(snapshot: SnapshotStream): void {
+    this.snapshots.push({ ...snapshot, records: [...snapshot.records] })
   }
 
   handleLeaderChange(leader: LeaderAndEpoch): void {
