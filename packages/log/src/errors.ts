@@ -240,6 +240,16 @@ export class LogCorruptBatchError extends BrokerError {
   }
 }
 
+/** Another replica does not give what a log with a corrupt batch needs; the log is as it was. */
+export class LogMendError extends BrokerError {
+  override readonly name = 'LogMendError'
+  readonly code = 'LOG_CORRUPT_BATCH'
+
+  constructor(partition: string, why: string) {
+    super(`${partition} keeps its corrupt batch, and is tried again later: ${why}`)
+  }
+}
+
 /** A bad batch within the metadata log, before whole ones: cutting it off would lose what was committed. */
 export class MetadataLogDamagedError extends BrokerError {
   override readonly name = 'MetadataLogDamagedError'

@@ -48,6 +48,7 @@ export {
   LogDirectoryUnformattedError,
   LogDiskFullError,
   LogFileFormatError,
+  LogMendError,
   LogOfflineError,
   LogOldFormatError,
   LogPlaceTakenError,

@@ -205,6 +205,16 @@ export interface PartitionLog {
    * none at or above the high watermark. Rejects with the failure that took the directory offline.
    */
   applyRetention(highWatermark: Offset, nowMs: number): Promise<void>
+  /**
+   * Whether it is compacted, a closed segment of it has a corrupt batch, all of those are committed, and
+   * nothing else is at work on them.
+   */
+  canBeMended(highWatermark: Offset): boolean
+  /**
+   * Takes all closed segments anew from another replica, right after `canBeMended`. Appends and reads go on.
+   * Rejects as `copy` does, or where the log is needed for something else; it has lost nothing then.
+   */
+  mend(copy: SoundCopy): Promise<void>
   /** Closes the active segment and begins a new one at the log end offset; nothing when it is empty. */
   roll(): Promise<void>
   /** Brings all that is appended now to the platter; resolves with the new recovery point. */
@@ -227,6 +237,9 @@ export interface PartitionLog {
   ): readonly AbortedTransaction[] | Promise<readonly AbortedTransaction[]>
   setListener(listener: LogListener | undefined): void
 }
+
+/** Whole batches of another replica with CRCs that hold, in order, from the one that holds `from` or follows it. */
+export type SoundCopy = (from: Offset) => Promise<Uint8Array>
 
 /** A log that was opened by itself (`openPartitionLog`), not by a manager. */
 export interface OwnedPartitionLog extends PartitionLog {

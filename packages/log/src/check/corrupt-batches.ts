@@ -24,6 +24,11 @@ export class CorruptBatches {
     return this.#batches
   }
 
+  /** That segment is sound again. */
+  forget(path: string): void {
+    this.#batches = this.#batches.filter((batch) => batch.path !== path)
+  }
+
   /** False when it is known already, or when there are too many to remember. */
   add(batch: CorruptBatch): boolean {
     const isKnown = this.#batches.some(

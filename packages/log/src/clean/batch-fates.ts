@@ -52,17 +52,13 @@ export function decideKeys({ bytes, fates }: Chunk, transactions: CleanedTransac
 
 function ignore(): void {}
 
-/** For the second pass; false when all are gone. Throws `InvalidRecordError` for a broken marker. */
-export function decideBatches({ bytes, fates }: Chunk, rules: FateRules): boolean {
-  let isAnyLeft = false
+/** For the second pass. Throws `InvalidRecordError` for a broken marker. */
+export function decideBatches({ bytes, fates }: Chunk, rules: FateRules): void {
   const walker = new BatchWalker(bytes)
   for (let index = 0; walker.next(); index++) {
     const { batch } = walker
-    const decided = batch.magic === MAGIC_V2 ? fateOf(batch, rules) : fate.judged
-    fates[index] = decided
-    if (decided !== fate.gone) isAnyLeft = true
+    fates[index] = batch.magic === MAGIC_V2 ? fateOf(batch, rules) : fate.judged
   }
-  return isAnyLeft
 }
 
 function fateOf(batch: BatchView, rules: FateRules): number {

@@ -1,4 +1,4 @@
-import type { Offset } from '@samsa/base'
+import { offset, type Offset } from '@samsa/base'
 import { BatchView, MAGIC_V2, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import type { LogCore } from '../partition/log-core.ts'
 import type { Log } from '../partition/log.ts'
@@ -47,8 +47,24 @@ export async function cleanablePartOf(
   }
 }
 
+/** While there is damage, cleanings go on where the last one has ended. */
+function knownFirstDirtyOffset(core: LogCore): Offset {
+  const stored = storedFirstDirtyOffset(core)
+  const isAhead = core.cleanedAroundTo > stored && core.firstDamaged !== undefined
+  return isAhead ? core.cleanedAroundTo : stored
+}
+
+/**
+ * What is checkpointed after a cleaning up to `cleanedTo`. It does not pass a damaged segment: once that can be
+ * read again, its keys and the tombstones behind it have yet to meet.
+ */
+export function checkpointAfter(core: LogCore, cleanedTo: Offset): Offset {
+  const damagedFrom = core.firstDamaged?.baseOffset ?? cleanedTo
+  return offset(Math.min(cleanedTo, Math.max(storedFirstDirtyOffset(core), damagedFrom)))
+}
+
 /** Where the checkpointed one cannot be true, everything is dirty. */
-function knownFirstDirtyOffset({
+function storedFirstDirtyOffset({
   firstDirtyOffset,
   logStartOffset,
   logEndOffset,

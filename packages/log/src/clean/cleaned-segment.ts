@@ -20,10 +20,14 @@ export class CleanedSegment {
   }
 
   /** Empty; what an earlier cleaning left under these names is overwritten. Rejects with `DiskError`. */
-  static async create(core: LogCore, baseOffset: Offset): Promise<CleanedSegment> {
+  static async create(
+    core: LogCore,
+    baseOffset: Offset,
+    suffix: string = CLEANED_SUFFIX,
+  ): Promise<CleanedSegment> {
     const { environment, identity, config } = core
     const segment = new Segment(environment, identity.path, baseOffset, config, 0)
-    for (const file of segment.files) file.path += CLEANED_SUFFIX
+    for (const file of segment.files) file.path += suffix
     await createSegmentFiles(core, segment)
     segment.initialise()
     return new CleanedSegment(core, segment)
@@ -39,6 +43,11 @@ export class CleanedSegment {
     this.#writing = this.#write(bytes)
     // Whoever comes next is told.
     this.#writing.catch(() => undefined)
+  }
+
+  /** Resolves once `segment` has all that was appended. Rejects with `DiskError`. */
+  written(): Promise<void> {
+    return this.#writing
   }
 
   /** Indexes them as an append to the log would. */

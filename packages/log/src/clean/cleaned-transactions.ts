@@ -18,17 +18,33 @@ interface OpenAborted {
  * | data of an aborted transaction | its records may go |
  * | marker, batches of its transaction before it | stays; of an aborted one the index entry too |
  * | marker, no batches left | may go, after a while |
+ * | marker behind a segment that was left out | stays: its batches may be in there |
  */
 export class CleanedTransactions {
   /** Not reached yet; the next one last. */
   #aborted: AbortedTransaction[]
   readonly #openAborted: Map<ProducerId, OpenAborted>
   readonly #openCommitted: Set<ProducerId>
+  #hasSkipped: boolean
 
   constructor() {
     this.#aborted = []
     this.#openAborted = new Map()
     this.#openCommitted = new Set()
+    this.#hasSkipped = false
+  }
+
+  get hasSkipped(): boolean {
+    return this.#hasSkipped
+  }
+
+  /** The batches up to `nextOffset` are not shown; markers among them have ended their transactions. */
+  skipTo(nextOffset: number): void {
+    this.#hasSkipped = true
+    this.#aborted = this.#aborted.filter(({ lastOffset }) => lastOffset >= nextOffset)
+    for (const [producerId, { transaction }] of this.#openAborted) {
+      if (transaction.lastOffset < nextOffset) this.#openAborted.delete(producerId)
+    }
   }
 
   /** Those that have records in the stretch that comes next; it does no harm to name one twice. */
@@ -60,10 +76,11 @@ export class CleanedTransactions {
     const marker = endTransactionMarkerOf(batch)
     if (marker === undefined) return false
     const { producerId } = batch
-    if (marker.isCommit) return !this.#openCommitted.delete(producerId)
+    if (marker.isCommit) return !this.#openCommitted.delete(producerId) && !this.#hasSkipped
     const open = this.#openAborted.get(producerId)
     this.#openAborted.delete(producerId)
-    if (open?.hasBatches !== true) return true
+    if (open === undefined) return !this.#hasSkipped
+    if (!open.hasBatches && !this.#hasSkipped) return true
     keep(open.transaction)
     return false
   }

@@ -1,8 +1,10 @@
 import { DiskError, type Metrics, type Offset } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
+import { LogTooManyFilesError } from '../errors.ts'
+import { lacksFiles } from '../files/file-shortage.ts'
 import { ByteThrottle } from '../job/byte-throttle.ts'
 import type { Log } from '../partition/log.ts'
-import { type CleanablePart, cleanablePartOf } from './cleanable-part.ts'
+import { checkpointAfter, type CleanablePart, cleanablePartOf } from './cleanable-part.ts'
 import type { CleanerConfig } from './cleaner-config.ts'
 import { CleanerMetrics } from './cleaner-metrics.ts'
 import { type CleanerTasks, createCleanerTasks } from './cleaner-tasks.ts'
@@ -137,9 +139,21 @@ export class CleanerWork {
       endOffset,
     })
     const cleanedTo = await cleaning.run()
-    await log.setFirstDirtyOffset(cleanedTo)
+    await this.#noteProgress(log, cleanedTo)
     this.#metrics.noteCleaning(cleaner, cleaning.stats, part)
     this.#report(part, cleanedTo, cleaning.stats)
+  }
+
+  async #noteProgress(log: Log, cleanedTo: Offset): Promise<void> {
+    const { core } = log
+    const damaged = core.firstDamaged
+    core.cleanedAroundTo = cleanedTo
+    await log.setFirstDirtyOffset(checkpointAfter(core, cleanedTo))
+    if (damaged === undefined || damaged.baseOffset >= cleanedTo) return
+    const message =
+      'a log is cleaned around a corrupt batch and keeps its tombstones. A follower mends it from the ' +
+      'leader, so let another replica lead; without one, stop the node and run samsa log repair'
+    this.#environment.logger.log('warn', message, { partition: log.name, path: damaged.log.path })
   }
 
   /** Nobody cleans for now. */
@@ -165,6 +179,8 @@ export class CleanerWork {
     const { logger } = this.#environment
     const fields = { partition: log.name, error }
     if (error instanceof CleaningStopped || log.isOffline) return
+    // A shortage of files is told where it is met.
+    if (lacksFiles(error) || error instanceof LogTooManyFilesError) return
     if (isPassing(error)) {
       logger.log('warn', 'a log could not be cleaned, and will be tried again', fields)
     } else if (error instanceof DiskError) {

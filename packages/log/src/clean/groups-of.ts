@@ -3,7 +3,7 @@ import type { LogCore } from '../partition/log-core.ts'
 import type { Segment } from '../segment/segment.ts'
 import { groupSegments, type IndexBytes } from './group-segments.ts'
 
-/** The groups that closed segments are cleaned in. Rejects with `DiskError`. */
+/** The groups that closed segments are cleaned in; a damaged one is alone in its own. Rejects with `DiskError`. */
 export async function groupsOf(
   core: LogCore,
   segments: readonly Segment[],
@@ -20,5 +20,16 @@ export async function groupsOf(
   }
   const { segmentBytes, segmentIndexBytes } = core.config
   const limits = { segmentBytes, segmentIndexBytes, endOffset }
-  return groupSegments(segments, limits, (segment) => indexBytes.get(segment)!)
+  const groups = groupSegments(segments, limits, (segment) => indexBytes.get(segment)!)
+  return groups.flatMap(splitAtDamage)
+}
+
+function splitAtDamage(group: readonly Segment[]): Segment[][] {
+  const parts: Segment[][] = []
+  for (const segment of group) {
+    const last = parts.at(-1)
+    if (last === undefined || last[0]!.isDamaged || segment.isDamaged) parts.push([segment])
+    else last.push(segment)
+  }
+  return parts
 }

@@ -1,4 +1,6 @@
-import { type Compute, type Offset, offset } from '@samsa/base'
+import { type Compute, DiskError, type Offset, offset } from '@samsa/base'
+import { createCheckTask } from '../check/check-task.ts'
+import { checkSegment } from '../check/segment-check.ts'
 import type { LogEnvironment } from '../environment.ts'
 import type { ByteThrottle } from '../job/byte-throttle.ts'
 import type { LogCore } from '../partition/log-core.ts'
@@ -10,6 +12,7 @@ import { CleanedSegment } from './cleaned-segment.ts'
 import { CleanedTransactions } from './cleaned-transactions.ts'
 import type { BatchesInput, CleanerTasks, Filtered } from './cleaner-tasks.ts'
 import { type CleaningStats, newCleaningStats } from './cleaning-stats.ts'
+import { isPassing } from './failures.ts'
 import { groupsOf } from './groups-of.ts'
 import { OffsetMap } from './offset-map.ts'
 import { type Chunk, type ChunkBuffers, chunkBuffers, SegmentChunks } from './segment-chunks.ts'
@@ -34,6 +37,9 @@ export interface CleaningOptions {
  * One cleaning of a log, in two passes as in Apache Kafka: the first notes the newest offset of each key
  * in the part that is dirty, as far as the map has room; the second writes all segments up to there
  * anew, without records that have a newer one. Appends and reads go on meanwhile.
+ *
+ * A segment with a corrupt batch is left as it is. Nobody knows which keys and transactions that batch has, so
+ * all tombstones and markers behind it stay.
  */
 export class LogCleaning {
   readonly stats: CleaningStats
@@ -77,7 +83,8 @@ export class LogCleaning {
     const toClean = segments.all.filter(({ baseOffset }) => baseOffset < cleanedTo)
     const transactions = new CleanedTransactions()
     for (const group of await groupsOf(this.#core, toClean, this.#options.endOffset)) {
-      await this.#cleanGroup(group, latestOffset, transactions)
+      if (group[0]!.isDamaged) transactions.skipTo(this.#endOf(group.at(-1)!))
+      else await this.#cleanGroup(group, latestOffset, transactions)
     }
     this.stats.totalMs = clock.monotonicMs() - startMs
     return cleanedTo
@@ -92,6 +99,10 @@ export class LogCleaning {
     transactions.add(await this.#log.abortedTransactions(firstDirtyOffset, endOffset))
     for (const segment of segments.slice(first)) {
       if (segment.baseOffset >= endOffset) break
+      if (segment.isDamaged) {
+        transactions.skipTo(this.#endOf(segment))
+        continue
+      }
       const latestOffset = await this.#collectFrom(segment, transactions)
       if (latestOffset !== undefined) return latestOffset
     }
@@ -136,17 +147,37 @@ export class LogCleaning {
         signal.check()
         const chunk = await chunks.next()
         if (chunk !== undefined) await throttle.spend(chunk.bytes.length, signal)
-        const start = chunk === undefined ? undefined : steps.prepare(chunk)
+        const start = chunk && steps.prepare(chunk)
         if (running !== undefined && !(await steps.take(await running))) return false
-        if (chunk === undefined) return true
-        running = start?.()
+        if (start === undefined) return true
+        running = start()
         // Whoever waits for it is told.
-        running?.catch(() => undefined)
+        running.catch(() => undefined)
       }
+    } catch (error) {
+      throw await this.#explained(segment, error)
     } finally {
       await running?.catch(() => undefined)
       await chunks.close()
     }
+  }
+
+  /** Where a corrupt batch is to blame for `error`, the next cleaning goes around it. */
+  async #explained(segment: Segment, error: unknown): Promise<unknown> {
+    if (error instanceof CleaningStopped || error instanceof DiskError || isPassing(error))
+      return error
+    const { signal } = this.#options
+    if (!segment.isDamaged)
+      await checkSegment(this.#log, segment, createCheckTask(this.#environment), signal)
+    signal.check()
+    return segment.isDamaged ? new CleaningStopped('a batch is corrupt') : error
+  }
+
+  #endOf(segment: Segment): Offset {
+    const { segments } = this.#core
+    const index = segments.indexOf(segment)
+    if (index < 0) throw new CleaningStopped('retention has taken some of the segments')
+    return segments.at(index + 1)!.baseOffset
   }
 
   async #cleanGroup(
@@ -178,12 +209,13 @@ export class LogCleaning {
     transactions: CleanedTransactions,
   ): Promise<void> {
     const { endOffset, throttle, signal, compute, tasks, map } = this.#options
-    const { segments, config, producers } = this.#core
-    const nextOffset = segments.at(segments.indexOf(segment) + 1)?.baseOffset ?? endOffset
+    const { config, producers } = this.#core
+    const nextOffset = this.#endOf(segment)
     transactions.add(await this.#log.abortedTransactions(segment.baseOffset, nextOffset))
     const { transactionIndex } = output.segment
     const rules: FateRules = {
-      nowMs: this.#nowMs,
+      // No delete horizon has passed then.
+      nowMs: transactions.hasSkipped ? Number.NEGATIVE_INFINITY : this.#nowMs,
       endOffset,
       producers,
       transactions,
@@ -196,7 +228,8 @@ export class LogCleaning {
     await this.#goThrough(segment, 0, {
       prepare: (chunk) => {
         this.stats.bytesRead += chunk.bytes.length
-        if (!decideBatches(chunk, rules)) return undefined
+        // The task runs also where all of them go: a corrupt header may be what says so.
+        decideBatches(chunk, rules)
         const { nowMs } = rules
         const input = { map, ...batchesIn(chunk), latestOffset, nowMs, deleteHorizonMs }
         return () => compute.run(tasks.filterBatches, { ...input, output: this.#nextOutput() })
@@ -232,8 +265,8 @@ export class LogCleaning {
 
 /** What a pass does with each piece of a segment. */
 interface PassSteps<Output> {
-  /** While the task of the piece before runs; answers how to start its own, undefined for none. */
-  prepare(chunk: Chunk): (() => Promise<Output>) | undefined
+  /** While the task of the piece before runs; answers how to start its own. */
+  prepare(chunk: Chunk): () => Promise<Output>
   /** In order; whether to go on. */
   take(output: Output): Promise<boolean>
 }

@@ -137,7 +137,7 @@ class Manager implements LogManager, LogOwner {
     this.#cleaner = new LogCleaner(environment, metrics, cleaner, {
       directories: directories.map(({ path }) => path),
       logs: () => this.#logs.all(),
-      isMoving: (log) => this.#moves.has(log.name),
+      isMoving: (log) => this.isMoving(log),
       highWatermark: (log) => this.#highWatermark(log),
     })
     this.#checker = new LogChecker(environment, () => this.#logs.all())
@@ -405,6 +405,10 @@ class Manager implements LogManager, LogOwner {
       isStopped: () => this.#work.isStopped,
       highWatermark: (log) => this.#highWatermark(log),
     })
+  }
+
+  isMoving(log: Log): boolean {
+    return this.#moves.has(log.name)
   }
 
   runCleaner(): Promise<void> {

@@ -72,6 +72,8 @@ export class LogCore implements AppendState {
   recoveryPoint: Offset
   /** All below it was compacted; −1 when nothing ever was. Checkpointed by the owner. */
   firstDirtyOffset: Offset
+  /** Where the last cleaning ended, also one that left out a damaged segment; −1 at first. In memory only. */
+  cleanedAroundTo: Offset
   /** Of all segments. */
   sizeBytes: number
   readonly tailChunks: TailChunks
@@ -111,6 +113,7 @@ export class LogCore implements AppendState {
     this.logEndOffset = loaded.logEndOffset
     this.recoveryPoint = loaded.recoveryPoint
     this.firstDirtyOffset = NO_OFFSET
+    this.cleanedAroundTo = NO_OFFSET
     this.sizeBytes = loaded.segments.sizeBytes
     this.tailChunks = new TailChunks()
     this.lastTailReadMs = Number.NEGATIVE_INFINITY
@@ -144,9 +147,14 @@ export class LogCore implements AppendState {
     return this.isClosed || this.identity.directory.isOffline
   }
 
+  get firstDamaged(): Segment | undefined {
+    return this.segments.all.find(({ isDamaged }) => isDamaged)
+  }
+
   /** Forgets where batches lie: positions or offsets are about to change. */
   forgetPositions(): void {
     this.truncations += 1
+    this.cleanedAroundTo = NO_OFFSET
     this.hints.clear()
     this.tailChunks.clear()
   }
@@ -160,6 +168,7 @@ export class LogCore implements AppendState {
   noteCorrupt(segment: Segment, position: number, at: Offset): void {
     const { path } = segment.log
     const { logger, metrics } = this.environment
+    segment.isDamaged = true
     if (!this.corruptBatches.add({ offset: at, path, position })) return
     segment.distrust()
     metrics.corruptBatches.add(1)

@@ -12,6 +12,7 @@ import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { LogPostponedError } from '../errors.ts'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
+import { LogMending } from '../mend/log-mending.ts'
 import { writePartitionMetadata } from '../meta/partition-metadata.ts'
 import { encodeProducerSnapshot } from '../producer/snapshot-format.ts'
 import { ExclusiveCleaning } from '../clean/exclusive-cleaning.ts'
@@ -26,6 +27,7 @@ import type {
   PartitionLog,
   ReadDone,
   ReadOptions,
+  SoundCopy,
   TimestampOffset,
 } from '../types.ts'
 import { abortedTransactions } from './aborted-transactions.ts'
@@ -60,6 +62,8 @@ export interface LogOwner {
   checkpointRecoveryPoint(log: Log): Promise<void>
   /** The first dirty offset has changed. */
   checkpointFirstDirtyOffset(log: Log): Promise<void>
+  /** It is being copied to another directory, and must stay as it is until then. */
+  isMoving?(log: Log): boolean
   /** Its files are closed. */
   onLogClosed?(log: Log): void
 }
@@ -299,6 +303,17 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
    */
   clean<Result>(work: (signal: StopSignal) => Promise<Result>): Promise<Result> {
     return this.#cleaning.run(this.core.environment.clock, work)
+  }
+
+  canBeMended(highWatermark: Offset): boolean {
+    const { config, isOffline, segment: active } = this.core
+    if (!config.isCompacted || isOffline || highWatermark < active.baseOffset) return false
+    const isDamaged = (this.core.firstDamaged ?? active) !== active
+    return isDamaged && this.mayBeginCleaning && this.#owner.isMoving?.(this) !== true
+  }
+
+  mend(copy: SoundCopy): Promise<void> {
+    return this.clean((signal) => new LogMending(this, signal).run(copy))
   }
 
   /**

@@ -1,4 +1,3 @@
-import type { LogFile } from '../files/file-table.ts'
 import { CLEANED_SUFFIX, SWAP_SUFFIX } from '../files/names.ts'
 import type { Segment } from '../segment/segment.ts'
 import { deleteSegments } from './delete-segments.ts'
@@ -49,19 +48,18 @@ function forgetSnapshots(core: LogCore, gone: readonly Segment[]): void {
   core.pendingSnapshots = core.pendingSnapshots.filter(({ at }) => !offsets.includes(at))
 }
 
-async function changeSuffix(
+/** Rejects with `DiskError`. */
+export async function changeSuffix(
   core: LogCore,
   segment: Segment,
   from: string,
   to: string,
 ): Promise<void> {
-  const { files } = core.environment
-  for (const file of filesOf(segment)) {
-    await files.rename(file, file.path.slice(0, file.path.length - from.length) + to)
+  const { transactionIndex } = segment
+  for (const file of segment.files) {
+    const path = file.path.slice(0, file.path.length - from.length) + to
+    // The index of aborted transactions has a file only where there are some.
+    if (file === transactionIndex.entries.file && transactionIndex.isEmpty) file.path = path
+    else await core.environment.files.rename(file, path)
   }
-}
-
-/** The index of aborted transactions has a file only where there are some. */
-function filesOf(segment: Segment): readonly LogFile[] {
-  return segment.transactionIndex.isEmpty ? segment.firstFiles : segment.files
 }

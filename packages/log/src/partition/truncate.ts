@@ -50,6 +50,8 @@ async function cutSegment(core: LogCore, segment: Segment, to: Offset): Promise<
   const descriptor = await environment.files.open(segment.log, 'write')
   await environment.disk.truncate(descriptor, position)
   segment.sizeBytes = position
+  // Damage that was not cut off is found again.
+  segment.isDamaged = false
   await segment.offsetIndex.truncateTo(to)
   await segment.timeIndex.truncateTo(to)
   await segment.transactionIndex.truncateTo(to)

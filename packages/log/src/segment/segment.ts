@@ -56,6 +56,8 @@ export class Segment {
   bytesSinceIndexEntry: number
   /** Renamed to be removed: readers may still hold its descriptor. */
   isDeleted: boolean
+  /** A batch of it was found corrupt. */
+  isDamaged: boolean
   /** From this byte on it was written by this process, which knows what it wrote. */
   writtenFrom: number
   /** Made with the first check: most segments are never read again. */
@@ -104,6 +106,7 @@ export class Segment {
     this.rollJitterMs = jitterOf(config, environment)
     this.bytesSinceIndexEntry = 0
     this.isDeleted = false
+    this.isDamaged = false
     this.writtenFrom = Number.POSITIVE_INFINITY
     this.#checked = undefined
   }

@@ -4,8 +4,9 @@ import { createMetrics, offset } from '@samsa/base'
 import type { LogRead } from '@samsa/log'
 import { expect, test } from 'vitest'
 import { compactedConfig, contentOf, logOf, openCompacted, write } from '../support/compacted.ts'
+import { Directories } from '../support/directories.ts'
 import { formatted } from '../support/formatted.ts'
-import type { Workshop } from '../support/workshop.ts'
+import { tools, type Workshop } from '../support/workshop.ts'
 
 const abc = ['a', 'b', 'c']
 
@@ -193,7 +194,7 @@ test('whoever reads while a log is cleaned gets what it was promised', async () 
   next.release()
 })
 
-test('a log with a damaged batch is left alone and reported, and the others are cleaned', async () => {
+test('a log with records that cannot be read, under a CRC that holds, is left alone and reported, and the others are cleaned', async () => {
   await using workshop = await formatted()
   const metrics = createMetrics()
   const manager = await workshop.openManager({ metrics })
@@ -208,7 +209,9 @@ test('a log with a damaged batch is left alone and reported, and the others are 
   }
   const path = workshop.path(`${'0'.repeat(20)}.log`)
   const bytes = readFileSync(path)
-  bytes[bytes.length - 5]! ^= 1
+  // The length of the first record, and the CRC of its batch.
+  bytes[61] = 0x7e
+  bytes.writeUInt32BE(tools.checksum.crc32c(bytes, 21, 12 + bytes.readInt32BE(8)), 17)
   writeFileSync(path, bytes)
   await manager.runCleaner()
   await manager.runCleaner()
@@ -297,4 +300,17 @@ test('no cleaning begins while a log is truncated', async () => {
   await log.roll()
   await manager.runCleaner()
   expect((await contentOf(log)).flat()).toEqual(['3 a', '4 b', '5 c'])
+})
+
+test('a cleaning whose flush has to wait is tried again', async () => {
+  await using directories = await Directories.make()
+  const manager = await openCompacted(directories.workshop, { directories: directories.paths })
+  const log = await logOf(manager)
+  const free = directories.failing.fail(['writev'], /leader-epoch/, 'DISK_FULL')
+  for (const keys of [abc, abc]) await write(log, keys)
+  await log.roll()
+  await manager.runCleaner()
+  free()
+  await manager.runCleaner()
+  expect(await contentOf(log)).toEqual([['3 a', '4 b', '5 c']])
 })

@@ -13,6 +13,7 @@ import { Pace } from '../throttle/pace.ts'
 import { Fetcher, type FetcherOptions } from './fetcher.ts'
 import type { FollowedPartition, Followers } from './followers.ts'
 import { LogUse } from './log-use.ts'
+import { Mender } from './mender.ts'
 import { Replication, type ReplicationTools } from './replication.ts'
 import { fetchSettingsOf } from './settings.ts'
 
@@ -67,6 +68,7 @@ class NodeFollowers implements RunningFollowers {
   readonly #places: Map<FollowedPartition, Place>
   /** By leader, then by the number that a partition's name gives. */
   readonly #fetchers: Map<NodeId, Map<number, Fetcher>>
+  readonly #mender: Mender
   readonly #unsubscribe: () => void
   #isClosed: boolean
 
@@ -91,6 +93,11 @@ class NodeFollowers implements RunningFollowers {
     this.#tools = { backOffMs, checksum, clock, logger, traffic: { bytesIn: 0 } }
     this.#places = new Map()
     this.#fetchers = new Map()
+    this.#mender = new Mender(this.#fetching, checksum, () =>
+      [...this.#places.values()].flatMap(({ replication }) =>
+        replication?.isOver === false ? [replication] : [],
+      ),
+    )
     this.#unsubscribe = config.onChange([FETCHERS_KEY], () => this.#shareAnew())
     this.#isClosed = false
   }
@@ -109,6 +116,7 @@ class NodeFollowers implements RunningFollowers {
     if (place === undefined) return done()
     place.replication?.end()
     place.replication = undefined
+    if (!this.#isClosed) this.#mender.onChange()
     place.use.whenFree(() => {
       if (place.replication === undefined) this.#places.delete(partition)
       done()
@@ -139,6 +147,7 @@ class NodeFollowers implements RunningFollowers {
     this.#isClosed = true
     this.#unsubscribe()
     for (const { replication } of this.#places.values()) replication?.end()
+    this.#mender.close()
     for (const fetchers of this.#fetchers.values()) {
       for (const fetcher of fetchers.values()) fetcher.close()
     }
@@ -157,6 +166,7 @@ class NodeFollowers implements RunningFollowers {
     const replication = new Replication(partition, leader, place.use, this.#tools)
     place.replication?.end()
     place.replication = replication
+    this.#mender.onChange()
     place.use.whenFree(() => {
       if (!replication.isOver) this.#fetcherFor(replication).add(replication)
     })

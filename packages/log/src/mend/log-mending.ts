@@ -1,0 +1,152 @@
+import { NO_OFFSET, offset, type Offset } from '@samsa/base'
+import { type BatchView, BatchWalker } from '@samsa/protocol'
+import { CleanedSegment } from '../clean/cleaned-segment.ts'
+import { CleaningStopped, type StopSignal } from '../clean/stop-signal.ts'
+import { LogMendError } from '../errors.ts'
+import { CLEANED_SUFFIX, DELETED_SUFFIX } from '../files/names.ts'
+import type { LogCore } from '../partition/log-core.ts'
+import { changeSuffix } from '../partition/replace-segments.ts'
+import type { Segment } from '../segment/segment.ts'
+import type { SoundCopy } from '../types.ts'
+import { AbortsSeen } from './aborts-seen.ts'
+
+/**
+ * Of segments that wait for their turn. A start removes them, and would give up a `.swap` segment whose old one
+ * is gone already if they ended in `.cleaned`.
+ */
+const WAITING_SUFFIX = `.mended${DELETED_SUFFIX}`
+/** An index holds positions in 31 bits. */
+const SEGMENT_BYTES_MAX = 0x7fffffff
+
+/** What a mending asks of its log. */
+export interface MendedLog {
+  readonly core: LogCore
+  replaceSegments(cleaned: Segment, replaced: readonly Segment[]): Promise<boolean>
+  setFirstDirtyOffset(at: Offset): Promise<void>
+}
+
+/**
+ * Replaces all closed segments of a compacted log with the batches of another replica. The corrupt batch alone
+ * would not do, as replicas compact at their own pace: the other's may hold a value whose tombstone is gone
+ * here, or have lost a tombstone whose value is still here. Nothing changes before all has arrived.
+ */
+export class LogMending {
+  readonly #log: MendedLog
+  readonly #signal: StopSignal
+  readonly #old: readonly Segment[]
+  readonly #endOffset: Offset
+  /** One for each of `#old`, as far as the copy has come. */
+  readonly #new: CleanedSegment[]
+  readonly #aborts: AbortsSeen
+
+  constructor(log: MendedLog, signal: StopSignal) {
+    const { segments } = log.core
+    this.#log = log
+    this.#signal = signal
+    this.#old = segments.all.slice(0, -1)
+    this.#endOffset = segments.active.baseOffset
+    this.#new = []
+    this.#aborts = new AbortsSeen()
+  }
+
+  /** Rejects as `copy` does, with `LogMendError`, `CleaningStopped` or `DiskError`. */
+  async run(copy: SoundCopy): Promise<void> {
+    const unused = new Set<CleanedSegment>()
+    try {
+      await this.#fetchAll(copy).finally(() => this.#new.forEach((one) => unused.add(one)))
+      this.#signal.check()
+      // The other replica may have compacted less.
+      this.#log.core.cleanedAroundTo = NO_OFFSET
+      await this.#log.setFirstDirtyOffset(this.#log.core.logStartOffset)
+      // The damage goes last: after a crash half way it is found again, and all is done again.
+      const order = [...this.#old.entries()].sort(([, a], [, b]) => +a.isDamaged - +b.isDamaged)
+      for (const [index, old] of order) {
+        await this.#swap(this.#new[index]!.segment, old)
+        unused.delete(this.#new[index]!)
+      }
+    } finally {
+      for (const segment of unused) await segment.discard()
+    }
+  }
+
+  async #fetchAll(copy: SoundCopy): Promise<void> {
+    const { core } = this.#log
+    let next = core.logStartOffset
+    while (next < this.#endOffset) {
+      this.#signal.check()
+      const reached = await this.#take(await copy(next))
+      if (reached <= next) throw this.#failed(`the other replica gives nothing at offset ${next}`)
+      next = offset(Math.max(reached, core.logStartOffset))
+    }
+    await this.#segmentOf(this.#old.length - 1)
+    await this.#new.at(-1)!.finish()
+  }
+
+  /** Answers the offset behind the batches; −1 where there are none. */
+  async #take(bytes: Uint8Array): Promise<Offset> {
+    const { segments } = this.#log.core
+    const walker = new BatchWalker(bytes)
+    let reached = NO_OFFSET
+    let written = 0
+    while (walker.next()) {
+      const { batch } = walker
+      if (batch.baseOffset >= this.#endOffset) {
+        await this.#append(bytes.subarray(written, batch.position))
+        return this.#endOffset
+      }
+      const index = this.#placeOf(batch, segments.floorIndex(batch.baseOffset))
+      if (index >= this.#new.length) {
+        await this.#append(bytes.subarray(written, batch.position))
+        written = batch.position
+      }
+      const { segment } = await this.#segmentOf(index)
+      const aborted = this.#aborts.see(batch)
+      if (aborted !== undefined) segment.transactionIndex.append(aborted)
+      reached = batch.nextOffset
+    }
+    await this.#append(bytes.subarray(written))
+    return reached
+  }
+
+  /** Replicas have the same batches, so each lies within one segment. */
+  #placeOf({ baseOffset, nextOffset }: BatchView, index: number): number {
+    const { segments } = this.#log.core
+    const isFitting = index >= 0 && nextOffset <= segments.at(index + 1)!.baseOffset
+    if (isFitting && segments.at(index) === this.#old[index]) return index
+    throw this.#failed(`the batch at offset ${baseOffset} belongs in no segment`)
+  }
+
+  async #append(bytes: Uint8Array): Promise<void> {
+    if (bytes.length === 0) return
+    const last = this.#new.at(-1)!
+    await last.written()
+    if (last.segment.sizeBytes + bytes.length > SEGMENT_BYTES_MAX) {
+      throw this.#failed('the other replica has to compact its log first')
+    }
+    await last.append(bytes)
+  }
+
+  /** Those before it are complete then. */
+  async #segmentOf(index: number): Promise<CleanedSegment> {
+    while (this.#new.length <= index) {
+      await this.#new.at(-1)?.finish()
+      const { baseOffset } = this.#old[this.#new.length]!
+      this.#new.push(await CleanedSegment.create(this.#log.core, baseOffset, WAITING_SUFFIX))
+    }
+    return this.#new[index]!
+  }
+
+  async #swap(segment: Segment, old: Segment): Promise<void> {
+    const { core } = this.#log
+    const { path } = old.log
+    await changeSuffix(core, segment, WAITING_SUFFIX, CLEANED_SUFFIX)
+    if (!(await this.#log.replaceSegments(segment, [old]))) {
+      throw new CleaningStopped('retention has taken some of the segments')
+    }
+    core.corruptBatches.forget(path)
+  }
+
+  #failed(why: string): LogMendError {
+    return new LogMendError(this.#log.core.identity.name, why)
+  }
+}

@@ -1,0 +1,136 @@
+import {
+  createMemoryPool,
+  createMetrics,
+  leaderEpoch,
+  offset,
+  silentLogger,
+  ZERO_UUID,
+} from '@samsa/base'
+import { Consumer, Producer } from '@samsa/client'
+import { defaultLogConfig, openPartitionLog, type PartitionLog, writeFully } from '@samsa/log'
+import { buildBatch } from '@samsa/protocol'
+import { crashModes, type SimHost, Simulation } from '@samsa/testkit'
+import { expect, test } from 'vitest'
+import { ClusterWorld } from './cluster/cluster-world.ts'
+import { simulatedTools } from './support/simulated-node.ts'
+
+const WITHIN_MS = 60_000
+const tools = simulatedTools()
+
+/** Changes a byte of the first record of a segment of `t-0`. */
+async function damage({ doors: { disk }, volume }: SimHost, baseOffset: number): Promise<void> {
+  const name = `/t-0/${String(baseOffset).padStart(20, '0')}.log`
+  const file = await disk.open(
+    volume.filePaths().find((path) => path.endsWith(name))!,
+    'write',
+  )
+  await writeFully(disk, file, Uint8Array.of(0xff), 67)
+  await disk.close(file)
+}
+
+const batches = [0, 1, 2].map((baseOffset) => {
+  const record = { key: Buffer.from('key'), value: Buffer.from('value'), timestamp: 1 }
+  return Buffer.from(buildBatch(tools, { baseOffset, leaderEpoch: 0 }, [record]))
+})
+
+function open({ doors }: SimHost): Promise<PartitionLog> {
+  const shared = { memory: createMemoryPool(), logger: silentLogger, metrics: createMetrics() }
+  const place = { directory: '/', topic: 't', partition: 0, topicId: ZERO_UUID }
+  const config = { ...defaultLogConfig, isCompacted: true }
+  return openPartitionLog({
+    doors,
+    ...tools,
+    ...shared,
+    ...place,
+    config,
+    recoveryPoint: offset(3),
+  })
+}
+
+/** Undefined where the batch at that offset is corrupt. */
+function batchAt(log: PartitionLog, at: number): Promise<Buffer | undefined> {
+  return new Promise((resolve) => {
+    log.read(offset(at), { maxBytes: 1, upTo: log.logEndOffset, minOneBatch: true }, (read) => {
+      resolve(read.errorCode === 0 ? Buffer.concat(read.pieces) : undefined)
+      read.release()
+    })
+  })
+}
+
+test('a crash at any moment of a mending loses no sound batch', async () => {
+  for (let events = 1, isDone = false; !isDone; events += 2) {
+    const simulation = new Simulation({ seed: events })
+    const host = simulation.host('node')
+    await simulation.complete(async () => {
+      const log = await open(host)
+      for (const bytes of batches) {
+        const entry = { origin: 'replication', leaderEpoch: leaderEpoch(0), bytes } as const
+        await new Promise((resolve) => log.append(entry, resolve))
+        await log.roll()
+      }
+      await log.flush('flush')
+      await damage(host, 0)
+    })
+    host.kill('process')
+    host.restart()
+    const log = await simulation.complete(() => open(host))
+    expect(await simulation.complete(() => batchAt(log, 0))).toBeUndefined()
+    void log.mend((from) => Promise.resolve(batches[from]!)).then(() => (isDone = true))
+    await simulation.run({ until: () => isDone, eventsMax: events })
+    host.kill(crashModes[events % crashModes.length]!)
+    host.restart()
+    const found = await simulation.complete(async () => {
+      const again = await open(host)
+      return Promise.all([0, 1, 2].map((at) => batchAt(again, at)))
+    })
+    expect([events, ...found]).toEqual([
+      events,
+      isDone ? batches[0] : found[0],
+      ...batches.slice(1),
+    ])
+  }
+})
+
+test('a follower keeps its copy while its leader is damaged too, and is mended by the next leader', async () => {
+  const lines: string[] = []
+  const properties = ['log.cleaner.backoff.ms=1000', 'log.roll.ms=100', 'samsa.tail.cache.bytes=0']
+  const world = new ClusterWorld({ seed: 1, nodes: 3, properties, say: (line) => lines.push(line) })
+  const { admin, nodes, operator, simulation } = world
+  const told = (pattern: RegExp): Promise<void> =>
+    world.eventually(String(pattern), WITHIN_MS, () =>
+      lines.some((line) => pattern.test(line)) ? undefined : 'it was not logged',
+    )
+  await simulation.complete(async () => {
+    for (const node of nodes) await node.format()
+    for (const node of nodes) node.start()
+    await world.whole('after its start', WITHIN_MS)
+    const configs = {
+      'cleanup.policy': 'compact',
+      'min.compaction.lag.ms': '3000',
+      'min.cleanable.dirty.ratio': '0',
+    }
+    await admin.createTopic({ name: 't', assignment: [[1, 2, 3]], configs })
+    const producer = new Producer(operator.options)
+    for (const key of 'abc') {
+      await producer.send({ topic: 't', key, value: 'value' })
+      await operator.pass(200)
+    }
+    await producer.close()
+    await damage(nodes[0]!.host, 1)
+    await damage(nodes[2]!.host, 0)
+    await told(/n3 warn: .* cannot be mended/)
+    await nodes[0]!.stop()
+    await told(/n3 info: .* was mended/)
+    nodes[0]!.start()
+    await told(/n1 info: .* was mended/)
+    await world.whole('after the mending', WITHIN_MS)
+    await nodes[1]!.stop()
+    const consumer = new Consumer({ ...operator.options, offsetReset: 'earliest' })
+    await consumer.assign([{ topic: 't', partition: 0 }])
+    const offsets: number[] = []
+    for await (const records of consumer.readToEnd())
+      offsets.push(...records.map((one) => one.offset))
+    await consumer.close()
+    expect(offsets).toEqual([0, 1, 2])
+  })
+})
