@@ -158,6 +158,14 @@ test('a move that a full disk refuses leaves no copy for the next start to go on
   expect(directories.folders()).toEqual(['a t-0'])
 })
 
+test('a log that found no room leaves no folder in the way of a later move', async () => {
+  await using directories = await Directories.make()
+  const manager = await directories.open()
+  directories.failing.fail(['writev', 'writevNow'], /\/t-0\//, 'DISK_FULL')
+  await expect(directories.make(manager)).rejects.toThrow('full')
+  expect(directories.folders()).toEqual([])
+})
+
 test('where the new directory fails the partition stays, and serves on', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open(slowly)

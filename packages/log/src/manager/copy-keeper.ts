@@ -9,7 +9,6 @@ import type { Log, LogOwner } from '../partition/log.ts'
 import { failDirectory } from './fail-directory.ts'
 import type { LogFolders } from './log-folders.ts'
 import { openNewLog } from './open-new-log.ts'
-import { removeDirectoryTree } from './remove-directory.ts'
 import { type LeftDirectory, swapNames } from './swap-names.ts'
 
 /** Makes copies of partitions, and puts them in their place or away. */
@@ -38,14 +37,7 @@ export class CopyKeeper {
     const id = this.#environment.random.uuid()
     const folder = folderNameAside(topic, partition, id, FUTURE_DIRECTORY_SUFFIX)
     const place = { topic, partition, topicId, config, folder }
-    try {
-      return await openNewLog(this.#environment, directory, place, this.#owner, logStartOffset)
-    } catch (error) {
-      // The next start would take the folder for a copy, and make the move that was refused.
-      const path = `${directory.path}/${folder}`
-      await removeDirectoryTree(this.#environment.disk, path).catch(() => undefined)
-      throw error
-    }
+    return openNewLog(this.#environment, directory, place, this.#owner, logStartOffset)
   }
 
   /** Lets go of a copy that is no longer wanted, and removes it. */

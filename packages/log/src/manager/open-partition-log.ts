@@ -10,6 +10,7 @@ import {
 import type { LogConfig } from '../config.ts'
 import { createLogEnvironment, type LogEnvironment } from '../environment.ts'
 import { LogFileFormatError, LogPlaceTakenError, LogTopicIdMismatchError } from '../errors.ts'
+import { postponementOf } from '../files/disk-faults.ts'
 import { partitionFiles } from '../files/partition-folder.ts'
 import { readPartitionMetadata, writePartitionMetadata } from '../meta/partition-metadata.ts'
 import type { LogDependencies } from '../options.ts'
@@ -17,6 +18,7 @@ import { DirectoryState } from '../partition/directory-state.ts'
 import { Log, type LogOwner } from '../partition/log.ts'
 import { loadLog, type LoadHints } from '../recovery/load-log.ts'
 import type { OwnedPartitionLog } from '../types.ts'
+import { removeDirectoryTree } from './remove-directory.ts'
 
 export interface PartitionPlace {
   readonly topic: string
@@ -48,15 +50,24 @@ export async function openInDirectory(
   if (place.topicId === METADATA_TOPIC_ID) environment.shortage.insistAlways(`${path}/`)
   const isNew =
     hints.files === undefined && (await ensureDirectory(environment.disk, path, directory))
-  // A new directory is not searched: each look is a trip through the disk's pool, for thousands of partitions.
-  const topicId = await claimTopicId(
-    environment,
-    path,
-    isNew ? { ...place, foundId: ZERO_UUID } : place,
-  )
-  const loaded = await loadLog(environment, path, config, isNew ? { ...hints, files: [] } : hints)
-  const identity = { topic, partition, name, topicId, path, directory }
-  return new Log(environment, identity, config, loaded, owner)
+  try {
+    // A new directory is not searched: each look is a trip through the disk's pool, for thousands of partitions.
+    const topicId = await claimTopicId(
+      environment,
+      path,
+      isNew ? { ...place, foundId: ZERO_UUID } : place,
+    )
+    const loaded = await loadLog(environment, path, config, isNew ? { ...hints, files: [] } : hints)
+    const identity = { topic, partition, name, topicId, path, directory }
+    return new Log(environment, identity, config, loaded, owner)
+  } catch (error) {
+    // The next try may be in another log directory, or never come: this folder would then be in the way of a
+    // move, or pass for a copy at the next start.
+    if (isNew && postponementOf(name, error) !== undefined) {
+      await removeDirectoryTree(environment.disk, path).catch(() => undefined)
+    }
+    throw error
+  }
 }
 
 /** True where it had to be made. */
