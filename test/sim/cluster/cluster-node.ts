@@ -113,7 +113,7 @@ export class ClusterNode implements OperatedNode {
   }
 
   /** A dynamic quorum names its first `voters`; a node that is not among them has no vote. */
-  async format(voters?: readonly ClusterNode[]): Promise<void> {
+  async format(voters?: readonly ClusterNode[], metadataVersion?: number): Promise<void> {
     const { doors } = this.host
     const first = voters?.map(({ controllerAddress, id }) => ({
       id: nodeId(id),
@@ -125,6 +125,7 @@ export class ClusterNode implements OperatedNode {
       doors,
       tools: simulatedTools(),
       clusterId: CLUSTER_ID,
+      metadataVersion,
       initialQuorum: voters?.includes(this) === false ? 'found' : first,
     })
   }

@@ -1,0 +1,48 @@
+import { Consumer, Producer } from '@samsa/client'
+import { ClusterWorld } from '../cluster/cluster-world.ts'
+
+export const WHOLE_MS_MAX = 60_000
+export const T0 = { topic: 't', partition: 0 } as const
+
+/** Three simulated nodes with one partition on all of them, which node 1 leads, and what was acknowledged of it. */
+export class WrittenTopic {
+  readonly world: ClusterWorld
+  readonly acknowledged: string[]
+  readonly #producer: Producer
+
+  constructor(properties: readonly string[]) {
+    this.world = new ClusterWorld({ seed: 1, nodes: 3, properties })
+    this.acknowledged = []
+    this.#producer = new Producer({ ...this.world.operator.options, lingerMs: 0 })
+  }
+
+  play(story: () => Promise<void>, metadataVersion?: number): Promise<void> {
+    const { admin, nodes, simulation } = this.world
+    return simulation.complete(async () => {
+      for (const node of nodes) await node.format(undefined, metadataVersion)
+      for (const node of nodes) node.start()
+      await this.world.whole('after its start', WHOLE_MS_MAX)
+      await admin.createTopic({ name: T0.topic, assignment: [[1, 2, 3]] })
+      await story()
+    })
+  }
+
+  async write(count: number): Promise<void> {
+    for (let index = 0; index < count; index++) {
+      const value = `${this.acknowledged.length}`.padEnd(200)
+      await this.#producer.send({ ...T0, value })
+      this.acknowledged.push(value)
+    }
+  }
+
+  async read(): Promise<string[]> {
+    const consumer = new Consumer({ ...this.world.operator.options, offsetReset: 'earliest' })
+    await consumer.assign([T0])
+    const values: string[] = []
+    for await (const records of consumer.readToEnd()) {
+      for (const { value } of records) values.push(Buffer.from(value!).toString())
+    }
+    await consumer.close()
+    return values
+  }
+}
