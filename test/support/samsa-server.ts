@@ -17,7 +17,8 @@ export const programs: Readonly<Record<'sources' | 'bundle', string>> = {
 export interface SamsaServerOptions {
   /** Gets its `server.properties`, its log, and what it says once it is ready. */
   readonly folder: string
-  readonly program: keyof typeof programs
+  /** Or the launcher of another release. */
+  readonly program: keyof typeof programs | { readonly path: string }
   readonly properties: readonly string[]
   /** Behind `samsa broker start FILE`. */
   readonly words: readonly string[]
@@ -42,7 +43,8 @@ export class SamsaServer {
     await writeFile(file, properties.join('\n'))
     await rm(ready, { force: true })
     const log = openSync(logFile, 'a')
-    const argv = [programs[program], 'broker', 'start', file, '--ready-file', ready, ...words]
+    const launcher = typeof program === 'string' ? programs[program] : program.path
+    const argv = [launcher, 'broker', 'start', '-c', file, '--ready-file', ready, ...words]
     const child = spawn(process.execPath, [...(options.nodeFlags ?? []), ...argv], {
       stdio: ['ignore', 'ignore', log],
     })

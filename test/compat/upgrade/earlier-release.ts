@@ -1,0 +1,31 @@
+import { execFile } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { mkdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
+
+const root = fileURLToPath(new URL('../../../', import.meta.url))
+const run = promisify(execFile)
+
+/** Samsa as it was at a commit of this repository. */
+export interface EarlierRelease {
+  /** Of its launcher. */
+  readonly path: string
+  readonly servesClusters: boolean
+}
+
+/** Installs and bundles it in `folder`; needs the repository's history and a registry. */
+export async function buildRelease(revision: string, folder: string): Promise<EarlierRelease> {
+  const archive = `${folder}.tar`
+  await mkdir(folder, { recursive: true })
+  await run('git', ['archive', '--output', archive, '--end-of-options', revision], { cwd: root })
+  await run('tar', ['-xf', archive], { cwd: folder })
+  const install = ['install', '--frozen-lockfile', '--ignore-scripts']
+  await run('npx', ['-y', 'pnpm@12', ...install], { cwd: folder })
+  await run(process.execPath, ['scripts/bundle.ts'], { cwd: folder })
+  return {
+    path: join(folder, 'packages/cli/bin/start.mjs'),
+    servesClusters: existsSync(join(folder, 'docs/clusters.md')),
+  }
+}

@@ -1,0 +1,96 @@
+import { mkdir, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { createNodeDoors } from '@samsa/base/node'
+import { freePorts } from '@samsa/broker/server'
+import { Admin } from '@samsa/client'
+import { eventually } from '../../support/eventually.ts'
+import { SamsaServer, type SamsaServerOptions } from '../../support/samsa-server.ts'
+import { logHashes } from '../support/log-hashes.ts'
+
+export const nodeIds: readonly number[] = [1, 2, 3]
+const HOST = 'localhost'
+const WHOLE_MS_MAX = 120_000
+
+/** Up to three nodes on fixed ports, each of the release that it was last started with. */
+export class MixedReleases {
+  readonly folder: string
+  readonly admin: Admin
+  readonly #ports: readonly number[]
+  readonly #running: Map<number, SamsaServer>
+
+  private constructor(folder: string, ports: readonly number[]) {
+    this.folder = folder
+    this.#ports = ports
+    this.#running = new Map()
+    const bootstrap = nodeIds.map((id) => ({ host: HOST, port: ports[id - 1]! }))
+    this.admin = new Admin({ ...createNodeDoors(), bootstrap, clientId: 'upgrade' })
+  }
+
+  static async in(folder: string): Promise<MixedReleases> {
+    await mkdir(folder, { recursive: true })
+    return new MixedReleases(folder, await freePorts(HOST, 2 * nodeIds.length))
+  }
+
+  get bootstrap(): string {
+    return nodeIds.map((id) => `${HOST}:${this.#ports[id - 1]}`).join(',')
+  }
+
+  controllerOf(id: number): { readonly host: string; readonly port: number } {
+    return { host: HOST, port: this.#ports[nodeIds.length + id - 1]! }
+  }
+
+  /** Stops the node first, where it runs. */
+  async start(
+    id: number,
+    { program, properties, words }: Omit<SamsaServerOptions, 'folder'>,
+  ): Promise<void> {
+    await this.#running.get(id)?.stop()
+    const folder = join(this.folder, `node-${id}`)
+    await mkdir(folder, { recursive: true })
+    const own = [
+      'process.roles=broker,controller',
+      `node.id=${id}`,
+      `listeners=PLAINTEXT://${HOST}:${this.#ports[id - 1]},CONTROLLER://${HOST}:${this.controllerOf(id).port}`,
+      'controller.listener.names=CONTROLLER',
+      `log.dirs=${join(folder, 'data')}`,
+      'offsets.topic.num.partitions=3',
+      'group.initial.rebalance.delay.ms=0',
+      ...properties,
+    ]
+    this.#running.set(id, await SamsaServer.start({ folder, program, properties: own, words }))
+  }
+
+  /** Resolves once all nodes that were started serve, no partition moves, and all replicas are in sync. */
+  async whole(): Promise<void> {
+    const look = async (): Promise<true | undefined> => {
+      const { brokers } = await this.admin.describeCluster()
+      const partitions = (await this.admin.listTopics()).flatMap((topic) => topic.partitions)
+      const isInSync = partitions.every((it) => it.inSyncReplicas.length === it.replicas.length)
+      return (brokers.length === this.#running.size && isInSync) || undefined
+    }
+    await eventually('all replicas are in sync', look, WHOLE_MS_MAX)
+  }
+
+  /** Resolves with the number of partitions, once each is the same bytes on all three nodes. */
+  equalReplicas(): Promise<number> {
+    const look = async (): Promise<number | undefined> => {
+      const logs = await logHashes(nodeIds.map((id) => join(this.folder, `node-${id}`, 'data')))
+      const isEqual = (hashes: readonly string[]): boolean =>
+        hashes.length === nodeIds.length && new Set(hashes).size === 1
+      return [...logs.values()].every(isEqual) ? logs.size : undefined
+    }
+    return eventually('all replicas are the same bytes', look)
+  }
+
+  /** Lines that any node has logged as an error. */
+  async errors(): Promise<readonly string[]> {
+    const paths = [...this.#running.keys()].map((id) => join(this.folder, `node-${id}/samsa.log`))
+    const logs = await Promise.all(paths.map((path) => readFile(path, 'utf8')))
+    return logs.flatMap((log) => log.split('\n')).filter((it) => /"level":"(error|fatal)"/.test(it))
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.admin.close()
+    await Promise.all([...this.#running.values()].map((node) => node.kill()))
+  }
+}
