@@ -7,7 +7,7 @@ import { DocumentReader, missingTool } from '../support/documents/reader.ts'
 const root = new URL('../../', import.meta.url)
 /** But for those that are one script, with a test of their own. */
 const pages = ['README.md', ...globSync('docs/*.md', { cwd: fileURLToPath(root) })].filter(
-  (page) => page !== 'docs/security.md' && page !== 'docs/operator.md',
+  (page) => !['docs/security.md', 'docs/operator.md', 'docs/operations.md'].includes(page),
 )
 const commandsByPage = pages.map((page) => {
   const fences = fencesOf(new URL(page, root)).filter(({ language }) => language === 'sh')

@@ -1,0 +1,67 @@
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { freePorts } from '@samsa/broker/server'
+import { endProcess } from '../end-process.ts'
+import { eventually } from '../eventually.ts'
+import { programs } from '../samsa-server.ts'
+
+const PORT = /(?<=localhost:)\d+/g
+const BLOCK_MS_MAX = 120_000
+const DONE = 'the block has ended'
+
+/** One bash in a folder of its own, for a page whose blocks build on each other. Its ports become free ones. */
+export class PageShell {
+  readonly folder: string
+  readonly #ports: ReadonlyMap<string, number>
+  readonly #shell: ChildProcessWithoutNullStreams
+  readonly #said: { stdout: string; stderr: string }
+
+  private constructor(ports: ReadonlyMap<string, number>) {
+    this.folder = mkdtempSync(join(tmpdir(), 'samsa-page-'))
+    this.#ports = ports
+    const tools = join(this.folder, '.tools')
+    mkdirSync(tools)
+    const samsa = `#!/bin/sh\nexec "${process.execPath}" "${programs.bundle}" "$@"\n`
+    writeFileSync(join(tools, 'samsa'), samsa, { mode: 0o755 })
+    const env = { ...process.env, PATH: `${tools}:${process.env['PATH']}` }
+    this.#shell = spawn('bash', ['-e'], { cwd: this.folder, env })
+    this.#said = { stdout: '', stderr: '' }
+    for (const name of ['stdout', 'stderr'] as const) {
+      this.#shell[name].setEncoding('utf8').on('data', (text: string) => (this.#said[name] += text))
+    }
+    this.#shell.stdin.write(`trap 'kill -9 $(jobs -p) 2> /dev/null; wait' EXIT\n`)
+  }
+
+  static async open(page: string): Promise<PageShell> {
+    const documented = [...new Set(page.match(PORT))]
+    const free = await freePorts('localhost', documented.length)
+    return new PageShell(new Map(documented.map((port, index) => [port, free[index]!])))
+  }
+
+  /** With the ports that stand for the page's. */
+  here(text: string): string {
+    return text.replaceAll(PORT, (port) => String(this.#ports.get(port)))
+  }
+
+  /** Resolves with what the block has printed; rejects where one of its commands fails. */
+  async type(block: string): Promise<{ stdout: string; stderr: string }> {
+    const said = Object.assign(this.#said, { stdout: '', stderr: '' })
+    const typed = this.here(block).replaceAll('npx samsa', 'samsa')
+    this.#shell.stdin.write(`{\n${typed}\n} < /dev/null; echo ${DONE}; echo ${DONE} >&2\n`)
+    const hasEnded = (): true | undefined => {
+      if (this.#shell.exitCode !== null) throw new Error('a command has failed')
+      return (said.stdout.includes(DONE) && said.stderr.includes(DONE)) || undefined
+    }
+    await eventually('the block ends', hasEnded, BLOCK_MS_MAX).catch((error: unknown) => {
+      throw new Error(`${String(error)}\n${block}\n${said.stdout}${said.stderr}`, { cause: error })
+    })
+    return { stdout: said.stdout.split(DONE)[0]!, stderr: said.stderr.split(DONE)[0]! }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await endProcess(this.#shell, 'SIGTERM')
+    rmSync(this.folder, { recursive: true, force: true })
+  }
+}
