@@ -39,7 +39,13 @@ import {
 import { describeGroups, type GroupDescription } from './group-descriptions.ts'
 import { deleteGroups, type GroupFilter, type GroupListing, listGroups } from './groups.ts'
 import { groupLag, type PartitionLag } from './lag.ts'
-import { describeLogDirs, type LogDirectory, type LogDirsQuery } from './log-dirs.ts'
+import {
+  alterReplicaLogDirs,
+  describeLogDirs,
+  type LogDirectory,
+  type LogDirsQuery,
+  type ReplicaMove,
+} from './log-dirs.ts'
 import { type FoundOffset, listOffsets, type OffsetQuery } from './offsets.ts'
 import { type Outcome, type Outcomes, valueOf } from './outcome.ts'
 import {
@@ -76,6 +82,7 @@ import {
   type RecordsToDelete,
 } from './topic-changes.ts'
 import { describeTopics, listTopics, type TopicDescription } from './topics.ts'
+import { addRaftVoter, type NewVoter, removeRaftVoter, type VoterKey } from './voters.ts'
 
 /**
  * Administration of a cluster. What is asked for several items has an outcome for each: one that is wrong
@@ -302,6 +309,16 @@ export class Admin {
     return describeQuorum(this.#cluster)
   }
 
+  /** Gives a vote to a controller that has caught up. Resolves once that is committed. */
+  addRaftVoter(voter: NewVoter): Promise<void> {
+    return addRaftVoter(this.#cluster, voter)
+  }
+
+  /** Resolves once that is committed. */
+  removeRaftVoter(voter: VoterKey): Promise<void> {
+    return removeRaftVoter(this.#cluster, voter)
+  }
+
   describeFeatures(): Promise<readonly FeatureDescription[]> {
     return describeFeatures(this.#cluster)
   }
@@ -311,6 +328,11 @@ export class Admin {
     query?: LogDirsQuery,
   ): Promise<ReadonlyMap<number, Outcome<readonly LogDirectory[]>>> {
     return describeLogDirs(this.#cluster, query)
+  }
+
+  /** Begins copies between the log directories of brokers, and does not wait for their end. In the order given. */
+  alterReplicaLogDirs(moves: readonly ReplicaMove[]): Promise<readonly Outcome<void>[]> {
+    return alterReplicaLogDirs(this.#cluster, moves)
   }
 
   close(): void {

@@ -1,3 +1,4 @@
+import type { Uuid } from '@samsa/base'
 import {
   apiVersionsApi,
   apiVersionsRequest,
@@ -62,6 +63,8 @@ export function describeCluster(
 /** A member of the metadata quorum, and how far it has got. */
 export interface QuorumReplica {
   readonly replicaId: number
+  /** Of the directory that holds its metadata log; zero for a static voter. */
+  readonly directoryId: Uuid
   readonly logEndOffset: number
   /** When it last asked the leader, and last had all that the leader had, in ms since 1970; −1: not known. */
   readonly lastFetchTimestamp: number
@@ -103,7 +106,8 @@ function replicaOf(
   told: DescribeQuorumResponseTopicPartition['currentVoters'][number],
 ): QuorumReplica {
   const { replicaId, logEndOffset, lastFetchTimestamp, lastCaughtUpTimestamp } = told
-  return { replicaId, logEndOffset, lastFetchTimestamp, lastCaughtUpTimestamp }
+  const directoryId = told.replicaDirectoryId
+  return { replicaId, directoryId, logEndOffset, lastFetchTimestamp, lastCaughtUpTimestamp }
 }
 
 export interface FeatureDescription {

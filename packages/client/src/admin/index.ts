@@ -21,7 +21,7 @@ export type {
 export type { GroupDescription, GroupMember } from './group-descriptions.ts'
 export type { GroupFilter, GroupListing } from './groups.ts'
 export type { PartitionLag } from './lag.ts'
-export type { LogDirectory, LogDirsQuery, ReplicaSize } from './log-dirs.ts'
+export type { LogDirectory, LogDirsQuery, ReplicaMove, ReplicaSize } from './log-dirs.ts'
 export type { FoundOffset, OffsetAt, OffsetQuery } from './offsets.ts'
 export { allOf, type Outcome, type Outcomes, valueOf } from './outcome.ts'
 export {
@@ -45,3 +45,4 @@ export type {
   ReplicaAssignment,
 } from './topic-changes.ts'
 export type { PartitionDescription, TopicDescription } from './topics.ts'
+export type { NewVoter, VoterKey } from './voters.ts'

@@ -1,12 +1,14 @@
 import type { TopicPartition } from '@samsa/base'
 import {
+  alterReplicaLogDirsApi,
+  alterReplicaLogDirsRequest,
   describeLogDirsApi,
   describeLogDirsRequest,
   describeLogDirsRequestTopic,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
-import { answered, byTopic } from './answers.ts'
+import { answered, answersByPartition, byTopic } from './answers.ts'
 import { askEach } from './ask-each.ts'
 import { fetchMetadata } from './metadata.ts'
 import type { Outcome } from './outcome.ts'
@@ -86,4 +88,42 @@ export async function describeLogDirs(
     brokers,
   )
   return new Map(brokers.map((nodeId, index) => [nodeId, outcomes[index]!]))
+}
+
+/** Where on its broker a replica is to lie (KIP-113). */
+export interface ReplicaMove extends TopicPartition {
+  readonly brokerId: number
+  /** Of a log directory, as `describeLogDirs` tells it. */
+  readonly path: string
+}
+
+export function alterReplicaLogDirs(
+  cluster: Cluster,
+  moves: readonly ReplicaMove[],
+): Promise<readonly Outcome<void>[]> {
+  const what = 'AlterReplicaLogDirs'
+  return askEach<ReplicaMove, void>(
+    cluster,
+    {
+      what,
+      locate: atBrokers(cluster, ({ brokerId }) => brokerId),
+      ask: async (connection, asked) => {
+        const dirs = [...Map.groupBy(asked, ({ path }) => path)].map(([path, ofPath]) => ({
+          path,
+          topics: byTopic(ofPath, (name, ofTopic) => ({
+            name,
+            partitions: ofTopic.map(({ partition }) => partition),
+            unknownTaggedFields: null,
+          })),
+          unknownTaggedFields: null,
+        }))
+        const version = connection.versionOf(alterReplicaLogDirsApi)
+        const request = alterReplicaLogDirsRequest({ dirs })
+        const { results } = await connection.send(alterReplicaLogDirsApi, version, request)
+        const told = results.map(({ topicName, partitions }) => ({ name: topicName, partitions }))
+        return answersByPartition(what, asked, told, () => undefined)
+      },
+    },
+    moves,
+  )
 }
