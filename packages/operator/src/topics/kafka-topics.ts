@@ -94,6 +94,9 @@ export class KafkaTopics {
       return success({
         topicId: topic.value.topicId,
         replicaCounts: topic.value.partitions.map(({ replicas }) => replicas.length),
+        mayAllBeMoving: topic.value.partitions.every(
+          ({ replicas, inSyncReplicas }) => inSyncReplicas.length < replicas.length,
+        ),
         configs: new Map(own.map((entry) => [entry.name, entry.value ?? ''])),
       })
     }

@@ -18,6 +18,8 @@ export interface LiveTopic {
   readonly topicId: string
   /** For each partition. */
   readonly replicaCounts: readonly number[]
+  /** Each partition has a replica that is not in sync, as it has while it moves. */
+  readonly mayAllBeMoving?: boolean
   /** Those that are set on the topic itself. */
   readonly configs: ReadonlyMap<string, string>
 }
@@ -95,7 +97,8 @@ export function changesOf(
   }
 }
 
-function unsupportedOf({ spec = {} }: KafkaTopic, { replicaCounts }: LiveTopic): string[] {
+function unsupportedOf({ spec = {} }: KafkaTopic, live: LiveTopic): string[] {
+  const { replicaCounts, mayAllBeMoving = false } = live
   const messages: string[] = []
   const count = replicaCounts.length
   if (spec.partitions !== undefined && spec.partitions < count) {
@@ -105,7 +108,10 @@ function unsupportedOf({ spec = {} }: KafkaTopic, { replicaCounts }: LiveTopic):
   }
   // A partition that is being moved has more replicas for a while, never fewer.
   const factor = replicaCounts.reduce((least, one) => Math.min(least, one), Infinity)
-  if (spec.replicas !== undefined && spec.replicas !== factor) {
+  if (
+    spec.replicas !== undefined &&
+    (spec.replicas > factor || (spec.replicas < factor && !mayAllBeMoving))
+  ) {
     messages.push(
       `Changing the replication factor is not supported: spec.replicas is ${spec.replicas}, and the topic has ${factor}. Set it to ${factor}, or reassign the partitions.`,
     )

@@ -92,6 +92,14 @@ test('a partition that is being moved is no change of the replication factor', (
   })
 })
 
+test('nor are moves of all partitions at once, which a topic that is in sync cannot have', () => {
+  const problemsOf = (mayAllBeMoving: boolean) => {
+    const live = { topicId: 'id', replicaCounts: [4], mayAllBeMoving, configs: new Map() }
+    return changesOf(resource('a', {}, { spec: { replicas: 3 } }), live, 'all').problems.length
+  }
+  expect([problemsOf(true), problemsOf(false)]).toEqual([0, 1])
+})
+
 test.each([
   ['', true],
   ['strimzi.io/cluster=c', true],
