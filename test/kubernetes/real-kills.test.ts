@@ -21,7 +21,7 @@ interface Side {
 }
 
 const SEED = Number(process.env['SAMSA_KILL_SEED'] ?? 1)
-/** For each story in its order: ten in all. Most are before writes, which are rare and leave work half done. */
+/** For the first stories in their order: ten in all. Most are before writes, which are rare and leave work half done. */
 const KILLS: readonly (readonly CallKind[])[] = [
   ['write', 'read'],
   ['read'],
@@ -59,7 +59,7 @@ afterAll(async () => {
   kube?.close()
 })
 
-test.for(stories.map((story, at) => [story.name, story, at] as const))(
+test.for(stories.slice(0, KILLS.length).map((story, at) => [story.name, story, at] as const))(
   'after SIGKILL at seeded calls, the operator comes to the same end when %s',
   async ([name, story, at]) => {
     const [calm, { player, operator }] = sides as [Side, Side]

@@ -4,19 +4,25 @@ import { Admin, valueOf } from '@samsa/client'
 import { type OpenKubeApi, openKubeApi } from '@samsa/operator/node'
 import {
   awaitOrder,
-  brokerPods,
   CLUSTER,
+  DISK_BROKER,
+  diskPool,
   dynamicConfig,
   expectedRestarts,
+  FIRST_POOL,
   keyReplacement,
+  moreControllers,
+  named,
+  nodePoolKind,
   type Pod,
-  readKafka,
+  poolRemoval,
   restartsDuring,
   scaleDown,
   scaleUp,
   type Stage,
   staticConfig,
   type Story,
+  volumeRemoval,
   withoutEntityOperator,
 } from '@samsa/operator/test-support'
 import { afterAll, beforeEach, expect, test } from 'vitest'
@@ -90,10 +96,14 @@ const securedExample = once(async () => {
     await kubectl(`patch kafka ${CLUSTER} --type merge --patch`, patch)
     await awaitOrder(stage, 'the listeners are changed', async () => true)
   })
-  const acls = ['topic', 'group'].map((type) => ({
-    resource: { type, name: `${USER}-`, patternType: 'prefix' },
-    operations: ['All'],
-  }))
+  const acls = [
+    ...['topic', 'group'].map((type) => ({
+      resource: { type, name: `${USER}-`, patternType: 'prefix' },
+      operations: ['All'],
+    })),
+    // To place partitions, and to look at the quorum and the log directories.
+    { resource: { type: 'cluster' }, operations: ['Alter', 'Describe'] },
+  ]
   const rights = { authentication: { type: 'tls' }, authorization: { type: 'simple', acls } }
   await applyReady('KafkaUser', USER, rights)
   outside = await outsideClient(stage, 'outside', USER)
@@ -137,11 +147,37 @@ async function topicConfig(name: string, key: string): Promise<string | null | u
   return valueOf(outcome!).find((entry) => entry.name === key)?.value
 }
 
+/** Puts a replica of each partition on one of `brokers`, in the place of its first. */
+async function spreadOnto(topic: string, brokers: readonly number[]): Promise<void> {
+  const served = async (): Promise<number[]> =>
+    (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId)
+  await expect.poll(served, PATIENT).toEqual(expect.arrayContaining([...brokers]))
+  const moves = (await admin.describeTopic(topic)).partitions.map(({ partition, replicas }) => ({
+    topic,
+    partition,
+    replicas: replicas.with(0, brokers[partition % brokers.length]!),
+  }))
+  for (const outcome of await admin.alterPartitionReassignments(moves)) valueOf(outcome)
+  await expect.poll(() => admin.listPartitionReassignments(), PATIENT).toEqual([])
+}
+
+/** Waits until the first three brokers are the only registered ones, and have all partitions of the topic in sync. */
+async function awaitFirstThree(topic: string): Promise<void> {
+  const registered = async (): Promise<number[]> =>
+    (await admin.describeCluster({ includesFenced: true })).brokers.map(({ nodeId }) => nodeId)
+  await expect.poll(registered, PATIENT).toEqual([0, 1, 2])
+  const inSync = async (): Promise<string[]> =>
+    (await admin.describeTopic(topic)).partitions.map(({ inSyncReplicas }) =>
+      inSyncReplicas.toSorted((one, other) => one - other).join(),
+    )
+  await expect.poll(inSync, PATIENT).toEqual(Array.from({ length: PARTITIONS }, () => '0,1,2'))
+}
+
 beforeEach(({ skip }) => skip(reference === undefined, 'SAMSA_REFERENCE is not set'))
 
 afterAll(async () => {
   if (outside !== undefined) admin.close()
-  await outside?.close()
+  outside?.close()
   // Once the Topic Operator is gone, the finalizers of its topics would keep the namespace.
   if (kube !== undefined) await kubectl('delete kafkatopics --all --timeout 1m')
   kube?.close()
@@ -206,26 +242,44 @@ test('under load, a static config restarts each node once', async () => {
   expect(restarts).toEqual(expectedRestarts(staticConfig))
 })
 
-test('under load, three brokers become five, stay five while a new one has a partition, and become three', async () => {
-  const isRefused = async (): Promise<boolean> =>
-    (await readKafka(stage))!.status!.conditions!.some(
-      ({ reason }) => reason === 'ScaleDownPreventionCheck',
-    )
-  const brokers = async (): Promise<number> => (await admin.describeCluster()).brokers.length
-  const restarts = await underLoad(async () => {
+test('under load, three brokers become five, and are three again once the partitions have left the new ones', async () => {
+  const restarts = await underLoad(async (topic) => {
     await play(scaleUp)
-    await expect.poll(brokers, PATIENT).toBe(5)
-    await admin.createTopic({ name: `${USER}-pinned`, assignment: [[3, 4]] })
-    await scaleDown.begin(stage)
-    await awaitOrder(stage, 'the removal is refused', isRefused)
-    expect(await brokerPods(stage)).toHaveLength(5)
-
-    await admin.deleteTopic(`${USER}-pinned`)
+    await spreadOnto(topic, [3, 4])
     await play(scaleDown)
-    await expect.poll(brokers, PATIENT).toBe(3)
-    expect(await isRefused()).toBe(false)
+    await awaitFirstThree(topic)
   })
   expect(restarts).toEqual({})
+})
+
+test('under load, three controllers become five and then three, without a restart', async () => {
+  const voters = async (): Promise<number> => (await admin.describeQuorum()).voters.length
+  const restarts = await underLoad(async (topic) => {
+    await play(moreControllers)
+    await expect.poll(voters, PATIENT).toBe(5)
+    await spreadOnto(topic, [3, 4])
+    await stage.api.patch(nodePoolKind, named(stage, FIRST_POOL), { spec: { replicas: 3 } })
+    await timed('five controllers become three', () => awaitFirstThree(topic))
+    await expect.poll(voters, PATIENT).toBe(3)
+  })
+  expect(restarts).toEqual({})
+})
+
+test('under load, a volume is emptied and removed, and then its pool', async () => {
+  const counts = async (): Promise<number[]> => {
+    const outcome = (await admin.describeLogDirs({ brokerIds: [DISK_BROKER] })).get(DISK_BROKER)!
+    return outcome.ok ? outcome.value.map(({ replicas }) => replicas.length) : []
+  }
+  const restarts = await underLoad(async (topic) => {
+    await play(diskPool)
+    await spreadOnto(topic, [DISK_BROKER])
+    await expect.poll(async () => (await counts())[1], PATIENT).toBeGreaterThan(0)
+    await play(volumeRemoval)
+    await expect.poll(counts, PATIENT).toEqual([PARTITIONS])
+    await play(poolRemoval)
+    await awaitFirstThree(topic)
+  })
+  expect(restarts).toEqual(expectedRestarts(volumeRemoval))
 })
 
 test('under load, the key of the cluster authority is replaced in three rolls', async () => {

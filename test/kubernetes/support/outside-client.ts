@@ -1,11 +1,18 @@
-import type { TlsSettings } from '@samsa/base'
+import { silentLogger, type TlsSettings } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import type { ClusterOptions } from '@samsa/client'
-import { CLUSTER, named, readKafka, secretKind, type Stage } from '@samsa/operator/test-support'
+import {
+  CLUSTER,
+  Informer,
+  named,
+  readKafka,
+  secretKind,
+  type Stage,
+} from '@samsa/operator/test-support'
 
 export interface OutsideClient {
   readonly options: ClusterOptions
-  close(): Promise<void>
+  close(): void
 }
 
 /**
@@ -23,32 +30,33 @@ export async function outsideClient(
   )!
   const files = (await api.get(secretKind, named(stage, user)))!.data!
   const identity = { key: atob(files['user.key']!), chain: [atob(files['user.crt']!)] }
-  const { items, resourceVersion } = await api.list(secretKind, { namespace })
+  const doors = createNodeDoors()
   let tls: TlsSettings
-  const take = ({ metadata, data = {} }: (typeof items)[number]): void => {
-    if (metadata.name !== `${CLUSTER}-cluster-ca-cert`) return
-    tls = {
-      identity,
-      trusted: Object.keys(data).flatMap((file) =>
-        file.endsWith('.crt') ? atob(data[file]!) : [],
-      ),
-      versions: ['TLSv1.3'],
-      cipherSuites: [],
-      clientAuth: 'none',
-      // As with Strimzi, certificates do not name the machines that pods may land on.
-      checksHostName: false,
-    }
-  }
-  for (const secret of items) take(secret)
-  const watch = api.watch(secretKind, { namespace }, resourceVersion, (event) => {
-    if (event.type === 'MODIFIED') take(event.object)
-  })
+  const informer = new Informer(
+    { ...doors, api, logger: silentLogger },
+    {
+      kind: secretKind,
+      scope: { namespace },
+      keep: (secret) => secret,
+      onChange(secret) {
+        if (secret?.metadata.name !== `${CLUSTER}-cluster-ca-cert`) return
+        const authorities = Object.entries(secret.data ?? {})
+        tls = {
+          identity,
+          trusted: authorities.flatMap(([file, text]) => (file.endsWith('.crt') ? atob(text) : [])),
+          versions: ['TLSv1.3'],
+          cipherSuites: [],
+          clientAuth: 'none',
+          // As with Strimzi, certificates do not name the machines that pods may land on.
+          checksHostName: false,
+        }
+      },
+    },
+  )
+  await informer.synced
   const security = { tls: () => tls }
   return {
-    options: { ...createNodeDoors(), bootstrap: addresses!, clientId: user, security },
-    close() {
-      watch.close()
-      return watch.ended
-    },
+    options: { ...doors, bootstrap: addresses!, clientId: user, security },
+    close: () => informer.stop(),
   }
 }

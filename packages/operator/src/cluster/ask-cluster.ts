@@ -1,7 +1,11 @@
 import { failure, type Result, success, type TlsSettings } from '@samsa/base'
 import { ClientError } from '@samsa/client'
+import { podKind } from '../kube/kinds.ts'
+import { isPodReady } from '../kube/objects.ts'
 import { podHost, ports } from '../model/names.ts'
 import type { ClusterPlan } from '../model/plan.ts'
+import { nodeIdOf } from '../model/remembered-pools.ts'
+import { label } from '../resources/labels.ts'
 import type { ClusterAdmin, ClusterPass } from './cluster-pass.ts'
 import { sentence } from './pod-trouble.ts'
 
@@ -57,4 +61,15 @@ export function askerOf(
 
 export function brokersOf({ nodes }: ClusterPlan): Broker[] {
   return nodes.filter(({ isBroker }) => isBroker)
+}
+
+/** The nodes whose pods are ready, and were made with that role. */
+export function readyNodesOf(
+  { inventory }: ClusterPass,
+  role: 'brokerRole' | 'controllerRole',
+): Broker[] {
+  return inventory
+    .observed(podKind)
+    .filter((pod) => isPodReady(pod) && pod.metadata.labels?.[label[role]] === 'true')
+    .map((pod) => ({ id: nodeIdOf(pod), podName: pod.metadata.name }))
 }

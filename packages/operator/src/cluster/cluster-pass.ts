@@ -20,6 +20,11 @@ export type ClusterAdmin = AdminOf<
   | 'alterClientQuotas'
   | 'describeFeatures'
   | 'updateFeatures'
+  | 'listPartitionReassignments'
+  | 'alterPartitionReassignments'
+  | 'alterReplicaLogDirs'
+  | 'addRaftVoter'
+  | 'removeRaftVoter'
 >
 
 export interface PassOptions {
@@ -50,6 +55,17 @@ export interface ClusterPass {
   readonly findings: Findings
 }
 
+export interface Plans {
+  /** What this pass makes. */
+  readonly plan: ClusterPlan
+  /** What the resources ask for, and `plan` becomes once replicas and votes have moved. */
+  readonly wanted: ClusterPlan
+  /** The brokers that `plan` keeps for their partitions. */
+  readonly occupiedBrokers: ReadonlySet<number>
+  /** An annotation lets brokers and volumes go with their replicas. */
+  readonly givesUp: boolean
+}
+
 /** What the steps have learnt for the status, however far they get. */
 export interface Findings {
   /** The one that runs, or ran last. */
@@ -61,8 +77,10 @@ export interface Findings {
   kafkaVersion?: string | undefined
   /** As the cluster has it. */
   metadataVersion?: string
-  /** Brokers or volumes stay for their replicas, and no watch tells when those have moved. */
+  /** Something is left to do in a cluster that may be ready, and no watch tells when it can be done. */
   isHeldBack?: boolean
+  /** The same, where that is a matter of seconds: replicas are being copied. */
+  isUnderWay?: boolean
   readonly warnings: Warning[]
 }
 

@@ -1,44 +1,60 @@
-/** The plan, without the changes that would take replicas away with a broker or a volume. */
+/** The plan, without the changes that would take replicas away with a broker or a volume, or a vote with a controller. */
 import { failure } from '@samsa/base'
 import { operatorTlsOf } from '../certificates/operator-tls.ts'
 import { certificatesOf, identityOf } from '../certificates/pem.ts'
-import { claimKind, podKind, secretKind } from '../kube/kinds.ts'
-import { isPodReady } from '../kube/objects.ts'
+import { claimKind, secretKind } from '../kube/kinds.ts'
 import { secretText } from '../kube/secret-data.ts'
 import { keptClusterId, recordIn } from '../model/claim-record.ts'
 import { componentSecretName, trustBundleName } from '../model/names.ts'
 import { planCluster } from '../model/plan-cluster.ts'
 import type { ClusterInput, ClusterPlan } from '../model/plan.ts'
-import { nodeIdOf, rememberedPools } from '../model/remembered-pools.ts'
+import { rememberedPools } from '../model/remembered-pools.ts'
 import { podSetKind } from '../resources/kinds.ts'
-import { annotation, label } from '../resources/labels.ts'
-import { type Ask, askerOf, type Broker } from './ask-cluster.ts'
+import { annotation } from '../resources/labels.ts'
+import { type Ask, askerOf, type Broker, readyNodesOf } from './ask-cluster.ts'
 import { knownClusterId } from './cluster-id.ts'
-import type { ClusterPass } from './cluster-pass.ts'
+import type { ClusterPass, Plans } from './cluster-pass.ts'
 import { askHealth } from './health.ts'
 import { volumeObstacleOf } from './leaving-volumes.ts'
+import { metadataObstacleOf, quorumHoldOf } from './quorum/quorum-hold.ts'
 import { isAnnotated } from './rolling/roll-nodes.ts'
 
-export async function guardedPlanOf(pass: ClusterPass): Promise<ClusterPlan> {
-  const { kafka, inventory, findings } = pass
+export async function guardedPlanOf(pass: ClusterPass): Promise<Plans> {
   const input = inputOf(pass)
   const wanted = planCluster(input)
-  if (isAnnotated(kafka.metadata, annotation.skipScaleDownCheck)) return wanted
   const ask = storedAskerOf(pass, wanted)
-  const brokers = inventory
-    .observed(podKind)
-    .filter((pod) => isPodReady(pod) && pod.metadata.labels?.[label.brokerRole] === 'true')
-    .map((pod) => ({ id: nodeIdOf(pod), podName: pod.metadata.name }))
+  const givesUp = isAnnotated(pass.kafka.metadata, annotation.skipScaleDownCheck)
+  const holds = {
+    ...(await quorumHoldOf(pass, input, wanted, ask)),
+    ...(givesUp ? {} : await replicaHoldOf(pass, input, wanted, ask)),
+  }
+  const held = { ...input, ...holds }
+  const isHeldBack = Object.keys(holds).length > 0
+  if (isHeldBack) pass.findings.isHeldBack = true
+  const plan = isHeldBack ? planCluster(held) : wanted
+  return { plan, wanted, occupiedBrokers: held.occupiedBrokers, givesUp }
+}
+
+/** Empty where nothing has to stay. */
+async function replicaHoldOf(
+  pass: ClusterPass,
+  input: ClusterInput,
+  wanted: ClusterPlan,
+  ask: Ask,
+): Promise<Partial<ClusterInput>> {
+  const brokers = readyNodesOf(pass, 'brokerRole')
   const { occupiedBrokers, doubt } = await occupancyOf(wanted, ask, brokers)
   const remembered = rememberedPools(wanted.name, input.podSets, input.records)
   const occupiedStorage = new Map<string, string>()
   for (const pool of wanted.pools) {
-    const obstacle = await volumeObstacleOf(pass, pool, remembered.get(pool.name), ask, brokers)
+    const before = remembered.get(pool.name)
+    const obstacle =
+      (await metadataObstacleOf(wanted, pool, before, ask, brokers)) ??
+      (await volumeObstacleOf(pass, pool, before, ask, brokers))
     if (obstacle !== undefined) occupiedStorage.set(pool.name, obstacle)
   }
-  if (occupiedBrokers.size + occupiedStorage.size === 0) return wanted
-  findings.isHeldBack = true
-  return planCluster({ ...input, occupiedBrokers, occupancyDoubt: doubt, occupiedStorage })
+  if (occupiedBrokers.size + occupiedStorage.size === 0) return {}
+  return { occupiedBrokers, occupancyDoubt: doubt, occupiedStorage }
 }
 
 function inputOf(pass: ClusterPass): ClusterInput {

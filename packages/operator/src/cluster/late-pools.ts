@@ -5,7 +5,7 @@ import type { ClusterPass, Wait } from './cluster-pass.ts'
 import { listPools } from './observe.ts'
 
 /**
- * The first StrimziPodSet fixes the voters for good, and the first pass begins while the rest of a manifest is still
+ * The first StrimziPodSet fixes the first voters, and the first pass begins while the rest of a manifest is still
  * being applied. So the pools are read once more, after the slow making of keys.
  */
 export async function awaitLatePools(

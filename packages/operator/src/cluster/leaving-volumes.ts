@@ -52,7 +52,7 @@ export async function volumeObstacleOf(
   const [obstacle] = answer.ok
     ? answer.value
     : ['not all brokers say whether the volumes that go hold replicas']
-  return obstacle && `${obstacle} (move them, or ${GIVE_UP})`
+  return obstacle && `${obstacle} (wait until they have moved, or ${GIVE_UP})`
 }
 
 /** As with a class that does not exist. Such a volume holds nothing, and the pod that waits for it cannot say so. */

@@ -14,6 +14,7 @@ import { reportPools } from './pool-status.ts'
 import { takeSteps } from './steps.ts'
 
 const POLL_MS = 500
+const UNDER_WAY_POLL_MS = 2000
 /** For a cluster that is not ready: its wait may be overdue by then, or an object that is not watched has changed. */
 export const RECHECK_MS = 15_000
 
@@ -66,7 +67,11 @@ async function report(pass: ClusterPass, wait: Wait | undefined): Promise<Pass> 
   const condition = wait === undefined ? ready : waitCondition(pass, wait)
   await reportPools(pass)
   await reportKafka(pass, condition)
-  if (wait === undefined && pass.findings.isHeldBack !== true) return { againMs: resyncMs }
-  const isSoon = wait?.isPolled === true && condition.reason !== OVERDUE
-  return { againMs: Math.min(resyncMs, isSoon ? POLL_MS : RECHECK_MS) }
+  const { isHeldBack, isUnderWay } = pass.findings
+  const delaysMs = [
+    wait?.isPolled === true && condition.reason !== OVERDUE && POLL_MS,
+    isUnderWay === true && UNDER_WAY_POLL_MS,
+    (wait !== undefined || isHeldBack === true) && RECHECK_MS,
+  ]
+  return { againMs: Math.min(resyncMs, ...delaysMs.filter((ms) => ms !== false)) }
 }

@@ -1,25 +1,33 @@
 import { podKind } from '../kube/kinds.ts'
-import type { ClusterPlan } from '../model/plan.ts'
 import type { StrimziPodSet } from '../resources/pod-set.ts'
 import type { Ask } from './ask-cluster.ts'
 import { awaitBrokers } from './await-brokers.ts'
 import { awaitNodes } from './await-pods.ts'
-import { type ClusterPass, stepperOf, type Wait } from './cluster-pass.ts'
+import { type ClusterPass, type Plans, stepperOf, type Wait } from './cluster-pass.ts'
+import { drain } from './draining/drain.ts'
 import { recordLive } from './live-record.ts'
 import { applyLiveSettings } from './live-settings.ts'
 import { moveMetadataVersion } from './metadata-version.ts'
+import { changeVoters } from './quorum/change-voters.ts'
+import { makeQuorumDynamic } from './quorum/dynamic-quorum.ts'
 import { finishRoll, rollOn, type RollWait } from './rolling/roll.ts'
 
 /** The steps that bring running nodes to what their sets and the spec say. Undefined once they are there. */
 export async function settleNodes(
   pass: ClusterPass,
-  plan: ClusterPlan,
+  plans: Plans,
   sets: readonly StrimziPodSet[],
   ask: Ask,
 ): Promise<Wait | undefined> {
+  const { plan } = plans
   const step = stepperOf(pass)
   const recorded = await step('live settings', () => recordLive(pass, plan, sets))
+  // Neither waits for pods: the node that is to go may be the one that is down.
+  const drainWait = await step('moves', () => drain(pass, plans, sets, ask))
+  const votersWait = await step('voters', () => changeVoters(pass, plans, ask))
+  if (votersWait?.hasActed === true) return votersWait
   const wait: RollWait | undefined =
+    drainWait ??
     (await step('rolling restart', () => rollOn(pass, plan, sets, ask))) ??
     step('pods', () => awaitNodes(sets, pass.inventory.observed(podKind))) ??
     (await step('brokers', () => awaitBrokers(plan, ask))) ??
@@ -27,5 +35,11 @@ export async function settleNodes(
   if (wait !== undefined && wait.isHeldUp !== true) return wait
   // Also while the roll is held up: another min.insync.replicas may be what lets it go on.
   const liveWait = await step('live settings', () => applyLiveSettings(pass, plan, recorded, ask))
-  return wait ?? liveWait ?? step('metadata version', () => moveMetadataVersion(pass, plan, ask))
+  return (
+    wait ??
+    liveWait ??
+    (await step('metadata version', () => moveMetadataVersion(pass, plan, ask))) ??
+    votersWait ??
+    step('voters', () => makeQuorumDynamic(pass, plans, ask))
+  )
 }

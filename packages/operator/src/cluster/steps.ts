@@ -33,7 +33,8 @@ export async function takeSteps(pass: ClusterPass): Promise<Wait | undefined> {
   const { inventory, findings } = pass
   const step = stepperOf(pass)
 
-  const plan = await step('plan', () => guardedPlanOf(pass))
+  const plans = await step('plan', () => guardedPlanOf(pass))
+  const { plan } = plans
   findings.warnings.push(...plan.warnings)
   const claims = await step('claim sizes', () => resizeClaims(pass, claimsOf(plan)))
   const groundwork = step('plan', () => groundworkOf(plan, claims))
@@ -62,7 +63,7 @@ export async function takeSteps(pass: ClusterPass): Promise<Wait | undefined> {
 
   // All that a pod needs is written, and nothing is removed yet.
   const ask = askerOf(pass, plan, certificates.operatorTls)
-  const nodesWait = await settleNodes(pass, plan, sets, ask)
+  const nodesWait = await settleNodes(pass, plans, sets, ask)
   if (nodesWait !== undefined) return nodesWait
 
   // After the nodes, in each phase of a new key too: it has to trust what they show, and they what it shows.

@@ -1,25 +1,46 @@
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import type { ClusterPlan, NodePlan, Warn } from './plan.ts'
+import { nodeIdIn, type Remembered } from './remembered-pools.ts'
 import { userConfigOf } from './user-config.ts'
-import { dataVolumesOf, isPersistent } from './volumes.ts'
+import { dataVolumesOf, isPersistent, keepsMetadata } from './volumes.ts'
 
-/** `voters` are the pods of the controllers that the cluster has now. */
-export function checkQuorum({ nodes }: ClusterPlan, voters: ReadonlySet<string>, warn: Warn): void {
+/** `isFixed`: the plan was made to keep the controllers that the cluster has. */
+export function checkQuorum(
+  { nodes }: ClusterPlan,
+  before: Remembered,
+  isFixed: boolean,
+  warn: Warn,
+): void {
   const controllers = nodes.filter(({ isController }) => isController)
-  const pods = controllers.map(({ podName }) => podName)
-  if (voters.size > 0 && voters.symmetricDifference(new Set(pods)).size > 0) {
-    throw new RefusedResourceError(
-      `The controllers of a running cluster cannot change. They are ${[...voters].join(', ')}, and would be ` +
-        `${pods.join(', ') || 'none'}. Undo the change; for more brokers, add a pool with the role broker alone. ` +
-        'For a new, empty cluster, delete the Kafka and its PersistentVolumeClaims, and apply it again.',
-    )
-  }
+  checkChange(controllers, before, isFixed)
   checkRole('controller', controllers, warn)
   if (controllers.length % 2 === 1) return
   warn({
     reason: 'KafkaKRaftControllerNodeCount',
-    message: `${controllers.length} controllers survive no more failures than ${controllers.length - 1}: give a new cluster 3 or 5.`,
+    message: `${controllers.length} controllers survive no more failures than ${controllers.length - 1}: have 3 or 5.`,
   })
+}
+
+/** A voter that has lost its disk gets its vote back from a majority, so controllers without disks stay static. */
+function checkChange(
+  controllers: readonly NodePlan[],
+  { pools, voters }: Remembered,
+  isFixed: boolean,
+): void {
+  const pods = controllers.map(({ podName }) => podName)
+  if (voters.size === 0 || voters.symmetricDifference(new Set(pods)).size === 0) return
+  const ids = [...voters].map(nodeIdIn)
+  const former = [...pools.values()].filter(({ nodeIds }) => nodeIds.some((id) => ids.includes(id)))
+  const isEphemeral = [...former, ...controllers.map(({ pool }) => pool.spec)].some(
+    ({ storage }) => storage !== undefined && !keepsMetadata(storage),
+  )
+  if (!isEphemeral && !isFixed) return
+  const when = isEphemeral ? 'where one has ephemeral storage' : 'before the cluster is running'
+  throw new RefusedResourceError(
+    `The controllers cannot change ${when}. They are ${[...voters].join(', ')}, and would be ` +
+      `${pods.join(', ') || 'none'}. Undo the change; for more brokers, add a pool with the role broker alone. ` +
+      'For a new, empty cluster, delete the Kafka and its PersistentVolumeClaims, and apply it again.',
+  )
 }
 
 const NEEDING_BROKERS = [
@@ -33,12 +54,17 @@ const WARNED_IF_UNSET = [
   ['KafkaMinInsyncReplicas', 'min.insync.replicas'],
 ] as const
 
-export function checkReplication({ nodes, spec }: ClusterPlan, warn: Warn): void {
+/** `awaitsNodes`: the plan leaves out nodes that are to come. */
+export function checkReplication(
+  { nodes, spec }: ClusterPlan,
+  awaitsNodes: boolean,
+  warn: Warn,
+): void {
   const brokers = nodes.filter(({ isBroker }) => isBroker)
   checkRole('broker', brokers, warn)
   const config = userConfigOf(spec.kafka)
   const excessive = NEEDING_BROKERS.find((key) => Number(config.get(key)) > brokers.length)
-  if (excessive !== undefined) {
+  if (excessive !== undefined && !awaitsNodes) {
     throw new RefusedResourceError(
       `spec.kafka.config has ${excessive}=${config.get(excessive)}, more than the number of brokers ` +
         `(${brokers.length}): lower it, or add brokers.`,

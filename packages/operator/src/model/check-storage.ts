@@ -41,15 +41,33 @@ export function storageInEffect(
   warn: Warn,
 ): Storage {
   if (remembered?.storage === undefined || remembered.nodeIds.length === 0) return spec.storage
-  const obstacle = obstacleOf(remembered.storage, spec.storage) ?? occupancy
-  if (obstacle === undefined) return spec.storage
-  warn({
-    reason: 'KafkaStorage',
-    message:
-      `All changes to the storage of the pool ${name} are ignored: ${obstacle}. Undo that change, or move the ` +
-      'partitions to a new pool.',
-  })
-  return remembered.storage
+  const obstacle = obstacleOf(remembered.storage, spec.storage)
+  if (obstacle !== undefined) {
+    warn({
+      reason: 'KafkaStorage',
+      message:
+        `All changes to the storage of the pool ${name} are ignored: ${obstacle}. Undo that change, or move the ` +
+        'partitions to a new pool.',
+    })
+    return remembered.storage
+  }
+  if (occupancy === undefined) return spec.storage
+  warn({ reason: 'KafkaStorage', message: `The pool ${name} keeps its volumes: ${occupancy}.` })
+  return withNewVolumes(remembered.storage, spec.storage)
+}
+
+/** New volumes come at once, since the replicas of those that go may need the room. */
+function withNewVolumes(before: Storage, after: Storage): Storage {
+  if (before.type !== 'jbod' || after.type !== 'jbod') return before
+  const had = before.volumes ?? []
+  const added = (after.volumes ?? [])
+    .filter(({ id }) => had.every((volume) => volume.id !== id))
+    .map((volume) => {
+      const { kraftMetadata: _, ...unmarked } = volume
+      return unmarked
+    })
+  const both = { ...before, volumes: [...had, ...added] }
+  return metadataVolumeOf(both).name === metadataVolumeOf(before).name ? both : before
 }
 
 function obstacleOf(before: Storage, after: Storage): string | undefined {

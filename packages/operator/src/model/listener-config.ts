@@ -14,7 +14,7 @@ import {
 import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
 import type { Property } from './properties.ts'
 
-const CONTROL_PLANE = `CONTROLPLANE-${ports.controlPlane}`
+export const CONTROL_PLANE: string = `CONTROLPLANE-${ports.controlPlane}`
 const REPLICATION = `REPLICATION-${ports.replication}`
 
 interface Endpoint {

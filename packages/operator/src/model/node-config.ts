@@ -10,7 +10,13 @@ import type { ClusterFacts, ClusterPlan, NodePlan } from './plan.ts'
 import { propertiesText, type Property } from './properties.ts'
 import { rackProperties } from './rack.ts'
 import { userConfigOf } from './user-config.ts'
-import { dataVolumesOf, logDirectory, metadataVolumeOf } from './volumes.ts'
+import { logDirectoriesOf, logDirectory, metadataVolumeOf } from './volumes.ts'
+
+/**
+ * Names all controllers, also once the metadata log says who votes. It then counts only for a node whose log is empty,
+ * which neither votes nor leads before it has heard from all that are named: so it founds no second cluster.
+ */
+const VOTERS = 'controller.quorum.voters'
 
 /** One for each node, named as its pod: what `samsa operator start-node` reads. */
 export function nodeConfigMapsOf(plan: ClusterPlan, facts: ClusterFacts): ConfigMap[] {
@@ -32,7 +38,7 @@ function serverConfigOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts):
 
 /** The part of `serverConfigOf` for whose change the node has to start anew. */
 export function restartConfigOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts): string {
-  const spared = keysWithoutRestart(plan.spec.kafka, node)
+  const spared = new Set([...keysWithoutRestart(plan.spec.kafka, node), VOTERS])
   return propertiesText(propertiesOf(plan, node, facts).filter(([key]) => !spared.has(key)))
 }
 
@@ -57,12 +63,11 @@ function identityOf({ name, namespace, nodes }: ClusterPlan, node: NodePlan): Pr
   const voters = nodes
     .filter(({ isController }) => isController)
     .map(({ id, podName }) => `${id}@${podHost(name, namespace, podName)}:${ports.controlPlane}`)
-  const directories = dataVolumesOf(storage).map((volume) => logDirectory(volume, node.id))
   return [
     ['node.id', String(node.id)],
     ['process.roles', roles.join(',')],
-    ['controller.quorum.voters', voters.join(',')],
-    ['log.dirs', directories.join(',')],
+    [VOTERS, voters.join(',')],
+    ['log.dirs', logDirectoriesOf(storage, node.id).join(',')],
     ['metadata.log.dir', logDirectory(metadataVolumeOf(storage), node.id)],
   ]
 }

@@ -17,7 +17,7 @@ import { planMetadataVersion } from './versions.ts'
 
 /** Which nodes and listeners a cluster is to have. Throws `RefusedResourceError`. */
 export function planCluster(input: ClusterInput): ClusterPlan {
-  const { kafka, podSets, records, settings } = input
+  const { kafka, podSets, records, settings, isQuorumFixed = false } = input
   const { name, namespace = 'default' } = kafka.metadata
   const { spec } = kafka
   if (spec?.kafka === undefined) {
@@ -26,7 +26,8 @@ export function planCluster(input: ClusterInput): ClusterPlan {
   const warnings: Warning[] = []
   const warn: Warn = (warning) => void warnings.push(warning)
   const remembered = rememberedPools(name, podSets, records)
-  const pools = planPools(input, spec, remembered, warn)
+  const voters = rememberedVoters(podSets, records)
+  const pools = planPools(input, spec, { pools: remembered, voters }, warn)
   const nodes = pools.flatMap((pool) => nodesOf(name, pool)).sort((one, other) => one.id - other.id)
   const plan: ClusterPlan = {
     name,
@@ -50,9 +51,9 @@ export function planCluster(input: ClusterInput): ClusterPlan {
   checkRack(spec.kafka)
   checkFields(plan, warn)
   checkAuthorization(spec.kafka)
-  checkQuorum(plan, rememberedVoters(podSets, records), warn)
+  checkQuorum(plan, { pools: remembered, voters }, isQuorumFixed, warn)
   checkUserConfig(spec.kafka, warn)
-  checkReplication(plan, warn)
+  checkReplication(plan, isQuorumFixed, warn)
   checkWatchedNamespace(plan)
   return plan
 }

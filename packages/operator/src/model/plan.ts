@@ -24,8 +24,12 @@ export interface ClusterInput {
   readonly occupiedBrokers: ReadonlySet<number>
   /** Where they only may have some: a sentence that says why the cluster could not tell. */
   readonly occupancyDoubt?: string | undefined
-  /** By the names of pools that keep the storage they have: which replicas a volume would take with it. */
+  /** By the names of pools that keep the volumes they have: what one that goes would take with it. */
   readonly occupiedStorage?: ReadonlyMap<string, string>
+  /** Controllers that stay controllers whatever their pools say, since they may still vote. */
+  readonly heldVoters?: ReadonlySet<number>
+  /** No controller is added: the quorum is static, or may be. */
+  readonly isQuorumFixed?: boolean
   readonly settings: ModelSettings
 }
 

@@ -14,6 +14,13 @@ export interface RememberedPool {
   readonly podFields: PodFields | undefined
 }
 
+export interface Remembered {
+  /** By their names. */
+  readonly pools: ReadonlyMap<string, RememberedPool>
+  /** The pods of the controllers. */
+  readonly voters: ReadonlySet<string>
+}
+
 export interface ClaimRecord extends Omit<RememberedPool, 'podFields'> {
   readonly clusterId: string
   readonly pool: string
@@ -48,25 +55,35 @@ export function rememberedPools(
   return pools
 }
 
-/** Names of pods; none for a new cluster. Each StrimziPodSet names all, since the others may not be made yet. */
+/**
+ * The pods of the controllers; none for a new cluster. Each StrimziPodSet names all, since the others may not be made
+ * yet. Of its own pods a set knows best.
+ */
 export function rememberedVoters(
   podSets: readonly StrimziPodSet[],
   records: readonly ClaimRecord[] = [],
 ): ReadonlySet<string> {
   if (podSets.length === 0) return new Set(records[0]?.voters)
+  const hasSet = (pod: string): boolean =>
+    podSets.some(({ metadata }) => metadata.name === pod.slice(0, pod.lastIndexOf('-')))
   return new Set(
-    podSets.flatMap(
-      ({ metadata, spec }) =>
-        metadata.annotations?.[annotation.voters]?.split(',') ??
-        spec.pods.filter((pod) => has(pod, label.controllerRole)).map((pod) => pod.metadata.name),
-    ),
+    podSets.flatMap(({ metadata, spec }) => [
+      ...spec.pods.filter((pod) => has(pod, label.controllerRole)).map((pod) => pod.metadata.name),
+      ...(metadata.annotations?.[annotation.voters]?.split(',') ?? []).filter(
+        (pod) => !hasSet(pod),
+      ),
+    ]),
   )
 }
 
 const has = (pod: Pod, role: string): boolean => pod.metadata.labels?.[role] === 'true'
 
-export function nodeIdOf({ metadata: { name } }: Pod): number {
-  return Number(name.slice(name.lastIndexOf('-') + 1))
+export function nodeIdOf({ metadata }: Pod): number {
+  return nodeIdIn(metadata.name)
+}
+
+export function nodeIdIn(podName: string): number {
+  return Number(podName.slice(podName.lastIndexOf('-') + 1))
 }
 
 /** An annotation that somebody has damaged remembers nothing. */

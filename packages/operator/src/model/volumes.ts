@@ -1,3 +1,4 @@
+import type { Pod } from '../kube/objects.ts'
 import type { Storage, Volume } from '../resources/shared.ts'
 
 /** A volume of a pool's storage, as each of its pods has it. */
@@ -8,11 +9,13 @@ export interface DataVolume {
   readonly spec: Volume
 }
 
+const mountPathOf = (name: string): string => `/var/lib/kafka/${name}`
+
 /** In the order of their ids. */
 export function dataVolumesOf(storage: Storage): DataVolume[] {
   const named = (name: string, spec: Volume): DataVolume => ({
     name,
-    mountPath: `/var/lib/kafka/${name}`,
+    mountPath: mountPathOf(name),
     spec,
   })
   if (storage.type !== 'jbod') return [named('data', storage)]
@@ -30,9 +33,23 @@ export function metadataVolumeOf(storage: Storage): DataVolume {
   return marked ?? volumes.find(isPersistent) ?? volumes[0]!
 }
 
+export const keepsMetadata = (storage: Storage): boolean => isPersistent(metadataVolumeOf(storage))
+
 export const claimName = ({ name }: DataVolume, pod: string): string => `${name}-${pod}`
 
 /** A folder in the volume, whose root may hold `lost+found`. */
-export function logDirectory({ mountPath }: DataVolume, nodeId: number): string {
+export function logDirectory({ mountPath }: Pick<DataVolume, 'mountPath'>, nodeId: number): string {
   return `${mountPath}/kafka-log${nodeId}`
+}
+
+export function logDirectoriesOf(storage: Storage, nodeId: number): string[] {
+  return dataVolumesOf(storage).map((volume) => logDirectory(volume, nodeId))
+}
+
+/** Those that the pod was made with. */
+export function logDirectoriesIn({ spec }: Pod, nodeId: number): string[] {
+  const volumes = (spec['volumes'] ?? []) as readonly { readonly name: string }[]
+  return volumes
+    .filter(({ name }) => /^data(-\d+)?$/.test(name))
+    .map(({ name }) => logDirectory({ mountPath: mountPathOf(name) }, nodeId))
 }

@@ -50,7 +50,7 @@ function givenPool(resource: KafkaNodePool): WantedPool {
   return { name: metadata.name, resource, spec }
 }
 
-/** Voters cannot be changed later, so none are made up where the `Kafka` says that its own are on their way. */
+/** No controllers are made up where the `Kafka` says that its own are on their way. */
 function awaitsPools({ metadata, spec }: Kafka, given: readonly WantedPool[]): boolean {
   const isEnabled = (name: string): boolean => metadata.annotations?.[name] === 'enabled'
   if (!isEnabled(annotation.nodePools)) return false

@@ -46,6 +46,8 @@ export const annotation = {
   poolSpec: 'samsa/pool-spec',
   /** On a StrimziPodSet, as JSON: the dynamic configs and quotas that the operator has set in Kafka. */
   liveSettings: 'samsa/live-settings',
+  /** On a StrimziPodSet, as JSON: the brokers that the operator empties, and those on which it has set a cordon. */
+  drains: 'samsa/drains',
   /** On a claim, as JSON: the cluster and the nodes that it belongs to. */
   claimRecord: 'samsa/claim-record',
   /** The digest of the object as it was last applied. */

@@ -21,8 +21,10 @@ test('a cluster that is deleted and applied again over its claims has its id, it
   await story.apply(brokers)
   const { clusterId } = story.status()!
   await removeAll(story)
+  story.kubelet.hold('my-b-0')
   await story.apply(brokers, pool('b', { replicas: 3 }), kafka())
-  expect(story.condition()?.message).toContain('They are my-b-0, and would be')
+  expect(story.names(podKind)).toEqual(['my-a-1', 'my-b-0'])
+  story.kubelet.release('my-b-0')
   await story.apply(pool('b'))
   expect([story.status()?.clusterId, story.condition()?.type]).toEqual([clusterId, 'Ready'])
   expect(story.names(podKind)).toEqual(['my-a-1', 'my-b-0'])
@@ -43,6 +45,7 @@ test('a broker that stays for its partitions outlives the deletion of its set, a
   const kept = pool('c', { roles: ['broker'] })
   await story.apply(pool('a'), pool('b', { roles: ['broker'], storage: deleted }), kept, kafka())
   story.kafka.setTopic(cluster, 'orders', [[1]])
+  story.kafka.memoryOf(cluster).isCopyingStalled = true
   await story.remove(nodePoolKind, 'b')
   await story.remove(nodePoolKind, 'c')
   await story.remove(podSetKind, 'my-a')

@@ -69,13 +69,18 @@ test('brokers that never answer are given up on, and the status says so', async 
     connect: () => {
       const { promise, reject } = Promise.withResolvers<never>()
       const close = (): void => reject(new ClientError('CLIENT_CLOSED', 'closed'))
-      return { describeCluster: () => promise, close } as unknown as ClusterAdmin
+      return {
+        describeCluster: () => promise,
+        describeFeatures: () => promise,
+        close,
+      } as unknown as ClusterAdmin
     },
   })
   await story.apply(pool('dual'), kafka())
-  await story.clock.advance(5000)
+  // A pass asks for the voters, and then for the brokers.
+  await story.clock.advance(10_000)
   expect(story.condition()?.message).toMatch(/no answer from the brokers on port 9091/)
-  await Promise.all([story.stopOperator(), story.clock.advance(5000)])
+  await Promise.all([story.stopOperator(), story.clock.advance(10_000)])
 })
 
 test('a cluster whose pod is being restarted is not ready, and keeps its addresses', async () => {

@@ -75,7 +75,9 @@ describe('brokers with partitions', () => {
   test('stay in the same pods when their pool is deleted', () => {
     const plan = next(before, { pools: [mixed], occupiedBrokers: new Set([0, 1, 2]) })
     expect(setsOf(plan)).toEqual(setsOf(before))
-    expect(idsOf(next(plan, { pools: [mixed] }))).toEqual({ mixed: [3, 4, 5] })
+    const emptied = next(plan, { pools: [mixed] })
+    expect(idsOf(emptied)).toEqual({ b: [], mixed: [3, 4, 5] })
+    expect(idsOf(next(emptied, { pools: [mixed] }))).toEqual({ mixed: [3, 4, 5] })
   })
 
   test('keep the role that their pool drops', () => {
@@ -87,9 +89,27 @@ describe('brokers with partitions', () => {
 })
 
 describe('the quorum', () => {
-  test('of a running cluster neither grows nor shrinks', () => {
+  test('neither grows nor shrinks with ephemeral storage, and takes no such controller in', () => {
+    const storage = { type: 'ephemeral' } as const
+    const before = planOf(withPool({ storage }))
+    const refusal = 'cannot change where one has ephemeral storage'
     for (const replicas of [1, 5]) {
-      expect(() => next(planOf(), withPool({ replicas }))).toThrow('cannot change')
+      expect(() => next(before, withPool({ storage, replicas }))).toThrow(refusal)
+    }
+    expect(() => next(before, { pools: [poolOf('other')] })).toThrow(refusal)
+    const pools = [poolOf('mixed'), poolOf('more', { storage })]
+    expect(() => next(planOf(), { pools })).toThrow(refusal)
+  })
+
+  test('that is fixed leaves all pods as they are, whichever way controllers would come or go', () => {
+    const before = planOf({ pools: [controllers, brokers(2)] })
+    const fixed = { isQuorumFixed: true, heldVoters: new Set([0, 1, 2]) }
+    for (const pools of [
+      [poolOf('a', { roles: ['controller'], replicas: 5 }), brokers(2)],
+      [poolOf('a', { roles: ['controller'], replicas: 1 }), brokers(2)],
+      [poolOf('b', { replicas: 2 })],
+    ]) {
+      expect(setsOf(next(before, { pools, ...fixed }))).toEqual(setsOf(before))
     }
   })
 

@@ -2,6 +2,8 @@ import type { Condition, Fields } from '../../src/kube/objects.ts'
 import { kafkaKind } from '../../src/resources/kinds.ts'
 import { cluster, type Story } from '../cluster/fixture.ts'
 
+const ROUNDS_MAX = 60
+
 /** The pods that are deleted while `act` runs, in their order. */
 export async function restartsOf(story: Story, act: () => Promise<void>): Promise<string[]> {
   const writes = await story.writesOf(act)
@@ -15,4 +17,12 @@ export function changeSpec(story: Story, kafka: Fields): Promise<string[]> {
 
 export function warningOf(story: Story, reason: string): Condition['message'] {
   return story.status()?.conditions?.find((condition) => condition.reason === reason)?.message
+}
+
+/** Lets time pass until `holds`, for what no write to the API server announces. */
+export async function until(story: Story, holds: () => boolean): Promise<void> {
+  for (let rounds = 0; !holds(); rounds++) {
+    if (rounds === ROUNDS_MAX) throw new Error(`it never ends: ${JSON.stringify(story.status())}`)
+    await story.pass(1000)
+  }
 }

@@ -1,4 +1,5 @@
-import { failure, success } from '@samsa/base'
+import { failure, success, ZERO_UUID } from '@samsa/base'
+import { testUuid } from '@samsa/testkit/by-hand'
 import { SeededRandom } from '@samsa/testkit/seeded-random'
 import { expect, test } from 'vitest'
 import type { Health } from '../../src/cluster/health.ts'
@@ -26,6 +27,9 @@ function nodesOf(...traits: readonly Traits[]): RollNode[] {
 }
 
 interface Facts {
+  readonly isDynamic?: boolean
+  /** Controllers without a vote. */
+  readonly voteless?: readonly number[]
   readonly leaderId?: number
   readonly behind?: readonly number[]
   readonly fenced?: readonly number[]
@@ -35,9 +39,10 @@ interface Facts {
 function healthOf(nodes: readonly RollNode[], facts: Facts): Health {
   const { leaderId = 0, behind = [], fenced = [], partitions = [] } = facts
   const voters = nodes
-    .filter(({ isController }) => isController)
+    .filter(({ id, isController }) => isController && facts.voteless?.includes(id) !== true)
     .map(({ id }) => ({
       replicaId: id,
+      directoryId: facts.isDynamic === true ? testUuid(id + 1) : ZERO_UUID,
       logEndOffset: 1,
       lastFetchTimestamp: 9000,
       lastCaughtUpTimestamp: behind.includes(id) ? 7000 : 9000,
@@ -98,6 +103,14 @@ test.each<[string, Traits[], Facts, string | RegExp]>([
   ],
   ['a voter that is behind is named', [{}, {}, current], { behind: [2] }, /p1.*caught up: 2/],
   ['of two voters the other is enough', [{}, {}], {}, 'p1'],
+  [
+    'two voters stay while a third has no vote',
+    [{}, {}, current],
+    { voteless: [2] },
+    /2 has no vote/,
+  ],
+  ['one of two static voters may be emptied', [current, emptied], {}, 'p1'],
+  ['one of two dynamic voters may not', [current, emptied], { isDynamic: true }, /its vote back/],
   ['the only voter may go', [{}], {}, 'p0'],
   [
     'the last broker has to be unfenced',
@@ -146,7 +159,10 @@ test('nodes whose certificates lock the operator out go without an answer', () =
   expect(decide(nodes, silence)).toBe('none')
 })
 
-function randomCluster(random: SeededRandom): { nodes: RollNode[]; facts: Required<Facts> } {
+function randomCluster(random: SeededRandom): {
+  nodes: RollNode[]
+  facts: Required<Omit<Facts, 'isDynamic' | 'voteless'>>
+} {
   const some = (ids: number[], share: number): number[] =>
     ids.filter(() => random.fraction() < share)
   const voters = 1 + random.integer(5)

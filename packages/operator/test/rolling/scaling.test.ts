@@ -1,42 +1,10 @@
 import { isoTime } from '@samsa/base'
 import { expect, test } from 'vitest'
-import { claimKind, podKind, storageClassKind, typeOf } from '../../src/kube/kinds.ts'
+import { claimKind, storageClassKind, typeOf } from '../../src/kube/kinds.ts'
 import { httpStatus } from '../../src/kube/kube-error.ts'
-import { kafkaKind, nodePoolKind } from '../../src/resources/kinds.ts'
-import { annotation } from '../../src/resources/labels.ts'
-import { cluster, kafka, pool, Story } from '../cluster/fixture.ts'
+import { nodePoolKind } from '../../src/resources/kinds.ts'
+import { kafka, pool, Story } from '../cluster/fixture.ts'
 import { restartsOf, warningOf } from './fixture.ts'
-
-const KEPT = 'ScaleDownPreventionCheck'
-
-test('brokers leave only when they are known to be empty or given up, and are unregistered', async () => {
-  const story = new Story()
-  await story.apply(pool('a'), pool('b', { roles: ['broker'], replicas: 2 }), kafka())
-  const { registered } = story.kafka.memoryOf(cluster)
-  story.kafka.setTopic(cluster, 'orders', [[1]])
-  story.kubelet.hold('my-a-0')
-  await story.settle()
-  await story.remove(nodePoolKind, 'b')
-  expect(warningOf(story, KEPT)).toMatch(/may have partitions: 1, 2\. .*no answer/)
-  story.kubelet.release('my-a-0')
-  expect(await restartsOf(story, () => story.settle())).toEqual(['my-b-2'])
-  expect(warningOf(story, KEPT)).toContain('they have partitions: 1.')
-  expect([...registered]).toEqual([0, 1])
-  const annotations = { [annotation.skipScaleDownCheck]: 'true' }
-  await story.change(kafkaKind, cluster.name, { metadata: { annotations } })
-  expect([story.names(podKind), [...registered]]).toEqual([['my-a-0'], [0]])
-})
-
-test('a node loses the role broker once its partitions have moved', async () => {
-  const story = new Story()
-  await story.apply(pool('a'), pool('b', { roles: ['broker'] }), kafka())
-  story.kafka.setTopic(cluster, 'orders', [[0]])
-  const change = () => story.change(nodePoolKind, 'a', { spec: { roles: ['controller'] } })
-  expect(await restartsOf(story, change)).toEqual([])
-  story.kafka.setTopic(cluster, 'orders', [[1]])
-  expect(await restartsOf(story, () => story.pass(15_000))).toEqual(['my-a-0'])
-  expect([...story.kafka.memoryOf(cluster).registered]).toEqual([1])
-})
 
 test('a claim grows where its class allows it, and keeps a size that was raised by hand', async () => {
   const story = new Story()
@@ -73,20 +41,6 @@ test('a claim grows where its class allows it, and keeps a size that was raised 
     await story.clock.advance(5000)
   })
   expect(restarts).toEqual(['my-a-0'])
-})
-
-test('a volume that holds replicas stays, and the status says so', async () => {
-  const story = new Story()
-  const volumes = [0, 1].map((id) => ({ id, type: 'persistent-claim', size: '1Gi' }) as const)
-  await story.apply(pool('a', { storage: { type: 'jbod', volumes } }), kafka())
-  const { occupiedDirectories } = story.kafka.memoryOf(cluster)
-  occupiedDirectories.add('/var/lib/kafka/data-1/kafka-log0')
-  const change = () =>
-    story.change(nodePoolKind, 'a', { spec: { storage: { volumes: [volumes[0]] } } })
-  expect(await restartsOf(story, change)).toEqual([])
-  expect(warningOf(story, 'KafkaStorage')).toContain('data-1 of broker 0 still holds replicas')
-  occupiedDirectories.clear()
-  expect(await restartsOf(story, () => story.pass(15_000))).toEqual(['my-a-0'])
 })
 
 test("the volume of a controller's metadata log stays until the node has moved the log", async () => {

@@ -1,4 +1,4 @@
-export { diesBeforeEveryCall, neverDies } from './fates.ts'
+export { diesBeforeEveryCall, diesByChance, neverDies } from './fates.ts'
 export * from './player.ts'
 export { simulatedPlayer } from './simulated-stage.ts'
 export { brokerPods, CLUSTER, clusterPods, named, readKafka, type Stage } from './stage.ts'

@@ -73,9 +73,12 @@ export async function restartsDuring(
 }
 
 /** What a story says of the restarts of nodes. */
-export function expectedRestarts({ restarts }: Pick<Story, 'restarts'>): End['restarts'] {
+export function expectedRestarts({
+  restarts,
+  otherRestarts,
+}: Pick<Story, 'restarts' | 'otherRestarts'>): End['restarts'] {
   const pods = restarts === 0 ? [] : [0, 1, 2].map((id) => `${CLUSTER}-${FIRST_POOL}-${id}`)
-  return Object.fromEntries(pods.map((pod) => [pod, restarts]))
+  return { ...Object.fromEntries(pods.map((pod) => [pod, restarts])), ...otherRestarts }
 }
 
 export function withoutEntityOperator(restarts: End['restarts']): End['restarts'] {

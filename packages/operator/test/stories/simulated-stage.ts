@@ -5,6 +5,7 @@ import type { SimulatedKafka } from '../support/simulated-kafka.ts'
 import { MortalOperator } from './mortal-operator.ts'
 import { Player } from './player.ts'
 import { CLUSTER, type Stage } from './stage.ts'
+import { DISK_BROKER } from './stories.ts'
 
 /** A player whose operator runs in this process, and talks to `kafka`. */
 export function simulatedPlayer(
@@ -16,6 +17,11 @@ export function simulatedPlayer(
   const cluster = { name: CLUSTER, namespace }
   // With a topic, each step of a roll has replicas to wait for.
   kafka.setTopic(cluster, 'orders', [[0, 1, 2]], 2)
+  kafka.setTopic(cluster, 'events', [[DISK_BROKER]])
+  const path = `/var/lib/kafka/data-1/kafka-log${DISK_BROKER}`
+  kafka
+    .memoryOf(cluster)
+    .stored.push({ brokerId: DISK_BROKER, topic: 'events', partition: 0, path })
   const valuesOf: Stage['valuesOf'] = (brokers, key, kind) =>
     Promise.all(
       brokers.map(async ({ metadata }) => {

@@ -1,8 +1,9 @@
 /** What users do to a cluster of three nodes with both roles. */
-import { secretKind } from '../../src/kube/kinds.ts'
+import { claimKind, secretKind } from '../../src/kube/kinds.ts'
 import { authorityCertSecretName, authorityKeySecretName } from '../../src/model/names.ts'
 import { kafkaKind, nodePoolKind, podSetKind } from '../../src/resources/kinds.ts'
 import { annotation } from '../../src/resources/labels.ts'
+import type { Storage } from '../../src/resources/shared.ts'
 import { kafkaOf, poolOf } from '../support/resources.ts'
 import { brokerPods, CLUSTER, clusterPods, type ConfigKind, named, type Stage } from './stage.ts'
 
@@ -12,6 +13,8 @@ export interface Story {
   readonly after?: Story
   /** How often each of the first three nodes is restarted. */
   readonly restarts: number
+  /** By the names of other nodes' pods. */
+  readonly otherRestarts?: Readonly<Record<string, number>>
   begin(stage: Stage): Promise<unknown>
   /** Asked while the cluster is in order, which it also is before the operator has seen the beginning. */
   isOver(stage: Stage): Promise<boolean>
@@ -70,7 +73,6 @@ const manualRoll: Story = {
   },
 }
 
-/** By a second pool, since the voters are static. */
 export const scaleUp: Story = {
   name: 'two brokers are added',
   after: creation,
@@ -84,7 +86,7 @@ export const scaleUp: Story = {
 }
 
 export const scaleDown: Story = {
-  name: 'two empty brokers are removed',
+  name: 'two brokers are removed',
   after: scaleUp,
   restarts: 0,
   begin: (stage) =>
@@ -112,6 +114,71 @@ export const keyReplacement: Story = {
   },
 }
 
+/** The broker of `diskPool`. A stage may put a partition on its second volume. */
+export const DISK_BROKER = 10
+const DISK_POOL = 'disks'
+
+const jbod = (...ids: number[]): Storage => ({
+  type: 'jbod',
+  volumes: ids.map((id) => ({ ...storage, id })),
+})
+
+export const diskPool: Story = {
+  name: 'a broker with two volumes is added',
+  after: creation,
+  restarts: 0,
+  begin({ api, namespace }) {
+    const annotations = { [annotation.nextNodeIds]: `[${DISK_BROKER}]` }
+    const spec = { replicas: 1, roles: ['broker'], storage: jbod(0, 1) } as const
+    return api.create(nodePoolKind, poolOf(DISK_POOL, spec, { namespace, annotations }))
+  },
+  isOver: (stage) => hasBrokers(stage, 4),
+}
+
+export const volumeRemoval: Story = {
+  name: 'a volume with a replica is removed',
+  after: diskPool,
+  restarts: 0,
+  otherRestarts: { [`${CLUSTER}-${DISK_POOL}-${DISK_BROKER}`]: 1 },
+  begin: (stage) =>
+    stage.api.patch(nodePoolKind, named(stage, DISK_POOL), { spec: { storage: jbod(0) } }),
+  async isOver(stage) {
+    const name = named(stage, `data-1-${CLUSTER}-${DISK_POOL}-${DISK_BROKER}`)
+    return (await stage.api.get(claimKind, name)) === undefined
+  },
+}
+
+export const poolRemoval: Story = {
+  name: 'a pool whose broker has a partition is deleted',
+  after: volumeRemoval,
+  restarts: 0,
+  begin: (stage) => stage.api.delete(nodePoolKind, named(stage, DISK_POOL)),
+  isOver: async (stage) =>
+    (await stage.api.get(podSetKind, named(stage, `${CLUSTER}-${DISK_POOL}`))) === undefined,
+}
+
+export const moreControllers: Story = {
+  name: 'three controllers become five',
+  after: creation,
+  restarts: 0,
+  begin: (stage) =>
+    stage.api.patch(nodePoolKind, named(stage, FIRST_POOL), { spec: { replicas: 5 } }),
+  isOver: (stage) => hasBrokers(stage, 5),
+}
+
+/** The first two go, with their partitions: no story that restarts them can follow. */
+export const fewerControllers: Story = {
+  name: 'five controllers become three',
+  after: moreControllers,
+  restarts: 0,
+  begin: (stage) =>
+    stage.api.patch(nodePoolKind, named(stage, FIRST_POOL), {
+      metadata: { annotations: { [annotation.removeNodeIds]: '[0-1]' } },
+      spec: { replicas: 3 },
+    }),
+  isOver: (stage) => hasBrokers(stage, 3),
+}
+
 /** They can be played in this order on one stage. */
 export const stories: readonly Story[] = [
   creation,
@@ -121,6 +188,11 @@ export const stories: readonly Story[] = [
   scaleUp,
   scaleDown,
   keyReplacement,
+  diskPool,
+  volumeRemoval,
+  poolRemoval,
+  moreControllers,
+  fewerControllers,
 ]
 
 function request(name: string): { metadata: object } {

@@ -1,5 +1,5 @@
-/** What a simulated cluster remembers, and how one of its brokers answers. */
-import { failure, success } from '@samsa/base'
+/** How a broker of a simulated cluster answers. */
+import { failure, partitionName, success, type Uuid, ZERO_UUID } from '@samsa/base'
 import {
   type ConfigEntry,
   type PartitionDescription,
@@ -10,62 +10,16 @@ import {
 import { testUuid } from '@samsa/testkit/by-hand'
 import type { ClusterAdmin } from '../../src/cluster/cluster-pass.ts'
 import { ports } from '../../src/model/names.ts'
+import { type ClusterMemory, electorateOf, type View } from './cluster-memory.ts'
+import { movesAdminOf, replicasDuring } from './simulated-moves.ts'
 
 const HIGH_WATERMARK = 100
 const LAG_MS = 60_000
 const INVALID_CONFIG = 40
 const INVALID_UPDATE_VERSION = 95
 const IN_SYNC_MIN = 'min.insync.replicas'
-
-export interface SimulatedNode {
-  readonly id: number
-  readonly podName: string
-  readonly host: string
-  readonly isBroker: boolean
-  readonly isController: boolean
-  readonly isUp: boolean
-}
-
-export interface SimulatedTopic {
-  /** For each partition its brokers. */
-  readonly replicas: readonly (readonly number[])[]
-  readonly inSyncMin: number | undefined
-}
-
-/** What pods do not tell of a cluster. Tests read and change it. */
-export class ClusterMemory {
-  leaderId = -1
-  leaderEpoch = 0
-  /** Of `metadata.version`; undefined until the cluster has been up. */
-  featureLevel: number | undefined
-  defaultQuotas: Readonly<Record<string, number>> = {}
-  readonly topics: Map<string, SimulatedTopic> = new Map()
-  readonly registered: Set<number> = new Set()
-  /** Brokers that the cluster leaves out although their pods are ready. */
-  readonly fenced: Set<number> = new Set()
-  /** Brokers whose replicas are out of sync. */
-  readonly outOfSync: Set<number> = new Set()
-  /** Nodes that are behind in the metadata log: to them all replicas are in sync. */
-  readonly lagging: Set<number> = new Set()
-  /** Brokers that lead nothing which another can lead, until there is an election. */
-  readonly displaced: Set<number> = new Set()
-  /** The dynamic defaults of all brokers. */
-  readonly configs: Map<string, string> = new Map()
-  readonly refusedKeys: Set<string> = new Set()
-  /** Log directories that hold a replica. */
-  readonly occupiedDirectories: Set<string> = new Set()
-  /** Requests that were to change something. */
-  readonly changes: string[] = []
-}
-
-export interface View {
-  readonly nodes: readonly SimulatedNode[]
-  /** The broker that answers. */
-  readonly asked: SimulatedNode
-  readonly memory: ClusterMemory
-  readonly clusterId: string
-  readonly nowMs: number
-}
+const CORDONED = 'cordoned.log.dirs'
+const KRAFT_VERSION = 'kraft.version'
 
 export function adminOf(reach: () => Promise<View>, close: () => void): ClusterAdmin {
   const change = async (request: string): Promise<ClusterMemory> => {
@@ -75,6 +29,8 @@ export function adminOf(reach: () => Promise<View>, close: () => void): ClusterA
   }
   return {
     ...questionsOf(reach),
+    ...movesAdminOf(reach),
+    ...quorumAdminOf(reach),
     close,
     unregisterBroker: async (id) => void (await change(`unregister ${id}`)).registered.delete(id),
     async electPreferredLeaders(partitions) {
@@ -86,9 +42,14 @@ export function adminOf(reach: () => Promise<View>, close: () => void): ClusterA
     },
     async alterConfigs([given]) {
       const { set = {}, remove = [] } = given!
-      const { configs, refusedKeys } = await change('configs')
+      const { configs, cordons, refusedKeys } = await change('configs')
       if (Object.keys(set).some((key) => refusedKeys.has(key)) || remove.includes(IN_SYNC_MIN)) {
         return [failure(new RefusedError('IncrementalAlterConfigs', INVALID_CONFIG, 'Not so.'))]
+      }
+      if (given!.name !== '') {
+        if (set[CORDONED] === undefined) cordons.delete(Number(given!.name))
+        else cordons.set(Number(given!.name), set[CORDONED])
+        return [success(undefined)]
       }
       for (const [key, value] of Object.entries(set)) configs.set(key, value)
       for (const key of remove) configs.delete(key)
@@ -104,17 +65,45 @@ export function adminOf(reach: () => Promise<View>, close: () => void): ClusterA
       memory.defaultQuotas = Object.fromEntries(all.filter(([key]) => !remove.includes(key)))
       return [success(undefined)]
     },
+  }
+}
+
+function quorumAdminOf(
+  reach: () => Promise<View>,
+): Pick<ClusterAdmin, 'updateFeatures' | 'addRaftVoter' | 'removeRaftVoter'> {
+  return {
     async updateFeatures([update]) {
-      const memory = await change('features')
-      if (update!.level < memory.featureLevel!) {
-        throw new RefusedError('UpdateFeatures', INVALID_UPDATE_VERSION, 'It would lose metadata.')
+      const view = await reach()
+      const { memory } = view
+      const refuse = (why: string) =>
+        new RefusedError('UpdateFeatures', INVALID_UPDATE_VERSION, why)
+      if (update!.name === KRAFT_VERSION) {
+        const { ids, up } = electorateOf(view)
+        if (up.length < ids.length || memory.refusedKeys.has(KRAFT_VERSION)) throw refuse('Not so.')
+        memory.voters = new Map(up.map(({ id, directoryId }) => [id, directoryId]))
+        return
       }
+      memory.changes.push('features')
+      if (update!.level < memory.featureLevel!) throw refuse('It would lose metadata.')
       memory.featureLevel = update!.level
+    },
+    async addRaftVoter({ replicaId, directoryId }) {
+      const { memory } = await reach()
+      memory.changes.push(`add voter ${replicaId}`)
+      memory.voters!.set(replicaId, directoryId)
+    },
+    async removeRaftVoter({ replicaId }) {
+      const { memory } = await reach()
+      memory.changes.push(`remove voter ${replicaId}`)
+      memory.voters!.delete(replicaId)
     },
   }
 }
 
-type Question = Extract<keyof ClusterAdmin, `describe${string}` | 'listTopics'>
+type Question = Exclude<
+  Extract<keyof ClusterAdmin, `describe${string}` | 'listTopics'>,
+  'describeLogDirs'
+>
 
 function questionsOf(reach: () => Promise<View>): Pick<ClusterAdmin, Question> {
   return {
@@ -138,20 +127,21 @@ function questionsOf(reach: () => Promise<View>): Pick<ClusterAdmin, Question> {
       const { memory } = await reach()
       const valuesOf = (topic: string): Iterable<readonly [string, string]> =>
         topic === '' ? memory.configs : [[IN_SYNC_MIN, String(inSyncMinOf(memory, topic))]]
-      return queries.map(({ name }) => success([...valuesOf(name)].map(entryOf)))
+      return queries.map(({ type, name }) =>
+        type === 'broker' && name !== ''
+          ? success([entryOf([CORDONED, memory.cordons.get(Number(name)) ?? ''])])
+          : success([...valuesOf(name)].map(entryOf)),
+      )
     },
     describeClientQuotas: async () => [
       { entity: { user: null }, quotas: (await reach()).memory.defaultQuotas },
     ],
     async describeFeatures() {
-      const level = (await reach()).memory.featureLevel!
-      return [{ name: 'metadata.version', level, levelMin: 7, levelMax: 30 }]
-    },
-    async describeLogDirs({ brokerIds = [] } = {}) {
-      const replica = { topic: 'orders', partition: 0, sizeBytes: 1, offsetLag: 0, isFuture: false }
-      const rest = { errorCode: 0, totalBytes: -1, usableBytes: -1, replicas: [replica] }
-      const all = [...(await reach()).memory.occupiedDirectories].map((path) => ({ path, ...rest }))
-      return new Map(brokerIds.map((id) => [id, success(all)]))
+      const { featureLevel, voters } = (await reach()).memory
+      return [
+        { name: KRAFT_VERSION, level: Number(voters !== undefined), levelMin: 0, levelMax: 1 },
+        { name: 'metadata.version', level: featureLevel!, levelMin: 7, levelMax: 30 },
+      ]
     },
   }
 }
@@ -165,20 +155,25 @@ export function inSyncMinOf({ topics, configs }: ClusterMemory, topic: string): 
   return topics.get(topic)?.inSyncMin ?? Number(configs.get(IN_SYNC_MIN) ?? 1)
 }
 
-function quorumOf({ nodes, memory, nowMs }: View): QuorumDescription {
-  const replicasOf = (members: readonly SimulatedNode[]) =>
-    members.map(({ id, isUp }) => ({
-      replicaId: id,
-      logEndOffset: isUp ? HIGH_WATERMARK - Number(memory.lagging.has(id)) : -1,
-      lastFetchTimestamp: isUp ? nowMs : -1,
-      lastCaughtUpTimestamp: isUp ? nowMs - (memory.lagging.has(id) ? LAG_MS : 0) : -1,
-    }))
+function quorumOf(view: View): QuorumDescription {
+  const { nodes, memory, nowMs } = view
+  const { ids, up } = electorateOf(view)
+  const replicaOf = (id: number, directoryId: Uuid, isUp: boolean) => ({
+    replicaId: id,
+    directoryId,
+    logEndOffset: isUp ? HIGH_WATERMARK - Number(memory.lagging.has(id)) : -1,
+    lastFetchTimestamp: isUp ? nowMs : -1,
+    lastCaughtUpTimestamp: isUp ? nowMs - (memory.lagging.has(id) ? LAG_MS : 0) : -1,
+  })
+  const isVoting = (id: number): boolean => up.some((node) => node.id === id)
   return {
     leaderId: memory.leaderId,
     leaderEpoch: memory.leaderEpoch,
     highWatermark: HIGH_WATERMARK,
-    voters: replicasOf(nodes.filter(({ isController }) => isController)),
-    observers: replicasOf(nodes.filter(({ isController, isUp }) => !isController && isUp)),
+    voters: ids.map((id) => replicaOf(id, memory.voters?.get(id) ?? ZERO_UUID, isVoting(id))),
+    observers: nodes
+      .filter(({ id, isUp }) => isUp && !isVoting(id))
+      .map(({ id, directoryId }) => replicaOf(id, directoryId, true)),
   }
 }
 
@@ -191,10 +186,16 @@ export function topicsOf(
   view: Pick<View, 'nodes' | 'memory'>,
   isStale = false,
 ): TopicDescription[] {
-  const { topics, outOfSync, displaced } = view.memory
+  const { topics, moves, outOfSync, displaced } = view.memory
   const up = unfencedOf(view)
-  const partitionOf = (replicas: readonly number[], partition: number): PartitionDescription => {
-    const inSyncReplicas = replicas.filter((id) => up.has(id) && (isStale || !outOfSync.has(id)))
+  const partitionOf = (
+    topic: string,
+    settled: readonly number[],
+    partition: number,
+  ): PartitionDescription => {
+    const move = moves.get(partitionName(topic, partition))
+    const replicas = move === undefined ? settled : replicasDuring(move)
+    const inSyncReplicas = settled.filter((id) => up.has(id) && (isStale || !outOfSync.has(id)))
     return {
       partition,
       leaderId: inSyncReplicas.find((id) => !displaced.has(id)) ?? inSyncReplicas[0] ?? -1,
@@ -208,6 +209,6 @@ export function topicsOf(
     name,
     topicId: testUuid(at + 1),
     isInternal: name.startsWith('__'),
-    partitions: replicas.map(partitionOf),
+    partitions: replicas.map((settled, partition) => partitionOf(name, settled, partition)),
   }))
 }

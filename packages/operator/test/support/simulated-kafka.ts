@@ -1,31 +1,34 @@
-import type { Address, Clock } from '@samsa/base'
+import type { Address, Clock, Uuid } from '@samsa/base'
 import { ClientError } from '@samsa/client'
+import { testUuid } from '@samsa/testkit/by-hand'
 import type { ClusterAdmin } from '../../src/cluster/cluster-pass.ts'
+import { claimsOfPod } from '../../src/cluster/rolling/roll-nodes.ts'
 import type { KubeApi } from '../../src/kube/api.ts'
-import { configMapKind, podKind } from '../../src/kube/kinds.ts'
+import { claimKind, configMapKind, podKind } from '../../src/kube/kinds.ts'
 import { isPodReady, keyOf, type ObjectName } from '../../src/kube/objects.ts'
 import { selectorOf } from '../../src/kube/selector.ts'
 import { podHost, ports } from '../../src/model/names.ts'
 import { nodeIdOf } from '../../src/model/remembered-pools.ts'
 import { featureLevelOf } from '../../src/model/versions.ts'
+import { logDirectoriesIn } from '../../src/model/volumes.ts'
 import { podSetKind } from '../../src/resources/kinds.ts'
 import { label } from '../../src/resources/labels.ts'
-import { interceptedApi } from './intercepted-api.ts'
 import {
-  adminOf,
   ClusterMemory,
-  inSyncMinOf,
+  electorateOf,
   type SimulatedNode,
   type SimulatedTopic,
-  topicsOf,
   type View,
-} from './simulated-admin.ts'
+} from './cluster-memory.ts'
+import { interceptedApi } from './intercepted-api.ts'
+import { adminOf, inSyncMinOf, topicsOf } from './simulated-admin.ts'
+import { endMoves } from './simulated-moves.ts'
 
 export type SimulatedAdmin = ClusterAdmin
 
 /**
  * Every cluster whose pod sets `api` has. A node is up while its pod is ready, and in sync while it is up. Nobody
- * answers unless a majority of the controllers is up; their leader stays until it is seen to be down.
+ * answers unless a majority of the voters is up; their leader stays until it is seen to be down.
  */
 export class SimulatedKafka {
   /** Clients that were made and not closed. */
@@ -37,6 +40,8 @@ export class SimulatedKafka {
   readonly #api: KubeApi
   readonly #clock: Clock
   readonly #memories = new Map<string, ClusterMemory>()
+  /** By the uids of claims and pods. */
+  readonly #directories = new Map<string | undefined, Uuid>()
 
   constructor(api: KubeApi, clock: Clock) {
     this.#api = api
@@ -98,11 +103,14 @@ export class SimulatedKafka {
     const listed = (await this.#api.get(podSetKind, { name: set, namespace }))?.spec.pods ?? []
     const nodes = await this.#nodesOf(cluster, namespace)
     const node = nodes.find(({ podName, isUp }) => podName === name && isUp)
-    if (node === undefined || listed.every(({ metadata }) => metadata.name !== name)) return []
+    if (node === undefined) return []
     const memory = this.memoryOf({ name: cluster, namespace })
-    const voters = nodes.filter(({ isController }) => isController)
-    const left = voters.filter(({ id, isUp }) => isUp && id !== node.id && !memory.lagging.has(id))
-    const losesQuorum = node.isController && voters.length > 2 && left.length * 2 <= voters.length
+    const { ids, up } = electorateOf({ nodes, memory })
+    if (listed.every(({ metadata }) => metadata.name !== name)) {
+      return ids.includes(node.id) ? [`Deleting ${name} has taken a voter away.`] : []
+    }
+    const left = up.filter(({ id }) => id !== node.id && !memory.lagging.has(id))
+    const losesQuorum = up.includes(node) && ids.length > 2 && left.length * 2 <= ids.length
     const broken = topicsOf({ nodes, memory }).filter(({ name: topic, partitions }) => {
       const min = inSyncMinOf(memory, topic)
       return partitions.some(
@@ -125,12 +133,16 @@ export class SimulatedKafka {
     const [asked] = bootstrap.flatMap(({ host, port }) =>
       brokers.filter((broker) => broker.host === host && port === ports.replication),
     )
-    const voters = nodes.filter(({ isController }) => isController)
-    const up = voters.filter(({ isUp }) => isUp)
-    if (asked === undefined || up.length * 2 <= voters.length) {
+    const memory = this.memoryOf({ name, namespace })
+    // Controllers that all have new volumes begin anew, with the voters of their files.
+    const isNew = ({ id, directoryId, isUp }: SimulatedNode): boolean =>
+      isUp && memory.voters?.get(id) !== directoryId
+    if (nodes.filter(({ isController }) => isController).every(isNew)) memory.voters = undefined
+    const { ids, up } = electorateOf({ nodes, memory })
+    if (asked === undefined || up.length * 2 <= ids.length) {
       throw new ClientError('CLIENT_TIMED_OUT', 'No broker has answered.')
     }
-    const memory = this.memoryOf({ name, namespace })
+    endMoves(memory, this.#clock.wallMs())
     if (!up.some(({ id }) => id === memory.leaderId)) {
       memory.leaderId = up[0]!.id
       memory.leaderEpoch++
@@ -142,11 +154,18 @@ export class SimulatedKafka {
     return { nodes, asked, memory, clusterId, nowMs: this.#clock.wallMs() }
   }
 
+  #directoryOf(uid: string | undefined): Uuid {
+    if (!this.#directories.has(uid))
+      this.#directories.set(uid, testUuid(this.#directories.size + 1))
+    return this.#directories.get(uid)!
+  }
+
   /** A node has the roles with which its pod was made. */
   async #nodesOf(cluster: string, namespace: string): Promise<SimulatedNode[]> {
     const scope = { namespace, labels: selectorOf({ [label.cluster]: cluster }) }
     const sets = (await this.#api.list(podSetKind, scope)).items
     const live = (await this.#api.list(podKind, scope)).items
+    const claims = (await this.#api.list(claimKind, scope)).items
     const pods = [...sets.flatMap(({ spec }) => spec.pods), ...live]
     return [...new Map(pods.map((pod) => [pod.metadata.name, pod]))]
       .map(([podName, pod]) => ({
@@ -156,6 +175,8 @@ export class SimulatedKafka {
         isBroker: pod.metadata.labels?.[label.brokerRole] === 'true',
         isController: pod.metadata.labels?.[label.controllerRole] === 'true',
         isUp: isPodReady(pod),
+        logDirs: logDirectoriesIn(pod, nodeIdOf(pod)),
+        directoryId: this.#directoryOf((claimsOfPod(pod, claims)[0] ?? pod).metadata.uid),
       }))
       .filter(({ isBroker, isController }) => isBroker || isController)
       .sort((one, other) => one.id - other.id)

@@ -9,19 +9,26 @@
  * 5. Ready nodes go only while all nodes are ready, so that a bad change costs one pod. Controllers go first, the
  *    quorum's leader last of them, then brokers. Among equals one that is held up lets the next one pass.
  * 6. The broker that was restarted last is unfenced, and in sync wherever it has a replica.
- * 7. Without the node, a majority of the voters has caught up. Of two voters the other one is enough.
+ * 7. Without the node, a majority of the voters has caught up. Of two voters the other one is enough,
+ *    unless a third controller is yet to get its vote.
  * 8. Without the node, no partition falls below `min.insync.replicas`, unless it has no more replicas than that.
  * 9. Without an answer no ready node goes, except where no answer can come before it has: a controller while no broker
  *    is ready, and a node with old certificates where the brokers and the operator refuse each other's.
  * 10. Volumes are deleted only with an answer, never those of the last replica in sync, and never those of the only
  *    voter: it would lead at once with empty metadata. A cluster of one node has nobody to mislead, and may.
+ *    Nor those of one of two voters in a dynamic quorum: the other alone could not give it its vote back.
  * 11. A pod that alone keeps a deleted claim goes only where its annotation asks for empty volumes (`claim-loss.ts`).
  */
 import type { Result } from '@samsa/base'
-import { annotation } from '../../resources/labels.ts'
 import type { Silence } from '../ask-cluster.ts'
 import type { Health } from '../health.ts'
-import { partitionObstacle, quorumObstacle, returnObstacle, youngestBrokers } from './obstacles.ts'
+import {
+  partitionObstacle,
+  quorumObstacle,
+  returnObstacle,
+  smallQuorumObstacle,
+  youngestBrokers,
+} from './obstacles.ts'
 import type { RollNode } from './roll-nodes.ts'
 
 export interface RollView {
@@ -106,16 +113,9 @@ function firstInOrder(due: readonly RollNode[], leaderId: number): RollNode[] {
 
 function obstacleOf(node: RollNode, view: RollView, health: Health): string | undefined {
   const { nodes, voterLagMsMax } = view
-  if (
-    isEmptied(node) &&
-    node.isController &&
-    health.quorum.voters.length === 1 &&
-    nodes.length > 1
-  ) {
-    return `its volumes hold the only copy of the cluster's metadata. Remove the annotation ${annotation.deletePodAndClaims}`
-  }
   const returning = isReady(node) ? youngestBrokers(nodes).filter((other) => other !== node) : []
   return (
+    smallQuorumObstacle(node, nodes, health) ??
     quorumObstacle(node, health, voterLagMsMax) ??
     partitionObstacle(node, health) ??
     returning.map((broker) => returnObstacle(broker, health)).find(Boolean)

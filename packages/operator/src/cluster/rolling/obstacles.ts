@@ -1,6 +1,8 @@
 /** What speaks against a restart of a node, in the cluster's own words. Each is a clause for the status. */
-import { partitionName } from '@samsa/base'
+import { partitionName, ZERO_UUID } from '@samsa/base'
+import { annotation } from '../../resources/labels.ts'
 import type { Health, PartitionHealth } from '../health.ts'
+import { caughtUpOf } from '../quorum/caught-up.ts'
 import type { RollNode } from './roll-nodes.ts'
 
 const nameOf = ({ topic, partition }: PartitionHealth): string => partitionName(topic, partition)
@@ -8,20 +10,39 @@ const nameOf = ({ topic, partition }: PartitionHealth): string => partitionName(
 /** `lagMsMax`: a voter that has not had the leader's whole log for so long is behind. */
 export function quorumObstacle(
   node: RollNode,
-  { quorum: { voters } }: Health,
+  { quorum }: Health,
   lagMsMax: number,
 ): string | undefined {
   if (!node.isController) return undefined
-  const newestMs = Math.max(...voters.map((voter) => voter.lastCaughtUpTimestamp))
+  const { voters } = quorum
+  const hasCaughtUp = caughtUpOf(quorum, lagMsMax)
   const others = voters.filter(({ replicaId }) => replicaId !== node.id)
-  const behind = others.filter(
-    ({ lastCaughtUpTimestamp: ms }) => ms < 0 || newestMs - ms >= lagMsMax,
-  )
+  const behind = others.filter((voter) => !hasCaughtUp(voter))
   // One voter, or two, have no majority to keep: all others will do.
   const needed = Math.min(Math.floor(voters.length / 2) + 1, others.length)
   if (others.length - behind.length >= needed) return undefined
   const ids = behind.map(({ replicaId }) => replicaId).join(', ')
   return `the quorum would lose its majority, since these voters have not caught up: ${ids}`
+}
+
+/** One voter, or two, are all needed: for a leader, and for any change of the voters. */
+export function smallQuorumObstacle(
+  node: RollNode,
+  nodes: readonly RollNode[],
+  { quorum: { voters } }: Health,
+): string | undefined {
+  const votes = ({ id }: RollNode): boolean => voters.some(({ replicaId }) => replicaId === id)
+  if (voters.length > 2 || !votes(node)) return undefined
+  if (node.reasons.includes('DeletePodAndPvc') && nodes.length > 1) {
+    const remedy = `Remove the annotation ${annotation.deletePodAndClaims}`
+    if (voters.length === 1)
+      return `its volumes hold the only copy of the cluster's metadata. ${remedy}`
+    if (voters.every(({ directoryId }) => directoryId !== ZERO_UUID)) {
+      return `one of two voters cannot get its vote back with empty volumes. ${remedy}, or add a controller`
+    }
+  }
+  const voteless = nodes.find((other) => other.isController && !votes(other))
+  return voteless && `the quorum needs it while controller ${voteless.id} has no vote`
 }
 
 export function partitionObstacle(node: RollNode, { partitions }: Health): string | undefined {

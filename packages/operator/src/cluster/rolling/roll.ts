@@ -3,7 +3,6 @@ import { isPodReady, type Pod } from '../../kube/objects.ts'
 import { selectorOf } from '../../kube/selector.ts'
 import { podHost, ports } from '../../model/names.ts'
 import type { ClusterPlan } from '../../model/plan.ts'
-import { userConfigOf } from '../../model/user-config.ts'
 import type { StrimziPodSet } from '../../resources/pod-set.ts'
 import { digestOf } from '../../runtime/digest.ts'
 import type { Ask } from '../ask-cluster.ts'
@@ -11,6 +10,7 @@ import type { ClusterPass, Wait } from '../cluster-pass.ts'
 import { askHealth } from '../health.ts'
 import { RECONCILING } from '../kafka-conditions.ts'
 import { ownLabels } from '../observe.ts'
+import { voterLagMsMaxOf } from '../quorum/caught-up.ts'
 import { claimLossOf } from './claim-loss.ts'
 import { handLeadershipBack } from './hand-back.ts'
 import { handDownManualRoll } from './manual-roll.ts'
@@ -18,8 +18,6 @@ import { nextRestart, type RollView } from './next-restart.ts'
 import { returnObstacle, youngestBrokers } from './obstacles.ts'
 import { restartPod } from './restart-pod.ts'
 import { type RollNode, rollNodesOf } from './roll-nodes.ts'
-
-const FETCH_TIMEOUT_MS_DEFAULT = 2000
 
 export interface RollWait extends Wait {
   /** The cluster answers, and what it says holds the roll up. */
@@ -36,9 +34,7 @@ export async function rollOn(
   const handedDown = await handDownManualRoll(pass, plan, sets)
   if (handedDown !== undefined) return handedDown
   const nodes = await withRecovery(pass, plan, nodesOf(pass, sets))
-  const timeout = userConfigOf(plan.spec.kafka).get('controller.quorum.fetch.timeout.ms')
-  const voterLagMsMax = Number(timeout) || FETCH_TIMEOUT_MS_DEFAULT
-  const unasked: RollView = { nodes, health: undefined, voterLagMsMax }
+  const unasked: RollView = { nodes, health: undefined, voterLagMsMax: voterLagMsMaxOf(plan) }
   const needsAnswer = nextRestart(unasked).kind === 'ask'
   const health = needsAnswer ? await askHealth(ask, witnessesOf(nodes)) : undefined
   const step = nextRestart({ ...unasked, health })

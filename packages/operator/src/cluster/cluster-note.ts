@@ -1,0 +1,44 @@
+/** What the operator has to remember of a whole cluster: JSON in an annotation of the first controller's StrimziPodSet. */
+import type { ClusterPlan } from '../model/plan.ts'
+import { parsedAnnotation } from '../model/remembered-pools.ts'
+import { podSetKind } from '../resources/kinds.ts'
+import { label } from '../resources/labels.ts'
+import type { StrimziPodSet } from '../resources/pod-set.ts'
+import { canonicalJson } from '../runtime/digest.ts'
+import type { ClusterPass } from './cluster-pass.ts'
+
+export interface Note<Value> {
+  readonly found: Value
+  /** Writes only where `next` differs from what is there. */
+  readonly write: (next: Value) => Promise<void>
+}
+
+/** Where another pool has the first controller by now, the note follows it. */
+export async function openNote<Value extends object>(
+  { context, inventory }: ClusterPass,
+  plan: ClusterPlan,
+  sets: readonly StrimziPodSet[],
+  name: string,
+  blank: Value,
+): Promise<Note<Value>> {
+  const textOn = ({ metadata }: StrimziPodSet): string | undefined => metadata.annotations?.[name]
+  const put = ({ metadata }: StrimziPodSet, text: string | null): Promise<unknown> =>
+    context.api.patch(podSetKind, metadata, { metadata: { annotations: { [name]: text } } })
+  const pool = plan.nodes.find(({ isController }) => isController)!.pool.name
+  const home = sets.find((set) => set.metadata.labels?.[label.poolName] === pool)!
+  const former = inventory
+    .observed(podSetKind)
+    .filter((set) => set.metadata.name !== home.metadata.name && textOn(set) !== undefined)
+  const text = [home, ...former].map(textOn).find(Boolean)
+  if (text !== undefined && text !== textOn(home)) await put(home, text)
+  for (const set of former) await put(set, null)
+
+  const found = { ...blank, ...(parsedAnnotation(text) as Partial<Value> | undefined) }
+  let written = canonicalJson(found)
+  const write = async (next: Value): Promise<void> => {
+    if (canonicalJson(next) === written) return
+    written = canonicalJson(next)
+    await put(home, written)
+  }
+  return { found, write }
+}

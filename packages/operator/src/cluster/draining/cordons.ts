@@ -1,0 +1,42 @@
+/** Keeps new partitions off brokers and volumes that leave (KIP-1066). */
+import { RefusedError, valueOf } from '@samsa/client'
+import type { ClusterAdmin } from '../cluster-pass.ts'
+import type { DrainRecord } from './drain-record.ts'
+
+const KEY = 'cordoned.log.dirs'
+export const WHOLE_BROKER = '*'
+
+/** By the ids of brokers that run. Below `metadata.version` 4.3 it is refused: what then lands there is moved too. */
+export async function setCordons(
+  admin: ClusterAdmin,
+  record: DrainRecord,
+  cordons: ReadonlyMap<number, string>,
+): Promise<void> {
+  await record.add('cordoned', [...cordons.keys()])
+  for (const [id, value] of cordons) {
+    if ((await cordonOf(admin, id)) === value) continue
+    const [outcome] = await admin.alterConfigs([{ ...brokerOf(id), set: { [KEY]: value } }])
+    if (outcome?.ok === false && !(outcome.failure instanceof RefusedError)) throw outcome.failure
+  }
+}
+
+/** Of brokers that run. */
+export async function liftCordons(
+  admin: ClusterAdmin,
+  record: DrainRecord,
+  ids: readonly number[],
+): Promise<void> {
+  for (const id of ids) {
+    // Not asked whether there is one: the broker may not have heard yet of a cordon that was set a moment ago.
+    const outcome = (await admin.alterConfigs([{ ...brokerOf(id), remove: [KEY] }]))[0]!
+    if (!outcome.ok && (await cordonOf(admin, id)) !== undefined) throw outcome.failure
+  }
+  await record.remove('cordoned', ids)
+}
+
+const brokerOf = (id: number) => ({ type: 'broker', name: String(id) }) as const
+
+async function cordonOf(admin: ClusterAdmin, id: number): Promise<string | undefined> {
+  const [outcome] = await admin.describeConfigs([{ ...brokerOf(id), keys: [KEY] }])
+  return valueOf(outcome!).find(({ name }) => name === KEY)?.value || undefined
+}

@@ -1,0 +1,68 @@
+/** Moves partitions off the brokers and volumes that leave. The plan lets those go once they are empty (`guarded-plan.ts`). */
+import type { ClusterPlan } from '../../model/plan.ts'
+import { logDirectoriesOf } from '../../model/volumes.ts'
+import { annotation } from '../../resources/labels.ts'
+import type { StrimziPodSet } from '../../resources/pod-set.ts'
+import { type Ask, brokersOf, readyNodesOf } from '../ask-cluster.ts'
+import { openNote } from '../cluster-note.ts'
+import type { ClusterPass, Plans, Wait } from '../cluster-pass.ts'
+import { liftCordons, setCordons, WHOLE_BROKER } from './cordons.ts'
+import { DrainRecord, noDrains } from './drain-record.ts'
+import { type Draining, MOVING } from './draining.ts'
+import { cancelMoves, emptyBrokers } from './empty-brokers.ts'
+import { emptyVolumes, type Shedding, sheddingsOf } from './empty-volumes.ts'
+
+/** The cluster is ready meanwhile. It waits only where a restart would take a volume with replicas away. */
+export async function drain(
+  pass: ClusterPass,
+  { plan, wanted, occupiedBrokers, givesUp }: Plans,
+  sets: readonly StrimziPodSet[],
+  ask: Ask,
+): Promise<Wait | undefined> {
+  const { findings } = pass
+  const record = new DrainRecord(await openNote(pass, plan, sets, annotation.drains, noDrains))
+  const brokers = readyNodesOf(pass, 'brokerRole')
+  const running = new Set(brokers.map(({ id }) => id))
+  // Each part by itself, so that one broker that does not answer holds up no other part.
+  const attempt = async <Value>(part: (draining: Draining) => Promise<Value>) => {
+    const answer = await ask(brokers, (admin) => part({ admin, record, findings, running }))
+    if (answer.ok) return answer.value
+    findings.warnings.push({ reason: MOVING, message: answer.failure.message })
+    findings.isHeldBack = true
+    return undefined
+  }
+
+  const staying = brokersOf(wanted).map(({ id }) => id)
+  const sheddings = givesUp ? [] : sheddingsOf(pass, wanted)
+  const gone = record.of('emptied').filter((id) => brokersOf(plan).every((it) => it.id !== id))
+  await record.remove('emptied', gone)
+  const returned = record.of('emptied').filter((id) => staying.includes(id))
+  if (returned.length > 0) await attempt((draining) => cancelMoves(draining, returned))
+  const freed = record
+    .of('cordoned')
+    .filter((id) => staying.includes(id) && running.has(id))
+    .filter((id) => sheddings.every((shedding) => shedding.id !== id))
+  if (freed.length > 0) await attempt(({ admin }) => liftCordons(admin, record, freed))
+
+  // Empty, but brokers until their turn in the roll has come.
+  const retiring = plan.nodes.filter(({ id, isBroker }) => !isBroker && running.has(id))
+  if (retiring.length > 0) {
+    const cordons = new Map(retiring.map(({ id }) => [id, WHOLE_BROKER]))
+    await attempt(({ admin }) => setCordons(admin, record, cordons))
+  }
+  if (occupiedBrokers.size > 0) {
+    await attempt((draining) => emptyBrokers(draining, staying, wanted.leavingBrokers))
+  }
+  if (sheddings.length === 0) return undefined
+  const busy = await attempt((draining) => emptyVolumes(draining, sheddings))
+  const late = busy?.find((shedding) => !isKept(shedding, plan))
+  if (late === undefined) return undefined
+  const message = `Pod ${late.podName} waits for its restart: a volume that goes has got replicas since it was empty.`
+  return { message, isPolled: true }
+}
+
+function isKept({ id, paths }: Shedding, { nodes }: ClusterPlan): boolean {
+  const { storage } = nodes.find((node) => node.id === id)!.pool.spec
+  const kept = logDirectoriesOf(storage, id)
+  return paths.every((path) => kept.includes(path))
+}

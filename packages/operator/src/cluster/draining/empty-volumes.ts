@@ -1,0 +1,63 @@
+import { podKind } from '../../kube/kinds.ts'
+import type { ClusterPlan } from '../../model/plan.ts'
+import { logDirectoriesIn, logDirectoriesOf } from '../../model/volumes.ts'
+import type { ClusterPass } from '../cluster-pass.ts'
+import { setCordons } from './cordons.ts'
+import { type Draining, REFUSED, reportProgress } from './draining.ts'
+import { nextCopies } from './next-copies.ts'
+
+/** A broker whose pod has volumes that its pool no longer names. */
+export interface Shedding {
+  readonly id: number
+  readonly podName: string
+  /** The log directories on those volumes. */
+  readonly paths: readonly string[]
+  /** Its pod also has all volumes that the pool does name. */
+  readonly hasTargets: boolean
+}
+
+/** By the pods, not their sets: a volume can get a partition until its node has been restarted without it. */
+export function sheddingsOf({ inventory }: ClusterPass, wanted: ClusterPlan): Shedding[] {
+  const pods = new Map(inventory.observed(podKind).map((pod) => [pod.metadata.name, pod]))
+  return wanted.nodes.flatMap(({ id, isBroker, podName, pool }) => {
+    const pod = pods.get(podName)
+    if (!isBroker || pod === undefined) return []
+    const kept = logDirectoriesOf(pool.spec.storage, id)
+    const mounted = logDirectoriesIn(pod, id)
+    const paths = mounted.filter((path) => !kept.includes(path))
+    const hasTargets = kept.every((path) => mounted.includes(path))
+    return paths.length === 0 ? [] : { id, podName, paths, hasTargets }
+  })
+}
+
+/** Begins the next copies, and resolves to the brokers that still have replicas to shed. */
+export async function emptyVolumes(
+  { admin, record, findings, running }: Draining,
+  all: readonly Shedding[],
+): Promise<Shedding[]> {
+  const able = all.filter(({ id, hasTargets }) => running.has(id) && hasTargets)
+  if (able.length === 0) return []
+  await setCordons(admin, record, new Map(able.map(({ id, paths }) => [id, paths.join(',')])))
+  const told = await admin.describeLogDirs({ brokerIds: able.map(({ id }) => id) })
+  const busy = able
+    .flatMap((broker) => {
+      const directories = told.get(broker.id)
+      return directories?.ok ? { ...broker, ...nextCopies(directories.value, broker.paths) } : []
+    })
+    .filter(({ left }) => left > 0)
+  if (busy.length === 0) return []
+  const full = busy.find(({ homeless }) => homeless !== undefined)
+  if (full !== undefined) {
+    const message = `No volume that stays on broker ${full.id} has room for partition ${full.homeless}: add one, or make one larger.`
+    findings.warnings.push({ reason: REFUSED, message })
+  }
+  const moves = busy.flatMap(({ id, copies }) => copies.map((copy) => ({ ...copy, brokerId: id })))
+  const outcomes = moves.length === 0 ? [] : await admin.alterReplicaLogDirs(moves)
+  const count = busy.reduce((sum, { left }) => sum + left, 0)
+  reportProgress(
+    findings,
+    `Replicas that have yet to leave the volumes that go: ${count}.`,
+    outcomes,
+  )
+  return busy
+}

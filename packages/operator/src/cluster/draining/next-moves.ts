@@ -1,0 +1,63 @@
+/** Which partitions move next off the brokers that leave. It is decided anew in every pass, from what the cluster says. */
+import { partitionName } from '@samsa/base'
+import { type Assignment, type PlacedBroker, planMoves, type Reassignment } from '@samsa/client'
+
+/** In the whole cluster, with those of others. Few, so that partitions arrive early and a cancel wastes little. */
+export const MOVES_MAX = 20
+
+export interface MovesView {
+  readonly assignments: readonly Assignment[]
+  readonly moving: readonly Reassignment[]
+  readonly unfenced: readonly PlacedBroker[]
+  /** The ids of the brokers that the cluster is to have, and of those that are to go. */
+  readonly staying: readonly number[]
+  readonly leaving: readonly number[]
+}
+
+export type NextMoves =
+  /** `left`: the partitions that leaving brokers still have, among them those that are moving. */
+  | { readonly kind: 'move'; readonly moves: readonly Assignment[]; readonly left: number }
+  | { readonly kind: 'refuse' | 'wait'; readonly message: string }
+
+const nameOf = ({ topic, partition }: Assignment): string => partitionName(topic, partition)
+
+export function nextMoves(view: MovesView): NextMoves {
+  const { moving, unfenced, staying, leaving } = view
+  const targets = new Map(
+    moving.map((move) => [
+      nameOf(move),
+      move.replicas.filter((id) => !move.removingReplicas.includes(id)),
+    ]),
+  )
+  const assignments = view.assignments.map((one) => ({
+    ...one,
+    replicas: targets.get(nameOf(one)) ?? one.replicas,
+  }))
+  const brokers = staying.map(
+    (id) => unfenced.find(({ nodeId }) => nodeId === id) ?? { nodeId: id },
+  )
+  const { moves, stranded } = planMoves({ assignments, brokers, leaving })
+  const [first] = stranded
+  if (first !== undefined) {
+    const message =
+      `Partition ${nameOf(first)} has ${first.replicas.length} replicas, more than the brokers that would be left ` +
+      `(${staying.length}): keep more brokers, or lower its replication factor.`
+    return { kind: 'refuse', message }
+  }
+  // The others would get their share, and their racks are not known.
+  const away = staying.filter((id) => unfenced.every(({ nodeId }) => nodeId !== id))
+  if (away.length > 0) {
+    return {
+      kind: 'wait',
+      message: `Partitions move once these brokers serve: ${away.join(', ')}.`,
+    }
+  }
+  const redirected = moves.filter((move) => targets.has(nameOf(move)))
+  const fresh = moves.filter((move) => !targets.has(nameOf(move)))
+  return {
+    kind: 'move',
+    moves: [...redirected, ...fresh.slice(0, Math.max(MOVES_MAX - moving.length, 0))],
+    left: view.assignments.filter(({ replicas }) => replicas.some((id) => leaving.includes(id)))
+      .length,
+  }
+}

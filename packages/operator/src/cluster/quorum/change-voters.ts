@@ -1,0 +1,50 @@
+import { CONTROL_PLANE } from '../../model/listener-config.ts'
+import { podHost, ports } from '../../model/names.ts'
+import { type Ask, readyNodesOf } from '../ask-cluster.ts'
+import type { ClusterAdmin, ClusterPass, Plans, Wait } from '../cluster-pass.ts'
+import { reasonOf } from '../live-configs.ts'
+import { voterLagMsMaxOf } from './caught-up.ts'
+import { controllersOf, isQuorumDynamic } from './dynamic-quorum.ts'
+import { nextVoterChange, type VoterStep } from './next-voter-change.ts'
+
+export interface VotersWait extends Wait {
+  /** The voters have changed, which is this pass's one step that disturbs a node. */
+  readonly hasActed?: boolean
+}
+
+/** Adds or removes at most one voter. Undefined where they are the wanted ones, or static. */
+export async function changeVoters(
+  pass: ClusterPass,
+  { wanted, occupiedBrokers }: Plans,
+  ask: Ask,
+): Promise<VotersWait | undefined> {
+  const controllers = controllersOf(wanted)
+  const carryOut = (admin: ClusterAdmin, change: VoterStep) => {
+    if (change.kind === 'remove') return admin.removeRaftVoter(change.replica)
+    const { podName } = controllers.find(({ id }) => id === change.replica.replicaId)!
+    const host = podHost(wanted.name, wanted.namespace, podName)
+    const listeners = [{ name: CONTROL_PLANE, host, port: ports.controlPlane }]
+    return admin.addRaftVoter({ ...change.replica, listeners })
+  }
+  const answer = await ask(readyNodesOf(pass, 'brokerRole'), async (admin) => {
+    if (!(await isQuorumDynamic(admin))) return undefined
+    const change = nextVoterChange({
+      quorum: await admin.describeQuorum(),
+      wanted: controllers.map(({ id }) => id),
+      running: new Set(readyNodesOf(pass, 'controllerRole').map(({ id }) => id)),
+      occupied: occupiedBrokers,
+      lagMsMax: voterLagMsMaxOf(wanted),
+    })
+    if (change.kind === 'none') return undefined
+    if (change.kind === 'wait') return { message: change.message }
+    const nodeId = change.replica.replicaId
+    const done = change.kind === 'add' ? 'added' : 'removed'
+    const refusal = await carryOut(admin, change).then(() => undefined, reasonOf)
+    if (refusal !== undefined) return { message: `Voter ${nodeId} cannot be ${done}: ${refusal}.` }
+    const resource = `${wanted.namespace}/${wanted.name}`
+    pass.context.logger.log('info', `${done} a voter`, { resource, nodeId })
+    return { message: `The voters are changing: ${nodeId} has been ${done}.`, hasActed: true }
+  })
+  if (!answer.ok) return { message: answer.failure.message, isPolled: true }
+  return answer.value && { ...answer.value, isPolled: true }
+}

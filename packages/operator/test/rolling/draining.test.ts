@@ -1,0 +1,155 @@
+import type { LogDirectory } from '@samsa/client'
+import { describe, expect, test } from 'vitest'
+import { COPIES_MAX, nextCopies } from '../../src/cluster/draining/next-copies.ts'
+import { MOVES_MAX, nextMoves } from '../../src/cluster/draining/next-moves.ts'
+import { podKind } from '../../src/kube/kinds.ts'
+import { kafkaKind, nodePoolKind } from '../../src/resources/kinds.ts'
+import { annotation } from '../../src/resources/labels.ts'
+import { cluster, kafka, pool, Story } from '../cluster/fixture.ts'
+import { restartsOf, until, warningOf } from './fixture.ts'
+
+const KEPT = 'ScaleDownPreventionCheck'
+const MOVING = 'PartitionsMoving'
+const REFUSED = 'ScaleDownRefused'
+
+/** Node 0 has both roles, 1 and 2 are the brokers of the pool `b`. No move ends until the test says so. */
+async function withTopic(replicas: readonly (readonly number[])[]) {
+  const story = new Story()
+  await story.apply(pool('a'), pool('b', { roles: ['broker'], replicas: 2 }), kafka())
+  story.kafka.setTopic(cluster, 'orders', replicas)
+  const memory = story.kafka.memoryOf(cluster)
+  memory.isCopyingStalled = true
+  const scale = (count: number) => story.change(nodePoolKind, 'b', { spec: { replicas: count } })
+  return { story, memory, scale }
+}
+
+describe('a broker that leaves', () => {
+  test('is cordoned, emptied a few partitions at a time, removed and unregistered; its successor has no cordon', async () => {
+    const { story, memory, scale } = await withTopic(Array.from({ length: 30 }, () => [2]))
+    await scale(1)
+    expect([memory.moves.size, [...memory.cordons]]).toEqual([MOVES_MAX, [[2, '*']]])
+    expect(warningOf(story, MOVING)).toContain('leave the brokers 2: 30.')
+    expect(story.condition()?.type).toBe('Ready')
+    memory.isCopyingStalled = false
+    await until(story, () => !memory.registered.has(2))
+    const held = memory.topics.get('orders')!.replicas.flat()
+    expect([0, 1].map((id) => held.filter((one) => one === id).length)).toEqual([15, 15])
+    expect(memory.changes.filter((change) => change.startsWith('move'))).toHaveLength(30)
+    await scale(2)
+    expect([...memory.cordons]).toEqual([])
+  })
+
+  test('and is wanted again keeps its partitions and loses its cordon, and moves of others go on', async () => {
+    const { story, memory, scale } = await withTopic([[2], [0]])
+    await scale(1)
+    memory.moves.set('orders-1', { topic: 'orders', partition: 1, from: [0], to: [1], endMs: 0 })
+    expect(await restartsOf(story, () => scale(2))).toEqual([])
+    expect([[...memory.moves.keys()], [...memory.cordons]]).toEqual([['orders-1'], []])
+    expect(warningOf(story, MOVING)).toBeUndefined()
+  })
+
+  test('is left as it is where too few brokers would remain, until an annotation gives it up', async () => {
+    const { story, memory, scale } = await withTopic([[0, 1, 2], [2]])
+    await scale(1)
+    expect(warningOf(story, REFUSED)).toContain('orders-0 has 3 replicas, more than')
+    expect([memory.moves.size, memory.cordons.size]).toEqual([0, 0])
+    const annotations = { [annotation.skipScaleDownCheck]: 'true' }
+    await story.change(kafkaKind, cluster.name, { metadata: { annotations } })
+    expect([memory.moves.size, [...memory.registered]]).toEqual([0, [0, 1]])
+  })
+
+  test('stays while the cluster does not answer, and is emptied although it is down', async () => {
+    const { story, memory } = await withTopic([[1]])
+    story.kubelet.hold('my-a-0')
+    story.kubelet.hold('my-b-1')
+    await story.settle()
+    await story.remove(nodePoolKind, 'b')
+    expect(warningOf(story, KEPT)).toMatch(/may have partitions: 1, 2\. .*no answer/)
+    story.kubelet.release('my-a-0')
+    expect(await restartsOf(story, () => story.settle())).toEqual(['my-b-2'])
+    expect(warningOf(story, KEPT)).toContain('they have partitions: 1.')
+    memory.isCopyingStalled = false
+    await until(story, () => memory.registered.size === 1)
+    expect(story.names(podKind)).toEqual(['my-a-0'])
+  })
+
+  test('keeps its partitions until the brokers that stay serve', async () => {
+    const { story, memory, scale } = await withTopic([[2]])
+    memory.fenced.add(1)
+    await scale(1)
+    expect(warningOf(story, MOVING)).toContain('once these brokers serve: 1.')
+    expect([memory.moves.size, memory.cordons.size]).toEqual([0, 0])
+  })
+
+  test('and stays a controller loses the role once its partitions have moved', async () => {
+    const { story, memory } = await withTopic([[0]])
+    const change = () => story.change(nodePoolKind, 'a', { spec: { roles: ['controller'] } })
+    expect(await restartsOf(story, change)).toEqual([])
+    memory.isCopyingStalled = false
+    const end = () => until(story, () => !memory.registered.has(0))
+    expect(await restartsOf(story, end)).toEqual(['my-a-0'])
+  })
+
+  test('is no target of a move that somebody else has begun', () => {
+    const orders = { topic: 'orders', partition: 0 }
+    const moving = [{ ...orders, replicas: [2, 0], addingReplicas: [2], removingReplicas: [0] }]
+    const unfenced = [{ nodeId: 1 }]
+    const view = { assignments: moving, moving, unfenced, staying: [1], leaving: [0, 2] }
+    expect(nextMoves(view)).toMatchObject({ moves: [{ replicas: [1] }], left: 1 })
+  })
+})
+
+describe('a volume that leaves', () => {
+  const volumes = [0, 1, 2].map((id) => ({ id, type: 'persistent-claim', size: '1Gi' }) as const)
+  const pathOf = (id: number): string => `/var/lib/kafka/data-${id}/kafka-log0`
+
+  async function withReplica() {
+    const story = new Story()
+    const storage = { type: 'jbod', volumes: volumes.slice(0, 2) } as const
+    await story.apply(pool('a', { storage }), kafka())
+    const memory = story.kafka.memoryOf(cluster)
+    memory.stored.push({ brokerId: 0, topic: 'orders', partition: 0, path: pathOf(1) })
+    memory.isCopyingStalled = true
+    const keep = (...ids: number[]) =>
+      restartsOf(story, () =>
+        story.change(nodePoolKind, 'a', {
+          spec: { storage: { volumes: ids.map((id) => volumes[id]) } },
+        }),
+      )
+    return { story, memory, keep }
+  }
+
+  test('is cordoned and emptied, onto the one that replaces it too, and only then rolled away', async () => {
+    const { story, memory, keep } = await withReplica()
+    memory.stored.push({ brokerId: 0, topic: 'orders', partition: 1, path: pathOf(0) })
+    expect(await keep(0, 2)).toEqual(['my-a-0'])
+    expect(warningOf(story, 'KafkaStorage')).toContain('data-1 of broker 0 still holds replicas')
+    expect(warningOf(story, MOVING)).toContain('leave the volumes that go: 1.')
+    expect([...memory.cordons]).toEqual([[0, pathOf(1)]])
+    memory.isCopyingStalled = false
+    const end = () => until(story, () => memory.cordons.size === 0)
+    expect(await restartsOf(story, end)).toEqual(['my-a-0'])
+    expect(memory.stored.map(({ path }) => path)).toEqual([pathOf(2), pathOf(0)])
+  })
+
+  test('and is wanted again loses its cordon without a restart', async () => {
+    const { memory, keep } = await withReplica()
+    expect([await keep(0), memory.cordons.size]).toEqual([[], 1])
+    expect([await keep(0, 1), memory.cordons.size]).toEqual([[], 0])
+  })
+
+  const directory = (path: string, usableBytes: number, sizes: number[]): LogDirectory => ({
+    ...{ path, errorCode: 0, totalBytes: -1, usableBytes },
+    replicas: sizes.map((sizeBytes, partition) => {
+      return { topic: path, partition, sizeBytes, offsetLag: 0, isFuture: false }
+    }),
+  })
+
+  test('gives a few replicas at a time to the volumes with the most room, and names one that fits nowhere', () => {
+    const sizes = [500, ...Array.from({ length: 20 }, () => 10)]
+    const all = [directory('old', 900, sizes), directory('a', 100, []), directory('b', 160, [])]
+    const { copies, left, homeless } = nextCopies(all, ['old'])
+    expect([copies.length, left, homeless]).toEqual([COPIES_MAX, 21, 'old-0'])
+    expect(copies.filter(({ path }) => path === 'b')).toHaveLength(8)
+  })
+})

@@ -1,0 +1,154 @@
+/** The operator with real nodes in a simulation, and an API server in memory: it needs no Kubernetes. */
+import { valueOf } from '@samsa/client'
+import {
+  awaitOrder,
+  CLUSTER,
+  creation,
+  DISK_BROKER,
+  diskPool,
+  fewerControllers,
+  FIRST_POOL,
+  kafkaKind,
+  kafkaOf,
+  moreControllers,
+  named,
+  nodePoolKind,
+  Player,
+  podKind,
+  poolOf,
+  poolRemoval,
+  volumeRemoval,
+} from '@samsa/operator/test-support'
+import { expect, test } from 'vitest'
+import { OperatorWorld } from './support/simulation/operator-world.ts'
+
+const SEED = Number(process.env['SAMSA_KILL_SEED'] ?? 1)
+
+async function votersOf(world: OperatorWorld): Promise<ReadonlyMap<number, string>> {
+  const { voters } = await world.ask((admin) => admin.describeQuorum())
+  return new Map(voters.map(({ replicaId, directoryId }) => [replicaId, directoryId]))
+}
+
+function awaitVoters(world: OperatorWorld, ...ids: number[]): Promise<void> {
+  return awaitOrder(world.stage, `the voters are ${ids.join()}`, async () => {
+    const voters = await votersOf(world)
+    return voters.size === ids.length && ids.every((id) => voters.has(id))
+  })
+}
+
+async function awaitDynamic(world: OperatorWorld): Promise<void> {
+  await awaitOrder(world.stage, 'the quorum is dynamic', async () => {
+    const features = await world.ask((admin) => admin.describeFeatures())
+    return features.some(({ name, level }) => name === 'kraft.version' && level === 1)
+  })
+}
+
+async function emptyVolumes({ stage }: OperatorWorld, pod: string): Promise<void> {
+  const annotations = { 'strimzi.io/delete-pod-and-pvc': 'true' }
+  await stage.api.patch(podKind, named(stage, pod), { metadata: { annotations } })
+}
+
+test('under load three nodes become five, and then three without the first two; nothing is lost', () =>
+  OperatorWorld.run(SEED, async (world) => {
+    const player = new Player(world.stage)
+    await player.play(creation)
+    const anomalies = await world.anomaliesUnderLoad(async () => {
+      expect((await player.play(moreControllers)).restarts).toEqual({})
+      await awaitVoters(world, 0, 1, 2, 3, 4)
+      expect((await player.play(fewerControllers)).restarts).toEqual({})
+      await awaitVoters(world, 2, 3, 4)
+    })
+    expect(anomalies).toEqual([])
+    await world.until('the two are unregistered', async () => {
+      const { brokers } = await world.ask((admin) =>
+        admin.describeCluster({ includesFenced: true }),
+      )
+      return brokers.length === 3
+    })
+    expect(world.operator.deaths).not.toEqual([])
+  }))
+
+test('a volume and then its broker are emptied of the only replicas, and get no new ones meanwhile', () =>
+  OperatorWorld.run(SEED, async (world) => {
+    const player = new Player(world.stage)
+    await player.play(creation)
+    await player.play(diskPool)
+    const assignment = Array.from({ length: 24 }, () => [DISK_BROKER])
+    await world.ask((admin) => admin.createTopic({ name: 'alone', assignment }))
+    const leaders = async (name: string): Promise<number[]> =>
+      (await world.ask((admin) => admin.describeTopic(name))).partitions.map((it) => it.leaderId)
+    const anomalies = await world.anomaliesUnderLoad(async () => {
+      await player.play(volumeRemoval)
+      expect(await leaders('alone')).toEqual(assignment.flat())
+      await poolRemoval.begin(world.stage)
+      await world.until('the broker is cordoned', async () => {
+        const topic = { name: 'wide', partitions: 1, replicationFactor: 4 }
+        const outcomes = await world.ask((it) => it.createTopics([topic], { validateOnly: true }))
+        return !outcomes.get('wide')!.ok
+      })
+      const { brokers } = await world.ask((admin) => admin.describeCluster())
+      expect(brokers).toHaveLength(4)
+      await awaitOrder(world.stage, poolRemoval.name, () => poolRemoval.isOver(world.stage))
+    })
+    expect(anomalies).toEqual([])
+    expect(await leaders('alone')).not.toContain(DISK_BROKER)
+    await player.play(diskPool)
+    await world.until('the next broker with that id has no cordon', async () => {
+      const query = { type: 'broker', name: `${DISK_BROKER}`, keys: ['cordoned.log.dirs'] } as const
+      const [outcome] = await world.ask((admin) => admin.describeConfigs([query]))
+      return !valueOf(outcome!)[0]?.value
+    })
+  }))
+
+test('under load each voter in turn loses its volume, and gets its vote back with the new one', () =>
+  OperatorWorld.run(SEED, async (world) => {
+    await new Player(world.stage).play(creation)
+    await awaitDynamic(world)
+    const before = new Set((await votersOf(world)).values())
+    const anomalies = await world.anomaliesUnderLoad(async () => {
+      for (const id of [0, 1, 2]) await emptyVolumes(world, `${CLUSTER}-${FIRST_POOL}-${id}`)
+      await awaitOrder(world.stage, 'three new directories vote', async () => {
+        const voters = [...(await votersOf(world)).values()]
+        return voters.length === 3 && voters.every((directory) => !before.has(directory))
+      })
+    })
+    expect(anomalies).toEqual([])
+  }))
+
+test('the only controller is replaced by three of another pool, and the cluster keeps its topics', () =>
+  OperatorWorld.run(SEED, async (world) => {
+    const { api, namespace } = world.stage
+    await api.create(nodePoolKind, poolOf('a', { replicas: 1, roles: ['controller'] }))
+    await api.create(nodePoolKind, poolOf('b', { roles: ['broker'] }))
+    await api.create(kafkaKind, { ...kafkaOf(), metadata: { name: CLUSTER, namespace } })
+    await awaitOrder(world.stage, 'it is made', async () => true)
+    const anomalies = await world.anomaliesUnderLoad(async () => {
+      await api.create(nodePoolKind, poolOf('c', { roles: ['controller'] }))
+      await api.delete(nodePoolKind, named(world.stage, 'a'))
+      await awaitVoters(world, 4, 5, 6)
+      // The brokers get the role too, and then are the only controllers.
+      const roles = ['controller', 'broker']
+      await api.patch(nodePoolKind, named(world.stage, 'b'), { spec: { roles } })
+      await api.delete(nodePoolKind, named(world.stage, 'c'))
+      await awaitVoters(world, 1, 2, 3)
+    })
+    expect(anomalies).toEqual([])
+  }))
+
+test('a cluster of one node whose volume is deleted begins anew, and can grow', () =>
+  OperatorWorld.run(SEED, async (world) => {
+    const { api, namespace } = world.stage
+    await api.create(nodePoolKind, poolOf('a', { replicas: 1 }))
+    await api.create(kafkaKind, { ...kafkaOf(), metadata: { name: CLUSTER, namespace } })
+    await awaitDynamic(world)
+    await world.ask((admin) => admin.createTopic({ name: 'former' }))
+    const pod = named(world.stage, `${CLUSTER}-a-0`)
+    const { uid } = (await api.get(podKind, pod))!.metadata
+    await emptyVolumes(world, pod.name)
+    await awaitOrder(world.stage, 'it is back', async () => {
+      return (await api.get(podKind, pod))?.metadata.uid !== uid
+    })
+    await api.patch(nodePoolKind, named(world.stage, 'a'), { spec: { replicas: 3 } })
+    await awaitVoters(world, 0, 1, 2)
+    expect(await world.ask((admin) => admin.listTopics())).toEqual([])
+  }))

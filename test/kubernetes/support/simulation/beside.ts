@@ -1,0 +1,61 @@
+import type { Clock } from '@samsa/base'
+import type { Simulation } from '@samsa/testkit'
+import { turn } from '@samsa/testkit/by-hand'
+
+/**
+ * Runs code beside a simulation, between its events and by its time. The operator generates keys, which nothing inside a
+ * simulation may; no decision depends on their bytes.
+ */
+export class Beside {
+  readonly clock: Clock
+  readonly #simulation: Simulation
+  readonly #due: (() => void)[] = []
+
+  constructor(simulation: Simulation, inner: Clock) {
+    this.#simulation = simulation
+    this.clock = {
+      wallMs: () => inner.wallMs(),
+      monotonicMs: () => inner.monotonicMs(),
+      endOfTurn: (callback) => void this.#due.push(callback),
+      afterIo: (callback) => void this.#due.push(callback),
+      setTimer: (delayMs, callback) => {
+        let isCancelled = false
+        inner.setTimer(delayMs, () => this.#due.push(() => isCancelled || callback()))
+        return { cancel: () => void (isCancelled = true) }
+      },
+    }
+  }
+
+  /** Settles beside the simulation as `work` does in it. */
+  out<Value>(work: Promise<Value>): Promise<Value> {
+    return new Promise((resolve) => {
+      void Promise.allSettled([work]).then(() => this.#due.push(() => resolve(work)))
+    })
+  }
+
+  /** `client` with `out` around each of its promises. */
+  client<Client extends object>(client: Client): Client {
+    return new Proxy(client, {
+      get:
+        (target, method) =>
+        (...words: unknown[]) => {
+          const member = Reflect.get(target, method) as (...words: unknown[]) => unknown
+          const result = member.apply(target, words)
+          return result instanceof Promise ? this.out(result) : result
+        },
+    })
+  }
+
+  /** Lets the simulation run until `work` has settled, or `withinMs` of its time are over. */
+  async complete(work: Promise<void>, withinMs: number): Promise<void> {
+    const run = { isOver: false }
+    void Promise.allSettled([work]).then(() => (run.isOver = true))
+    for (await turn(); !run.isOver; await turn()) {
+      const until = (): boolean => this.#due.length > 0
+      const { reason } = await this.#simulation.run({ until, untilMs: withinMs })
+      if (reason !== 'until') throw this.#simulation.error(`the work did not end (${reason})`)
+      for (const callback of this.#due.splice(0)) callback()
+    }
+    return work
+  }
+}

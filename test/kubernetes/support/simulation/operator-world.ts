@@ -1,0 +1,123 @@
+import { type Address, assert, createMetrics, silentLogger } from '@samsa/base'
+import { Admin } from '@samsa/client'
+import {
+  CLUSTER,
+  diesByChance,
+  MemoryApi,
+  MortalOperator,
+  podKind,
+  type Stage,
+} from '@samsa/operator/test-support'
+import { Simulation } from '@samsa/testkit'
+import { checkHistory, describe, type Operation } from '@samsa/testkit/history'
+import { expect } from 'vitest'
+import { ClusterClient, type Work } from '../../../sim/cluster/cluster-client.ts'
+import { BATCH_BYTES_MAX, PARTITIONS, producing, TOPIC } from '../../../sim/cluster/producing.ts'
+import { auditing, following } from '../../../sim/cluster/reading.ts'
+import { Beside } from './beside.ts'
+import { PodNodes } from './pod-nodes.ts'
+
+const NAMESPACE = 'kafka'
+const PROBE_MS = 500
+const WAIT_MS_MAX = 180_000
+const LIFE_MS_MAX = 1_800_000
+const PAUSE_MS_MAX = 2000
+const SHOWN_MAX = 5
+const LIMITS = { connectMsMax: 2000, requestMsMax: 5000, operationMsMax: 5000 } as const
+
+/** The operator, which is killed at seeded calls, an API server in memory, and real nodes in a simulation. */
+export class OperatorWorld {
+  readonly stage: Stage
+  readonly nodes: PodNodes
+  readonly operator: MortalOperator
+  readonly #simulation: Simulation
+  readonly #beside: Beside
+  readonly #api: MemoryApi
+
+  private constructor(simulation: Simulation) {
+    const { clock, net, random } = simulation.host('operator').doors
+    const beside = new Beside(simulation, clock)
+    const api = new MemoryApi(beside.clock)
+    const context = {
+      api,
+      clock: beside.clock,
+      random,
+      logger: silentLogger,
+      metrics: createMetrics(),
+    }
+    this.#simulation = simulation
+    this.#beside = beside
+    this.#api = api
+    this.nodes = new PodNodes(simulation, beside, api)
+    this.operator = new MortalOperator(context, NAMESPACE, (bootstrap) =>
+      beside.client(new Admin({ clock, net, random, ...LIMITS, bootstrap, clientId: 'operator' })),
+    )
+    this.operator.fate = diesByChance(simulation.seed)
+    const until: Stage['until'] = (what, holds) => this.until(what, holds)
+    this.stage = { api, namespace: NAMESPACE, until, valuesOf: async () => [] }
+  }
+
+  static run(seed: number, play: (world: OperatorWorld) => Promise<void>): Promise<void> {
+    const world = new OperatorWorld(new Simulation({ seed }))
+    const live = async (): Promise<void> => {
+      await play(world)
+      await world.operator.stop()
+      expect(world.nodes.errors).toEqual([])
+    }
+    return world.#beside.complete(live(), LIFE_MS_MAX)
+  }
+
+  /** Pods begin, end and get ready only meanwhile. */
+  async until(what: string, holds: () => Promise<boolean>): Promise<void> {
+    const simulation = this.#simulation
+    const endMs = simulation.nowMs + WAIT_MS_MAX
+    do {
+      if (simulation.nowMs > endMs) throw simulation.error(`it never ends: ${what}`)
+      await this.nodes.step()
+      await new Promise<void>((resolve) => void this.#beside.clock.setTimer(PROBE_MS, resolve))
+    } while (!(await holds()))
+  }
+
+  /** With a client that knows the brokers of this moment. */
+  async ask<Answer>(question: (admin: Admin) => Promise<Answer>): Promise<Answer> {
+    const { clock, net, random } = this.#simulation.host('admin').doors
+    const admin = new Admin({ clock, net, random, bootstrap: this.#bootstrap(), clientId: 'test' })
+    return this.#beside.out(question(admin).finally(() => admin.close()))
+  }
+
+  /** Writes and reads a new topic of three replicas all through `act`; resolves to what the history checker finds. */
+  async anomaliesUnderLoad(act: () => Promise<void>): Promise<readonly string[]> {
+    const configs = { 'max.message.bytes': String(BATCH_BYTES_MAX) }
+    const topic = { name: TOPIC, partitions: PARTITIONS, replicationFactor: 3, configs }
+    await this.ask((admin) => admin.createTopic(topic))
+    const history: Operation[] = []
+    const clientOf = (name: string, work: Work): ClusterClient => {
+      const simulation = this.#simulation
+      const place = {
+        host: simulation.host(name),
+        random: simulation.random(name),
+        bootstrap: this.#bootstrap(),
+        nowMs: () => simulation.nowMs,
+        record: (operation: Operation) => void history.push(operation),
+        fail: (error: Error) => simulation.fail(error),
+      }
+      return new ClusterClient(place, work)
+    }
+    const writing = producing(-1, () => {}, PAUSE_MS_MAX)
+    const clients = [clientOf('producer', writing), clientOf('reader', following)]
+    await act()
+    for (const client of clients) await this.#beside.out(client.finish())
+    await this.#beside.out(clientOf('auditor', auditing).finish())
+    const report = checkHistory(history)
+    assert(report.figures.keptRecords > 0, 'records are written')
+    return describe(report, (place) => history[place], SHOWN_MAX)
+  }
+
+  #bootstrap(): Address[] {
+    return this.#api
+      .all(podKind)
+      .filter(({ metadata }) => metadata.labels?.['strimzi.io/broker-role'] === 'true')
+      .map(({ metadata }) => `${metadata.name}.${CLUSTER}-kafka-brokers.${NAMESPACE}.svc`)
+      .map((host) => ({ host, port: 9092 }))
+  }
+}

@@ -1,0 +1,150 @@
+import { type Logger, silentLogger } from '@samsa/base'
+import {
+  formatNode,
+  loadStaticConfig,
+  type RunningNode,
+  startNode,
+  type StaticConfig,
+} from '@samsa/broker'
+import {
+  claimKind,
+  configMapKind,
+  type MemoryApi,
+  type Pod,
+  podKind,
+  SimulatedKubelet,
+} from '@samsa/operator/test-support'
+import type { SimHost, Simulation } from '@samsa/testkit'
+import { getPage } from '../../../support/http-page.ts'
+import { remove } from '../../../sim/cluster/cluster-node.ts'
+import { simulatedTools } from '../../../sim/support/simulated-node.ts'
+import type { Beside } from './beside.ts'
+
+const PROBE_PORT = 9404
+
+interface Volume {
+  readonly name: string
+  readonly persistentVolumeClaim?: { readonly claimName: string }
+}
+
+interface Life {
+  readonly uid: string
+  readonly host: SimHost
+  node?: RunningNode
+  isEnding?: boolean
+}
+
+/** A kubelet that runs a real node for each pod, from its ConfigMap and on a simulated host, but without TLS. */
+export class PodNodes {
+  /** Of all nodes, each behind the name of its pod. */
+  readonly errors: string[] = []
+  readonly #simulation: Simulation
+  readonly #beside: Beside
+  readonly #api: MemoryApi
+  readonly #kubelet: SimulatedKubelet
+  /** By the names of pods. */
+  readonly #lives = new Map<string, Life>()
+  /** The uid of the claim or pod whose data lies there, by host and log directory. */
+  readonly #owners = new Map<string, string | undefined>()
+
+  constructor(simulation: Simulation, beside: Beside, api: MemoryApi) {
+    this.#simulation = simulation
+    this.#beside = beside
+    this.#api = api
+    this.#kubelet = new SimulatedKubelet(api)
+  }
+
+  /** Stops the nodes whose pods are gone, starts those of new pods, and probes. */
+  async step(): Promise<void> {
+    for (const [name, life] of this.#lives) {
+      if (this.#pods().every(({ metadata }) => metadata.uid !== life.uid)) this.#end(name, life)
+    }
+    const ready = new Set<string | undefined>()
+    const { net } = this.#simulation.host('kubelet').doors
+    for (const pod of this.#pods()) {
+      const life = this.#lives.get(pod.metadata.name) ?? this.#begin(pod)
+      if (life === undefined || life.isEnding === true) continue
+      const page = getPage(net, { host: life.host.name, port: PROBE_PORT }, '/readyz')
+      const { status } = await this.#beside.out(page)
+      if (status === 200) ready.add(life.uid)
+    }
+    for (const { metadata } of this.#pods()) {
+      if (ready.has(metadata.uid)) this.#kubelet.release(metadata.name)
+      else this.#kubelet.hold(metadata.name)
+    }
+    await this.#kubelet.step()
+  }
+
+  #pods(): Pod[] {
+    return this.#api.all(podKind).filter(({ spec }) => spec['subdomain'] !== undefined)
+  }
+
+  #end(name: string, life: Life): void {
+    if (life.isEnding === true) return
+    life.isEnding = true
+    void Promise.resolve(life.node?.stop()).then(() => {
+      life.host.kill('process')
+      this.#lives.delete(name)
+    })
+  }
+
+  /** Undefined while a claim is missing. */
+  #begin(pod: Pod): Life | undefined {
+    const { name, namespace, uid } = pod.metadata
+    const claims = new Map(
+      this.#api.all(claimKind).map(({ metadata }) => [metadata.name, metadata]),
+    )
+    const owners = new Map(
+      (pod.spec['volumes'] as readonly Volume[]).map(({ name, persistentVolumeClaim: claim }) => [
+        name,
+        claim === undefined ? uid : claims.get(claim.claimName)?.uid,
+      ]),
+    )
+    if ([...owners.values()].includes(undefined)) return undefined
+    const host = this.#simulation.host(`${name}.${String(pod.spec['subdomain'])}.${namespace}.svc`)
+    if (host.state !== 'running') host.restart()
+    const life: Life = { uid: uid!, host }
+    this.#lives.set(name, life)
+    void this.#start(name, life, owners).catch((error: unknown) => this.#simulation.fail(error))
+    return life
+  }
+
+  /** As `samsa operator start-node` does: each new volume is formatted by itself. */
+  async #start(
+    name: string,
+    life: Life,
+    owners: ReadonlyMap<string, string | undefined>,
+  ): Promise<void> {
+    const files = this.#api.all(configMapKind).find(({ metadata }) => metadata.name === name)!.data!
+    const config = configOf(files['server.config']!)
+    const options = { doors: life.host.doors, tools: simulatedTools() }
+    for (const path of config.logDirs) {
+      const [place, owner] = [`${name} ${path}`, owners.get(path.split('/').at(-2)!)]
+      if (this.#owners.get(place) === owner) continue
+      if (this.#owners.has(place)) await remove(options.doors.disk, path)
+      const alone = { ...config, logDirs: [path], metadataLogDir: path }
+      await formatNode({ ...options, config: alone, clusterId: files['cluster.id'] })
+      this.#owners.set(place, owner)
+    }
+    const logger: Logger = {
+      ...silentLogger,
+      isEnabled: (level) => level === 'error',
+      log: (level, message) => void (level === 'error' && this.errors.push(`${name}: ${message}`)),
+      child: () => logger,
+      atLevel: () => logger,
+    }
+    life.node = await startNode({ ...options, config, logger })
+    void life.node.failed.then((error) => this.#simulation.fail(error))
+  }
+}
+
+function configOf(text: string): StaticConfig {
+  const lines = text
+    .split('\n')
+    .filter((line) => !/^(listener\.name\.|config\.providers)/.test(line))
+  const loaded = loadStaticConfig({
+    propertiesText: lines.join('\n').replaceAll(':SSL', ':PLAINTEXT'),
+  })
+  if (!loaded.ok) throw loaded.failure[0]!
+  return loaded.value
+}
