@@ -15,6 +15,7 @@ import {
   updateFeaturesApi,
   updateFeaturesRequest,
   updateFeaturesRequestFeatureUpdate,
+  Writer,
 } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { quorumQuestion } from './support/quorum-question.ts'
@@ -83,22 +84,36 @@ test(
   }),
 )
 
+async function envelopeError(cluster: RoleCluster, host: string, frame: Buffer): Promise<number> {
+  const request = envelopeRequest({
+    requestData: { pieces: [frame], sizeBytes: frame.length },
+    requestPrincipal: Buffer.from('\0\0\u0005User\u0002a\0\0'),
+    clientHostAddress: Buffer.from([127, 0, 0, 1]),
+  })
+  return (await cluster.ask(host, envelopeApi, request)).errorCode
+}
+
 test(
   'an Envelope around a request that brokers do not forward is INVALID_REQUEST',
   inCluster(async (cluster) => {
     await cluster.startWith('b4')
     const apiVersions = Buffer.from('0012000000000001ffff', 'hex')
-    const request = envelopeRequest({
-      requestData: { pieces: [apiVersions], sizeBytes: apiVersions.length },
-      requestPrincipal: Buffer.from('\0\0\u0005User\u0002a\0\0'),
-      clientHostAddress: Buffer.from([127, 0, 0, 1]),
-    })
-    const { errorCode } = await cluster.ask(
-      await cluster.activeController('b4'),
-      envelopeApi,
-      request,
-    )
-    expect(errorCode).toBe(INVALID_REQUEST)
+    const active = await cluster.activeController('b4')
+    expect(await envelopeError(cluster, active, apiVersions)).toBe(INVALID_REQUEST)
+  }),
+)
+
+test(
+  'a controller that is not active refuses an Envelope around DescribeQuorum, so that a broker looks for another',
+  inCluster(async (cluster) => {
+    await cluster.startWith('b4')
+    const active = await cluster.activeController('b4')
+    const standby = CONTROLLERS.find((name) => name !== active)!
+    const body = new Writer()
+    describeQuorumApi.request.encode(body, quorumQuestion, 0)
+    const frame = Buffer.concat([Buffer.from('0037000000000001ffff00', 'hex'), body.finishBytes()])
+    expect(await envelopeError(cluster, standby, frame)).toBe(ErrorCode.NOT_CONTROLLER)
+    expect(await envelopeError(cluster, active, frame)).toBe(NONE)
   }),
 )
 

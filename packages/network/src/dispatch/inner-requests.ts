@@ -10,6 +10,7 @@ import {
 import {
   type Api,
   DecodeError,
+  describeQuorumApi,
   EncodeError,
   ErrorCode,
   negotiate,
@@ -93,7 +94,7 @@ export class InnerRequests<Services> {
     context.charge?.admitted()
     return later(response).map((answer): PassedOn => {
       if (!isAnswer(answer)) return failure(ErrorCode.UNKNOWN_SERVER_ERROR)
-      if (tellsError(api.name, answer, version, ErrorCode.NOT_CONTROLLER)) {
+      if (tellsError(api.name, answer, version, standbyErrorOf(api.key))) {
         return failure(ErrorCode.NOT_CONTROLLER)
       }
       const writer = new Writer()
@@ -128,3 +129,10 @@ const refused = (errorCode: number): Completion<PassedOn> =>
 
 const later = <Value>(value: Value | Completion<Value>): Completion<Value> =>
   value instanceof Completion ? value : Completion.of(value)
+
+/** What a controller answers that does not lead. Apache Kafka's brokers keep to it until an Envelope is refused. */
+function standbyErrorOf(apiKey: number): number {
+  return apiKey === describeQuorumApi.key
+    ? ErrorCode.NOT_LEADER_OR_FOLLOWER
+    : ErrorCode.NOT_CONTROLLER
+}
