@@ -53,6 +53,12 @@ test('a file that starts no node is told with everything that is wrong, and no s
   expect(JSON.stringify(told)).not.toContain('abc')
 })
 
+test('a replica selector that no node would follow is told of', async () => {
+  writeFileSync(file, [...lone, 'replica.selector.class=org.example.Nearest'].join('\n'))
+  const { code, stderr } = await run(['config', 'check', file])
+  expect([code, stderr]).toEqual([0, expect.stringContaining('consumers read from leaders')])
+})
+
 test('what is wrong with an --override is told by that name, since -o is another option here', async () => {
   writeFileSync(file, lone.join('\n'))
   const argv = ['config', 'check', file, '--override', 'num.partitions=x']

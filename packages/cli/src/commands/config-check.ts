@@ -71,7 +71,7 @@ file. Exit code 1 when no node would start with it.`,
     const errors = [...report.errors, ...(await checkSecurityFiles(sources, doors))]
     const checked = checkedOf({ ...report, errors }, path)
     await show(terminal, options.output, json, checked, (all) => valuesText(all, options.all))
-    for (const { message } of report.warnings)
+    for (const { message } of [...report.warnings, ...report.valueWarnings])
       terminal.tell(message.replace('server.properties', path))
     if (checked.unusedKeys.length > 0) {
       terminal.tell(`Without effect here: ${toldKeys(checked.unusedKeys)}.`)

@@ -3,6 +3,7 @@ import type { ConfigError } from './config-error.ts'
 import { type ConfigSources, gatherValues } from './given-values.ts'
 import { loadStaticConfig } from './load-static-config.ts'
 import { readValues } from './read-values.ts'
+import { selectorWarnings } from './replica-selector.ts'
 import type { ConfigWarning } from './static-config.ts'
 
 export interface ReportedValue {
@@ -16,6 +17,8 @@ export interface ReportedValue {
 
 /** What a node would start with, and what it would say to it. */
 export interface ConfigReport {
+  /** Of known keys, with values that a node starts with and does not follow. */
+  readonly valueWarnings: readonly ConfigWarning[]
   /** Known keys that were given, and the defaults of the others that count here, by name. */
   readonly values: readonly ReportedValue[]
   /** With any of them no node starts. */
@@ -49,6 +52,7 @@ export function reportConfig(sources: ConfigSources): ConfigReport {
     values: reported.sort((one, other) => (one.key < other.key ? -1 : 1)),
     errors: loaded.ok ? [] : loaded.failure,
     warnings: [...ofSources, ...warnings],
+    valueWarnings: selectorWarnings(given),
     unusedKeys,
   }
 }
