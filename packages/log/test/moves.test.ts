@@ -4,6 +4,7 @@ import { offset } from '@samsa/base'
 import { defaultCleanerConfig, type LogManager, type PartitionLog } from '@samsa/log'
 import { expect, test } from 'vitest'
 import { commonEnd } from '../src/move/common-end.ts'
+import { LogCopier } from '../src/move/log-copier.ts'
 import type { Log } from '../src/partition/log.ts'
 import { batchOf, sequenced } from './support/batches.ts'
 import { compactedConfig, contentOf, write } from './support/compacted.ts'
@@ -205,6 +206,46 @@ test('a new size of segments does not stop a copy of larger batches', async () =
   await manager.move('t', 0, manager.directories[1]!)
   await moved(manager, 'b')
   expect(log.logEndOffset).toBe(1)
+})
+
+/** Two partitions, of which the second serves as the copy of the first. */
+async function copying(directories: Directories) {
+  const manager = await directories.open()
+  const [log, copy] = [await directories.make(manager), await directories.make(manager, 1)]
+  const copier = new LogCopier(log as Log, copy as Log)
+  const complete = async (): Promise<void> => {
+    while (!copier.isComplete) await copier.step()
+  }
+  return { log, copy, copier, complete }
+}
+
+test('a copy that looks at its log while that is being cut loses the same records', async () => {
+  await using directories = await Directories.make()
+  const { complete, copier, copy, log } = await copying(directories)
+  for (const seed of [1, 2, 3]) await append(log, batchOf({ seed }))
+  await complete()
+  const held = directories.failing.hold(['syncDirectory'], /t-0$/)
+  const cutting = log.truncateTo(offset(1))
+  await expect.poll(() => held.paths.size).toBe(1)
+  await copier.step()
+  held.release()
+  await cutting
+  for (const seed of [4, 5, 6]) await append(log, batchOf({ seed }), { leaderEpoch: 1 })
+  await complete()
+  expect(await readAll(copy, 0)).toEqual(await readAll(log, 0))
+})
+
+test('a copy takes nothing behind a batch that it has refused', async () => {
+  await using directories = await Directories.make()
+  const { copier, copy, log } = await copying(directories)
+  const large = { ...config, segmentBytes: 1_000_000 }
+  for (const each of [log, copy]) (each as Log).setConfig(large)
+  await copier.step()
+  await append(copy, batchOf())
+  // The first batch overlaps the end of the copy, and each is written by itself.
+  for (const count of [2, 1]) await append(log, batchOf({ count, valueBytes: 40_000 }))
+  await expect(copier.step()).rejects.toThrow('a write gave error')
+  expect(copy.logEndOffset).toBe(1)
 })
 
 test('two replicas agree up to the end of the last epoch that both know', () => {

@@ -45,6 +45,8 @@ export class LogCopier {
     const { logEndOffset } = source
     const read = await this.#read()
     try {
+      // The log was cut meanwhile: what it has there now may not continue the copy.
+      if (source.core.truncations !== this.#truncations) return 0
       if (read.errorCode !== ErrorCode.NONE)
         throw this.#failed(`a read gave error ${read.errorCode}`)
       await this.#append(read.pieces)
@@ -104,10 +106,9 @@ export class LogCopier {
   async #append(pieces: readonly Uint8Array[]): Promise<void> {
     await this.#beginAtBatch(pieces[0])
     this.#ensureFit(pieces)
-    const runs = pieces.flatMap((piece) => [...runsOf(piece)])
-    const done = runs.map((bytes) => this.#appendRun(bytes))
-    // All of them, since they lie in memory that is given back.
-    for (const { errorCode } of await Promise.all(done)) {
+    // One after the other: a log takes batches behind a gap, so one that is refused would be left out for good.
+    for (const bytes of pieces.flatMap((piece) => [...runsOf(piece)])) {
+      const { errorCode } = await this.#appendRun(bytes)
       if (errorCode !== ErrorCode.NONE) throw this.#failed(`a write gave error ${errorCode}`)
     }
   }

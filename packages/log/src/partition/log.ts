@@ -266,6 +266,8 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
         const { recoveryPoint, logStartOffset, firstDirtyOffset } = this.core
         try {
           await this.core.insist(work)
+          // Once more: whoever has looked since it began has still seen records that are gone now.
+          this.core.truncations += 1
           if (this.core.logStartOffset < logStartOffset) {
             await this.#owner.checkpointStartOffset(this)
           }
