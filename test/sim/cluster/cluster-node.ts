@@ -133,7 +133,7 @@ export class ClusterNode implements OperatedNode {
   async wipe(id: number): Promise<void> {
     if (this.host.state === 'running') this.kill('process')
     const { disk } = this.host.restart()
-    for (const directory of this.directories) await remove(disk, directory)
+    for (const directory of this.directories) await empty(disk, directory)
     this.id = id
     this.#config = this.#configOf(id)
     await this.format([])
@@ -169,8 +169,7 @@ export class ClusterNode implements OperatedNode {
   /** For one that is down: an empty disk takes the place of the second, and is formatted. */
   async replaceDisk(): Promise<void> {
     const { disk, random } = this.host.restart()
-    for (const name of await disk.list(SECOND_DIRECTORY))
-      await remove(disk, `${SECOND_DIRECTORY}/${name}`)
+    await empty(disk, SECOND_DIRECTORY)
     await writeMetaProperties(disk, SECOND_DIRECTORY, {
       clusterId: uuid(CLUSTER_ID),
       nodeId: nodeId(this.id),
@@ -198,6 +197,10 @@ export class ClusterNode implements OperatedNode {
 export async function remove(disk: Disk, path: string): Promise<void> {
   const status = await disk.status(path)
   if (status?.isDirectory !== true) return disk.unlink(path)
-  for (const name of await disk.list(path)) await remove(disk, `${path}/${name}`)
+  await empty(disk, path)
   await disk.removeDirectory(path)
+}
+
+async function empty(disk: Disk, folder: string): Promise<void> {
+  for (const name of await disk.list(folder)) await remove(disk, `${folder}/${name}`)
 }
