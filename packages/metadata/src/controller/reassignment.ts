@@ -25,13 +25,17 @@ export function isReassigning({ addingReplicas, removingReplicas }: PartitionIma
   return addingReplicas.length > 0 || removingReplicas.length > 0
 }
 
-/** The move from `current` replicas to `target`. */
+/**
+ * The move of a partition to the `target` replicas. One that names no further replica goes on adding those of the
+ * move under way: tools send their plan again to change its throttle.
+ */
 export function reassignment(
-  current: readonly NodeId[],
+  { replicas: current, addingReplicas }: PartitionImage,
   target: readonly NodeId[],
 ): ReplicaAssignment {
   const removing = without(current, target).sort((a, b) => a - b)
-  const adding = without(target, current).sort((a, b) => a - b)
+  const further = without(target, current).sort((a, b) => a - b)
+  const adding = further.length > 0 ? further : without(addingReplicas, removing)
   return { replicas: [...target, ...removing], adding, removing }
 }
 

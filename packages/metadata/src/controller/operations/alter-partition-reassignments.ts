@@ -98,7 +98,7 @@ function changeOf(
     const message = `The replication factor is changed from ${before} to ${replicas.length}`
     return refuse(ErrorCode.INVALID_REPLICATION_FACTOR, message)
   }
-  const targetAssignment = reassignment(partition.replicas, replicas as NodeId[])
+  const targetAssignment = reassignment(partition, replicas as NodeId[])
   return success(partitionChange({ ...ruled(topic, partitionIndex), targetAssignment }))
 }
 
