@@ -65,7 +65,8 @@ export async function startApacheCluster(): Promise<Cluster> {
     name: `Apache Kafka ${started.version}`,
     bootstrap: started.bootstrap,
     pids: () => started.pids,
-    startAgain: async (id) => void (started = await start('--node', String(id))),
+    startAgain: async (id) =>
+      void (started = await start('--node', String(id), '--timeout', '600')),
     kill: async () => void (await server('kill')),
     remove: async () => void (await server('kill', '--remove')),
   }

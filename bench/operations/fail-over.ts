@@ -8,7 +8,7 @@ import { progress } from '../progress.ts'
 import { addressOf } from '../saturate/options.ts'
 import { type Stall, STALL_MS_MIN, StallProbe } from '../saturate/stall-probe.ts'
 import { connectTo } from '../starts/served-topic.ts'
-import { givePreferredLeaders, growTo, prefer, whenServed } from './many-partitions.ts'
+import { growTo, leadAllBy, whenServed } from './many-partitions.ts'
 import type { Trial } from './trial.ts'
 
 const METADATA_VERSION = 9
@@ -28,8 +28,7 @@ export async function failOver({ cluster, failOverPartitions, note }: Trial): Pr
     const id = await withAdmin(cluster.bootstrap, async (admin) => {
       const { leaderId } = await admin.describeQuorum()
       const victim = NODE_IDS.find((one) => one !== leaderId)!
-      await prefer(admin, names, victim)
-      await givePreferredLeaders(admin, names)
+      await leadAllBy(admin, names, victim)
       await whenServed(admin, names)
       return victim
     })

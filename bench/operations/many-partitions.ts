@@ -38,8 +38,8 @@ export async function whenServed(admin: Admin, names: readonly string[]): Promis
   }
 }
 
-/** Makes the node the preferred leader of all partitions; the other two come second in turn. */
-export async function prefer(admin: Admin, names: readonly string[], id: number): Promise<void> {
+/** Resolves once the node leads all partitions; the other two come second in turn. */
+export async function leadAllBy(admin: Admin, names: readonly string[], id: number): Promise<void> {
   const others = NODE_IDS.filter((other) => other !== id)
   for (const some of inRequests(names)) {
     const moves = (await partitionsOf(admin, some)).map(({ topic, partition }) => ({
@@ -49,17 +49,27 @@ export async function prefer(admin: Admin, names: readonly string[], id: number)
     }))
     for (const outcome of await admin.alterPartitionReassignments(moves)) valueOf(outcome)
   }
+  await givePreferredLeaders(admin, names, id)
 }
 
-/** Resolves once all replicas are in sync and each partition is led by its first one. */
-export async function givePreferredLeaders(admin: Admin, names: readonly string[]): Promise<void> {
+/**
+ * Resolves once all replicas are in sync and each partition is led by its first one. Where that is to be `firstId`,
+ * a broker that still names another is behind.
+ */
+export async function givePreferredLeaders(
+  admin: Admin,
+  names: readonly string[],
+  firstId?: number,
+): Promise<void> {
   const deadlineMs = performance.now() + PATIENCE_MS
   for (const some of inRequests(names)) {
     for (; ; await delay(POLL_MS)) {
       if (performance.now() > deadlineMs) throw new Error('the preferred leaders do not lead')
       const partitions = await partitionsOf(admin, some)
       if (partitions.some((one) => one.inSyncReplicas.length < one.replicas.length)) continue
-      const misled = partitions.filter(({ leaderId, replicas }) => leaderId !== replicas[0])
+      const misled = partitions.filter(
+        ({ leaderId, replicas }) => leaderId !== (firstId ?? replicas[0]),
+      )
       if (misled.length === 0) break
       await admin.electPreferredLeaders(misled)
     }
