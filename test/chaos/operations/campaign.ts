@@ -22,8 +22,8 @@ const REST_MS_MAX = 1500
 /** A broker is replaced during one fault of so many. */
 const REPLACEMENT_FAULTS = 12
 const PRODUCERS = ['producer1', 'producer2'] as const
-/** Of a producer. Longer runs write more slowly, so that there are never more than some 20 MB. */
-const pauseMsMaxOf = (minutes: number): number => 300 * Math.max(1, minutes / 30)
+/** Of a producer. Longer runs write more slowly, so that there are never more than some 11 MB. */
+const pauseMsMaxOf = (minutes: number): number => 500 * Math.max(1, minutes / 30)
 
 const columns: Columns = [
   ['fault', 5],
@@ -125,6 +125,7 @@ export class Campaign {
       await operations.whole(`after fault ${this.faults}, ${kind} at ${node.name}`)
       const wholeMs = Math.round(performance.now() - healedMs)
       await this.#proceed(healedMs)
+      node.onFailure = undefined
       const cells = [seconds, kind, node.name, role, lastsMs, wholeMs, cluster.acknowledged, note]
       this.#say(tableRow(columns, [this.faults, ...cells]))
     }

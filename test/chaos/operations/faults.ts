@@ -5,8 +5,6 @@ import type { NodeProcess } from './node-process.ts'
 import type { ProcessCluster } from './process-cluster.ts'
 
 const CUT = Number.POSITIVE_INFINITY
-/** A node that has just met a full disk takes a moment to stop. */
-const AFTERMATH_MS = 1000
 
 export interface Blow {
   readonly cluster: ProcessCluster
@@ -69,15 +67,17 @@ export const faults: Readonly<Record<string, Fault>> = {
     await troubled(blow, (...ends) => (ends.includes(blow.node.id) ? delayMs : 0))
     return `${delayMs} ms each way`
   },
-  async 'full disk'({ cluster, last, node, random }) {
+  async 'full disk'({ last, node, random }) {
     const index = random.integer(node.directories.length)
-    node.mayFail = index === 0
+    const hasMetadata = index === 0
+    if (hasMetadata) node.onFailure = () => undefined
     const makeRoom = node.files.fill(index)
     await last()
     makeRoom()
-    await cluster.operator.pass(AFTERMATH_MS)
-    node.mayFail = false
-    if (node.isRunning) return index === 0 ? 'that of the metadata' : 'one of partitions'
+    if (!hasMetadata) return 'one of partitions'
+    // It may be on its way out still.
+    node.onFailure = () => node.start()
+    if (node.isRunning) return 'that of the metadata'
     node.start()
     return 'that of the metadata: the node stopped'
   },

@@ -42,8 +42,8 @@ export class NodeProcess implements OperatedNode {
   readonly controllerAddress: Address
   readonly directories: readonly string[]
   readonly files: Disks
-  /** While its disk is full: a node stops that finds no room for metadata. */
-  mayFail: boolean
+  /** Set while it may end by itself: a node stops that finds no room for metadata. */
+  onFailure: (() => void) | undefined
   readonly #place: NodePlace
   readonly #folder: string
   #child: ChildProcess | undefined
@@ -59,7 +59,7 @@ export class NodeProcess implements OperatedNode {
     this.#folder = join(place.folder, this.name)
     this.files = new Disks(this.#folder)
     this.directories = this.files.directories
-    this.mayFail = false
+    this.onFailure = undefined
     this.#child = undefined
     this.#isFirstVoter = machine <= VOTERS_MIN
     this.#isRetired = false
@@ -100,7 +100,8 @@ export class NodeProcess implements OperatedNode {
       for (const proxy of proxies) void proxy.then((server) => server.close())
       if (this.#child !== child) return
       this.#child = undefined
-      if (!this.mayFail) this.#place.fail(new Error(`${this.name} has ended: ${code ?? signal}`))
+      if (this.onFailure !== undefined) this.onFailure()
+      else this.#place.fail(new Error(`${this.name} has ended: ${code ?? signal}`))
     })
   }
 
