@@ -1,7 +1,6 @@
-import { createHash, type Hash } from 'node:crypto'
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { basename, dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { freePorts } from '@samsa/broker/server'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import {
@@ -12,6 +11,7 @@ import {
   writeTurn,
 } from './support/cluster-view.ts'
 import { CLEANED_GAP, type Dump, dumpBy, filesIn } from './support/dump-log.ts'
+import { logHashes } from './support/log-hashes.ts'
 import { toldOf } from './support/told-sample.ts'
 import {
   bootstrapOf,
@@ -118,25 +118,7 @@ async function travel(shell: ToolShell, origin: Origin, folder: string): Promise
     nodeIds.map((id) => filesIn(dataOf(seats, id), /-\d+$/, /\.(log|index|timeindex)$/)),
   )
   const dump = await dumpBy(shell, files.flat(), '--deep-iteration')
-  return { turns: all, dump, logs: await logsOf(seats) }
-}
-
-/** Of partitions of brokers; nodes begin their segments where they like. */
-async function logsOf(seats: Seats): Promise<ReadonlyMap<string, readonly string[]>> {
-  const found = new Map<string, string[]>()
-  for (const id of nodeIds) {
-    const hashes = new Map<string, Hash>()
-    for (const file of await filesIn(dataOf(seats, id), /-\d+$/, /\.log$/)) {
-      const partition = basename(dirname(file))
-      if (partition === '__cluster_metadata-0') continue
-      const hash = hashes.get(partition) ?? createHash('sha256')
-      hashes.set(partition, hash.update(await readFile(file)))
-    }
-    for (const [partition, hash] of hashes) {
-      found.set(partition, [...(found.get(partition) ?? []), hash.digest('hex')])
-    }
-  }
-  return found
+  return { turns: all, dump, logs: await logHashes(nodeIds.map((id) => dataOf(seats, id))) }
 }
 
 describe.each(Object.keys(origins))('three directories, %s', (name) => {

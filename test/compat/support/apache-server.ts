@@ -38,10 +38,12 @@ export function combinedNode(
 export class ApacheServer {
   readonly #child: ChildProcess
   readonly #classes: ServerClasses
+  readonly #said: readonly string[]
 
-  private constructor(child: ChildProcess, classes: ServerClasses) {
+  private constructor(child: ChildProcess, classes: ServerClasses, said: readonly string[]) {
     this.#child = child
     this.#classes = classes
+    this.#said = said
   }
 
   /** Writes `properties` to `folder`, starts on them and waits until the broker takes part. */
@@ -65,7 +67,7 @@ export class ApacheServer {
     const said: string[] = []
     child.stdout.setEncoding('utf8').on('data', (text: string) => said.push(text))
     child.stderr.setEncoding('utf8').on('data', (text: string) => said.push(text))
-    const server = new ApacheServer(child, classes)
+    const server = new ApacheServer(child, classes, said)
     try {
       const isStarted = (): true | undefined => {
         if (child.exitCode !== null) throw new Error('Apache Kafka has exited')
@@ -77,6 +79,15 @@ export class ApacheServer {
       throw new Error(`${String(error)}\n${said.join('')}`, { cause: error })
     }
     return server
+  }
+
+  get pid(): number {
+    return this.#child.pid!
+  }
+
+  /** Its warnings and errors so far. */
+  get log(): string {
+    return this.#said.join('')
   }
 
   /** SIGTERM, and the exit code; 143 is a JVM that ended in order. */

@@ -1,0 +1,128 @@
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.kstream.Consumed;
+
+/**
+ * Clients of what Samsa does not serve: `Unserved BOOTSTRAP FOLDER`. A line in is a command, a line out what came of
+ * it: the values read, "done", or the exception. Readers of groups go on until they have seen the value named.
+ */
+public class Unserved {
+    private static final String TOPIC = "kept";
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static String bootstrap;
+    private static KafkaProducer<String, String> producer;
+
+    public static void main(String[] arguments) throws Exception {
+        bootstrap = arguments[0];
+        BufferedReader commands = new BufferedReader(new InputStreamReader(System.in));
+        for (String line = commands.readLine(); line != null; line = commands.readLine()) {
+            String[] words = line.split(" ");
+            try {
+                System.out.println(switch (words[0]) {
+                    case "init" -> init(words[1]);
+                    case "begin" -> begin(words[1]);
+                    case "commit" -> { producer.commitTransaction(); yield "done"; }
+                    case "abort" -> { producer.abortTransaction(); yield "done"; }
+                    case "read" -> readCommitted();
+                    case "consume" -> consume(words[1], words[2], words[3]);
+                    case "share" -> share(words[1], words[2]);
+                    case "stream" -> stream(words[1], words[2], Path.of(arguments[1], "streams"));
+                    default -> throw new IllegalArgumentException(line);
+                });
+            } catch (Exception e) {
+                Throwable cause = e;
+                while (cause.getCause() != null) cause = cause.getCause();
+                System.out.println(cause.getClass().getSimpleName());
+            }
+        }
+        Runtime.getRuntime().halt(0);
+    }
+
+    private static Properties settings(String... pairs) {
+        Properties settings = new Properties();
+        settings.putAll(Map.of("bootstrap.servers", bootstrap, "metadata.max.age.ms", "500"));
+        for (int at = 0; at < pairs.length; at += 2) settings.put(pairs[at], pairs[at + 1]);
+        return settings;
+    }
+
+    private static KafkaConsumer<String, String> consumer(String... pairs) {
+        Properties settings = settings(pairs);
+        settings.putAll(Map.of("isolation.level", "read_committed", "auto.offset.reset", "earliest"));
+        return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+    }
+
+    private static String init(String id) {
+        if (producer != null) producer.close(Duration.ZERO);
+        Properties settings = settings("transactional.id", id, "transaction.timeout.ms", "600000");
+        producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        producer.initTransactions();
+        return "done";
+    }
+
+    private static String begin(String value) throws Exception {
+        producer.beginTransaction();
+        producer.send(new ProducerRecord<>(TOPIC, value)).get();
+        return "done";
+    }
+
+    private static String readCommitted() {
+        List<String> values = new ArrayList<>();
+        TopicPartition partition = new TopicPartition(TOPIC, 0);
+        try (var consumer = consumer()) {
+            consumer.assign(List.of(partition));
+            long end = consumer.endOffsets(List.of(partition)).get(partition);
+            while (consumer.position(partition) < end) consumer.poll(POLL).forEach(it -> values.add(it.value()));
+        }
+        return String.join(" ", values);
+    }
+
+    private static String consume(String protocol, String group, String last) {
+        List<String> values = new ArrayList<>();
+        try (var consumer = consumer("group.protocol", protocol, "group.id", group, "enable.auto.commit", "false")) {
+            consumer.subscribe(List.of(TOPIC));
+            while (!values.contains(last)) consumer.poll(POLL).forEach(it -> values.add(it.value()));
+            consumer.commitSync();
+        }
+        return String.join(" ", values);
+    }
+
+    private static String share(String group, String last) {
+        List<String> values = new ArrayList<>();
+        try (var consumer = new KafkaShareConsumer<>(settings("group.id", group), new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of(TOPIC));
+            while (!values.contains(last)) consumer.poll(POLL).forEach(it -> values.add(it.value()));
+            consumer.commitSync();
+        }
+        return String.join(" ", values);
+    }
+
+    private static String stream(String group, String last, Path folder) throws Exception {
+        List<String> values = new CopyOnWriteArrayList<>();
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream(TOPIC, Consumed.with(Serdes.String(), Serdes.String())).foreach((key, value) -> values.add(value));
+        Properties settings = settings("application.id", group, "group.protocol", "streams",
+            "state.dir", folder.toString(), "consumer.isolation.level", "read_committed");
+        try (var streams = new KafkaStreams(builder.build(), settings)) {
+            streams.start();
+            while (!values.contains(last)) Thread.sleep(POLL.toMillis());
+        }
+        return String.join(" ", values);
+    }
+}

@@ -1,0 +1,114 @@
+import {
+  createPartitionsApi,
+  createPartitionsRequest,
+  createPartitionsRequestTopic,
+  createTopicsApi,
+  createTopicsRequest,
+  createTopicsRequestTopic,
+  deleteTopicsApi,
+  deleteTopicsRequest,
+  deleteTopicsRequestTopic,
+  describeConfigsApi,
+  describeConfigsRequest,
+  describeConfigsRequestResource,
+  ErrorCode,
+  incrementalAlterConfigsApi,
+  incrementalAlterConfigsRequest,
+  incrementalAlterConfigsRequestResource,
+  incrementalAlterConfigsRequestResourceConfig,
+  initProducerIdApi,
+  initProducerIdRequest,
+  metadataApi,
+  metadataRequest,
+} from '@samsa/protocol'
+import { eventually } from '../../support/eventually.ts'
+import type { PlainClient } from '../../support/plain-client.ts'
+import { withClient } from './cluster-admin.ts'
+import type { MixedCluster, Seat } from './mixed-cluster.ts'
+
+const TOPIC_RESOURCE = 2
+const timeoutMs = 15_000
+const config = { name: 'retention.ms', value: '86400123' }
+
+/**
+ * Creates, alters and deletes a topic through one broker, which has to ask the active controller for each, as for a
+ * producer id. Every broker has to show each change.
+ */
+export async function changeTopicThrough(
+  cluster: MixedCluster,
+  broker: Seat,
+  name: string,
+): Promise<void> {
+  const everywhere = async (
+    what: string,
+    holds: (client: PlainClient) => Promise<boolean>,
+  ): Promise<void> => {
+    for (const { id, port } of cluster.brokers) {
+      await withClient(port, (client) =>
+        eventually(
+          `${name} ${what} on broker ${id}`,
+          async () => (await holds(client)) || undefined,
+        ),
+      )
+    }
+  }
+  await withClient(broker.port, async (client) => {
+    await create(client, name)
+    await everywhere('is created', async (it) => (await partitionCount(it, name)) === 1)
+    await alter(client, name)
+    await everywhere('has grown', async (it) => (await partitionCount(it, name)) === 2)
+    await everywhere('is altered', (it) => hasConfig(it, name))
+    const topics = [deleteTopicsRequestTopic({ name })]
+    accepted(
+      (await client.ask(deleteTopicsApi, deleteTopicsRequest({ topics, timeoutMs }))).responses,
+    )
+    await everywhere('is deleted', async (it) => (await partitionCount(it, name)) === 0)
+    await eventually(`broker ${broker.id} hands out a producer id`, async () => {
+      const request = initProducerIdRequest({ transactionalId: null })
+      return (
+        (await client.ask(initProducerIdApi, request)).errorCode === ErrorCode.NONE || undefined
+      )
+    })
+  })
+}
+
+async function create(client: PlainClient, name: string): Promise<void> {
+  const topics = [createTopicsRequestTopic({ name, numPartitions: 1, replicationFactor: 3 })]
+  accepted((await client.ask(createTopicsApi, createTopicsRequest({ topics, timeoutMs }))).topics)
+}
+
+async function alter(client: PlainClient, name: string): Promise<void> {
+  const topics = [createPartitionsRequestTopic({ name, count: 2, assignments: null })]
+  accepted(
+    (await client.ask(createPartitionsApi, createPartitionsRequest({ topics, timeoutMs }))).results,
+  )
+  const resource = incrementalAlterConfigsRequestResource({
+    resourceType: TOPIC_RESOURCE,
+    resourceName: name,
+    configs: [incrementalAlterConfigsRequestResourceConfig(config)],
+  })
+  const request = incrementalAlterConfigsRequest({ resources: [resource] })
+  accepted((await client.ask(incrementalAlterConfigsApi, request)).responses)
+}
+
+async function partitionCount(client: PlainClient, name: string): Promise<number> {
+  const { topics } = await client.ask(metadataApi, metadataRequest({ topics: null }))
+  return topics.find((topic) => topic.name === name)?.partitions.length ?? 0
+}
+
+async function hasConfig(client: PlainClient, resourceName: string): Promise<boolean> {
+  const resource = describeConfigsRequestResource({
+    resourceType: TOPIC_RESOURCE,
+    resourceName,
+    configurationKeys: [config.name],
+  })
+  const { results } = await client.ask(
+    describeConfigsApi,
+    describeConfigsRequest({ resources: [resource] }),
+  )
+  return results[0]?.configs[0]?.value === config.value
+}
+
+function accepted([answer]: readonly { readonly errorCode: number }[]): void {
+  if (answer?.errorCode !== ErrorCode.NONE) throw new Error(`refused: ${JSON.stringify(answer)}`)
+}

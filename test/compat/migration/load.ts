@@ -1,0 +1,115 @@
+import { join } from 'node:path'
+import { valueOf } from '@samsa/client'
+import { Kafka, logLevel } from 'kafkajs'
+import { JavaConsumer, JavaProducer } from '../../chaos/cluster/java-clients.ts'
+import { judge } from '../../chaos/cluster/judge.ts'
+import { readToEnd, recordOffsets, RecordedProducer } from '../../chaos/cluster/kafkajs-clients.ts'
+import { Recorder } from '../../chaos/cluster/recorder.ts'
+import { eventually } from '../../support/eventually.ts'
+import { WAIT_MS_MAX, withAdmin } from './cluster-admin.ts'
+import type { MixedCluster } from './mixed-cluster.ts'
+
+const TOPIC = 'load'
+const GROUP = 'load'
+const PARTITIONS = 3
+
+/** Idempotent producers of Java and kafkajs with acks=all, and a group of Java that commits; all recorded. */
+export class Load {
+  readonly #cluster: MixedCluster
+  readonly #kafka: Kafka
+  readonly #recorders: Recorder[]
+  readonly #witness: Recorder
+  readonly #kafkajs: RecordedProducer
+  readonly #java: JavaProducer
+  readonly #consumer: JavaConsumer
+
+  private constructor(cluster: MixedCluster) {
+    const { bootstrap, kit } = cluster
+    this.#cluster = cluster
+    this.#recorders = []
+    this.#kafka = new Kafka({
+      brokers: bootstrap.split(','),
+      logLevel: logLevel.NOTHING,
+      retry: { retries: 50, initialRetryTime: 50, maxRetryTime: 500 },
+    })
+    this.#witness = this.#recorder('witness')
+    this.#kafkajs = new RecordedProducer(
+      this.#kafka,
+      this.#recorder('kafkajs'),
+      'js',
+      TOPIC,
+      PARTITIONS,
+    )
+    this.#java = new JavaProducer(kit, this.#recorder('java'), bootstrap, TOPIC)
+    this.#consumer = new JavaConsumer(kit, this.#recorder('consumer'), bootstrap, GROUP, TOPIC)
+  }
+
+  /** The clients run while `work` does. Gives the checker's figures, and throws where it finds an anomaly. */
+  static async during(cluster: MixedCluster, work: (load: Load) => Promise<void>): Promise<string> {
+    await withAdmin(cluster, (admin) =>
+      admin.createTopic({ name: TOPIC, partitions: PARTITIONS, replicationFactor: 3 }),
+    )
+    const load = new Load(cluster)
+    try {
+      await load.#kafkajs.start()
+      await load.whenProgressed()
+      await work(load)
+      await load.whenProgressed()
+    } catch (error) {
+      // kafkajs may retry for minutes.
+      await Promise.all([load.#java.stop(), load.#consumer.stop()])
+      throw error
+    }
+    return load.#judge()
+  }
+
+  get acknowledged(): number {
+    return this.#java.acknowledged + this.#kafkajs.acknowledged
+  }
+
+  /** Both producers get records acknowledged from now on, and the group commits beyond today's ends. */
+  async whenProgressed(): Promise<void> {
+    const producers = [this.#java, this.#kafkajs]
+    const before = producers.map(({ acknowledged }) => acknowledged)
+    const hasWritten = (): true | undefined =>
+      producers.every(({ acknowledged }, at) => acknowledged > before[at]!) || undefined
+    await eventually('both producers go on', hasWritten, WAIT_MS_MAX)
+    await withAdmin(this.#cluster, async (admin) => {
+      const places = Array.from({ length: PARTITIONS }, (_, partition) => ({
+        topic: TOPIC,
+        partition,
+      }))
+      const ends = await Promise.all(places.map((place) => admin.endOffset(place)))
+      const look = async (): Promise<true | undefined> => {
+        const offsets = valueOf((await admin.listGroupOffsets([GROUP])).get(GROUP)!)
+        const beyond = offsets.filter(({ offset, partition }) => offset > ends[partition]!)
+        return beyond.length === PARTITIONS || undefined
+      }
+      await eventually('the group goes on', look, WAIT_MS_MAX)
+    })
+  }
+
+  /** The checker holds what the coordinator tells against the commits that were confirmed before. */
+  recordOffsets(): Promise<void> {
+    return recordOffsets(this.#kafka, this.#witness, GROUP, TOPIC, PARTITIONS)
+  }
+
+  async #judge(): Promise<string> {
+    await Promise.all([this.#kafkajs.stop(), this.#java.stop(), this.#consumer.stop()])
+    await this.recordOffsets()
+    await readToEnd(this.#kafka, this.#recorder('reader'), TOPIC)
+    const said: string[] = []
+    const report = await judge(
+      this.#recorders.map(({ path }) => path),
+      (line) => said.push(line),
+    )
+    if ([...report.counts.values()].some((count) => count > 0)) throw new Error(said.join('\n'))
+    return `${this.acknowledged} records acknowledged, ${report.figures.operations} operations, no anomaly`
+  }
+
+  #recorder(client: string): Recorder {
+    const recorder = new Recorder(join(this.#cluster.folder, `${client}.history`), client)
+    this.#recorders.push(recorder)
+    return recorder
+  }
+}

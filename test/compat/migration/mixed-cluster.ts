@@ -1,0 +1,219 @@
+import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { SamsaServer } from '../../support/samsa-server.ts'
+import { ApacheServer } from '../support/apache-server.ts'
+import { freePortPair } from '../support/free-port.ts'
+import type { ToolShell } from '../support/tool-shell.ts'
+
+export const HOST = '127.0.0.1'
+export const CLUSTER_ID = 'bWlncmF0aW9uLXRvLXNhbQ'
+/** Of the voters, in their order. */
+const directoryIds = ['KUtEX-X2MbzE8QS5XQ-Ubg', 'W1q8-9TZQXKwyqCVbQeHtA', 'cvg9ezd6_9bYPfH-GOwyRQ']
+
+export type Program = 'Apache' | 'Samsa'
+
+export interface Layout {
+  /** Three controllers and three brokers, instead of three nodes that are both. */
+  readonly isSeparate: boolean
+  /** The voters stand in the metadata log (KIP-853). */
+  readonly isDynamic: boolean
+}
+
+/** A node's id, ports and folder, whichever program runs it. */
+export interface Seat {
+  readonly id: number
+  readonly isBroker: boolean
+  readonly isController: boolean
+  readonly hasTwoDirectories: boolean
+  /** For clients; controllers listen on the next one. */
+  readonly port: number
+}
+
+interface Running {
+  readonly program: Program
+  readonly server: ApacheServer | SamsaServer
+}
+
+/** Nodes that Apache Kafka and Samsa run in turn, on the same `server.properties` and the same directories. */
+export class MixedCluster {
+  readonly kit: string
+  readonly folder: string
+  readonly #shell: ToolShell
+  readonly #layout: Layout
+  readonly #seats: Seat[]
+  readonly #running: Map<number, Running>
+
+  constructor(kit: string, shell: ToolShell, folder: string, layout: Layout) {
+    this.kit = kit
+    this.folder = folder
+    this.#shell = shell
+    this.#layout = layout
+    this.#seats = []
+    this.#running = new Map()
+  }
+
+  /** Apache Kafka formats all nodes, at its default feature levels unless `formatWords` name others. */
+  async found(program: Program = 'Apache', formatWords: readonly string[] = []): Promise<void> {
+    const { isSeparate } = this.#layout
+    for (let count = 0; count < 3; count++) await this.#addSeat(!isSeparate, true)
+    for (let count = 0; isSeparate && count < 3; count++) await this.#addSeat(true, false)
+    for (const { id } of this.#seats) await this.#format(id, formatWords)
+    const starts = this.#seats.map(({ id }) => this.start(id, program))
+    await Promise.allSettled(starts)
+    await Promise.all(starts)
+  }
+
+  /** Controllers come first. */
+  get seats(): readonly Seat[] {
+    return this.#seats.filter(({ id }) => this.#running.has(id))
+  }
+
+  get brokers(): readonly Seat[] {
+    return this.seats.filter(({ isBroker }) => isBroker)
+  }
+
+  get controllers(): readonly Seat[] {
+    return this.seats.filter(({ isController }) => isController)
+  }
+
+  get bootstrap(): string {
+    return this.brokers.map(({ port }) => `${HOST}:${port}`).join(',')
+  }
+
+  /** Of a node that runs. */
+  programOf(id: number): Program {
+    return this.#running.get(id)!.program
+  }
+
+  dataOf(id: number): string {
+    return join(this.#folderOf(id), 'data')
+  }
+
+  /** A broker on an empty directory, which its own program formats. */
+  async addBroker(program: Program, hasTwoDirectories: boolean = false): Promise<Seat> {
+    const seat = await this.#addSeat(true, false, hasTwoDirectories)
+    if (program === 'Apache') await this.#format(seat.id)
+    await this.start(seat.id, program, ['--format', '--cluster-id', CLUSTER_ID])
+    return seat
+  }
+
+  /** `words` go behind `samsa broker start FILE`. */
+  async start(id: number, program: Program, words: readonly string[] = []): Promise<void> {
+    const [folder, properties] = [this.#folderOf(id), this.#propertiesOf(id)]
+    const server = await (program === 'Apache'
+      ? ApacheServer.start(this.kit, folder, properties)
+      : SamsaServer.start({ folder, program: 'bundle', properties, words }))
+    this.#running.set(id, { program, server })
+  }
+
+  /** In order; throws where the node had failed, or does not end well. */
+  async stop(id: number): Promise<void> {
+    const { program, server } = this.#running.get(id)!
+    const exitCode = await server.stop()
+    await this.#forget(id)
+    if (exitCode !== (program === 'Apache' ? 143 : 0)) {
+      throw new Error(`${program} on node ${id} has ended with ${exitCode}`)
+    }
+  }
+
+  /** The node's process stands still while `wait` runs. */
+  async whileFrozen(id: number, wait: () => Promise<unknown>): Promise<void> {
+    const { pid } = this.#running.get(id)!.server
+    process.kill(pid, 'SIGSTOP')
+    await wait().finally(() => process.kill(pid, 'SIGCONT'))
+  }
+
+  /** Of all runs of the program on the node. */
+  async logOf(id: number, program: Program): Promise<string> {
+    const ended = await readFile(this.#logFileOf(id, program), 'utf8').catch(() => '')
+    const server = this.#running.get(id)?.server
+    return program === 'Apache' && server instanceof ApacheServer ? ended + server.log : ended
+  }
+
+  /** What one of Apache Kafka's tools prints; throws where it fails. */
+  tool(tool: string, words: string): Promise<string> {
+    return this.#run(tool, ['--bootstrap-server', this.bootstrap, ...words.split(' ')])
+  }
+
+  async kill(): Promise<void> {
+    await Promise.all([...this.#running.values()].map(({ server }) => server.kill()))
+    for (const id of this.#running.keys()) await this.#forget(id)
+  }
+
+  async #forget(id: number): Promise<void> {
+    const { server } = this.#running.get(id)!
+    this.#running.delete(id)
+    if (server instanceof ApacheServer) await appendFile(this.#logFileOf(id, 'Apache'), server.log)
+  }
+
+  async #run(tool: string, words: readonly string[]): Promise<string> {
+    const side = { bootstrap: '', controller: '', folder: '' }
+    const { exitCode, output } = await this.#shell.run({ tool, arguments: words }, side)
+    if (exitCode !== 0) throw new Error(`${tool} ends with ${exitCode}: ${output}`)
+    return output
+  }
+
+  async #addSeat(
+    isBroker: boolean,
+    isController: boolean,
+    hasTwoDirectories: boolean = false,
+  ): Promise<Seat> {
+    const [id, port] = [this.#seats.length + 1, await freePortPair()]
+    const seat = { id, isBroker, isController, hasTwoDirectories, port }
+    this.#seats.push(seat)
+    await mkdir(this.#folderOf(seat.id))
+    return seat
+  }
+
+  async #format(id: number, words: readonly string[] = []): Promise<void> {
+    const file = join(this.#folderOf(id), 'server.properties')
+    await writeFile(file, this.#propertiesOf(id).join('\n'))
+    const voters = this.#voters.map((voter, at) => `${voter}:${directoryIds[at]}`)
+    const isListed = this.#layout.isDynamic && this.#seats[id - 1]!.isController
+    const quorum = isListed ? ['--initial-controllers', voters.join(',')] : []
+    await this.#run('kafka-storage', ['format', '-t', CLUSTER_ID, '-c', file, ...quorum, ...words])
+  }
+
+  get #voters(): readonly string[] {
+    const controllers = this.#seats.filter(({ isController }) => isController)
+    return controllers.map(({ id, port }) => `${id}@${HOST}:${port + 1}`)
+  }
+
+  #folderOf(id: number): string {
+    return join(this.folder, `node-${id}`)
+  }
+
+  #logFileOf(id: number, program: Program): string {
+    return join(this.#folderOf(id), `${program.toLowerCase()}.log`)
+  }
+
+  #propertiesOf(id: number): readonly string[] {
+    const { isBroker, isController, hasTwoDirectories, port } = this.#seats[id - 1]!
+    const ofRoles = (broker: string, controller: string): string =>
+      [...(isBroker ? [broker] : []), ...(isController ? [controller] : [])].join(',')
+    const voters = this.#voters.join(',')
+    return [
+      `process.roles=${ofRoles('broker', 'controller')}`,
+      `node.id=${id}`,
+      `listeners=${ofRoles(`PLAINTEXT://${HOST}:${port}`, `CONTROLLER://${HOST}:${port + 1}`)}`,
+      'controller.listener.names=CONTROLLER',
+      this.#layout.isDynamic
+        ? `controller.quorum.bootstrap.servers=${voters.replaceAll(/\d+@/g, '')}`
+        : `controller.quorum.voters=${voters}`,
+      `log.dirs=${this.dataOf(id)}${hasTwoDirectories ? `,${this.dataOf(id)}-2` : ''}`,
+      'default.replication.factor=3',
+      'min.insync.replicas=2',
+      'auto.create.topics.enable=false',
+      'auto.leader.rebalance.enable=false',
+      'group.initial.rebalance.delay.ms=0',
+      'offsets.topic.num.partitions=3',
+      'transaction.state.log.num.partitions=1',
+      'share.coordinator.state.topic.num.partitions=1',
+      // Both programs then start from the other's snapshots, and fetch them.
+      'metadata.log.max.record.bytes.between.snapshots=5000',
+      'metadata.log.segment.ms=3000',
+      'metadata.max.retention.ms=1000',
+      'samsa.http.address=',
+    ]
+  }
+}

@@ -1,0 +1,190 @@
+import {
+  describeTransactionsApi,
+  describeTransactionsRequest,
+  ErrorCode,
+  initProducerIdApi,
+  initProducerIdRequest,
+} from '@samsa/protocol'
+import { eventually } from '../../support/eventually.ts'
+import { leadBy, whenWhole, withAdmin, withClient } from './cluster-admin.ts'
+import type { MixedCluster } from './mixed-cluster.ts'
+import {
+  compareReplicas,
+  lowerFeatures,
+  raiseFeatures,
+  type Scene,
+  type Step,
+  turnNode,
+} from './steps.ts'
+import { UnservedClients } from './unserved-clients.ts'
+
+const TOPIC = 'kept'
+const TOLERANT = ['-o', 'samsa.features.tolerate=true']
+
+interface Play {
+  readonly cluster: MixedCluster
+  readonly clients: UnservedClients
+  readonly step: Step
+  /** A broker of each program, while the cluster is mixed. */
+  readonly apache: number
+  readonly samsa: number
+}
+
+/** A cluster that uses what Samsa lacks goes there and back against the advice: what fails, and that nothing is lost. */
+export const unserved: Scene = async (cluster, step) => {
+  using clients = await UnservedClients.start(cluster)
+  const [apache, , samsa] = cluster.brokers.map(({ id }) => id) as [number, number, number]
+  const play = { cluster, clients, step, apache, samsa }
+  await useEverything(play)
+  await startAtDefaultLevels(play)
+  await transactBesideSamsa(play)
+  for (const { id } of cluster.seats) if (id !== samsa) await turnNode(cluster, step, id, 'Samsa')
+  await askSamsaAlone(play)
+  for (const { id } of cluster.seats) await turnNode(cluster, step, id, 'Apache')
+  await raiseFeatures(cluster, step)
+  await findEverything(play)
+  await compareReplicas(cluster, step)
+}
+
+async function useEverything({ clients, cluster, step }: Play): Promise<void> {
+  await step('transactions, and groups of every kind', async () => {
+    await withAdmin(cluster, (admin) =>
+      admin.createTopic({ name: TOPIC, partitions: 1, replicationFactor: 3 }),
+    )
+    const configs = 'share.auto.offset.reset=earliest,share.isolation.level=read_committed'
+    await cluster.tool('kafka-configs', `--alter --group shared --add-config ${configs}`)
+    await clients.do('init writer', 'begin aborted', 'abort', 'begin a', 'commit')
+    for (const reader of [
+      'consume consumer modern',
+      'consume consumer converted',
+      'share shared',
+      'stream streamed',
+    ]) {
+      await clients.expect(`${reader} a`, 'a')
+    }
+  })
+  await step('a classic member converts an empty group', async () => {
+    await clients.do('begin b', 'commit')
+    await clients.expect('consume classic converted b', 'b')
+  })
+  await step('the checks before a migration find them', async () => {
+    const groups = await cluster.tool('kafka-groups', '--list')
+    const kinds = ['converted +Classic', 'modern +Consumer', 'shared +Share', 'streamed +Streams']
+    for (const kind of kinds) matched(groups, new RegExp(kind))
+    matched(await cluster.tool('kafka-transactions', 'list'), /writer/)
+    matched(
+      await cluster.tool('kafka-features', 'describe'),
+      /group\.version.*FinalizedVersionLevel: 1/,
+    )
+  })
+}
+
+async function startAtDefaultLevels({ cluster, samsa, step }: Play): Promise<void> {
+  const refusal = (words: readonly string[]): Promise<string> =>
+    cluster.start(samsa, 'Samsa', words).then(() => 'it has started', String)
+  await cluster.stop(samsa)
+  await step('Samsa refuses the default levels', async () =>
+    matched(await refusal([]), /\S+ finalized at level \d/),
+  )
+  await step('Apache refuses a Samsa that tolerates them', async () =>
+    matched(await refusal(TOLERANT), /cannot join the cluster: [^.]+/),
+  )
+  await lowerFeatures(cluster, step)
+  await step(`node ${samsa}, which has missed that, becomes Samsa`, async () => {
+    await cluster.start(samsa, 'Samsa', TOLERANT)
+    await whenWhole(cluster)
+    await cluster.stop(samsa)
+    await cluster.start(samsa, 'Samsa')
+    await whenWhole(cluster)
+    return 'tolerant for one start'
+  })
+}
+
+async function transactBesideSamsa({ apache, clients, cluster, samsa, step }: Play): Promise<void> {
+  const { port } = cluster.brokers.find(({ id }) => id === apache)!
+  await step('Apache refuses an id from before the lowering', async () => {
+    await leadBy(cluster, apache)
+    const request = initProducerIdRequest({
+      transactionalId: 'writer',
+      transactionTimeoutMs: 60_000,
+    })
+    await withClient(port, (client) =>
+      eventually('the id is refused', async () => {
+        const { errorCode } = await client.ask(initProducerIdApi, request)
+        return errorCode === ErrorCode.UNSUPPORTED_VERSION || undefined
+      }),
+    )
+    return 'UNSUPPORTED_VERSION'
+  })
+  await step('Samsa follows: transactions work', async () => {
+    await whenAnswered(clients, 'init late', 'done')
+    await clients.do('begin aborted', 'abort', 'begin c', 'commit')
+    await whenAnswered(clients, 'read', 'a b c')
+  })
+  await step('Samsa leads: a commit does not arrive', async () => {
+    await clients.do('begin d')
+    await leadBy(cluster, samsa, [TOPIC])
+    await clients.do('commit')
+    await eventually(
+      'the coordinator has tried',
+      async () =>
+        (await cluster.logOf(apache, 'Apache')).includes(
+          'TransactionMarkerRequestCompletionHandler',
+        ) || undefined,
+    )
+    await clients.expect('read', 'a b c')
+    const request = describeTransactionsRequest({ transactionalIds: ['late'] })
+    const { transactionStates } = await withClient(port, (it) =>
+      it.ask(describeTransactionsApi, request),
+    )
+    return matched(transactionStates[0]!.transactionState, /PrepareCommit/)
+  })
+  await step('Samsa leads: a transaction cannot write', async () => {
+    await whenAnswered(clients, 'init other', 'done')
+    return clients.expect('begin refused', 'TransactionalIdAuthorizationException')
+  })
+}
+
+async function askSamsaAlone({ clients, step }: Play): Promise<void> {
+  await step('read_committed ends before what is open', () => clients.expect('read', 'a b c'))
+  await step('a transactional producer', () =>
+    clients.expect('init other', 'TransactionalIdAuthorizationException'),
+  )
+  await step('a member of a consumer group', () =>
+    clients.expect('consume consumer modern c', 'UnsupportedVersionException'),
+  )
+  await step('a classic member of that group', () =>
+    clients.expect('consume classic modern c', 'InconsistentGroupProtocolException'),
+  )
+  await step('a member of the converted group goes on', () =>
+    clients.expect('consume classic converted c', 'c'),
+  )
+}
+
+async function findEverything({ apache, clients, cluster, samsa, step }: Play): Promise<void> {
+  await step('a new coordinator delivers the commit', async () => {
+    for (const id of [apache, samsa]) await leadBy(cluster, id, ['__transaction_state'])
+    return whenAnswered(clients, 'read', 'a b c d')
+  })
+  await step('transactions and all groups go on', async () => {
+    await clients.do('init writer', 'begin e', 'commit')
+    for (const reader of ['consume consumer modern', 'share shared', 'stream streamed']) {
+      await clients.expect(`${reader} e`, 'b c d e')
+    }
+    await clients.expect('consume consumer converted e', 'd e')
+    return 'each from where it was'
+  })
+}
+
+/** Markers are written after a commit is answered, and a producer finds its coordinator only by asking Apache Kafka. */
+function whenAnswered(clients: UnservedClients, command: string, answer: string): Promise<string> {
+  return eventually(`"${command}" gives "${answer}"`, async () =>
+    (await clients.ask(command)) === answer ? answer : undefined,
+  )
+}
+
+function matched(text: string, pattern: RegExp): string {
+  const found = pattern.exec(text)
+  if (found === null) throw new Error(`${String(pattern)} is not in: ${text}`)
+  return found[0]
+}
