@@ -124,7 +124,7 @@ function generalComplaint(
     return "Can't downgrade the version of this feature."
   }
   if (feature === KRAFT_VERSION && level > current && endpointsOf(image, nodeId) === undefined) {
-    return `Invalid upgrade of ${feature} from version ${current} to ${level}`
+    return 'The active controller has not registered yet, which needs metadata.version 15: raise that first.'
   }
   const isKnown = feature === METADATA_VERSION || knownFeatures.includes(feature)
   return isKnown ? null : `Feature ${feature} not found.`
