@@ -29,8 +29,7 @@ async function fillNewBroker(
   await step('  all partitions move onto it, and it leads', async () => {
     const replicas = [cluster.brokers.at(-1)!.id, ...others]
     await placePartitions(cluster, replicas)
-    await load.recordOffsets()
-    await load.whenProgressed()
+    await load.whenGoingOnUnder(program)
     return replicas.map((id) => cluster.programOf(id)).join(' ')
   })
 }

@@ -7,7 +7,7 @@ import { readToEnd, recordOffsets, RecordedProducer } from '../../chaos/cluster/
 import { Recorder } from '../../chaos/cluster/recorder.ts'
 import { eventually } from '../../support/eventually.ts'
 import { WAIT_MS_MAX, withAdmin } from './cluster-admin.ts'
-import type { MixedCluster } from './mixed-cluster.ts'
+import type { MixedCluster, Program } from './mixed-cluster.ts'
 
 const TOPIC = 'load'
 const GROUP = 'load'
@@ -89,14 +89,21 @@ export class Load {
     })
   }
 
+  /** After a change of leaders. Apache's new coordinator tells older offsets until its high watermark has caught up. */
+  async whenGoingOnUnder(program: Program): Promise<void> {
+    if (program === 'Samsa') await this.#recordOffsets()
+    await this.whenProgressed()
+    await this.#recordOffsets()
+  }
+
   /** The checker holds what the coordinator tells against the commits that were confirmed before. */
-  recordOffsets(): Promise<void> {
+  #recordOffsets(): Promise<void> {
     return recordOffsets(this.#kafka, this.#witness, GROUP, TOPIC, PARTITIONS)
   }
 
   async #judge(): Promise<string> {
     await Promise.all([this.#kafkajs.stop(), this.#java.stop(), this.#consumer.stop()])
-    await this.recordOffsets()
+    await this.#recordOffsets()
     await readToEnd(this.#kafka, this.#recorder('reader'), TOPIC)
     const said: string[] = []
     const report = await judge(

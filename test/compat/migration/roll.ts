@@ -93,8 +93,7 @@ async function passPartitions(cluster: MixedCluster, load: Load): Promise<string
   const leaders = other === undefined ? [one!] : [one!, other, one!]
   for (const { id } of leaders) {
     await leadBy(cluster, id)
-    await load.recordOffsets()
-    await load.whenProgressed()
+    await load.whenGoingOnUnder(cluster.programOf(id))
   }
   return leaders.map(({ id }) => cluster.programOf(id)).join(' > ')
 }

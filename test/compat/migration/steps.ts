@@ -49,6 +49,11 @@ export function turnNode(
     await cluster.stop(id)
     await cluster.start(id, program)
     await whenWhole(cluster)
+    await cluster.tool('kafka-metadata-quorum', 'describe --replication')
+    await eventually('kafka-topics names no partition', async () => {
+      const told = await cluster.tool('kafka-topics', '--describe --under-replicated-partitions')
+      return !told.includes('Partition:') || undefined
+    })
     return cluster.seats.map((seat) => cluster.programOf(seat.id)).join(' ')
   })
 }
