@@ -41,9 +41,20 @@ function collectAlone() {
   v8.setFlagsFromString('--no-parallel-scavenge')
 }
 
+/**
+ * The young generation of a busy node grows to 64 MB. Where much of it survives, as when thousands of partitions
+ * get new leaders, collecting it holds the event loop for 30 ms and more; so it is collected when a fifth is full.
+ */
+function collectEarly() {
+  const [command, word] = process.argv.slice(2)
+  const isNode = command === 'broker' || (command === 'operator' && word === 'start-node')
+  if (isNode) v8.setFlagsFromString('--minor-gc-task-trigger=20')
+}
+
 /** What every entry does first. */
 export function prepare(needs = forSources) {
   refuseOldNode(needs)
   dropSeparator()
   collectAlone()
+  collectEarly()
 }
