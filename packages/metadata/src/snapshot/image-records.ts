@@ -49,7 +49,9 @@ export function* imageRecords(image: MetadataImage): Generator<MetadataRecord> {
   const { cluster, features, nextProducerId, zkMigration } = image
   const level = features.metadataVersion
   yield* featureRecordsOf(features)
-  for (const broker of cluster.brokers.values()) yield brokerRecord(broker, level)
+  // By id: the place of a broker that was unregistered and is back depends on how records fell into deltas.
+  const brokers = [...cluster.brokers.values()].sort((one, other) => one.id - other.id)
+  for (const broker of brokers) yield brokerRecord(broker, level)
   if (hasControllerRegistration(level)) {
     for (const controller of cluster.controllers.values()) yield controllerRecord(controller)
   }
