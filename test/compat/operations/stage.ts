@@ -1,0 +1,131 @@
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { SamsaServer } from '../../support/samsa-server.ts'
+import { CLUSTER_ID, HOST, MixedCluster, type Program } from '../migration/mixed-cluster.ts'
+import { ApacheServer } from '../support/apache-server.ts'
+import { type ToolOutcome, untilToolPrints } from '../support/apache-tools.ts'
+import { freePortPair } from '../support/free-port.ts'
+import type { ToolShell } from '../support/tool-shell.ts'
+
+const NEW_CONTROLLER = 5
+const NO_SIDE = { bootstrap: '', controller: '', folder: '' }
+
+/** Nodes 1 to 3 are brokers and a static quorum. Broker 4 and controller 5 come later. One program runs them all. */
+export class Stage {
+  readonly program: Program
+  readonly cluster: MixedCluster
+  readonly #shell: ToolShell
+  readonly #directoryIds: Map<number, string>
+  readonly #portNames: Map<number, string>
+  #newController: ApacheServer | SamsaServer | undefined
+  #lastOutput: string
+
+  constructor(kit: string, shell: ToolShell, folder: string, program: Program) {
+    this.program = program
+    this.cluster = new MixedCluster(kit, shell, folder, { isSeparate: false, isDynamic: false })
+    this.#shell = shell
+    this.#directoryIds = new Map()
+    this.#portNames = new Map()
+    this.#newController = undefined
+    this.#lastOutput = ''
+  }
+
+  /** Of the last command, as it was printed. */
+  get lastOutput(): string {
+    return this.#lastOutput
+  }
+
+  async found(release: string): Promise<void> {
+    await this.cluster.found(this.program, ['--release-version', release])
+    for (const { id, port } of this.cluster.seats) await this.#learn(id, port)
+  }
+
+  /** With the log directories `data` and `data-2`. */
+  async addBroker(): Promise<void> {
+    const { id, port } = await this.cluster.addBroker(this.program, true)
+    await this.#learn(id, port)
+  }
+
+  async formatController(): Promise<void> {
+    const [id, port] = [NEW_CONTROLLER, await freePortPair()]
+    const quorum = this.cluster.controllers.map((seat) => `${HOST}:${seat.port + 1}`)
+    const properties = [
+      'process.roles=controller',
+      `node.id=${id}`,
+      `listeners=CONTROLLER://${HOST}:${port + 1}`,
+      'controller.listener.names=CONTROLLER',
+      `controller.quorum.bootstrap.servers=${quorum.join(',')}`,
+      `log.dirs=${this.cluster.dataOf(id)}`,
+      'samsa.http.address=',
+    ]
+    await mkdir(join(this.cluster.folder, `node-${id}`))
+    await this.write(`node-${id}/server.properties`, properties.join('\n'))
+    // Later releases begin with feature levels that Samsa lacks.
+    await this.run(
+      `kafka-storage format -t ${CLUSTER_ID} -c FOLDER/node-${id}/server.properties --no-initial-controllers --release-version 3.9`,
+    )
+    await this.#learn(id, port)
+  }
+
+  async startController(): Promise<void> {
+    const folder = join(this.cluster.folder, `node-${NEW_CONTROLLER}`)
+    const properties = (await readFile(join(folder, 'server.properties'), 'utf8')).split('\n')
+    this.#newController = await (this.program === 'Apache'
+      ? ApacheServer.start(this.cluster.kit, folder, properties)
+      : SamsaServer.start({ folder, program: 'bundle', properties, words: [] }))
+  }
+
+  /** Into the cluster's folder, for which `FOLDER` stands in the text. */
+  write(name: string, text: string): Promise<void> {
+    const { folder } = this.cluster
+    return writeFile(join(folder, name), text.replaceAll('FOLDER', folder))
+  }
+
+  /** Folders, ports and directory ids are told by names that are the same for every cluster. */
+  async run(command: string): Promise<ToolOutcome> {
+    const [tool = '', ...words] = this.#filled(command).split(' ')
+    const step = { tool, arguments: words }
+    // This tool never ends by itself.
+    const { exitCode, output } =
+      tool === 'kafka-replica-verification'
+        ? {
+            exitCode: 0,
+            output: await untilToolPrints(this.cluster.kit, step, /max lag is 0 .*\n/),
+          }
+        : await this.#shell.run(step, NO_SIDE)
+    this.#lastOutput = output
+    return { exitCode, output: this.#named(output) }
+  }
+
+  async kill(): Promise<void> {
+    await Promise.all([this.cluster.kill(), this.#newController?.kill()])
+  }
+
+  #filled(command: string): string {
+    return command
+      .replace('BOOT', '--bootstrap-server BROKERS')
+      .replace('BROKERS', this.cluster.bootstrap)
+      .replace('QUORUM', `--bootstrap-controller ${HOST}:${this.cluster.controllers[0]!.port + 1}`)
+      .replace(/DIRECTORY-(\d)/, (_, id: string) => this.#directoryIds.get(Number(id))!)
+      .replaceAll('FOLDER', this.cluster.folder)
+  }
+
+  #named(output: string): string {
+    let text = output.replaceAll(this.cluster.folder, 'FOLDER')
+    // As long as an id, so that columns stay where they are.
+    for (const [id, directoryId] of this.#directoryIds) {
+      text = text.replaceAll(directoryId, `directory-of-node-000${id}`)
+    }
+    return text.replaceAll(
+      /(?<=127\.0\.0\.1[: ]+)\d+/g,
+      (port) => this.#portNames.get(Number(port)) ?? port,
+    )
+  }
+
+  /** The names of a node's ports and directory, for `#named`. */
+  async #learn(id: number, port: number): Promise<void> {
+    this.#portNames.set(port, `BROKER-${id}`).set(port + 1, `CONTROLLER-${id}`)
+    const text = await readFile(join(this.cluster.dataOf(id), 'meta.properties'), 'utf8')
+    this.#directoryIds.set(id, /^directory\.id=(\S+)/m.exec(text)![1]!)
+  }
+}

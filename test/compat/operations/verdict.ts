@@ -1,0 +1,53 @@
+import type { ToolOutcome } from '../support/apache-tools.ts'
+import { linesOf } from '../support/told-lines.ts'
+import { differences } from './differences.table.ts'
+import type { Asking } from './steps.ts'
+
+export interface Verdict {
+  readonly hasPassed: boolean
+  /** Why it has failed, or how the clusters differ on purpose. */
+  readonly remarks: readonly string[]
+}
+
+/** Who leads the quorum, who joined an ISR first, how far a copy is, and what the tool has chosen by chance. */
+function masked({ exitCode, output }: ToolOutcome): readonly string[] {
+  const text = output
+    .replaceAll(/Local controller \d/g, 'Local controller N')
+    .replaceAll(/(?<=Isr: )[\d,]+/g, (isr) => isr.split(',').toSorted().join(','))
+    .replaceAll(/^(\d+\s+\S{22})[\s\d-]+Observer/gm, '$1 Observer')
+    .replaceAll(/"size":\d+,"offsetLag":\d+(?=,"isFuture":true)/g, '"size":0,"offsetLag":0')
+    .replace(/(?<=Proposed partition[^]*)\{"version".*/, (plan) =>
+      plan.replaceAll(/(?<="replicas":\[)[\d,]+/g, (ids) => ids.split(',').toSorted().join(',')),
+    )
+    .replace(/(?<=max lag is 0) for partition \S+ at offset \d+/, '')
+  return [`exit code ${exitCode}`, ...linesOf({ exitCode, output: text })]
+}
+
+/** Of one command on the two clusters. */
+export function verdictOf(asking: Asking, apache: ToolOutcome, samsa: ToolOutcome): Verdict {
+  const [theirs, ours] = [masked(apache), masked(samsa)]
+  const failed = (why: string, hides: boolean = false): Verdict => {
+    const only = (lines: readonly string[], others: readonly string[]): readonly string[] =>
+      hides ? lines.filter((line) => !others.includes(line)) : lines
+    const remarks = [
+      why,
+      ...only(theirs, ours).map((line) => `Apache: ${line}`),
+      ...only(ours, theirs).map((line) => `Samsa:  ${line}`),
+    ]
+    return { hasPassed: false, remarks }
+  }
+  if ((apache.exitCode !== 0) !== asking.isRefused || asking.until?.test(apache.output) === false) {
+    return failed('Apache Kafka has not done what the story expects')
+  }
+  const difference = differences.find(
+    (row) => row.command.test(asking.command) && row.apache.test(apache.output),
+  )
+  if (difference === undefined) {
+    const isSame = theirs.join('\n') === ours.join('\n')
+    return isSame ? { hasPassed: true, remarks: [] } : failed('the clusters differ', true)
+  }
+  const exitCode = difference.isRefusedBySamsa === true ? 1 : apache.exitCode
+  return samsa.exitCode === exitCode && difference.samsa.test(samsa.output)
+    ? { hasPassed: true, remarks: [`differs on purpose: ${difference.why}`] }
+    : failed(`expected to differ otherwise: ${difference.why}`)
+}
