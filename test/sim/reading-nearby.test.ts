@@ -86,7 +86,8 @@ test("a leader names the replica in a consumer's rack, as long as that is in syn
     expect(sent).toMatchObject({ preferredReadReplica: 2, bytes: 0, highWatermark: 2 })
     expect(sent.tookMs).toBeLessThan(50)
     for (const rack of ['r1', 'r9', '']) expect(await racks.named(rack)).toBe(-1)
-    nodes[2]!.kill('process')
+    // A killed one may leave the ISR at once, as its host refuses connections.
+    nodes[2]!.host.freeze(60_000)
     const written = racks.write('c')
     await operator.pass(100)
     expect([await racks.named('r3', 2), await racks.named('r3', 3)]).toEqual([3, -1])
