@@ -188,3 +188,20 @@ test('a log with many segments to delete keeps neither other logs nor its own fl
   expect(left).toBeGreaterThan(2)
   expect([crowded.segmentCount, other.segmentCount]).toEqual([2, 2])
 })
+
+test('retention of a log that keeps nothing ends while producers go on writing to it', async () => {
+  await using directories = await Directories.make()
+  const manager = await directories.open()
+  const log = (await directories.make(manager)) as Log
+  log.setConfig({ ...log.config, retentionBytes: 0 })
+  await append(log, batchOf())
+  // Each roll finds a batch waiting behind it.
+  const roll = log.roll.bind(log)
+  let rolls = 0
+  log.roll = async () => {
+    await roll()
+    if (++rolls < 5) await append(log, batchOf())
+  }
+  await manager.runRetention()
+  expect([rolls, log.logStartOffset]).toEqual([1, 1])
+})

@@ -1,4 +1,4 @@
-import type { Offset } from '@samsa/base'
+import { offset, type Offset } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import type { Log } from '../partition/log.ts'
 
@@ -7,7 +7,7 @@ const LOGS_PER_TURN = 64
 
 export interface RetentionHost {
   isStopped(): boolean
-  /** Undefined: nobody knows yet, and the log is left alone. */
+  /** Undefined: not known yet, and the log is left alone. */
   highWatermark(log: Log): Offset | undefined
 }
 
@@ -17,17 +17,19 @@ export async function runRetentionRounds(
   logs: Iterable<Log>,
   host: RetentionHost,
 ): Promise<void> {
-  const due = [...logs]
+  const due = [...logs].map((log) => ({ log, upTo: Infinity }))
   let count = 0
-  // Who has more to delete goes to the back of `due`, and the loop comes to it again.
-  for (const log of due) {
+  // A log with more to delete goes to the back of `due`, and the loop comes to it again.
+  for (const { log, upTo } of due) {
     if (host.isStopped()) return
     if (log.isOffline || (log.sizeBytes === 0 && log.segmentCount === 1)) continue
     const highWatermark = host.highWatermark(log)
     if (highWatermark === undefined) continue
     const { clock, logger } = environment
     try {
-      if (await log.retentionStep(highWatermark, clock.wallMs())) due.push(log)
+      // Not beyond the first step's: producers would keep a log that retains nothing rolling for ever.
+      const end = offset(Math.min(upTo, highWatermark))
+      if (await log.retentionStep(end, clock.wallMs())) due.push({ log, upTo: end })
     } catch (error) {
       // The others' turn comes all the same.
       logger.log('warn', 'retention failed', { partition: log.name, error })
