@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync, truncateSync, writeFileSync } from 'node:fs'
 import { BrokerError, leaderEpoch, nodeId, offset, uuid } from '@samsa/base'
 import {
   featureLevelRecord,
@@ -22,6 +22,7 @@ import {
 } from '@samsa/raft'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { SnapshotReader } from '../src/snapshot/snapshot-reader.ts'
 import { tools, Workshop } from './support/workshop.ts'
 
 const id = { offset: offset(0), epoch: leaderEpoch(0) }
@@ -58,6 +59,20 @@ test('a snapshot file that is cut short, goes on behind its footer or has a wron
     const read = readSnapshotFile(workshop.doors.disk, path, id, tools)
     await expect(read).rejects.toThrow(RaftFileFormatError)
   }
+})
+
+test('a snapshot that is cut short after its check does not pass for a smaller one', async () => {
+  await using workshop = new Workshop()
+  const path = `${workshop.directory}/snapshot`
+  const whole = buildSnapshot(tools, snapshotOf(['a']), 5)
+  writeFileSync(path, whole)
+  const read = SnapshotReader.use({ disk: workshop.doors.disk, tools }, path, async (reader) => {
+    await reader.check(id, 'checksums')
+    const records = await reader.records()
+    truncateSync(path, whole.length - 100)
+    return [...records]
+  })
+  await expect(read).rejects.toThrow(RaftFileFormatError)
 })
 
 test('what is built is read again: id, time, voters and records', () => {

@@ -1,6 +1,7 @@
 import type { Clock, Disk, FileDescriptor } from '@samsa/base'
 import { transferred } from '@samsa/log'
 import { type BatchTools, BatchView, BatchWalker, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
+import { RaftFileFormatError } from '../errors.ts'
 import { batchSteps, checkBatch, recordsIn } from '../record/batch-codec.ts'
 import type { MetadataRecord } from '../record/metadata-record.ts'
 import { atOnce, inTurns, type Steps } from '../steps.ts'
@@ -94,6 +95,7 @@ export class SnapshotReader {
         if (!batch.isControl) yield* recordsIn(batch, this.#path, tools)
       }
     }
+    if (slices.restBytes > 0) throw new RaftFileFormatError(this.#path, 'it is cut short')
   }
 }
 
