@@ -1,13 +1,21 @@
 import {
   createMemoryPool,
   createMetrics,
+  DiskError,
   leaderEpoch,
   offset,
   silentLogger,
   ZERO_UUID,
 } from '@samsa/base'
 import { Consumer, Producer } from '@samsa/client'
-import { defaultLogConfig, openPartitionLog, type PartitionLog, writeFully } from '@samsa/log'
+import {
+  defaultLogConfig,
+  openPartitionLog,
+  type PartitionLog,
+  type SoundCopy,
+  syncFile,
+  writeFully,
+} from '@samsa/log'
 import { buildBatch } from '@samsa/protocol'
 import { crashModes, type SimHost, Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
@@ -25,13 +33,20 @@ async function damage({ doors: { disk }, volume }: SimHost, baseOffset: number):
     'write',
   )
   await writeFully(disk, file, Uint8Array.of(0xff), 67)
+  await syncFile(disk, file)
   await disk.close(file)
 }
 
-const batches = [0, 1, 2].map((baseOffset) => {
-  const record = { key: Buffer.from('key'), value: Buffer.from('value'), timestamp: 1 }
-  return Buffer.from(buildBatch(tools, { baseOffset, leaderEpoch: 0 }, [record]))
-})
+function batchesWith(value: string): Buffer[] {
+  return [0, 1, 2].map((baseOffset) => {
+    const record = { key: Buffer.from('key'), value: Buffer.from(value), timestamp: 1 }
+    return Buffer.from(buildBatch(tools, { baseOffset, leaderEpoch: 0 }, [record]))
+  })
+}
+
+/** They differ as those of replicas do that have compacted more or less. */
+const [own, others] = [batchesWith('own'), batchesWith('other')]
+const copy: SoundCopy = (from) => Promise.resolve(others[from]!)
 
 function open({ doors }: SimHost): Promise<PartitionLog> {
   const shared = { memory: createMemoryPool(), logger: silentLogger, metrics: createMetrics() }
@@ -57,41 +72,58 @@ function batchAt(log: PartitionLog, at: number): Promise<Buffer | undefined> {
   })
 }
 
-test('a crash at any moment of a mending loses no sound batch', async () => {
+/** Three closed segments, the first with a corrupt batch that a read has found. */
+async function damagedLog(simulation: Simulation, host: SimHost): Promise<PartitionLog> {
+  await simulation.complete(async () => {
+    const log = await open(host)
+    for (const bytes of own) {
+      const entry = { origin: 'replication', leaderEpoch: leaderEpoch(0), bytes } as const
+      await new Promise((resolve) => log.append(entry, resolve))
+      await log.roll()
+    }
+    await log.flush('flush')
+    await damage(host, 0)
+  })
+  host.kill('process')
+  host.restart()
+  const log = await simulation.complete(() => open(host))
+  expect(await simulation.complete(() => batchAt(log, 0))).toBeUndefined()
+  return log
+}
+
+test('crashes during a mending and the next start leave the old segments or the new ones, never some of each', async () => {
   for (let events = 1, isDone = false; !isDone; events += 2) {
     const simulation = new Simulation({ seed: events })
     const host = simulation.host('node')
-    await simulation.complete(async () => {
-      const log = await open(host)
-      for (const bytes of batches) {
-        const entry = { origin: 'replication', leaderEpoch: leaderEpoch(0), bytes } as const
-        await new Promise((resolve) => log.append(entry, resolve))
-        await log.roll()
-      }
-      await log.flush('flush')
-      await damage(host, 0)
-    })
-    host.kill('process')
-    host.restart()
-    const log = await simulation.complete(() => open(host))
-    expect(await simulation.complete(() => batchAt(log, 0))).toBeUndefined()
-    void log.mend((from) => Promise.resolve(batches[from]!)).then(() => (isDone = true))
+    const log = await damagedLog(simulation, host)
+    void log.mend(copy).then(() => (isDone = true))
     await simulation.run({ until: () => isDone, eventsMax: events })
-    host.kill(crashModes[events % crashModes.length]!)
+    host.kill(crashModes[(events >> 1) % crashModes.length]!)
+    host.restart()
+    void open(host)
+    await simulation.run({ eventsMax: (7 * events) % 30 })
+    host.kill(crashModes[(events >> 2) % crashModes.length]!)
     host.restart()
     const found = await simulation.complete(async () => {
       const again = await open(host)
       return Promise.all([0, 1, 2].map((at) => batchAt(again, at)))
     })
-    expect([events, ...found]).toEqual([
-      events,
-      isDone ? batches[0] : found[0],
-      ...batches.slice(1),
-    ])
+    const expected = isDone || found[0] !== undefined ? others : [undefined, ...own.slice(1)]
+    expect([events, ...found]).toEqual([events, ...expected])
   }
 })
 
-test('a follower keeps its copy while its leader is damaged too, and is mended by the next leader', async () => {
+test('a mending that finds no descriptor leaves no file behind', async () => {
+  const simulation = new Simulation({ seed: 1 })
+  const host = simulation.host('node')
+  const log = await damagedLog(simulation, host)
+  const before = host.volume.filePaths()
+  host.volume.inject({ operation: 'open', code: 'DISK_TOO_MANY_FILES', path: '01.index.' })
+  await expect(simulation.complete(() => log.mend(copy))).rejects.toThrow(DiskError)
+  expect(host.volume.filePaths()).toEqual(before)
+})
+
+test('a follower keeps its copy while its leader is damaged too, and is mended by the next leader within its quota', async () => {
   const lines: string[] = []
   const properties = ['log.cleaner.backoff.ms=1000', 'log.roll.ms=100', 'samsa.tail.cache.bytes=0']
   const world = new ClusterWorld({ seed: 1, nodes: 3, properties, say: (line) => lines.push(line) })
@@ -116,6 +148,8 @@ test('a follower keeps its copy while its leader is damaged too, and is mended b
       await operator.pass(200)
     }
     await producer.close()
+    const quota = { entity: { 'client-id': null }, set: { consumer_byte_rate: 10 } }
+    await admin.alterClientQuotas([quota])
     await damage(nodes[0]!.host, 1)
     await damage(nodes[2]!.host, 0)
     await told(/n3 warn: .* cannot be mended/)
@@ -123,6 +157,7 @@ test('a follower keeps its copy while its leader is damaged too, and is mended b
     await told(/n3 info: .* was mended/)
     nodes[0]!.start()
     await told(/n1 info: .* was mended/)
+    await admin.alterClientQuotas([{ entity: quota.entity, remove: ['consumer_byte_rate'] }])
     await world.whole('after the mending', WITHIN_MS)
     await nodes[1]!.stop()
     const consumer = new Consumer({ ...operator.options, offsetReset: 'earliest' })

@@ -19,6 +19,7 @@ export type {
   PlacedPartition,
   ReadDone,
   ReadOptions,
+  SoundCopy,
   TimestampOffset,
 } from './types.ts'
 export type { AbortedTransaction } from './index/aborted-transaction.ts'

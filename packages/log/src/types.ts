@@ -238,8 +238,11 @@ export interface PartitionLog {
   setListener(listener: LogListener | undefined): void
 }
 
-/** Whole batches of another replica with CRCs that hold, in order, from the one that holds `from` or follows it. */
-export type SoundCopy = (from: Offset) => Promise<Uint8Array>
+/**
+ * Whole batches of another replica with CRCs that hold, in order, from the one that holds `from` or follows it.
+ * Undefined: it has waited for a quota, and is to be asked again.
+ */
+export type SoundCopy = (from: Offset) => Promise<Uint8Array | undefined>
 
 /** A log that was opened by itself (`openPartitionLog`), not by a manager. */
 export interface OwnedPartitionLog extends PartitionLog {

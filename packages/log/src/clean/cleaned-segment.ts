@@ -20,17 +20,19 @@ export class CleanedSegment {
   }
 
   /** Empty; what an earlier cleaning left under these names is overwritten. Rejects with `DiskError`. */
-  static async create(
-    core: LogCore,
-    baseOffset: Offset,
-    suffix: string = CLEANED_SUFFIX,
-  ): Promise<CleanedSegment> {
+  static async create(core: LogCore, baseOffset: Offset): Promise<CleanedSegment> {
     const { environment, identity, config } = core
     const segment = new Segment(environment, identity.path, baseOffset, config, 0)
-    for (const file of segment.files) file.path += suffix
-    await createSegmentFiles(core, segment)
+    for (const file of segment.files) file.path += CLEANED_SUFFIX
+    const created = new CleanedSegment(core, segment)
+    try {
+      await createSegmentFiles(core, segment)
+    } catch (error) {
+      await created.discard()
+      throw error
+    }
     segment.initialise()
-    return new CleanedSegment(core, segment)
+    return created
   }
 
   /**
@@ -86,13 +88,19 @@ export class CleanedSegment {
     await syncIndexes(environment, segment)
   }
 
-  /** It was for nothing. What cannot be removed now is by the next start. Rejects with `DiskError`. */
+  /**
+   * Removes its files, or takes the directory offline and rejects with that failure: beside a `.cleaned` file that
+   * was left, a start would drop the `.swap` of a later cleaning, whose old segments may be gone.
+   */
   async discard(): Promise<void> {
     await this.#writing.catch(() => undefined)
     await this.segment.close()
     if (this.#core.isOffline) return
-    for (const file of this.segment.files) {
-      await unlinkIfThere(this.#core.environment.disk, file.path)
+    try {
+      for (const { path } of this.segment.files)
+        await unlinkIfThere(this.#core.environment.disk, path)
+    } catch (error) {
+      throw this.#core.fail('compaction', error)
     }
   }
 }

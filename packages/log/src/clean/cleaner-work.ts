@@ -179,7 +179,7 @@ export class CleanerWork {
     const { logger } = this.#environment
     const fields = { partition: log.name, error }
     if (error instanceof CleaningStopped || log.isOffline) return
-    // A shortage of files is told where it is met.
+    // `FileShortage` has logged a lack of descriptors.
     if (lacksFiles(error) || error instanceof LogTooManyFilesError) return
     if (isPassing(error)) {
       logger.log('warn', 'a log could not be cleaned, and will be tried again', fields)

@@ -38,7 +38,7 @@ export interface CleaningOptions {
  * in the part that is dirty, as far as the map has room; the second writes all segments up to there
  * anew, without records that have a newer one. Appends and reads go on meanwhile.
  *
- * A segment with a corrupt batch is left as it is. Nobody knows which keys and transactions that batch has, so
+ * A segment with a corrupt batch is left as it is. The keys and transactions of that batch are unknown, so
  * all tombstones and markers behind it stay.
  */
 export class LogCleaning {
@@ -193,7 +193,7 @@ export class LogCleaning {
       }
       await output.finish()
       signal.check()
-      if (!(await this.#log.replaceSegments(output.segment, group))) {
+      if (!(await this.#log.replaceSegments([output.segment], group))) {
         throw new CleaningStopped('retention has taken some of the segments')
       }
     } catch (error) {
@@ -214,7 +214,7 @@ export class LogCleaning {
     transactions.add(await this.#log.abortedTransactions(segment.baseOffset, nextOffset))
     const { transactionIndex } = output.segment
     const rules: FateRules = {
-      // No delete horizon has passed then.
+      // Behind a damaged segment no delete horizon counts as passed.
       nowMs: transactions.hasSkipped ? Number.NEGATIVE_INFINITY : this.#nowMs,
       endOffset,
       producers,

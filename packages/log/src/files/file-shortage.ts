@@ -15,11 +15,11 @@ export class FileShortage {
   readonly #logger: Pick<Logger, 'log'>
   readonly #makeRoom: (() => void) | undefined
   readonly #throttle: LogThrottle
-  /** Beginnings of paths, once for each who insists. */
+  /** Prefixes of the segments' paths that wait, one for each call of `insist` under way. */
   readonly #insisted: string[]
   #isGivenUp: boolean
 
-  /** `makeRoom` closes files that nobody needs now. */
+  /** `makeRoom` closes files that are idle. */
   constructor(clock: Clock, logger: Pick<Logger, 'log'>, makeRoom?: () => void) {
     this.#clock = clock
     this.#logger = logger
@@ -59,7 +59,7 @@ export class FileShortage {
   }
 
   /**
-   * `disk` for the files of segments, which wait only where somebody insists. A segment needs several at once:
+   * `disk` for the files of segments, which wait only under `insist`. A segment needs several at once:
    * a thousand logs that each had one and waited for the next would wait for ever.
    */
   segmentDisk(disk: Disk): Pick<Disk, 'close' | 'open' | 'rename'> {
@@ -80,6 +80,7 @@ export class FileShortage {
     }
   }
 
+  /** As `insist`, from now on. */
   insistAlways(prefix: string): void {
     this.#insisted.push(prefix)
   }

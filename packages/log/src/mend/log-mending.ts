@@ -3,32 +3,25 @@ import { type BatchView, BatchWalker } from '@samsa/protocol'
 import { CleanedSegment } from '../clean/cleaned-segment.ts'
 import { CleaningStopped, type StopSignal } from '../clean/stop-signal.ts'
 import { LogMendError } from '../errors.ts'
-import { CLEANED_SUFFIX, DELETED_SUFFIX } from '../files/names.ts'
 import type { LogCore } from '../partition/log-core.ts'
-import { changeSuffix } from '../partition/replace-segments.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { SoundCopy } from '../types.ts'
 import { AbortsSeen } from './aborts-seen.ts'
 
-/**
- * Of segments that wait for their turn. A start removes them, and would give up a `.swap` segment whose old one
- * is gone already if they ended in `.cleaned`.
- */
-const WAITING_SUFFIX = `.mended${DELETED_SUFFIX}`
 /** An index holds positions in 31 bits. */
 const SEGMENT_BYTES_MAX = 0x7fffffff
 
 /** What a mending asks of its log. */
 export interface MendedLog {
   readonly core: LogCore
-  replaceSegments(cleaned: Segment, replaced: readonly Segment[]): Promise<boolean>
+  replaceSegments(cleaned: readonly Segment[], replaced: readonly Segment[]): Promise<boolean>
   setFirstDirtyOffset(at: Offset): Promise<void>
 }
 
 /**
  * Replaces all closed segments of a compacted log with the batches of another replica. The corrupt batch alone
  * would not do, as replicas compact at their own pace: the other's may hold a value whose tombstone is gone
- * here, or have lost a tombstone whose value is still here. Nothing changes before all has arrived.
+ * here, or have lost a tombstone whose value is still here. So all segments change at once, or none.
  */
 export class LogMending {
   readonly #log: MendedLog
@@ -51,21 +44,19 @@ export class LogMending {
 
   /** Rejects as `copy` does, with `LogMendError`, `CleaningStopped` or `DiskError`. */
   async run(copy: SoundCopy): Promise<void> {
-    const unused = new Set<CleanedSegment>()
     try {
-      await this.#fetchAll(copy).finally(() => this.#new.forEach((one) => unused.add(one)))
+      await this.#fetchAll(copy)
       this.#signal.check()
       // The other replica may have compacted less.
       this.#log.core.cleanedAroundTo = NO_OFFSET
       await this.#log.setFirstDirtyOffset(this.#log.core.logStartOffset)
-      // The damage goes last: after a crash half way it is found again, and all is done again.
-      const order = [...this.#old.entries()].sort(([, a], [, b]) => +a.isDamaged - +b.isDamaged)
-      for (const [index, old] of order) {
-        await this.#swap(this.#new[index]!.segment, old)
-        unused.delete(this.#new[index]!)
+      const segments = this.#new.map(({ segment }) => segment)
+      if (!(await this.#log.replaceSegments(segments, this.#old))) {
+        throw new CleaningStopped('retention has taken some of the segments')
       }
-    } finally {
-      for (const segment of unused) await segment.discard()
+    } catch (error) {
+      for (const segment of this.#new) await segment.discard()
+      throw error
     }
   }
 
@@ -74,7 +65,9 @@ export class LogMending {
     let next = core.logStartOffset
     while (next < this.#endOffset) {
       this.#signal.check()
-      const reached = await this.#take(await copy(next))
+      const bytes = await copy(next)
+      if (bytes === undefined) continue
+      const reached = await this.#take(bytes)
       if (reached <= next) throw this.#failed(`the other replica gives nothing at offset ${next}`)
       next = offset(Math.max(reached, core.logStartOffset))
     }
@@ -131,19 +124,9 @@ export class LogMending {
     while (this.#new.length <= index) {
       await this.#new.at(-1)?.finish()
       const { baseOffset } = this.#old[this.#new.length]!
-      this.#new.push(await CleanedSegment.create(this.#log.core, baseOffset, WAITING_SUFFIX))
+      this.#new.push(await CleanedSegment.create(this.#log.core, baseOffset))
     }
     return this.#new[index]!
-  }
-
-  async #swap(segment: Segment, old: Segment): Promise<void> {
-    const { core } = this.#log
-    const { path } = old.log
-    await changeSuffix(core, segment, WAITING_SUFFIX, CLEANED_SUFFIX)
-    if (!(await this.#log.replaceSegments(segment, [old]))) {
-      throw new CleaningStopped('retention has taken some of the segments')
-    }
-    core.corruptBatches.forget(path)
   }
 
   #failed(why: string): LogMendError {

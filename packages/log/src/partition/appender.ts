@@ -175,7 +175,7 @@ export class Appender implements TurnJob {
     const { environment, identity } = this.#core
     const isFull = isFullDisk(error) || error instanceof LogDiskFullError
     if (isFull) environment.fullDisks.refused(identity.name, identity.directory.path)
-    // A shortage of files is told where it is met.
+    // `FileShortage` has logged a lack of descriptors.
     else if (!(error instanceof LogTooManyFilesError)) {
       environment.logger.log('warn', what, { partition: identity.name, error })
     }

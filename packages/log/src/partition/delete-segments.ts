@@ -1,3 +1,4 @@
+import type { Offset } from '@samsa/base'
 import { isNotFound, unlinkIfThere } from '../files/atomic-file.ts'
 import type { LogFile } from '../files/file-table.ts'
 import { DELETED_SUFFIX, offsetFileName, SNAPSHOT_SUFFIX } from '../files/names.ts'
@@ -7,18 +8,18 @@ import type { LogCore } from './log-core.ts'
 /**
  * Takes segments that are no longer in the list off the disk: renamed to `.deleted` now, one after the
  * other in the order given (from the outside in, so that a crash leaves no hole in the log); removed
- * after `file.delete.delay.ms`, since readers may be under way. A `successor` that begins where one of
- * them did keeps its producer snapshot. Rejects with `DiskError`.
+ * after `file.delete.delay.ms`, since readers may be under way. Producer snapshots stay at
+ * `keptOffsets`, where other segments begin now. Rejects with `DiskError`.
  */
 export async function deleteSegments(
   core: LogCore,
   segments: readonly Segment[],
-  successor?: Segment,
+  keptOffsets?: ReadonlySet<Offset>,
 ): Promise<void> {
   const { environment, identity, config } = core
   const paths: string[] = []
   core.deletions += 1
-  const gone = segments.filter(({ baseOffset }) => baseOffset !== successor?.baseOffset)
+  const gone = segments.filter(({ baseOffset }) => keptOffsets?.has(baseOffset) !== true)
   for (const segment of segments) {
     segment.isDeleted = true
     for (const file of segment.files) paths.push(await renameFile(core, file))

@@ -266,7 +266,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
         const { recoveryPoint, logStartOffset, firstDirtyOffset } = this.core
         try {
           await this.core.insist(work)
-          // Once more: whoever has looked since it began has still seen records that are gone now.
+          // Counted once more: a read that began during the truncation has seen records that are gone now.
           this.core.truncations += 1
           if (this.core.logStartOffset < logStartOffset) {
             await this.#owner.checkpointStartOffset(this)
@@ -322,7 +322,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
    * `replaceSegments` for a cleaning. False, and nothing done, when retention has taken some of them.
    * Rejects with the failure that took the directory offline.
    */
-  replaceSegments(cleaned: Segment, replaced: readonly Segment[]): Promise<boolean> {
+  replaceSegments(cleaned: readonly Segment[], replaced: readonly Segment[]): Promise<boolean> {
     return this.#serial.run(async () => {
       const { core } = this
       // What made older records superfluous must not be lost when they are gone.

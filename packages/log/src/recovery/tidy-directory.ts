@@ -72,14 +72,15 @@ async function dropUnfinished(
     .map((name) => baseOffsetOf(name, CLEANED_SUFFIX))
     .filter((found) => found >= 0)
   const smallest = Math.min(...cleaned)
-  const isDropped = (name: string): boolean =>
-    isDeleted(name) ||
-    isOwn(name, CLEANED_SUFFIX) ||
-    (isOwn(name, SWAP_SUFFIX) && baseOffsetOf(name, SWAP_SUFFIX) >= smallest)
-  for (const name of names) {
-    if (isDropped(name)) await unlinkIfThere(disk, `${path}/${name}`)
-  }
-  return names.filter((name) => !isDropped(name))
+  const isUndone = (name: string): boolean =>
+    isOwn(name, SWAP_SUFFIX) && baseOffsetOf(name, SWAP_SUFFIX) >= smallest
+  const isDropped = (name: string): boolean => isDeleted(name) || isOwn(name, CLEANED_SUFFIX)
+  // These first: without the `.cleaned` before them, they would count as complete after another crash.
+  const undone = names.filter(isUndone)
+  for (const name of undone) await unlinkIfThere(disk, `${path}/${name}`)
+  if (undone.length > 0) await disk.syncDirectory(path)
+  for (const name of names.filter(isDropped)) await unlinkIfThere(disk, `${path}/${name}`)
+  return names.filter((name) => !isUndone(name) && !isDropped(name))
 }
 
 async function swapIn(
@@ -91,17 +92,17 @@ async function swapIn(
 ): Promise<void> {
   const swaps = names.filter((name) => isOwn(name, SWAP_SUFFIX))
   const logs = swaps.filter((name) => name.endsWith(LOG_SUFFIX + SWAP_SUFFIX))
-  let from = Number.POSITIVE_INFINITY
-  let to = Number.NEGATIVE_INFINITY
+  // Each by itself: a segment between two of them may have got its name before a crash.
+  const ranges: { readonly from: number; readonly to: number }[] = []
   for (const name of logs) {
-    const base = baseOffsetOf(name, SWAP_SUFFIX)
-    from = Math.min(from, base)
+    const from = baseOffsetOf(name, SWAP_SUFFIX)
     // One without batches takes the place of the segment of its name, with all its indexes.
-    to = Math.max(to, base + 1, await swapEnd(name))
+    ranges.push({ from, to: Math.max(from + 1, await swapEnd(name)) })
   }
   for (const name of names) {
     const base = Math.max(...SEGMENT_SUFFIXES.map((suffix) => offsetOfFileName(name, suffix)))
-    if (base >= from && base < to) await unlinkIfThere(disk, `${path}/${name}`)
+    const isCovered = ranges.some(({ from, to }) => base >= from && base < to)
+    if (isCovered) await unlinkIfThere(disk, `${path}/${name}`)
   }
   for (const name of swaps) {
     const target = name.slice(0, name.length - SWAP_SUFFIX.length)

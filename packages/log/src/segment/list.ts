@@ -78,12 +78,12 @@ export class SegmentList {
     return removed
   }
 
-  /** Puts `segment` in the place of `count` from `index` on, of which the first has its base offset. */
-  replace(index: number, count: number, segment: Segment): void {
+  /** Puts `segments` in the place of `count` from `index` on, which begin at the same offset. */
+  replace(index: number, count: number, segments: readonly Segment[]): void {
     assert(
-      this.#segments[index]?.baseOffset === segment.baseOffset,
+      this.#segments[index]?.baseOffset === segments[0]!.baseOffset,
       'a segment replaces those from its base offset on',
     )
-    this.#segments = this.#segments.toSpliced(index, count, segment)
+    this.#segments = this.#segments.toSpliced(index, count, ...segments)
   }
 }

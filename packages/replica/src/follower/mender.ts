@@ -4,6 +4,7 @@ import { LogMendError } from '@samsa/log'
 import {
   type Checksum,
   ErrorCode,
+  errorName,
   fetchApi,
   fetchRequest,
   fetchRequestTopic,
@@ -86,7 +87,7 @@ export class Mender {
         let attempts = 0
         const connection = await line.connect(() => !replication.isOver && attempts++ < 2)
         if (connection === undefined) throw new LogMendError(name, 'the leader cannot be reached')
-        return this.#fetch(connection, replication, from)
+        return this.#fetch(line, connection, replication, from)
       })
       logger.log('info', 'a log with a corrupt batch was mended from its leader', fields)
     } catch (error) {
@@ -100,10 +101,11 @@ export class Mender {
   }
 
   async #fetch(
+    line: LeaderLine,
     connection: ClientConnection,
     { index, leaderEpoch, name, partition: { topic, topicId } }: Replication,
     from: Offset,
-  ): Promise<Uint8Array> {
+  ): Promise<Uint8Array | undefined> {
     const wanted = fetchRequestTopicPartition({
       partition: index,
       currentLeaderEpoch: leaderEpoch,
@@ -114,9 +116,14 @@ export class Mender {
     const request = fetchRequest({ maxBytes: FETCH_BYTES_MAX, topics })
     const response = await connection.send(fetchApi, connection.versionOf(fetchApi), request)
     const answer = response.responses[0]?.partitions[0]
+    if (answer === undefined && response.throttleTimeMs > 0) {
+      // Over a consumer's quota the leader names no partition (KIP-219).
+      await line.pause(response.throttleTimeMs)
+      return undefined
+    }
     if (answer?.errorCode !== ErrorCode.NONE) {
-      const code = answer?.errorCode ?? response.errorCode
-      throw new LogMendError(name, `the leader answers error ${code} at offset ${from}`)
+      const error = errorName(answer?.errorCode ?? response.errorCode)
+      throw new LogMendError(name, `the leader answers ${error} at offset ${from}`)
     }
     // As for a log that is empty: the first batch may begin before the offset.
     const place = { logStartOffset: from, logEndOffset: from }
