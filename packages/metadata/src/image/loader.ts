@@ -10,7 +10,7 @@ import { MetadataReplay, type MetadataStep } from './replay.ts'
 /** A slice of replaying ends after so many records or so much time, whatever comes first. */
 const SLICE_RECORDS_MAX = 1000
 const SLICE_MS_MAX = 5
-/** A batch that brings so many records together ends its slice: publishers get a delta in one turn, however large. */
+/** A slice ends with the batch that brings its delta to so many records: publishers take a delta in one turn. */
 const DELTA_RECORDS = 500
 /** The clock is asked once for so many records. */
 const CLOCK_EVERY_RECORDS = 128
