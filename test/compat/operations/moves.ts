@@ -122,7 +122,8 @@ const directories: readonly Step[] = [
   done(withPlan('cancel', 'disk')),
   shows(`${DIRECTORIES} --broker-list 4`, /^(?![^]*"isFuture":true)/),
   done(withPlan('execute', 'disk', `--replica-alter-log-dirs-throttle ${FAST}`)),
-  ended('disk'),
+  // While Apache Kafka swaps the copy in, the tool takes the move for cancelled.
+  shows(withPlan('verify', 'disk'), /completed successfully/),
   shows(broker(4, '--describe'), UNTHROTTLED),
   done(`${DIRECTORIES} --broker-list 4`),
   done(broker(4, `--alter --add-config cordoned.log.dirs=${FIRST}`)),

@@ -9,9 +9,10 @@ export interface Verdict {
   readonly remarks: readonly string[]
 }
 
-/** Who leads the quorum, who joined an ISR first, how far a copy is, and what the tool has chosen by chance. */
+/** How deep a stack is, who leads the quorum, who joined an ISR first, how far a copy is, and what the tool has chosen by chance. */
 function masked({ exitCode, output }: ToolOutcome): readonly string[] {
   const text = output
+    .replaceAll(/^\s*\.\.\. \d+ more$/gm, '')
     .replaceAll(/Local controller \d/g, 'Local controller N')
     .replaceAll(/(?<=Isr: )[\d,]+/g, (isr) => isr.split(',').toSorted().join(','))
     .replaceAll(/^(\d+\s+\S{22})[\s\d-]+Observer/gm, '$1 Observer')
