@@ -148,7 +148,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'interrupted-swap-leaves-the-old-segments',
     file: `${log}/recovery/tidy-directory.ts`,
-    find: 'if (base >= from && base < to) await unlinkIfThere(disk, `${path}/${name}`)',
+    find: 'if (isCovered) await unlinkIfThere(disk, `${path}/${name}`)',
     replace: '',
   },
   {

@@ -345,7 +345,7 @@ test('a snapshot is fetched and loaded without being in memory as a whole', asyn
   const started = await workshop.load(disk, { staticVoters: threeVoters, transport })
   started.raft.start().catch(() => undefined)
   started.raft.handle({ api: 'BeginQuorumEpoch', ...leader, voter: null }, () => {})
-  await expect.poll(() => started.listener.snapshots.length, { timeout: 10_000 }).toBe(1)
+  await expect.poll(() => started.listener.snapshots.length).toBe(1)
   const loaded = buildSnapshot(tools, started.listener.snapshots[0]!, 7)
   expect(Buffer.compare(loaded, file)).toBe(0)
   const sizes = reads.flatMap(({ mock }) => mock.calls.map(([, into]) => into.length))
