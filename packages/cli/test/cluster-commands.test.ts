@@ -6,9 +6,12 @@ import { silentLogger } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { Admin, valueOf } from '@samsa/client'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { Failures } from '../src/admin/failures.ts'
 import { addressesOf } from '../src/broker-options.ts'
 import { findCommand } from '../src/command-tree.ts'
 import { DevCluster } from '../src/dev-cluster.ts'
+import { awaitArrival } from '../src/moves/await-arrival.ts'
+import { planRound } from '../src/moves/plan-round.ts'
 import { type Ended, run } from './support/run.ts'
 import { shapeFaults } from './support/shape-faults.ts'
 
@@ -103,6 +106,19 @@ test('a broker is not emptied where too few would be left, and nothing moves', a
   const { code, stderr } = await samsa('broker empty 1')
   expect(stderr).toContain('too few brokers would be left for the 3 replicas of wide-0.')
   expect([code, await admin.listPartitionReassignments()]).toEqual([1, []])
+})
+
+test('a move that another client has cancelled does not count as done, unless its topic is gone', async () => {
+  await admin.createTopic({ name: 'stays', assignment: [[1]] })
+  await settled()
+  const move = { topic: 'stays', partition: 0, from: [1], replicas: [2] }
+  await expect(awaitArrival(admin, [move], 0)).rejects.toThrow('such as stays-0, were cancelled')
+  await awaitArrival(admin, [{ ...move, topic: 'deleted' }], 0)
+})
+
+test('a broker that is not registered is empty, not unknown, once its replicas have moved', async () => {
+  const change = { leaving: [9], joining: [] }
+  expect((await planRound(admin, change, new Set(['orders-0']), new Failures())).moves).toEqual([])
 })
 
 test.for([

@@ -123,7 +123,7 @@ export async function healthOf(admin: Admin): Promise<Health> {
 }
 
 /** By the leader's clock, which is in what it says of itself. */
-export function isSilent(replica: QuorumReplica, { voters }: QuorumDescription): boolean {
+function isSilent(replica: QuorumReplica, { voters }: QuorumDescription): boolean {
   const nowMs = Math.max(...voters.map(({ lastFetchTimestamp }) => lastFetchTimestamp))
   return nowMs - replica.lastFetchTimestamp > VOTER_SILENCE_MS_MAX
 }

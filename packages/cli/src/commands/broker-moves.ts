@@ -12,6 +12,7 @@ import { show } from '../frame/show.ts'
 import { table } from '../frame/table.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { counted, sizeText } from '../frame/text.ts'
+import { awaitArrival } from '../moves/await-arrival.ts'
 import { bytesToCopy, Mover, type SizedMove } from '../moves/mover.ts'
 import { type BrokerChange, planRound } from '../moves/plan-round.ts'
 import { nameOf } from '../moves/read-placement.ts'
@@ -44,7 +45,8 @@ const moveOptions = {
 const NOTES = `Partitions are in use meanwhile, and keep their replication factor and their spread over racks. Ctrl-C takes back
 the moves that are under way; the same command moves the rest.
 
---throttle replaces the replication throttles of all brokers and of the topics that move, and removes them at the end.`
+--throttle replaces the replication throttles of all brokers and of the topics that move, and removes them at the end.
+If the command is killed or its terminal closed, they stay until you remove them.`
 
 export const brokerFillCommand: Command = command({
   words: { ids: words('ID', 'brokers that are to get partitions') },
@@ -72,11 +74,13 @@ async function run(
 ): Promise<number> {
   const failures = new Failures()
   const isDryRun = options['dry-run']
-  const moves = await withAdmin(terminal, options, async (admin) =>
-    isDryRun
-      ? (await planRound(admin, change, new Set(), failures)).moves
-      : move(admin, change, { terminal, failures, bytesPerSecond: options.throttle }),
-  )
+  const moves = await withAdmin(terminal, options, async (admin) => {
+    if (isDryRun) return (await planRound(admin, change, new Set(), failures)).moves
+    const means = { terminal, failures, bytesPerSecond: options.throttle }
+    const ended = await move(admin, change, means)
+    if (ended.length > 0 && failures.count === 0) await awaitArrival(admin, ended, options.timeout)
+    return ended
+  })
   await show(terminal, options.output, json, moves, () => {
     if (moves.length === 0) return failures.count === 0 ? 'Nothing to move.\n' : ''
     return isDryRun

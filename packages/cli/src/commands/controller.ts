@@ -1,7 +1,8 @@
 import { ZERO_UUID } from '@samsa/base'
 import type { Admin, NewVoter, QuorumDescription, QuorumReplica } from '@samsa/client'
-import { isSilent, votersOf } from '../admin/health.ts'
-import { lookUntil } from '../admin/look-until.ts'
+import { fetchedSince } from '../admin/fetched-since.ts'
+import { votersOf } from '../admin/health.ts'
+import { lookUntil, METADATA_LAG_MS_MAX } from '../admin/look-until.ts'
 import { nodeIdOf } from '../admin/node-id.ts'
 import { withAdmin } from '../admin/with-admin.ts'
 import { addressesOf, brokerOptions } from '../broker-options.ts'
@@ -26,12 +27,14 @@ cluster needs kraft.version 1.`,
     const replicaId = nodeIdOf(given.id)
     const listeners = given.listeners.map(listenerOf)
     const voters = await withAdmin(terminal, options, async (admin) => {
-      await lookUntil(options.timeout, async () =>
-        complaintAboutAdding(await dynamicQuorum(admin), replicaId),
-      )
-      const observer = observerOf(await admin.describeQuorum(), replicaId)
-      const add = (): Promise<void> =>
-        observer === undefined ? Promise.resolve() : admin.addRaftVoter({ ...observer, listeners })
+      const { quorum, replica } = await follower(admin, replicaId, options.timeout)
+      if (quorum.voters.includes(replica)) return idsOf(quorum)
+      if (idsOf(quorum).includes(replicaId)) {
+        throw new CommandError(
+          `controller ${replicaId} votes with a former directory: samsa controller remove ${replicaId} comes first.`,
+        )
+      }
+      const add = (): Promise<void> => admin.addRaftVoter({ ...replica, listeners })
       return changed(admin, add, (ids) => ids.includes(replicaId))
     })
     await terminal.print(`Controller ${replicaId} votes. Voters: ${voters.join(', ')}.\n`)
@@ -52,7 +55,10 @@ the voters that are left would have no majority.`,
       const quorum = await dynamicQuorum(admin)
       const voter = quorum.voters.find((it) => it.replicaId === replicaId)
       if (voter === undefined) return idsOf(quorum)
-      ensureMajorityWithout(quorum, replicaId)
+      // A leader that has just been elected has heard from no voter yet.
+      await lookUntil(METADATA_LAG_MS_MAX, async () =>
+        complaintAboutRemoving(await admin.describeQuorum(), replicaId),
+      )
       const remove = (): Promise<void> => admin.removeRaftVoter(voter)
       return changed(admin, remove, (ids) => !ids.includes(replicaId))
     })
@@ -79,34 +85,28 @@ async function dynamicQuorum(admin: Admin): Promise<QuorumDescription> {
   )
 }
 
-/** The leader remembers observers for minutes, those of a former directory too. */
-function observerOf(quorum: QuorumDescription, replicaId: number): QuorumReplica | undefined {
-  const [latest] = [...quorum.voters, ...quorum.observers]
-    .filter((it) => it.replicaId === replicaId && !isSilent(it, quorum))
-    .toSorted((one, other) => other.lastFetchTimestamp - one.lastFetchTimestamp)
-  return latest !== undefined && quorum.observers.includes(latest) ? latest : undefined
+/** Resolves once the node with that id has been seen to fetch. */
+async function follower(
+  admin: Admin,
+  replicaId: number,
+  msMax: number,
+): Promise<{ quorum: QuorumDescription; replica: QuorumReplica }> {
+  const before = await dynamicQuorum(admin)
+  let quorum = before
+  await lookUntil(msMax, async () => {
+    quorum = await admin.describeQuorum()
+    if (fetchedSince(before, quorum, replicaId) !== undefined) return undefined
+    return `controller ${replicaId} does not follow the metadata log: start it, and see what it logs.`
+  })
+  return { quorum, replica: fetchedSince(before, quorum, replicaId)! }
 }
 
-function complaintAboutAdding(quorum: QuorumDescription, replicaId: number): string | undefined {
-  const isVoter = idsOf(quorum).includes(replicaId)
-  const isObserver = observerOf(quorum, replicaId) !== undefined
-  if (isVoter && isObserver) {
-    throw new CommandError(
-      `controller ${replicaId} votes with a former directory: samsa controller remove ${replicaId} comes first.`,
-    )
-  }
-  if (isVoter || isObserver) return undefined
-  return `controller ${replicaId} does not follow the metadata log: start it, and see what it logs.`
-}
-
-function ensureMajorityWithout(quorum: QuorumDescription, replicaId: number): void {
+function complaintAboutRemoving(quorum: QuorumDescription, replicaId: number): string | undefined {
   const left = votersOf(quorum).filter(({ nodeId }) => nodeId !== replicaId)
   const away = left.filter(({ isAway }) => isAway).map(({ nodeId }) => nodeId)
   if (left.length === 0) throw new CommandError(`controller ${replicaId} is the only voter.`)
-  if (2 * away.length < left.length) return
-  throw new CommandError(
-    `without controller ${replicaId} the quorum would have no majority: first start or remove ${away.join(', ')}.`,
-  )
+  if (2 * away.length < left.length) return undefined
+  return `without controller ${replicaId} the quorum would have no majority: first start or remove ${away.join(', ')}.`
 }
 
 /** Resolves with the voters. A change whose answer was lost is refused when it is asked again: the outcome counts. */

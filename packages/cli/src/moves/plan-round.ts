@@ -33,7 +33,8 @@ export async function planRound(
   let placement!: ReadPlacement
   await lookUntil(METADATA_LAG_MS_MAX, async () => {
     placement = await readPlacement(admin)
-    return complaintAbout(change, placement)
+    // A broker that is not registered is known by its replicas alone, and by none once they have moved.
+    return moved.size === 0 ? complaintAbout(change, placement) : undefined
   })
   const { leaving, joining } = change
   const brokerIds = runningOf(placement)

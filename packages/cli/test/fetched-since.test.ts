@@ -1,0 +1,38 @@
+import type { Uuid } from '@samsa/base'
+import type { QuorumDescription } from '@samsa/client'
+import { expect, test } from 'vitest'
+import { fetchedSince } from '../src/admin/fetched-since.ts'
+
+const replica = (replicaId: number, directory: string, lastFetchTimestamp: number) => ({
+  replicaId,
+  directoryId: directory as Uuid,
+  logEndOffset: 1,
+  lastFetchTimestamp,
+  lastCaughtUpTimestamp: lastFetchTimestamp,
+})
+
+/** Node 2 has fetched with its former directory until 8900, and with its new one at `newMs`. */
+function quorumAt(nowMs: number, newMs?: number): QuorumDescription {
+  const observers = [
+    replica(2, 'former', 8900),
+    ...(newMs === undefined ? [] : [replica(2, 'new', newMs)]),
+  ]
+  return {
+    leaderId: 1,
+    leaderEpoch: 1,
+    highWatermark: 1,
+    voters: [replica(1, 'leader', nowMs)],
+    observers,
+  }
+}
+
+test('a controller with a new disk is not taken for its former directory, however recently that has fetched', () => {
+  const before = quorumAt(9000)
+  expect(fetchedSince(before, quorumAt(9100), 2)).toBeUndefined()
+  expect(fetchedSince(before, quorumAt(9200, 9150), 2)?.directoryId).toBe('new')
+})
+
+test('a new leader is believed whatever its clock says', () => {
+  const elected = { ...quorumAt(500), leaderEpoch: 2, observers: [replica(2, 'new', 400)] }
+  expect(fetchedSince(quorumAt(9000), elected, 2)?.directoryId).toBe('new')
+})
