@@ -135,6 +135,27 @@ test('the only controller is replaced by three of another pool, and the cluster 
     expect(anomalies).toEqual([])
   }))
 
+test('a broker that was down while all controllers were replaced finds the new ones', () =>
+  OperatorWorld.run(SEED, async (world) => {
+    const { api, namespace } = world.stage
+    await api.create(nodePoolKind, poolOf('a', { roles: ['controller'] }))
+    await api.create(nodePoolKind, poolOf('b', { roles: ['broker'] }))
+    await api.create(kafkaKind, { ...kafkaOf(), metadata: { name: CLUSTER, namespace } })
+    await awaitDynamic(world)
+    const sleeper = named(world.stage, `${CLUSTER}-b-5`)
+    world.nodes.pending.add(sleeper.name)
+    await api.delete(podKind, sleeper)
+    await api.create(nodePoolKind, poolOf('c', { roles: ['controller'] }))
+    await api.delete(nodePoolKind, named(world.stage, 'a'))
+    await world.until('the first controllers are gone', async () => {
+      const { items } = await api.list(podKind, { namespace })
+      return items.every(({ metadata }) => !metadata.name.startsWith(`${CLUSTER}-a-`))
+    })
+    world.nodes.pending.clear()
+    await awaitVoters(world, 6, 7, 8)
+    expect((await world.ask((admin) => admin.describeCluster())).brokers).toHaveLength(3)
+  }))
+
 test('a cluster of one node whose volume is deleted begins anew, and can grow', () =>
   OperatorWorld.run(SEED, async (world) => {
     const { api, namespace } = world.stage

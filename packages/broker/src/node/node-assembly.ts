@@ -413,6 +413,7 @@ export class NodeAssembly implements RunningNode {
         endpoints: config.isController ? knownEndpoints(this.#options) : [],
         listenerName,
         bootstrap: bootstrapPeers(config.bootstrapServers),
+        staticPeers: bootstrapPeers(config.quorumVoters.filter(({ id }) => id !== this.nodeId)),
       },
       staticVoters: config.quorumVoters,
       transport: new NetRaftTransport({

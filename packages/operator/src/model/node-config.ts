@@ -13,8 +13,8 @@ import { userConfigOf } from './user-config.ts'
 import { logDirectoriesOf, logDirectory, metadataVolumeOf } from './volumes.ts'
 
 /**
- * Names all controllers, also once the metadata log says who votes. It then counts only for a node whose log is empty,
- * which neither votes nor leads before it has heard from all that are named: so it founds no second cluster.
+ * Names all controllers, also once the metadata log says who votes. A node whose log is empty neither votes nor
+ * leads before it has heard from all that are named, so it founds no second cluster. One whose log is old asks them who leads.
  */
 const VOTERS = 'controller.quorum.voters'
 

@@ -20,6 +20,8 @@ export interface RaftConfig {
   readonly kraftVersionMax: number
   /** `controller.quorum.bootstrap.servers`: asked who leads while no voter is known, or none of them says. */
   readonly bootstrap: readonly Peer[]
+  /** The others of `controller.quorum.voters`, by address alone: without `bootstrap` they are asked in its place. */
+  readonly staticPeers?: readonly Peer[]
   /** `controller.quorum.auto.join.enable`, on a controller. */
   readonly isJoining: boolean
   /** `controller.quorum.election.timeout.ms`; each wait is one to two of them. */

@@ -47,7 +47,7 @@ export function knownPeers(turn: Turn): readonly Peer[] {
   const leader = leaderPeer(turn)
   const isVoter = voters.some(({ id }) => id === leader?.id)
   const all = [
-    ...bootstrap,
+    ...(bootstrap.length > 0 ? bootstrap : bootstrapBesideVoters(turn)),
     ...voters,
     ...(leader === undefined || isVoter ? [] : [leader]),
   ].filter(isOther)
@@ -57,10 +57,11 @@ export function knownPeers(turn: Turn): readonly Peer[] {
 
 /** Configured members at addresses where neither this replica is nor, as far as it knows, any voter. */
 export function bootstrapBesideVoters(turn: Turn): readonly Peer[] {
-  const { bootstrap, endpoints } = turn.config
-  if (bootstrap.length === 0) return bootstrap
+  const { bootstrap, endpoints, staticPeers = bootstrap } = turn.config
+  const configured = bootstrap.length > 0 ? bootstrap : staticPeers
+  if (configured.length === 0) return configured
   const known = [...endpoints, ...otherVoters(turn)]
-  return bootstrap.filter((peer) => !isAmong(known, peer))
+  return configured.filter((peer) => !isAmong(known, peer))
 }
 
 function otherVoters(turn: Turn): readonly Peer[] {

@@ -38,6 +38,8 @@ interface Life {
 export class PodNodes {
   /** Of all nodes, each behind the name of its pod. */
   readonly errors: string[] = []
+  /** Names of pods in which no node starts: add and delete. */
+  readonly pending: Set<string> = new Set()
   readonly #simulation: Simulation
   readonly #beside: Beside
   readonly #api: MemoryApi
@@ -88,7 +90,7 @@ export class PodNodes {
     })
   }
 
-  /** Undefined while a claim is missing. */
+  /** Undefined while it is pending, or a claim is missing. */
   #begin(pod: Pod): Life | undefined {
     const { name, namespace, uid } = pod.metadata
     const claims = new Map(
@@ -100,7 +102,7 @@ export class PodNodes {
         claim === undefined ? uid : claims.get(claim.claimName)?.uid,
       ]),
     )
-    if ([...owners.values()].includes(undefined)) return undefined
+    if (this.pending.has(name) || [...owners.values()].includes(undefined)) return undefined
     const host = this.#simulation.host(`${name}.${String(pod.spec['subdomain'])}.${namespace}.svc`)
     if (host.state !== 'running') host.restart()
     const life: Life = { uid: uid!, host }
