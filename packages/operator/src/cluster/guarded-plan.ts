@@ -14,9 +14,9 @@ import { annotation } from '../resources/labels.ts'
 import { type Ask, askerOf, type Broker, readyNodesOf } from './ask-cluster.ts'
 import { knownClusterId } from './cluster-id.ts'
 import type { ClusterPass, Plans } from './cluster-pass.ts'
-import { askHealth } from './health.ts'
+import { askHealth, holdersOf } from './health.ts'
 import { volumeObstacleOf } from './leaving-volumes.ts'
-import { metadataObstacleOf, quorumHoldOf } from './quorum/quorum-hold.ts'
+import { metadataObstaclesOf, quorumHoldOf } from './quorum/quorum-hold.ts'
 import { isAnnotated } from './rolling/roll-nodes.ts'
 
 export async function guardedPlanOf(pass: ClusterPass): Promise<Plans> {
@@ -24,9 +24,15 @@ export async function guardedPlanOf(pass: ClusterPass): Promise<Plans> {
   const wanted = planCluster(input)
   const ask = storedAskerOf(pass, wanted)
   const givesUp = isAnnotated(pass.kafka.metadata, annotation.skipScaleDownCheck)
+  const replicaHold = givesUp ? {} : await replicaHoldOf(pass, input, wanted, ask)
+  const occupiedStorage = new Map([
+    ...(replicaHold.occupiedStorage ?? []),
+    ...(await metadataObstaclesOf(pass, input, wanted, ask)),
+  ])
   const holds = {
     ...(await quorumHoldOf(pass, input, wanted, ask)),
-    ...(givesUp ? {} : await replicaHoldOf(pass, input, wanted, ask)),
+    ...replicaHold,
+    ...(occupiedStorage.size > 0 && { occupiedStorage }),
   }
   const held = { ...input, ...holds }
   const isHeldBack = Object.keys(holds).length > 0
@@ -48,9 +54,9 @@ async function replicaHoldOf(
   const occupiedStorage = new Map<string, string>()
   for (const pool of wanted.pools) {
     const before = remembered.get(pool.name)
-    const obstacle =
-      (await metadataObstacleOf(wanted, pool, before, ask, brokers)) ??
-      (await volumeObstacleOf(pass, pool, before, ask, brokers))
+    // A broker that stays for its partitions is restarted with the pool's volumes like any other.
+    const keptIds = new Set([...pool.nodeIds, ...occupiedBrokers])
+    const obstacle = await volumeObstacleOf(pass, pool, before, keptIds, ask)
     if (obstacle !== undefined) occupiedStorage.set(pool.name, obstacle)
   }
   if (occupiedBrokers.size + occupiedStorage.size === 0) return {}
@@ -80,7 +86,7 @@ async function occupancyOf(
   if (leavingBrokers.length === 0) return { occupiedBrokers: new Set() }
   const health = await askHealth(ask, brokers)
   if (!health.ok) return { occupiedBrokers: new Set(leavingBrokers), doubt: health.failure.message }
-  const holders = new Set(health.value.partitions.flatMap(({ replicas }) => replicas))
+  const holders = holdersOf(health.value)
   return { occupiedBrokers: new Set(leavingBrokers.filter((id) => holders.has(id))) }
 }
 

@@ -40,6 +40,11 @@ export async function askHealth(
   })
 }
 
+/** The ids of the brokers that have replicas. */
+export function holdersOf({ partitions }: Health): ReadonlySet<number> {
+  return new Set(partitions.flatMap(({ replicas }) => replicas))
+}
+
 async function partitionsOf(admin: ClusterAdmin): Promise<PartitionHealth[]> {
   const topics = await admin.listTopics()
   const configs = await admin.describeConfigs(

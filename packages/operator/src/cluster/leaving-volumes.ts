@@ -10,18 +10,18 @@ import { claimName, type DataVolume, dataVolumesOf, logDirectory } from '../mode
 import { isPodCurrent } from '../pod-sets/revision.ts'
 import { podSetKind } from '../resources/kinds.ts'
 import { annotation } from '../resources/labels.ts'
-import type { Ask, Broker } from './ask-cluster.ts'
+import { type Ask, readyNodesOf } from './ask-cluster.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 const GIVE_UP = `give them up with the annotation ${annotation.skipScaleDownCheck}=true on the Kafka`
 
-/** Why they have to stay. */
+/** Why they have to stay. `keptIds`: the nodes that do not go in this pass. */
 export async function volumeObstacleOf(
   pass: ClusterPass,
   pool: PoolPlan,
   before: RememberedPool | undefined,
+  keptIds: ReadonlySet<number>,
   ask: Ask,
-  brokers: readonly Broker[],
 ): Promise<string | undefined> {
   if (before?.storage === undefined) return undefined
   const kept = new Set(dataVolumesOf(pool.spec.storage).map(({ name }) => name))
@@ -36,9 +36,9 @@ export async function volumeObstacleOf(
   if (unsettled !== undefined) {
     return `a volume that goes may hold the metadata log until pod ${unsettled} is ready with the last change (wait, or ${GIVE_UP})`
   }
-  const brokerIds = before.brokerIds.filter((id) => pool.nodeIds.includes(id))
+  const brokerIds = before.brokerIds.filter((id) => keptIds.has(id))
   if (brokerIds.length === 0) return undefined
-  const answer = await ask(brokers, async (admin) =>
+  const answer = await ask(readyNodesOf(pass, 'brokerRole'), async (admin) =>
     [...(await admin.describeLogDirs({ brokerIds }))].flatMap(([id, directories]) =>
       leaving.flatMap((volume) => {
         const directory = valueOf(directories).find(({ path }) => path === logDirectory(volume, id))

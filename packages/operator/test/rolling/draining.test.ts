@@ -58,7 +58,7 @@ describe('a broker that leaves', () => {
     expect([memory.moves.size, [...memory.registered]]).toEqual([0, [0, 1]])
   })
 
-  test('stays while the cluster does not answer, and is emptied although it is down', async () => {
+  test('stays while the cluster does not answer, and with the only replica until it is back', async () => {
     const { story, memory } = await withTopic([[1]])
     story.kubelet.hold('my-a-0')
     story.kubelet.hold('my-b-1')
@@ -69,8 +69,30 @@ describe('a broker that leaves', () => {
     expect(await restartsOf(story, () => story.settle())).toEqual(['my-b-2'])
     expect(warningOf(story, KEPT)).toContain('they have partitions: 1.')
     memory.isCopyingStalled = false
+    story.kubelet.release('my-b-1')
     await until(story, () => memory.registered.size === 1)
     expect(story.names(podKind)).toEqual(['my-a-0'])
+  })
+
+  test('and is down is emptied from other replicas; partitions without a leader stay, and hold up no others', async () => {
+    const offline = Array.from({ length: MOVES_MAX }, () => [2])
+    const { story, memory, scale } = await withTopic([...offline, [2, 0]])
+    story.kubelet.hold('my-b-2')
+    await story.settle()
+    await scale(1)
+    expect([...memory.moves.keys()]).toEqual([`orders-${MOVES_MAX}`])
+    expect(warningOf(story, MOVING)).toContain('orders-0 has no leader to copy from')
+  })
+
+  test('is emptied although moves of partitions without a leader never end', async () => {
+    const offline = Array.from({ length: MOVES_MAX }, () => [9])
+    const { memory, scale } = await withTopic([...offline, [2]])
+    for (const [partition, from] of offline.entries()) {
+      const move = { topic: 'orders', partition, from, to: [0], endMs: 0 }
+      memory.moves.set(`orders-${partition}`, move)
+    }
+    await scale(1)
+    expect(memory.moves.has(`orders-${MOVES_MAX}`)).toBe(true)
   })
 
   test('keeps its partitions until the brokers that stay serve', async () => {
@@ -90,12 +112,28 @@ describe('a broker that leaves', () => {
     expect(await restartsOf(story, end)).toEqual(['my-a-0'])
   })
 
+  test('and gets a partition while it waits for its restart without the role is emptied once more', async () => {
+    const { story, memory } = await withTopic([[1]])
+    story.kubelet.hold('my-b-2')
+    await story.settle()
+    await story.change(nodePoolKind, 'a', { spec: { roles: ['controller'] } })
+    story.kafka.setTopic(cluster, 'late', [[0]])
+    story.kubelet.release('my-b-2')
+    expect(await restartsOf(story, () => story.settle())).toEqual([])
+    memory.isCopyingStalled = false
+    await until(story, () => !memory.registered.has(0))
+    expect(memory.topics.get('late')!.replicas).toEqual([[2]])
+  })
+
   test('is no target of a move that somebody else has begun', () => {
     const orders = { topic: 'orders', partition: 0 }
     const moving = [{ ...orders, replicas: [2, 0], addingReplicas: [2], removingReplicas: [0] }]
     const unfenced = [{ nodeId: 1 }]
     const view = { assignments: moving, moving, unfenced, staying: [1], leaving: [0, 2] }
-    expect(nextMoves(view)).toMatchObject({ moves: [{ replicas: [1] }], left: 1 })
+    expect(nextMoves({ ...view, leaderless: new Set() })).toMatchObject({
+      moves: [{ replicas: [1] }],
+      left: 1,
+    })
   })
 })
 
@@ -136,6 +174,21 @@ describe('a volume that leaves', () => {
     const { memory, keep } = await withReplica()
     expect([await keep(0), memory.cordons.size]).toEqual([[], 1])
     expect([await keep(0, 1), memory.cordons.size]).toEqual([[], 0])
+  })
+
+  test('stays on a broker that leaves with it, until that broker is empty', async () => {
+    const story = new Story()
+    const storage = { type: 'jbod', volumes: volumes.slice(0, 2) } as const
+    await story.apply(pool('a'), pool('b', { roles: ['broker'], replicas: 2, storage }), kafka())
+    story.kafka.setTopic(cluster, 'orders', [[2], [0, 1, 2]])
+    const memory = story.kafka.memoryOf(cluster)
+    const path = '/var/lib/kafka/data-1/kafka-log2'
+    memory.stored.push({ brokerId: 2, topic: 'orders', partition: 0, path })
+    const spec = { replicas: 1, storage: { volumes: [volumes[0]] } }
+    expect(await restartsOf(story, () => story.change(nodePoolKind, 'b', { spec }))).toEqual([])
+    story.kafka.setTopic(cluster, 'orders', [[2]])
+    const end = () => until(story, () => !memory.registered.has(2))
+    expect((await restartsOf(story, end)).toSorted()).toEqual(['my-b-1', 'my-b-2'])
   })
 
   const directory = (path: string, usableBytes: number, sizes: number[]): LogDirectory => ({

@@ -2,7 +2,7 @@ import { testUuid } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
 import { nextVoterChange } from '../../src/cluster/quorum/next-voter-change.ts'
 import { podKind } from '../../src/kube/kinds.ts'
-import { nodePoolKind, podSetKind } from '../../src/resources/kinds.ts'
+import { kafkaKind, nodePoolKind, podSetKind } from '../../src/resources/kinds.ts'
 import { annotation } from '../../src/resources/labels.ts'
 import { cluster, kafka, pool, Story } from '../cluster/fixture.ts'
 import { changeSpec, restartsOf, until, warningOf } from './fixture.ts'
@@ -92,14 +92,25 @@ test('controllers on ephemeral storage stay static, and two until they are to ch
   await until(story, () => memory.voters?.size === 3)
 })
 
-test('the metadata log of one of two dynamic voters stays on its volume', async () => {
-  const { story, memory, scale } = watched()
-  const [old, next] = [0, 1].map((id) => ({ id, type: 'persistent-claim', size: '1Gi' }) as const)
-  await story.apply(pool('a', { storage: { type: 'jbod', volumes: [old!, next!] } }), kafka())
-  await scale(2)
-  await until(story, () => memory.voters?.size === 2)
-  const storage = { volumes: [old, { ...next, kraftMetadata: 'shared' }] }
-  const change = () => story.change(nodePoolKind, 'a', { spec: { storage } })
-  expect(await restartsOf(story, change)).toEqual([])
-  expect(warningOf(story, 'KafkaStorage')).toContain('add a controller first')
-})
+test.for([
+  ['', 2, {}],
+  [', also where partitions are given up', 2, { [annotation.skipScaleDownCheck]: 'true' }],
+  [', also while the other is about to go', 1, {}],
+] as const)(
+  'the metadata log of one of two dynamic voters stays on its volume%s',
+  async ([, replicas, annotations]) => {
+    const { story, memory, scale } = watched()
+    const [old, next] = [0, 1].map((id) => ({ id, type: 'persistent-claim', size: '1Gi' }) as const)
+    await story.apply(pool('a', { storage: { type: 'jbod', volumes: [old!, next!] } }), kafka())
+    await scale(2)
+    await until(story, () => memory.voters?.size === 2)
+    story.kafka.setTopic(cluster, 'orders', [[0, 1]])
+    await story.change(kafkaKind, cluster.name, { metadata: { annotations } })
+    const storage = { volumes: [old, { ...next, kraftMetadata: 'shared' }] }
+    const change = () => story.change(nodePoolKind, 'a', { spec: { replicas, storage } })
+    expect(await restartsOf(story, change)).toEqual([])
+    expect(warningOf(story, 'KafkaStorage')).toContain(
+      'one of two voters may not get its vote back',
+    )
+  },
+)

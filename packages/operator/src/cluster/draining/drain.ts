@@ -3,16 +3,17 @@ import type { ClusterPlan } from '../../model/plan.ts'
 import { logDirectoriesOf } from '../../model/volumes.ts'
 import { annotation } from '../../resources/labels.ts'
 import type { StrimziPodSet } from '../../resources/pod-set.ts'
-import { type Ask, brokersOf, readyNodesOf } from '../ask-cluster.ts'
+import { type Ask, type Broker, brokersOf, readyNodesOf } from '../ask-cluster.ts'
 import { openNote } from '../cluster-note.ts'
 import type { ClusterPass, Plans, Wait } from '../cluster-pass.ts'
+import { askHealth, holdersOf } from '../health.ts'
 import { liftCordons, setCordons, WHOLE_BROKER } from './cordons.ts'
 import { DrainRecord, noDrains } from './drain-record.ts'
 import { type Draining, MOVING } from './draining.ts'
 import { cancelMoves, emptyBrokers } from './empty-brokers.ts'
 import { emptyVolumes, type Shedding, sheddingsOf } from './empty-volumes.ts'
 
-/** The cluster is ready meanwhile. It waits only where a restart would take a volume with replicas away. */
+/** The cluster is ready meanwhile. It waits only where a restart would take replicas away with a volume or a role. */
 export async function drain(
   pass: ClusterPass,
   { plan, wanted, occupiedBrokers, givesUp }: Plans,
@@ -34,7 +35,10 @@ export async function drain(
 
   const staying = brokersOf(wanted).map(({ id }) => id)
   const sheddings = givesUp ? [] : sheddingsOf(pass, wanted)
-  const gone = record.of('emptied').filter((id) => brokersOf(plan).every((it) => it.id !== id))
+  // Empty, but brokers until their turn in the roll has come.
+  const retiring = plan.nodes.filter(({ id, isBroker }) => !isBroker && running.has(id))
+  const present = [...brokersOf(plan), ...retiring].map(({ id }) => id)
+  const gone = record.of('emptied').filter((id) => !present.includes(id))
   await record.remove('emptied', gone)
   const returned = record.of('emptied').filter((id) => staying.includes(id))
   if (returned.length > 0) await attempt((draining) => cancelMoves(draining, returned))
@@ -44,20 +48,36 @@ export async function drain(
     .filter((id) => sheddings.every((shedding) => shedding.id !== id))
   if (freed.length > 0) await attempt(({ admin }) => liftCordons(admin, record, freed))
 
-  // Empty, but brokers until their turn in the roll has come.
-  const retiring = plan.nodes.filter(({ id, isBroker }) => !isBroker && running.has(id))
   if (retiring.length > 0) {
     const cordons = new Map(retiring.map(({ id }) => [id, WHOLE_BROKER]))
     await attempt(({ admin }) => setCordons(admin, record, cordons))
   }
-  if (occupiedBrokers.size > 0) {
-    await attempt((draining) => emptyBrokers(draining, staying, wanted.leavingBrokers))
+  const refilled = givesUp ? [] : await refilledOf(retiring, ask, brokers)
+  if (occupiedBrokers.size + refilled.length > 0) {
+    const leaving = [...wanted.leavingBrokers, ...refilled.map(({ id }) => id)]
+    await attempt((draining) => emptyBrokers(draining, staying, leaving))
   }
+  if (refilled.length > 0) return waitOf(refilled[0]!, 'it is to be no broker, and')
   if (sheddings.length === 0) return undefined
   const busy = await attempt((draining) => emptyVolumes(draining, sheddings))
   const late = busy?.find((shedding) => !isKept(shedding, plan))
-  if (late === undefined) return undefined
-  const message = `Pod ${late.podName} waits for its restart: a volume that goes has got replicas since it was empty.`
+  return late && waitOf(late, 'a volume that goes')
+}
+
+/** Without an answer none: then no ready node is restarted either. */
+async function refilledOf(
+  retiring: readonly Broker[],
+  ask: Ask,
+  brokers: readonly Broker[],
+): Promise<readonly Broker[]> {
+  if (retiring.length === 0) return []
+  const health = await askHealth(ask, brokers)
+  const holders = health.ok ? holdersOf(health.value) : new Set()
+  return retiring.filter(({ id }) => holders.has(id))
+}
+
+function waitOf({ podName }: Broker, subject: string): Wait {
+  const message = `Pod ${podName} waits for its restart: ${subject} has got replicas since it was empty.`
   return { message, isPolled: true }
 }
 

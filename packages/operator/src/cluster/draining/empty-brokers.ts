@@ -1,3 +1,4 @@
+import { partitionName } from '@samsa/base'
 import { setCordons, WHOLE_BROKER } from './cordons.ts'
 import { type Draining, MOVING, REFUSED, reportProgress } from './draining.ts'
 import { nextMoves } from './next-moves.ts'
@@ -11,10 +12,18 @@ export async function emptyBrokers(
   // First: a move that ends between the two questions then counts as under way, and not as a partition of more replicas.
   const moving = await admin.listPartitionReassignments()
   const assignments = (await admin.listTopics()).flatMap(({ name: topic, partitions }) =>
-    partitions.map(({ partition, replicas }) => ({ topic, partition, replicas })),
+    partitions.map(({ partition, replicas, leaderId }) => ({
+      topic,
+      partition,
+      replicas,
+      leaderId,
+    })),
+  )
+  const leaderless = new Set(
+    assignments.flatMap((it) => (it.leaderId < 0 ? partitionName(it.topic, it.partition) : [])),
   )
   const { brokers: unfenced } = await admin.describeCluster()
-  const next = nextMoves({ assignments, moving, unfenced, staying, leaving })
+  const next = nextMoves({ assignments, moving, leaderless, unfenced, staying, leaving })
   if (next.kind !== 'move') {
     findings.warnings.push({
       reason: next.kind === 'wait' ? MOVING : REFUSED,
@@ -29,7 +38,9 @@ export async function emptyBrokers(
   const options = { allowsReplicationFactorChange: false }
   const outcomes =
     next.moves.length === 0 ? [] : await admin.alterPartitionReassignments(next.moves, options)
-  const progress = `Partitions that have yet to leave the brokers ${leaving.join(', ')}: ${next.left}.`
+  const progress =
+    `Partitions that have yet to leave the brokers ${leaving.join(', ')}: ${next.left}.` +
+    (next.offline === undefined ? '' : ` Partition ${next.offline} has no leader to copy from.`)
   reportProgress(findings, progress, outcomes)
 }
 

@@ -8,6 +8,8 @@ export const MOVES_MAX = 20
 export interface MovesView {
   readonly assignments: readonly Assignment[]
   readonly moving: readonly Reassignment[]
+  /** Names of the partitions that have no leader. */
+  readonly leaderless: ReadonlySet<string>
   readonly unfenced: readonly PlacedBroker[]
   /** The ids of the brokers that the cluster is to have, and of those that are to go. */
   readonly staying: readonly number[]
@@ -15,14 +17,20 @@ export interface MovesView {
 }
 
 export type NextMoves =
-  /** `left`: the partitions that leaving brokers still have, among them those that are moving. */
-  | { readonly kind: 'move'; readonly moves: readonly Assignment[]; readonly left: number }
+  | {
+      readonly kind: 'move'
+      readonly moves: readonly Assignment[]
+      /** The partitions that leaving brokers still have, among them those that are moving. */
+      readonly left: number
+      /** The name of one of them that has no leader. */
+      readonly offline: string | undefined
+    }
   | { readonly kind: 'refuse' | 'wait'; readonly message: string }
 
 const nameOf = ({ topic, partition }: Assignment): string => partitionName(topic, partition)
 
 export function nextMoves(view: MovesView): NextMoves {
-  const { moving, unfenced, staying, leaving } = view
+  const { moving, leaderless, unfenced, staying, leaving } = view
   const targets = new Map(
     moving.map((move) => [
       nameOf(move),
@@ -53,11 +61,17 @@ export function nextMoves(view: MovesView): NextMoves {
     }
   }
   const redirected = moves.filter((move) => targets.has(nameOf(move)))
-  const fresh = moves.filter((move) => !targets.has(nameOf(move)))
+  // Without a leader a move never ends, or by an unclean election of a new replica, which is empty.
+  const hasLeader = (one: Assignment): boolean => !leaderless.has(nameOf(one))
+  const fresh = moves.filter((move) => !targets.has(nameOf(move)) && hasLeader(move))
+  const room = Math.max(MOVES_MAX - moving.filter(hasLeader).length, 0)
+  const held = view.assignments.filter(({ replicas }) =>
+    replicas.some((id) => leaving.includes(id)),
+  )
   return {
     kind: 'move',
-    moves: [...redirected, ...fresh.slice(0, Math.max(MOVES_MAX - moving.length, 0))],
-    left: view.assignments.filter(({ replicas }) => replicas.some((id) => leaving.includes(id)))
-      .length,
+    moves: [...redirected, ...fresh.slice(0, room)],
+    left: held.length,
+    offline: held.map(nameOf).find((name) => leaderless.has(name)),
   }
 }

@@ -1,9 +1,9 @@
 /** What a plan has to leave as it is for the sake of the quorum. */
 import type { QuorumDescription } from '@samsa/client'
-import type { ClusterInput, ClusterPlan, PoolPlan } from '../../model/plan.ts'
-import { nodeIdIn, type RememberedPool, rememberedVoters } from '../../model/remembered-pools.ts'
+import type { ClusterInput, ClusterPlan } from '../../model/plan.ts'
+import { nodeIdIn, rememberedPools, rememberedVoters } from '../../model/remembered-pools.ts'
 import { metadataVolumeOf } from '../../model/volumes.ts'
-import { type Ask, type Broker, readyNodesOf } from '../ask-cluster.ts'
+import { type Ask, readyNodesOf } from '../ask-cluster.ts'
 import type { ClusterPass } from '../cluster-pass.ts'
 import { controllersOf, isQuorumDynamic } from './dynamic-quorum.ts'
 
@@ -35,18 +35,25 @@ function isCommitted({ voters, leaderId, highWatermark }: QuorumDescription): bo
   return leader !== undefined && highWatermark >= leader.logEndOffset
 }
 
-/** Why the pool's metadata log cannot go to another volume: there it would be that of another voter. */
-export async function metadataObstacleOf(
+/** By the pools' names, why a metadata log cannot go to another volume: there it would be that of another voter. */
+export async function metadataObstaclesOf(
+  pass: ClusterPass,
+  { podSets, records }: ClusterInput,
   wanted: ClusterPlan,
-  { spec }: PoolPlan,
-  before: RememberedPool | undefined,
   ask: Ask,
-  brokers: readonly Broker[],
-): Promise<string | undefined> {
-  if (before?.storage === undefined || !spec.roles.includes('controller')) return undefined
-  const isMoved = metadataVolumeOf(before.storage).name !== metadataVolumeOf(spec.storage).name
-  if (!isMoved || controllersOf(wanted).length !== 2) return undefined
-  const answer = await ask(brokers, isQuorumDynamic)
-  if (answer.ok && !answer.value) return undefined
-  return 'one of two voters may not get its vote back once its metadata log has moved (add a controller first)'
+): Promise<ReadonlyMap<string, string>> {
+  const remembered = rememberedPools(wanted.name, podSets, records)
+  const moved = wanted.pools.filter(({ name, spec }) => {
+    const before = remembered.get(name)?.storage
+    if (before === undefined || !spec.roles.includes('controller')) return false
+    return metadataVolumeOf(before).name !== metadataVolumeOf(spec.storage).name
+  })
+  // Voters change one at a time, so the quorum has each size between these two for a while.
+  const sizes = [rememberedVoters(podSets, records).size, controllersOf(wanted).length]
+  if (moved.length === 0 || Math.min(...sizes) > 2 || Math.max(...sizes) < 2) return new Map()
+  const answer = await ask(readyNodesOf(pass, 'brokerRole'), isQuorumDynamic)
+  if (answer.ok && !answer.value) return new Map()
+  const obstacle =
+    'one of two voters may not get its vote back once its metadata log has moved (it moves when there is one controller, or at least three)'
+  return new Map(moved.map(({ name }) => [name, obstacle]))
 }
