@@ -9,9 +9,22 @@ export interface Verdict {
   readonly remarks: readonly string[]
 }
 
-/** How deep a stack is, who leads the quorum, who joined an ISR first, how far a copy is, and what the tool has chosen by chance. */
+/** kafka-log-dirs prints directories by the hash of their paths, and `linesOf` names them by their place. */
+function withDirectoriesInOrder(json: string): string {
+  const told = JSON.parse(json) as { brokers: { logDirs: { logDir: string }[] }[] }
+  for (const { logDirs } of told.brokers) {
+    logDirs.sort((one, other) => one.logDir.localeCompare(other.logDir))
+  }
+  return JSON.stringify(told)
+}
+
+/**
+ * Without how deep a stack is, who leads the quorum, who joined an ISR first, how far a copy is, and what the tool
+ * has chosen by chance.
+ */
 function masked({ exitCode, output }: ToolOutcome): readonly string[] {
   const text = output
+    .replace(/^\{"brokers".*/m, withDirectoriesInOrder)
     .replaceAll(/^\s*\.\.\. \d+ more$/gm, '')
     .replaceAll(/Local controller \d/g, 'Local controller N')
     .replaceAll(/(?<=Isr: )[\d,]+/g, (isr) => isr.split(',').toSorted().join(','))
