@@ -188,7 +188,7 @@ test('with both throttles, batches of three seconds each are copied at the rate'
     await copy.write('copied', 0, 12, 3 * RATE)
     await copy.startLate()
     await copy.gained(4500)
-    expectNear(await copy.gained(15_000), 15 * RATE)
+    expect((await copy.gained(15_000)) / (15 * RATE)).toBeCloseTo(1, 1)
   })
 })
 
