@@ -42,6 +42,9 @@ export async function volumeObstacleOf(
     [...(await admin.describeLogDirs({ brokerIds }))].flatMap(([id, directories]) =>
       leaving.flatMap((volume) => {
         const directory = valueOf(directories).find(({ path }) => path === logDirectory(volume, id))
+        if (directory !== undefined && directory.errorCode !== 0) {
+          return `the volume ${volume.name} of broker ${id} has failed, and may hold replicas`
+        }
         const [replica] = directory?.replicas ?? []
         if (replica === undefined) return []
         const name = partitionName(replica.topic, replica.partition)

@@ -176,6 +176,32 @@ describe('a volume that leaves', () => {
     expect([await keep(0, 1), memory.cordons.size]).toEqual([[], 0])
   })
 
+  test('and has failed stays, since it does not say what it holds', async () => {
+    const { story, memory, keep } = await withReplica()
+    memory.failedDirectories.add(pathOf(1))
+    expect(await keep(0)).toEqual([])
+    expect(warningOf(story, 'KafkaStorage')).toContain('data-1 of broker 0 has failed')
+  })
+
+  test('stays on a broker that stops answering during the roll', async () => {
+    const story = new Story()
+    const storage = { type: 'jbod', volumes: volumes.slice(0, 2) } as const
+    await story.apply(pool('a'), pool('b', { roles: ['broker'], replicas: 2, storage }), kafka())
+    const memory = story.kafka.memoryOf(cluster)
+    const cordon = memory.cordons.set.bind(memory.cordons)
+    // The plan has let the volumes go by then.
+    memory.cordons.set = (id, paths) => {
+      memory.silent.add(2)
+      return cordon(id, paths)
+    }
+    const spec = { storage: { volumes: [volumes[0]] } }
+    const shrink = () => story.change(nodePoolKind, 'b', { spec })
+    expect(await restartsOf(story, shrink)).toEqual([])
+    memory.silent.clear()
+    const end = () => until(story, () => memory.cordons.size === 0)
+    expect((await restartsOf(story, end)).toSorted()).toEqual(['my-b-1', 'my-b-2'])
+  })
+
   test('stays on a broker that leaves with it, until that broker is empty', async () => {
     const story = new Story()
     const storage = { type: 'jbod', volumes: volumes.slice(0, 2) } as const

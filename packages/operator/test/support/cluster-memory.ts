@@ -45,6 +45,10 @@ export class ClusterMemory {
   readonly fenced: Set<number> = new Set()
   /** Brokers whose replicas are out of sync. */
   readonly outOfSync: Set<number> = new Set()
+  /** Paths of log directories that have failed. */
+  readonly failedDirectories: Set<string> = new Set()
+  /** Brokers that do not describe their log directories. */
+  readonly silent: Set<number> = new Set()
   /** Nodes that are behind in the metadata log: to them all replicas are in sync. */
   readonly lagging: Set<number> = new Set()
   /** Brokers that lead nothing which another can lead, until there is an election. */

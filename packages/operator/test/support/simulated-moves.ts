@@ -1,10 +1,12 @@
 /** Moves between brokers and between log directories in a simulated cluster. */
-import { partitionName, success, type TopicPartition } from '@samsa/base'
-import type { LogDirectory } from '@samsa/client'
+import { failure, partitionName, success, type TopicPartition } from '@samsa/base'
+import { ClientError, type LogDirectory } from '@samsa/client'
 import type { ClusterAdmin } from '../../src/cluster/cluster-pass.ts'
 import type { ClusterMemory, SimulatedMove, View } from './cluster-memory.ts'
 
 const MOVE_MS = 1000
+
+const STORAGE_ERROR = 56
 
 type MovesAdmin = Pick<
   ClusterAdmin,
@@ -49,7 +51,12 @@ export function movesAdminOf(reach: () => Promise<View>): MovesAdmin {
       const { memory, nodes } = await reach()
       const pathsOf = (brokerId: number) => nodes.find(({ id }) => id === brokerId)?.logDirs ?? []
       return new Map(
-        brokerIds.map((id) => [id, success(pathsOf(id).map((path) => directoryOf(memory, path)))]),
+        brokerIds.map((id) => [
+          id,
+          memory.silent.has(id)
+            ? failure(new ClientError('CLIENT_TIMED_OUT', 'DescribeLogDirs: no answer.'))
+            : success(pathsOf(id).map((path) => directoryOf(memory, path))),
+        ]),
       )
     },
   }
@@ -59,7 +66,9 @@ export function replicasDuring({ from, to }: SimulatedMove): number[] {
   return [...new Set([...to, ...from])]
 }
 
-function directoryOf({ stored }: ClusterMemory, path: string): LogDirectory {
+function directoryOf({ failedDirectories, stored }: ClusterMemory, path: string): LogDirectory {
+  const room = { totalBytes: -1, usableBytes: -1 }
+  if (failedDirectories.has(path)) return { path, errorCode: STORAGE_ERROR, ...room, replicas: [] }
   const told = (isFuture: boolean) => {
     return ({ topic, partition }: TopicPartition) =>
       ({ topic, partition, sizeBytes: 1, offsetLag: 0, isFuture }) as const
@@ -68,7 +77,7 @@ function directoryOf({ stored }: ClusterMemory, path: string): LogDirectory {
     ...stored.filter((replica) => replica.path === path).map(told(false)),
     ...stored.filter(({ copy }) => copy?.path === path).map(told(true)),
   ]
-  return { path, errorCode: 0, totalBytes: -1, usableBytes: -1, replicas }
+  return { path, errorCode: 0, ...room, replicas }
 }
 
 export function endMoves(memory: ClusterMemory, nowMs: number): void {

@@ -57,11 +57,13 @@ export async function drain(
     const leaving = [...wanted.leavingBrokers, ...refilled.map(({ id }) => id)]
     await attempt((draining) => emptyBrokers(draining, staying, leaving))
   }
-  if (refilled.length > 0) return waitOf(refilled[0]!, 'it is to be no broker, and')
+  if (refilled.length > 0)
+    return waitOf(refilled[0]!, 'it is to be no broker, and has got replicas')
   if (sheddings.length === 0) return undefined
   const busy = await attempt((draining) => emptyVolumes(draining, sheddings))
-  const late = busy?.find((shedding) => !isKept(shedding, plan))
-  return late && waitOf(late, 'a volume that goes')
+  const doubtful = busy ?? sheddings.filter(({ id }) => running.has(id))
+  const late = doubtful.find((shedding) => !isKept(shedding, plan))
+  return late && waitOf(late, 'a volume that goes may have got replicas')
 }
 
 /** Without an answer none: then no ready node is restarted either. */
@@ -76,8 +78,8 @@ async function refilledOf(
   return retiring.filter(({ id }) => holders.has(id))
 }
 
-function waitOf({ podName }: Broker, subject: string): Wait {
-  const message = `Pod ${podName} waits for its restart: ${subject} has got replicas since it was empty.`
+function waitOf({ podName }: Broker, reason: string): Wait {
+  const message = `Pod ${podName} waits for its restart: ${reason} since it was empty.`
   return { message, isPolled: true }
 }
 

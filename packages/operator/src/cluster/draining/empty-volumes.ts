@@ -30,7 +30,7 @@ export function sheddingsOf({ inventory }: ClusterPass, wanted: ClusterPlan): Sh
   })
 }
 
-/** Begins the next copies, and resolves to the brokers that still have replicas to shed. */
+/** Begins the next copies, and resolves to the brokers that still have replicas to shed, or do not say. */
 export async function emptyVolumes(
   { admin, record, findings, running }: Draining,
   all: readonly Shedding[],
@@ -39,13 +39,14 @@ export async function emptyVolumes(
   if (able.length === 0) return []
   await setCordons(admin, record, new Map(able.map(({ id, paths }) => [id, paths.join(',')])))
   const told = await admin.describeLogDirs({ brokerIds: able.map(({ id }) => id) })
+  const silent = able.filter(({ id }) => told.get(id)?.ok !== true)
   const busy = able
     .flatMap((broker) => {
       const directories = told.get(broker.id)
       return directories?.ok ? { ...broker, ...nextCopies(directories.value, broker.paths) } : []
     })
     .filter(({ left }) => left > 0)
-  if (busy.length === 0) return []
+  if (busy.length === 0) return silent
   const full = busy.find(({ homeless }) => homeless !== undefined)
   if (full !== undefined) {
     const message = `No volume that stays on broker ${full.id} has room for partition ${full.homeless}: add one, or make one larger.`
@@ -59,5 +60,5 @@ export async function emptyVolumes(
     `Replicas that have yet to leave the volumes that go: ${count}.`,
     outcomes,
   )
-  return busy
+  return [...busy, ...silent]
 }
