@@ -8,6 +8,8 @@ const orders: readonly Order[] = [
   // A member is given a partition while it still believes in a deposed leader, which lacks the committed offset.
   { nodes: 3, seed: 190 },
   { nodes: 4, seed: 8, hasMoves: true },
+  // A consumer's dial outlasts the leader, which comes back as a follower with an empty log.
+  { nodes: 4, seed: 638, hasMoves: true },
 ]
 
 test.for(orders.map((order): [number, number, Order] => [order.nodes, order.seed, order]))(

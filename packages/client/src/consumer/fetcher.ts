@@ -183,8 +183,12 @@ export class Fetcher {
     const { fetchWaitMsMax, fetchBytesMin, fetchBytesMax, isolationLevel } = this.#settings
     const asked = new Map(states.map((state) => [`${state.topic} ${state.partition}`, state]))
     const seeks = new Map(states.map((state) => [state, state.seeks]))
+    const epochs = states.map(({ leaderEpoch }) => leaderEpoch)
     try {
       const connection = await this.#cluster.broker(nodeId, 'fetch')
+      // Dialling may outlast a leader. Asked in the new epoch it would answer as a follower, which may lack the offset.
+      const wanted = states.filter(({ leaderEpoch }, index) => leaderEpoch === epochs[index])
+      if (wanted.length === 0) return undefined
       const version = connection.versionOf(fetchApi, 12)
       const request = fetchRequest({
         replicaId: -1,
@@ -193,7 +197,7 @@ export class Fetcher {
         maxBytes: fetchBytesMax,
         isolationLevel: isolationCode(isolationLevel),
         rackId: this.#settings.rack,
-        ...session.next(states),
+        ...session.next(wanted),
       })
       const response = await connection.send(fetchApi, version, request)
       if (!session.onResponse(response.errorCode, response.sessionId)) {
