@@ -1,3 +1,8 @@
+import {
+  ErrorCode,
+  listPartitionReassignmentsApi,
+  listPartitionReassignmentsRequest,
+} from '@samsa/protocol'
 import type { Prng } from '@samsa/testkit'
 import { type MoveLimits, Moves, type Place, placesOf } from './moves.ts'
 import type { OffsetWatch } from './offset-watch.ts'
@@ -115,6 +120,7 @@ export class Operations<Node extends OperatedNode> {
     const cluster = this.#cluster
     this.#isOver = true
     await this.#running
+    await this.#passEarlierOrders()
     const plan = this.#moves.anywhere(await placesOf(cluster))
     await this.#moves.order('begun', plan)
     const textOf = (places: readonly Place[]): string => JSON.stringify(places.map(Object.values))
@@ -130,6 +136,18 @@ export class Operations<Node extends OperatedNode> {
         .find((found) => found.includes('-future/')),
     )
     return plan
+  }
+
+  /** A broker may still hold an order that its client has since given to another one. It forwards in order. */
+  async #passEarlierOrders(): Promise<void> {
+    const cluster = this.#cluster
+    const request = listPartitionReassignmentsRequest({ topics: null })
+    for (const { address, name } of cluster.nodes) {
+      await cluster.eventually(`${name} forwards`, SETTLED_MS_MAX, async () => {
+        const answer = await cluster.view.ask(address, listPartitionReassignmentsApi, request)
+        return answer?.errorCode === ErrorCode.NONE ? undefined : 'no answer comes'
+      })
+    }
   }
 
   async #idOf(role: Role): Promise<number | undefined> {
