@@ -47,3 +47,7 @@ export function missingPartitionText(topic: string, count: number, partition: nu
 export function partitionName(topic: string, partition: number): string {
   return `${topic}-${partition}`
 }
+
+export function partitionNameOf({ topic, partition }: TopicPartition): string {
+  return partitionName(topic, partition)
+}

@@ -38,6 +38,10 @@ export class RecordedLoad {
     return load
   }
 
+  get acknowledged(): number {
+    return this.#producer.acknowledged
+  }
+
   /** For another client, whose history is judged too. */
   recorder(client: string): Recorder {
     const recorder = new Recorder(join(this.#options.folder, `${client}.history`), client)

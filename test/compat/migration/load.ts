@@ -1,10 +1,8 @@
-import { join } from 'node:path'
 import { valueOf } from '@samsa/client'
-import { Kafka, logLevel } from 'kafkajs'
 import { JavaConsumer, JavaProducer } from '../../chaos/cluster/java-clients.ts'
-import { judge } from '../../chaos/cluster/judge.ts'
-import { readToEnd, recordOffsets, RecordedProducer } from '../../chaos/cluster/kafkajs-clients.ts'
-import { Recorder } from '../../chaos/cluster/recorder.ts'
+import { recordOffsets } from '../../chaos/cluster/kafkajs-clients.ts'
+import { RecordedLoad } from '../../chaos/cluster/recorded-load.ts'
+import type { Recorder } from '../../chaos/cluster/recorder.ts'
 import { eventually } from '../../support/eventually.ts'
 import { WAIT_MS_MAX, withAdmin } from './cluster-admin.ts'
 import type { MixedCluster, Program } from './mixed-cluster.ts'
@@ -16,32 +14,18 @@ const PARTITIONS = 3
 /** Idempotent producers of Java and kafkajs with acks=all, and a group of Java that commits; all recorded. */
 export class Load {
   readonly #cluster: MixedCluster
-  readonly #kafka: Kafka
-  readonly #recorders: Recorder[]
+  readonly #recorded: RecordedLoad
   readonly #witness: Recorder
-  readonly #kafkajs: RecordedProducer
   readonly #java: JavaProducer
   readonly #consumer: JavaConsumer
 
-  private constructor(cluster: MixedCluster) {
+  private constructor(cluster: MixedCluster, recorded: RecordedLoad) {
     const { bootstrap, kit } = cluster
     this.#cluster = cluster
-    this.#recorders = []
-    this.#kafka = new Kafka({
-      brokers: bootstrap.split(','),
-      logLevel: logLevel.NOTHING,
-      retry: { retries: 50, initialRetryTime: 50, maxRetryTime: 500 },
-    })
-    this.#witness = this.#recorder('witness')
-    this.#kafkajs = new RecordedProducer(
-      this.#kafka,
-      this.#recorder('kafkajs'),
-      'js',
-      TOPIC,
-      PARTITIONS,
-    )
-    this.#java = new JavaProducer(kit, this.#recorder('java'), bootstrap, TOPIC)
-    this.#consumer = new JavaConsumer(kit, this.#recorder('consumer'), bootstrap, GROUP, TOPIC)
+    this.#recorded = recorded
+    this.#witness = recorded.recorder('witness')
+    this.#java = new JavaProducer(kit, recorded.recorder('java'), bootstrap, TOPIC)
+    this.#consumer = new JavaConsumer(kit, recorded.recorder('consumer'), bootstrap, GROUP, TOPIC)
   }
 
   /** The clients run while `work` does. Gives the checker's figures, and throws where it finds an anomaly. */
@@ -49,9 +33,10 @@ export class Load {
     await withAdmin(cluster, (admin) =>
       admin.createTopic({ name: TOPIC, partitions: PARTITIONS, replicationFactor: 3 }),
     )
-    const load = new Load(cluster)
+    const { bootstrap, folder } = cluster
+    const options = { folder, bootstrap, topic: TOPIC, partitions: PARTITIONS }
+    const load = new Load(cluster, await RecordedLoad.start(options))
     try {
-      await load.#kafkajs.start()
       await load.whenProgressed()
       await work(load)
       await load.whenProgressed()
@@ -64,12 +49,12 @@ export class Load {
   }
 
   get acknowledged(): number {
-    return this.#java.acknowledged + this.#kafkajs.acknowledged
+    return this.#java.acknowledged + this.#recorded.acknowledged
   }
 
   /** Both producers get records acknowledged from now on, and the group commits beyond today's ends. */
   async whenProgressed(): Promise<void> {
-    const producers = [this.#java, this.#kafkajs]
+    const producers = [this.#java, this.#recorded]
     const before = producers.map(({ acknowledged }) => acknowledged)
     const hasWritten = (): true | undefined =>
       producers.every(({ acknowledged }, at) => acknowledged > before[at]!) || undefined
@@ -98,25 +83,12 @@ export class Load {
 
   /** The checker holds what the coordinator tells against the commits that were confirmed before. */
   #recordOffsets(): Promise<void> {
-    return recordOffsets(this.#kafka, this.#witness, GROUP, TOPIC, PARTITIONS)
+    return recordOffsets(this.#recorded.kafka, this.#witness, GROUP, TOPIC, PARTITIONS)
   }
 
   async #judge(): Promise<string> {
-    await Promise.all([this.#kafkajs.stop(), this.#java.stop(), this.#consumer.stop()])
+    await Promise.all([this.#recorded.stop(), this.#java.stop(), this.#consumer.stop()])
     await this.#recordOffsets()
-    await readToEnd(this.#kafka, this.#recorder('reader'), TOPIC)
-    const said: string[] = []
-    const report = await judge(
-      this.#recorders.map(({ path }) => path),
-      (line) => said.push(line),
-    )
-    if ([...report.counts.values()].some((count) => count > 0)) throw new Error(said.join('\n'))
-    return `${this.acknowledged} records acknowledged, ${report.figures.operations} operations, no anomaly`
-  }
-
-  #recorder(client: string): Recorder {
-    const recorder = new Recorder(join(this.#cluster.folder, `${client}.history`), client)
-    this.#recorders.push(recorder)
-    return recorder
+    return `${this.acknowledged} records acknowledged, ${await this.#recorded.judge()}`
   }
 }

@@ -41,12 +41,12 @@ function masked({ exitCode, output }: ToolOutcome): readonly string[] {
 export function verdictOf(asking: Asking, apache: ToolOutcome, samsa: ToolOutcome): Verdict {
   const [theirs, ours] = [masked(apache), masked(samsa)]
   const failed = (why: string, hides: boolean = false): Verdict => {
-    const only = (lines: readonly string[], others: readonly string[]): readonly string[] =>
+    const shown = (lines: readonly string[], others: readonly string[]): readonly string[] =>
       hides ? lines.filter((line) => !others.includes(line)) : lines
     const remarks = [
       why,
-      ...only(theirs, ours).map((line) => `Apache: ${line}`),
-      ...only(ours, theirs).map((line) => `Samsa:  ${line}`),
+      ...shown(theirs, ours).map((line) => `Apache: ${line}`),
+      ...shown(ours, theirs).map((line) => `Samsa:  ${line}`),
     ]
     return { hasPassed: false, remarks }
   }

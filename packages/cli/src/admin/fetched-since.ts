@@ -1,4 +1,5 @@
 import type { QuorumDescription, QuorumReplica } from '@samsa/client'
+import { leaderTimeMs } from './leader-time.ts'
 
 /**
  * The voter or observer with that id that has fetched between two descriptions. The leader lists a node's former
@@ -10,10 +11,7 @@ export function fetchedSince(
   replicaId: number,
 ): QuorumReplica | undefined {
   // Another leader has another clock, and has heard all that it knows since.
-  const sinceMs =
-    before.leaderEpoch === now.leaderEpoch
-      ? Math.max(...before.voters.map(({ lastFetchTimestamp }) => lastFetchTimestamp))
-      : 0
+  const sinceMs = before.leaderEpoch === now.leaderEpoch ? leaderTimeMs(before) : 0
   return [...now.voters, ...now.observers].find(
     (it) => it.replicaId === replicaId && it.lastFetchTimestamp > sinceMs,
   )

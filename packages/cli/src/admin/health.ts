@@ -4,10 +4,10 @@ import type {
   LogDirectory,
   PartitionDescription,
   QuorumDescription,
-  QuorumReplica,
   TopicDescription,
 } from '@samsa/client'
 import { counted, sizeText } from '../frame/text.ts'
+import { leaderTimeMs } from './leader-time.ts'
 
 /** A file system that has less left is as good as full: a segment may take a gibibyte. */
 const FREE_SHARE_MIN = 0.05
@@ -122,17 +122,12 @@ export async function healthOf(admin: Admin): Promise<Health> {
   }
 }
 
-/** By the leader's clock, which is in what it says of itself. */
-function isSilent(replica: QuorumReplica, { voters }: QuorumDescription): boolean {
-  const nowMs = Math.max(...voters.map(({ lastFetchTimestamp }) => lastFetchTimestamp))
-  return nowMs - replica.lastFetchTimestamp > VOTER_SILENCE_MS_MAX
-}
-
 export function votersOf(quorum: QuorumDescription): readonly VoterHealth[] {
+  const nowMs = leaderTimeMs(quorum)
   return quorum.voters
-    .map((voter) => ({
-      nodeId: voter.replicaId,
-      isAway: voter.replicaId !== quorum.leaderId && isSilent(voter, quorum),
+    .map(({ replicaId, lastFetchTimestamp }) => ({
+      nodeId: replicaId,
+      isAway: replicaId !== quorum.leaderId && nowMs - lastFetchTimestamp > VOTER_SILENCE_MS_MAX,
     }))
     .sort((one, other) => one.nodeId - other.nodeId)
 }

@@ -1,3 +1,4 @@
+import { partitionNameOf } from '@samsa/base'
 import type { Admin } from '@samsa/client'
 import { careOptions } from '../admin/confirm.ts'
 import { Failures } from '../admin/failures.ts'
@@ -15,7 +16,6 @@ import { counted, sizeText } from '../frame/text.ts'
 import { awaitArrival } from '../moves/await-arrival.ts'
 import { bytesToCopy, Mover, type SizedMove } from '../moves/mover.ts'
 import { type BrokerChange, planRound } from '../moves/plan-round.ts'
-import { nameOf } from '../moves/read-placement.ts'
 
 const json = list(
   'partitions that were moved, or would be',
@@ -106,7 +106,7 @@ async function move(admin: Admin, change: BrokerChange, means: Means): Promise<S
     const { moves, brokerIds } = await planRound(admin, change, tried, failures)
     if (moves.length === 0) break
     terminal.tell(`Moving ${amountText(moves)}.`)
-    for (const planned of moves) tried.add(nameOf(planned))
+    for (const planned of moves) tried.add(partitionNameOf(planned))
     for (const ended of await new Mover({ admin, brokerIds, ...means }, moves).run()) {
       moved.push(ended)
     }
@@ -121,6 +121,11 @@ function amountText(moves: readonly SizedMove[]): string {
 function planText(moves: readonly SizedMove[]): string {
   return table(
     ['PARTITION', 'FROM', 'TO', 'SIZE'],
-    moves.map((it) => [nameOf(it), it.from.join(), it.replicas.join(), sizeText(it.sizeBytes)]),
+    moves.map((it) => [
+      partitionNameOf(it),
+      it.from.join(),
+      it.replicas.join(),
+      sizeText(it.sizeBytes),
+    ]),
   )
 }

@@ -1,3 +1,4 @@
+import { partitionNameOf } from '@samsa/base'
 import type { Admin } from '@samsa/client'
 import { lookUntil, METADATA_LAG_MS_MAX } from '../admin/look-until.ts'
 import { nodeIdOf } from '../admin/node-id.ts'
@@ -6,7 +7,7 @@ import { brokerOptions } from '../broker-options.ts'
 import { command, ExitCode, type Command } from '../frame/command.ts'
 import { flag, word } from '../frame/option.ts'
 import { counted } from '../frame/text.ts'
-import { nameOf, readPlacement } from '../moves/read-placement.ts'
+import { readPlacement } from '../moves/read-placement.ts'
 
 export const brokerUnregisterCommand: Command = command({
   words: { id: word('ID', 'of the broker') },
@@ -39,8 +40,8 @@ holds back feature levels that it did not support. Started again, it registers a
 async function complaintAbout(admin: Admin, brokerId: number): Promise<string | undefined> {
   const { brokers, assignments, underWay } = await readPlacement(admin)
   const held = new Set([
-    ...assignments.filter(({ replicas }) => replicas.includes(brokerId)).map(nameOf),
-    ...underWay.filter(({ from }) => from.includes(brokerId)).map(nameOf),
+    ...assignments.filter(({ replicas }) => replicas.includes(brokerId)).map(partitionNameOf),
+    ...underWay.filter(({ from }) => from.includes(brokerId)).map(partitionNameOf),
   ])
   if (held.size > 0) {
     return `broker ${brokerId} has ${counted(held.size, 'replica')}: samsa broker empty ${brokerId} moves them.`

@@ -1,9 +1,10 @@
 import { setTimeout } from 'node:timers/promises'
+import { partitionNameOf } from '@samsa/base'
 import type { Admin, ConfigChange, Outcome, PlannedMove } from '@samsa/client'
 import { type Failures, isRefusedWith } from '../admin/failures.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import { counted, sizeText } from '../frame/text.ts'
-import { nameOf, replicaSizes } from './read-placement.ts'
+import { replicaSizes } from './read-placement.ts'
 import { newReplicas, takenBack, throttleChanges } from './throttle-changes.ts'
 
 /** Moving partitions have more replicas than they need, and Ctrl-C loses what they have copied. */
@@ -90,7 +91,9 @@ export class Mover {
     const outcomes = await admin.alterPartitionReassignments(moves, options)
     const begun = moves.filter((move, index) => {
       const outcome = outcomes[index]!
-      return !isOfUnknownTopic(outcome) && failures.take(`cannot move ${nameOf(move)}`, outcome)
+      return (
+        !isOfUnknownTopic(outcome) && failures.take(`cannot move ${partitionNameOf(move)}`, outcome)
+      )
     })
     const unfinished = await this.#waitFor(begun)
     if (unfinished.length > 0) await this.#cancel(unfinished)
@@ -104,9 +107,9 @@ export class Mover {
     let moving = begun
     while (moving.length > 0) {
       const listed = await this.#options.admin.listPartitionReassignments(moving)
-      const names = new Set(listed.map(nameOf))
-      this.#ended.push(...moving.filter((move) => !names.has(nameOf(move))))
-      moving = moving.filter((move) => names.has(nameOf(move)))
+      const names = new Set(listed.map(partitionNameOf))
+      this.#ended.push(...moving.filter((move) => !names.has(partitionNameOf(move))))
+      moving = moving.filter((move) => names.has(partitionNameOf(move)))
       if (this.#isInterrupted || moving.length === 0) break
       if (performance.now() - this.#toldAtMs >= PROGRESS_MS) await this.#tellProgress(moving)
       await setTimeout(LOOK_MS)
@@ -119,7 +122,7 @@ export class Mover {
     const cancels = moves.map(({ topic, partition }) => ({ topic, partition, replicas: null }))
     for (const [index, outcome] of (await admin.alterPartitionReassignments(cancels)).entries()) {
       if (isRefusedWith('NO_REASSIGNMENT_IN_PROGRESS', outcome)) continue
-      failures.take(`cannot take back the move of ${nameOf(moves[index]!)}`, outcome)
+      failures.take(`cannot take back the move of ${partitionNameOf(moves[index]!)}`, outcome)
     }
   }
 

@@ -1,10 +1,11 @@
+import { partitionNameOf } from '@samsa/base'
 import type { Admin, PlannedMove } from '@samsa/client'
 import type { Failures } from '../admin/failures.ts'
 import { lookUntil, METADATA_LAG_MS_MAX } from '../admin/look-until.ts'
 import { CommandError } from '../command-error.ts'
 import { counted } from '../frame/text.ts'
 import type { SizedMove } from './mover.ts'
-import { nameOf, type ReadPlacement, readPlacement, replicaSizes } from './read-placement.ts'
+import { type ReadPlacement, readPlacement, replicaSizes } from './read-placement.ts'
 import { newReplicas } from './throttle-changes.ts'
 
 /** One of the two is empty. */
@@ -40,10 +41,10 @@ export async function planRound(
   const brokerIds = runningOf(placement)
   const brokers = placement.brokers.filter((it) => !it.isFenced || leaving.includes(it.nodeId))
   const plan = planMoves({ assignments: placement.assignments, brokers, ...change })
-  const [stranded, ...more] = plan.stranded.filter((it) => !moved.has(nameOf(it)))
+  const [stranded, ...more] = plan.stranded.filter((it) => !moved.has(partitionNameOf(it)))
   if (stranded !== undefined) {
     throw new CommandError(
-      `too few brokers would be left for the ${counted(stranded.replicas.length, 'replica')} of ${nameOf(stranded)}` +
+      `too few brokers would be left for the ${counted(stranded.replicas.length, 'replica')} of ${partitionNameOf(stranded)}` +
         (more.length === 0 ? '' : `, and for ${counted(more.length, 'other partition')}`) +
         '. Start another broker first.',
     )
@@ -52,12 +53,14 @@ export async function planRound(
     move.from.some((id) => leaving.includes(id)) ||
     newReplicas(move).some((id) => joining.includes(id))
   const all = [...placement.underWay.filter(isPart), ...plan.moves]
-  const moves = [...new Map(all.map((move) => [nameOf(move), move]))].flatMap(([name, move]) => {
-    if (moved.has(name)) return []
-    if (!placement.leaderless.has(name)) return [move]
-    failures.add(`cannot move ${name}: it has no leader to copy from; samsa status says why.`)
-    return []
-  })
+  const moves = [...new Map(all.map((move) => [partitionNameOf(move), move]))].flatMap(
+    ([name, move]) => {
+      if (moved.has(name)) return []
+      if (!placement.leaderless.has(name)) return [move]
+      failures.add(`cannot move ${name}: it has no leader to copy from; samsa status says why.`)
+      return []
+    },
+  )
   if (moves.length === 0) return { moves: [], brokerIds }
   const sizeOf = await replicaSizes(admin, brokerIds, moves)
   const sized = (move: PlannedMove): SizedMove => ({

@@ -1,4 +1,4 @@
-import { partitionName, type TopicPartition } from '@samsa/base'
+import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { Admin, Assignment, BrokerDescription, PlannedMove } from '@samsa/client'
 
 /** Where the partitions of a cluster are, or will be once the moves under way have ended. */
@@ -11,9 +11,6 @@ export interface ReadPlacement {
   readonly leaderless: ReadonlySet<string>
 }
 
-export const nameOf = ({ topic, partition }: TopicPartition): string =>
-  partitionName(topic, partition)
-
 export async function readPlacement(admin: Admin): Promise<ReadPlacement> {
   const { brokers } = await admin.describeCluster({ includesFenced: true })
   const underWay = (await admin.listPartitionReassignments()).map((move) => ({
@@ -22,15 +19,15 @@ export async function readPlacement(admin: Admin): Promise<ReadPlacement> {
     from: move.replicas.filter((id) => !move.addingReplicas.includes(id)),
     replicas: move.replicas.filter((id) => !move.removingReplicas.includes(id)),
   }))
-  const moving = new Map(underWay.map((move) => [nameOf(move), move]))
+  const moving = new Map(underWay.map((move) => [partitionNameOf(move), move]))
   const partitions = (await admin.listTopics()).flatMap(({ name, partitions: ofTopic }) =>
     ofTopic.map((partition) => ({ topic: name, ...partition })),
   )
   const assignments = partitions.map((known) => {
-    const { topic, partition, replicas } = moving.get(nameOf(known)) ?? known
+    const { topic, partition, replicas } = moving.get(partitionNameOf(known)) ?? known
     return { topic, partition, replicas }
   })
-  const leaderless = new Set(partitions.filter(({ leaderId }) => leaderId < 0).map(nameOf))
+  const leaderless = new Set(partitions.filter(({ leaderId }) => leaderId < 0).map(partitionNameOf))
   return { brokers, assignments, underWay, leaderless }
 }
 
@@ -44,8 +41,8 @@ export async function replicaSizes(
   for (const [brokerId, outcome] of await admin.describeLogDirs({ brokerIds, partitions })) {
     const replicas = outcome.ok ? outcome.value.flatMap((directory) => directory.replicas) : []
     for (const replica of replicas) {
-      if (!replica.isFuture) sizes.set(`${brokerId} ${nameOf(replica)}`, replica.sizeBytes)
+      if (!replica.isFuture) sizes.set(`${brokerId} ${partitionNameOf(replica)}`, replica.sizeBytes)
     }
   }
-  return (partition, brokerId) => sizes.get(`${brokerId} ${nameOf(partition)}`) ?? 0
+  return (partition, brokerId) => sizes.get(`${brokerId} ${partitionNameOf(partition)}`) ?? 0
 }

@@ -1,4 +1,4 @@
-import { partitionName, type TopicPartition } from '@samsa/base'
+import { partitionName, partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { ConsumedRecord, Consumer } from '@samsa/client'
 import type { Place } from './place.ts'
 
@@ -47,7 +47,7 @@ export class Ends {
   /** Finds out where these end, those that are to end; again where that could not be known yet. */
   async find(partitions: readonly TopicPartition[]): Promise<void> {
     const { until, endsAtEnd } = this.#bounds
-    const unknown = partitions.filter((partition) => !this.#offsets.has(nameOf(partition)))
+    const unknown = partitions.filter((partition) => !this.#offsets.has(partitionNameOf(partition)))
     if (unknown.length === 0 || (until === undefined && !endsAtEnd)) return
     // Some timestamps are ahead of the clock, by years where they count nanoseconds.
     const isKnown = until !== undefined && (endsAtEnd || Date.now() >= this.#knownAtMs)
@@ -59,7 +59,7 @@ export class Ends {
     for (const [index, partition] of unknown.entries()) {
       const [end, offset] = [ends[index]!, wanted?.[index] ?? Number.POSITIVE_INFINITY]
       // What is not there yet is waited for, unless only what is there was asked for.
-      this.#offsets.set(nameOf(partition), endsAtEnd ? Math.min(end, offset) : offset)
+      this.#offsets.set(partitionNameOf(partition), endsAtEnd ? Math.min(end, offset) : offset)
     }
   }
 
@@ -73,7 +73,7 @@ export class Ends {
     const { until, endsAtEnd } = this.#bounds
     if (until === undefined && !endsAtEnd) return false
     return partitions.every((partition) => {
-      const end = this.#offsets.get(nameOf(partition))
+      const end = this.#offsets.get(partitionNameOf(partition))
       return end !== undefined && this.#consumer.position(partition) >= end
     })
   }
@@ -104,5 +104,3 @@ async function offsetsAt(
     }
   }
 }
-
-const nameOf = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)

@@ -1,4 +1,4 @@
-import { failure, partitionName, success, type TopicPartition } from '@samsa/base'
+import { failure, partitionName, partitionNameOf, success, type TopicPartition } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 import type { Outcome, Outcomes } from './outcome.ts'
 import { RefusedError } from './refused-error.ts'
@@ -60,7 +60,6 @@ export function answersByPartition<Part extends Told & { readonly partitionIndex
   told: readonly ToldTopic<Part>[],
   valueOf: (part: Part) => Value,
 ): readonly Outcome<Value>[] {
-  const nameOf = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
   const parts = told.flatMap(({ name, partitions }) =>
     partitions.map((part) => ({
       name: partitionName(name, part.partitionIndex),
@@ -70,7 +69,7 @@ export function answersByPartition<Part extends Told & { readonly partitionIndex
   )
   return answersByName(
     api,
-    asked.map(nameOf),
+    asked.map(partitionNameOf),
     parts,
     ({ name }) => name,
     ({ part }) => valueOf(part),

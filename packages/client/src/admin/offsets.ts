@@ -1,4 +1,4 @@
-import { partitionName, type TopicPartition } from '@samsa/base'
+import { partitionName, partitionNameOf, type TopicPartition } from '@samsa/base'
 import {
   type Int64,
   listOffsetsApi,
@@ -42,7 +42,7 @@ export async function listOffsets(
 ): Promise<readonly Outcome<FoundOffset>[]> {
   const question: Question<OffsetQuery, FoundOffset> = {
     what: 'ListOffsets',
-    nameOf: ({ topic, partition }) => partitionName(topic, partition),
+    nameOf: partitionNameOf,
     locate: atLeaders(cluster),
     ask: async (connection, asked) => {
       const topics = byTopic(asked, (name, ofTopic) =>

@@ -42,21 +42,25 @@ export function planMoves(placement: Placement): MovePlan {
     .toSorted(byPartition)
     .map(({ topic, partition, replicas }) => ({ topic, partition, replicas, from: replicas }))
   const loads = new BrokerLoads(brokers, drafts)
-  const stranded: Draft[] = []
+  const stranded = new Set<Draft>()
   for (const draft of drafts) {
     const gone = draft.replicas.filter((id) => leaving.includes(id))
     if (gone.length === 0) continue
-    if (gone.length > outside(draft, staying).length) stranded.push(draft)
+    if (gone.length > outside(draft, staying).length) stranded.add(draft)
     else for (const id of gone) replace(draft, id, bestPlace(draft, id, staying, loads), loads)
   }
-  const movable = drafts.filter((draft) => !stranded.includes(draft))
+  const movable = drafts.filter((draft) => !stranded.has(draft))
   const takers = staying.filter((id) => joining.includes(id))
   fill(movable, takers, staying, loads)
   const moves = drafts.filter(({ replicas, from }) => replicas.some((id) => !from.includes(id)))
   for (const move of moves) settleLeader(move, staying, loads)
   return {
     moves,
-    stranded: stranded.map(({ topic, partition, replicas }) => ({ topic, partition, replicas })),
+    stranded: [...stranded].map(({ topic, partition, replicas }) => ({
+      topic,
+      partition,
+      replicas,
+    })),
   }
 }
 

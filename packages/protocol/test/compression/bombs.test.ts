@@ -29,7 +29,6 @@ describe('a gigabyte in a bomb', () => {
   describe.each(bombs.map(({ name }) => name))('%s', (name) => {
     test.concurrent.for(ways)(
       '%s, is refused with less than 16 MiB of growth',
-
       async (way, { skip, expect }) => {
         skip(!canMeasure, 'peak memory can be measured on Linux only')
         const { answer, growthBytes } = await explode(name, way)

@@ -71,9 +71,12 @@ export class SnapshotReader {
   ): Steps<void> {
     const { tools } = this.#source
     for (const batch of batches) {
-      checkBatch(batch, this.#path, tools)
-      if (!batch.isControl && depth === 'checksums') frame.add([])
-      else frame.add((yield* batchSteps(batch, this.#path, tools)).controlRecords)
+      if (batch.isControl || depth === 'records') {
+        frame.add((yield* batchSteps(batch, this.#path, tools)).controlRecords)
+      } else {
+        checkBatch(batch, this.#path, tools)
+        frame.add([])
+      }
     }
   }
 

@@ -1,4 +1,4 @@
-import { partitionName } from '@samsa/base'
+import { partitionNameOf } from '@samsa/base'
 import { setCordons, WHOLE_BROKER } from './cordons.ts'
 import { type Draining, MOVING, REFUSED, reportProgress } from './draining.ts'
 import { nextMoves } from './next-moves.ts'
@@ -20,7 +20,7 @@ export async function emptyBrokers(
     })),
   )
   const leaderless = new Set(
-    assignments.flatMap((it) => (it.leaderId < 0 ? partitionName(it.topic, it.partition) : [])),
+    assignments.flatMap((it) => (it.leaderId < 0 ? partitionNameOf(it) : [])),
   )
   const { brokers: unfenced } = await admin.describeCluster()
   const next = nextMoves({ assignments, moving, leaderless, unfenced, staying, leaving })

@@ -1,5 +1,5 @@
 /** Which replicas of one broker are copied next off the volumes that leave. */
-import { partitionName, type TopicPartition } from '@samsa/base'
+import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { LogDirectory } from '@samsa/client'
 
 /** On one broker. */
@@ -13,8 +13,6 @@ export interface NextCopies {
   readonly homeless: string | undefined
 }
 
-const nameOf = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)
-
 /** Each goes to the directory with the most room, or among equals with the fewest replicas. */
 export function nextCopies(
   directories: readonly LogDirectory[],
@@ -23,26 +21,26 @@ export function nextCopies(
   const leaving = directories.filter(({ path }) => leavingPaths.includes(path))
   const staying = directories.filter((one) => !leaving.includes(one) && one.errorCode === 0)
   const held = leaving.flatMap(({ replicas }) => replicas.filter(({ isFuture }) => !isFuture))
-  const sizes = new Map(held.map((replica) => [nameOf(replica), replica.sizeBytes]))
+  const sizes = new Map(held.map((replica) => [partitionNameOf(replica), replica.sizeBytes]))
   const targets = staying.map(({ path, usableBytes, replicas }) => {
     const coming = replicas.filter(({ isFuture }) => isFuture)
     const dueBytes = coming.reduce(
-      (sum, copy) => sum + Math.max((sizes.get(nameOf(copy)) ?? 0) - copy.sizeBytes, 0),
+      (sum, copy) => sum + Math.max((sizes.get(partitionNameOf(copy)) ?? 0) - copy.sizeBytes, 0),
       0,
     )
     const roomBytes = usableBytes < 0 ? Number.MAX_SAFE_INTEGER : usableBytes
     return { path, coming, count: replicas.length, roomBytes: roomBytes - dueBytes }
   })
-  const underWay = new Set(targets.flatMap(({ coming }) => coming.map(nameOf)))
+  const underWay = new Set(targets.flatMap(({ coming }) => coming.map(partitionNameOf)))
   const copies: NextCopies['copies'][number][] = []
   let homeless: string | undefined
-  for (const replica of held.filter((one) => !underWay.has(nameOf(one)))) {
+  for (const replica of held.filter((one) => !underWay.has(partitionNameOf(one)))) {
     if (underWay.size + copies.length >= COPIES_MAX) break
     const [target] = targets.toSorted(
       (one, other) => other.roomBytes - one.roomBytes || one.count - other.count,
     )
     if (target === undefined || target.roomBytes <= replica.sizeBytes) {
-      homeless ??= nameOf(replica)
+      homeless ??= partitionNameOf(replica)
       continue
     }
     target.roomBytes -= replica.sizeBytes

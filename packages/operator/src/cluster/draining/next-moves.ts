@@ -1,5 +1,5 @@
 /** Which partitions move next off the brokers that leave. It is decided anew in every pass, from what the cluster says. */
-import { partitionName } from '@samsa/base'
+import { partitionNameOf } from '@samsa/base'
 import { type Assignment, type PlacedBroker, planMoves, type Reassignment } from '@samsa/client'
 
 /** In the whole cluster, with those of others. Few, so that partitions arrive early and a cancel wastes little. */
@@ -27,19 +27,17 @@ export type NextMoves =
     }
   | { readonly kind: 'refuse' | 'wait'; readonly message: string }
 
-const nameOf = ({ topic, partition }: Assignment): string => partitionName(topic, partition)
-
 export function nextMoves(view: MovesView): NextMoves {
   const { moving, leaderless, unfenced, staying, leaving } = view
   const targets = new Map(
     moving.map((move) => [
-      nameOf(move),
+      partitionNameOf(move),
       move.replicas.filter((id) => !move.removingReplicas.includes(id)),
     ]),
   )
   const assignments = view.assignments.map((one) => ({
     ...one,
-    replicas: targets.get(nameOf(one)) ?? one.replicas,
+    replicas: targets.get(partitionNameOf(one)) ?? one.replicas,
   }))
   const brokers = staying.map(
     (id) => unfenced.find(({ nodeId }) => nodeId === id) ?? { nodeId: id },
@@ -48,7 +46,7 @@ export function nextMoves(view: MovesView): NextMoves {
   const [first] = stranded
   if (first !== undefined) {
     const message =
-      `Partition ${nameOf(first)} has ${first.replicas.length} replicas, more than the brokers that would be left ` +
+      `Partition ${partitionNameOf(first)} has ${first.replicas.length} replicas, more than the brokers that would be left ` +
       `(${staying.length}): keep more brokers, or lower its replication factor.`
     return { kind: 'refuse', message }
   }
@@ -60,10 +58,10 @@ export function nextMoves(view: MovesView): NextMoves {
       message: `Partitions move once these brokers serve: ${away.join(', ')}.`,
     }
   }
-  const redirected = moves.filter((move) => targets.has(nameOf(move)))
+  const redirected = moves.filter((move) => targets.has(partitionNameOf(move)))
   // Without a leader a move never ends, or by an unclean election of a new replica, which is empty.
-  const hasLeader = (one: Assignment): boolean => !leaderless.has(nameOf(one))
-  const fresh = moves.filter((move) => !targets.has(nameOf(move)) && hasLeader(move))
+  const hasLeader = (one: Assignment): boolean => !leaderless.has(partitionNameOf(one))
+  const fresh = moves.filter((move) => !targets.has(partitionNameOf(move)) && hasLeader(move))
   const room = Math.max(MOVES_MAX - moving.filter(hasLeader).length, 0)
   const held = view.assignments.filter(({ replicas }) =>
     replicas.some((id) => leaving.includes(id)),
@@ -72,6 +70,6 @@ export function nextMoves(view: MovesView): NextMoves {
     kind: 'move',
     moves: [...redirected, ...fresh.slice(0, room)],
     left: held.length,
-    offline: held.map(nameOf).find((name) => leaderless.has(name)),
+    offline: held.map(partitionNameOf).find((name) => leaderless.has(name)),
   }
 }

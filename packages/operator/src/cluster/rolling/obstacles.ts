@@ -1,11 +1,9 @@
 /** What speaks against a restart of a node, in the cluster's own words. Each is a clause for the status. */
-import { partitionName, ZERO_UUID } from '@samsa/base'
+import { partitionNameOf, ZERO_UUID } from '@samsa/base'
 import { annotation } from '../../resources/labels.ts'
-import type { Health, PartitionHealth } from '../health.ts'
+import type { Health } from '../health.ts'
 import { caughtUpOf } from '../quorum/caught-up.ts'
 import type { RollNode } from './roll-nodes.ts'
-
-const nameOf = ({ topic, partition }: PartitionHealth): string => partitionName(topic, partition)
 
 /** `lagMsMax`: a voter that has not had the leader's whole log for so long is behind. */
 export function quorumObstacle(
@@ -53,13 +51,16 @@ export function partitionObstacle(node: RollNode, { partitions }: Health): strin
   )
   if (tight !== undefined) {
     return (
-      `partition ${nameOf(tight)} would fall below min.insync.replicas=${tight.inSyncMin} ` +
+      `partition ${partitionNameOf(tight)} would fall below min.insync.replicas=${tight.inSyncMin} ` +
       `(replicas ${tight.replicas.join(', ')}; in sync ${tight.inSyncReplicas.join(', ')})`
     )
   }
   if (!node.reasons.includes('DeletePodAndPvc')) return undefined
   const last = held.find((one) => one.replicas.length > 1 && one.inSyncReplicas.length === 1)
-  return last && `its volumes hold the only replica of partition ${nameOf(last)} that is in sync`
+  return (
+    last &&
+    `its volumes hold the only replica of partition ${partitionNameOf(last)} that is in sync`
+  )
 }
 
 /** The brokers whose pods were made last: several where that was within one second. */
@@ -78,5 +79,5 @@ export function returnObstacle({ id }: RollNode, health: Health): string | undef
       !inSyncReplicas.includes(id) &&
       !offlineReplicas.includes(id),
   )
-  return behind && `broker ${id} is not in sync for partition ${nameOf(behind)} yet`
+  return behind && `broker ${id} is not in sync for partition ${partitionNameOf(behind)} yet`
 }
