@@ -52,7 +52,7 @@ export interface Disk {
   list(path: string): Promise<readonly string[]>
   syncDirectory(path: string): Promise<void>
   volume(path: string): Promise<VolumeStatus>
-  /** As other processes can use it; `.` and `..` stay in it. */
+  /** As other processes can use it, with `/` as separator; `.` and `..` stay in it, except on Windows. */
   absolutePath(path: string): string
   /** The whole file; refuses more than `sizeBytesMax`. */
   readFile(path: string, sizeBytesMax: number): Promise<Uint8Array>

@@ -25,7 +25,12 @@ export async function lockDirectory(path: string): Promise<DirectoryLock> {
   } catch (error) {
     throw diskError(error as Error, 'lock', path)
   }
-  const database = holdFile(loadSqlite().DatabaseSync, lockPath)
+  const sqlite = loadSqlite()
+  if (sqlite === undefined) {
+    const detail = `this Node ${process.version} runs without node:sqlite, which Samsa locks files with. Remove --no-experimental-sqlite, or use a build from nodejs.org.`
+    throw new DiskError('DISK_IO', 'lock', lockPath, detail)
+  }
+  const database = holdFile(sqlite.DatabaseSync, lockPath)
   return {
     release: () => {
       if (database.isOpen) database.close()
@@ -35,7 +40,7 @@ export async function lockDirectory(path: string): Promise<DirectoryLock> {
 }
 
 /** Node 22 warns of it on stderr, as of something new; what we use has not changed since. */
-function loadSqlite(): typeof import('node:sqlite') {
+function loadSqlite(): typeof import('node:sqlite') | undefined {
   const own = Object.getOwnPropertyDescriptor(process, 'emitWarning')
   process.emitWarning = () => {}
   try {

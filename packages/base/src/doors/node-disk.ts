@@ -1,5 +1,5 @@
 import fs from 'node:fs'
-import { isAbsolute } from 'node:path'
+import { isAbsolute, resolve as resolvePath } from 'node:path'
 import process from 'node:process'
 
 import { DiskError } from './disk.ts'
@@ -16,9 +16,11 @@ import type {
   VolumeStatus,
 } from './disk.ts'
 import { lockDirectory } from './node-directory-lock.ts'
-import { diskError } from './node-errors.ts'
+import { diskError, errnoOf } from './node-errors.ts'
 import { LateSystemCalls, type SystemCalls } from './node-file-sending.ts'
+import type { FileSystem } from './node-file-system.ts'
 import { volumeStatusOf } from './node-volume.ts'
+import { WindowsFileSystem } from './node-windows-file-system.ts'
 import { type OpenFile, OpenFiles } from './open-files.ts'
 import { SyncScheduler } from './sync-scheduler.ts'
 import { setImmediate } from './node-timers.ts'
@@ -30,25 +32,32 @@ const openFlags: Readonly<Record<OpenMode, number>> = {
   exclusive: fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_EXCL,
 }
 
+/** From file systems that cannot sync a directory, such as SMB shares and shared folders of virtual machines. */
+const SYNC_UNSUPPORTED_CODES: readonly string[] = ['EINVAL', 'ENOTSUP']
+
 /**
  * Files of this machine, by integer descriptor. A closed descriptor's number is reused by the system
  * at once, so `close` first lets every operation under way on it end, and takes no new ones.
  */
 export class NodeDisk implements Disk {
+  readonly #isWindows: boolean
+  readonly #fs: FileSystem
   readonly #files: OpenFiles
   readonly #syncs: SyncScheduler<OpenFile>
   readonly #calls: LateSystemCalls
 
   /** Without `loadSystemCalls` the system writes back when it likes. */
   constructor(loadSystemCalls?: () => SystemCalls | undefined) {
+    this.#isWindows = process.platform === 'win32'
+    this.#fs = this.#isWindows ? new WindowsFileSystem() : fs
     this.#calls = new LateSystemCalls(loadSystemCalls)
-    this.#syncs = new SyncScheduler((file, done) => issueSync(file, done))
+    this.#syncs = new SyncScheduler((file, done) => issueSync(this.#fs, file, done))
     this.#files = new OpenFiles()
   }
 
   async open(path: string, mode: OpenMode): Promise<FileDescriptor> {
     const file = await called<number>('open', path, (done) =>
-      fs.open(path, openFlags[mode], 0o644, done),
+      this.#fs.open(path, openFlags[mode], 0o644, done),
     )
     this.#files.add(file, path)
     return file
@@ -56,7 +65,7 @@ export class NodeDisk implements Disk {
 
   async close(file: FileDescriptor): Promise<void> {
     await this.#files.remove(file, ({ path }) =>
-      called<void>('close', path, (done) => fs.close(file, done)),
+      called<void>('close', path, (done) => this.#fs.close(file, done)),
     )
   }
 
@@ -79,7 +88,9 @@ export class NodeDisk implements Disk {
   async sizeOf(file: FileDescriptor): Promise<number> {
     const open = this.#files.begin(file)
     try {
-      const stats = await called<fs.Stats>('look up', open.path, (done) => fs.fstat(file, done))
+      const stats = await called<{ size: number }>('look up', open.path, (done) =>
+        this.#fs.fstat(file, done),
+      )
       return stats.size
     } finally {
       this.#files.end(open)
@@ -89,18 +100,18 @@ export class NodeDisk implements Disk {
   async truncate(file: FileDescriptor, sizeBytes: number): Promise<void> {
     const open = this.#files.begin(file)
     try {
-      await called<void>('truncate', open.path, (done) => fs.ftruncate(file, sizeBytes, done))
+      await called<void>('truncate', open.path, (done) => this.#fs.ftruncate(file, sizeBytes, done))
     } finally {
       this.#files.end(open)
     }
   }
 
   rename(from: string, to: string): Promise<void> {
-    return called<void>(`rename to ${to}`, from, (done) => fs.rename(from, to, done))
+    return called<void>(`rename to ${to}`, from, (done) => this.#fs.rename(from, to, done))
   }
 
   unlink(path: string): Promise<void> {
-    return called<void>('remove', path, (done) => fs.unlink(path, done))
+    return called<void>('remove', path, (done) => this.#fs.unlink(path, done))
   }
 
   makeDirectory(path: string): Promise<void> {
@@ -117,9 +128,17 @@ export class NodeDisk implements Disk {
   }
 
   async syncDirectory(path: string): Promise<void> {
+    // Windows cannot sync a directory, and Apache Kafka skips the step there too. A missing one still fails.
+    if (this.#isWindows) {
+      return void (await called<fs.Stats>('sync directory', path, (done) => fs.stat(path, done)))
+    }
     const file = await called<number>('open', path, (done) => fs.open(path, 'r', done))
     try {
-      await called<void>('sync directory', path, (done) => fs.fsync(file, done))
+      await called<void>('sync directory', path, (done) =>
+        fs.fsync(file, (error) =>
+          done(error !== null && SYNC_UNSUPPORTED_CODES.includes(errnoOf(error)) ? null : error),
+        ),
+      )
     } finally {
       await called<void>('close', path, (done) => fs.close(file, done))
     }
@@ -133,6 +152,7 @@ export class NodeDisk implements Disk {
   }
 
   absolutePath(path: string): string {
+    if (this.#isWindows) return resolvePath(path).replaceAll('\\', '/')
     const absolute = isAbsolute(path) ? path : `${process.cwd()}/${path}`
     return absolute.replaceAll(/\/{2,}/g, '/').replace(/(?<=.)\/$/, '')
   }
@@ -157,7 +177,7 @@ export class NodeDisk implements Disk {
 
   read(file: FileDescriptor, into: Uint8Array, position: number, done: TransferDone): void {
     const open = this.#files.begin(file)
-    readFrom(open, into, 0, position, (error, bytes) => {
+    readFrom(this.#fs, open, into, 0, position, (error, bytes) => {
       this.#files.end(open)
       done(error, bytes)
     })
@@ -177,11 +197,11 @@ export class NodeDisk implements Disk {
     }
     const first = pieces[0]
     if (pieces.length === 1 && first !== undefined) {
-      fs.write(file, first, 0, first.length, position, onWritten)
+      this.#fs.write(file, first, 0, first.length, position, onWritten)
     } else if (first === undefined) {
       setImmediate(onWritten, null, 0)
     } else {
-      fs.writev(file, pieces, position, onWritten)
+      this.#fs.writev(file, pieces, position, onWritten)
     }
   }
 
@@ -204,7 +224,7 @@ export class NodeDisk implements Disk {
   }
 
   readNow(file: FileDescriptor, into: Uint8Array, position: number): number {
-    return readNowFrom(this.#files.get(file), into, position)
+    return readNowFrom(this.#fs, this.#files.get(file), into, position)
   }
 
   writevNow(file: FileDescriptor, pieces: readonly Uint8Array[], position: number): number {
@@ -212,15 +232,15 @@ export class NodeDisk implements Disk {
     const first = pieces[0]
     if (first === undefined) return 0
     try {
-      if (pieces.length === 1) return fs.writeSync(file, first, 0, first.length, position)
-      return fs.writevSync(file, pieces, position)
+      if (pieces.length === 1) return this.#fs.writeSync(file, first, 0, first.length, position)
+      return this.#fs.writevSync(file, pieces, position)
     } catch (error) {
       throw diskError(error as Error, 'write', open.path)
     }
   }
 
   hold(file: FileDescriptor): HeldFile {
-    return new HeldNodeFile(this.#files, file)
+    return new HeldNodeFile(this.#fs, this.#files, file)
   }
 
   async lockDirectory(path: string): Promise<DirectoryLock> {
@@ -236,10 +256,12 @@ export class NodeDisk implements Disk {
 }
 
 class HeldNodeFile implements HeldFile {
+  readonly #fs: FileSystem
   readonly #files: OpenFiles
   readonly #open: OpenFile
 
-  constructor(files: OpenFiles, file: FileDescriptor) {
+  constructor(system: FileSystem, files: OpenFiles, file: FileDescriptor) {
+    this.#fs = system
     this.#files = files
     this.#open = files.hold(file)
   }
@@ -249,14 +271,14 @@ class HeldNodeFile implements HeldFile {
   }
 
   readNow(into: Uint8Array, position: number): number {
-    return readNowFrom(this.#open, into, position)
+    return readNowFrom(this.#fs, this.#open, into, position)
   }
 
   read(into: Uint8Array, position: number, done: TransferDone): void {
     const open = this.#open
     // A hold of its own: the file must not be closed under the pool's feet.
     open.holdCount++
-    readFrom(open, into, 0, position, (error, bytes) => {
+    readFrom(this.#fs, open, into, 0, position, (error, bytes) => {
       this.#files.unhold(open)
       done(error, bytes)
     })
@@ -267,11 +289,16 @@ class HeldNodeFile implements HeldFile {
   }
 }
 
-function readNowFrom(open: OpenFile, into: Uint8Array, position: number): number {
+function readNowFrom(
+  system: FileSystem,
+  open: OpenFile,
+  into: Uint8Array,
+  position: number,
+): number {
   try {
     let total = 0
     while (total < into.length) {
-      const bytes = fs.readSync(open.file, into, total, into.length - total, position + total)
+      const bytes = system.readSync(open.file, into, total, into.length - total, position + total)
       if (bytes === 0) break
       total += bytes
     }
@@ -283,22 +310,23 @@ function readNowFrom(open: OpenFile, into: Uint8Array, position: number): number
 
 /** Reads until `into` is full or the file ends: the system may return less than is there. */
 function readFrom(
+  system: FileSystem,
   open: OpenFile,
   into: Uint8Array,
   total: number,
   position: number,
   done: TransferDone,
 ): void {
-  fs.read(open.file, into, total, into.length - total, position + total, (error, bytes) => {
+  system.read(open.file, into, total, into.length - total, position + total, (error, bytes) => {
     if (error !== null) return done(diskError(error, 'read', open.path), 0)
     const sum = total + bytes
     if (bytes === 0 || sum === into.length) return done(null, sum)
-    readFrom(open, into, sum, position, done)
+    readFrom(system, open, into, sum, position, done)
   })
 }
 
-function issueSync(open: OpenFile, done: DiskDone): void {
-  fs.fdatasync(open.file, (error) => {
+function issueSync(system: FileSystem, open: OpenFile, done: DiskDone): void {
+  system.fdatasync(open.file, (error) => {
     done(error === null ? null : diskError(error, 'sync', open.path))
   })
 }

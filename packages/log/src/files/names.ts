@@ -101,6 +101,7 @@ export function folderNameAside(
   return topic.slice(0, DIRECTORY_NAME_MAX - rest.length) + rest
 }
 
+/** Also of a path that a user typed on Windows. No file of a log has a backslash in its name. */
 export function fileNameOf(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1)
+  return path.slice(Math.max(path.lastIndexOf('/'), path.lastIndexOf('\\')) + 1)
 }

@@ -39,7 +39,7 @@ export function kindOfFile(path: string): FileKind | undefined {
 
 /** Whose records a segment has, by the name of its folder. */
 export function contentOfFile(path: string): LogContent {
-  const folder = path.split('/').at(-2) ?? ''
+  const folder = path.split(/[/\\]/).at(-2) ?? ''
   return contentOfTopic(partitionOfDirectoryName(folder)?.topic ?? '')
 }
 

@@ -239,7 +239,8 @@ async function writeFirstSnapshot(
 async function makeDirectory(disk: Disk, path: string): Promise<void> {
   const status = await disk.status(path)
   if (status?.isDirectory === true) return
-  const parent = dirname(path)
+  // The absolute path has `/` as its separator on Windows too.
+  const parent = dirname(path.includes('\\') ? disk.absolutePath(path) : path)
   await makeDirectory(disk, parent)
   await disk.makeDirectory(path)
   await disk.syncDirectory(parent)

@@ -77,6 +77,36 @@ export const diskNameCases: readonly DoorCase[] = [
     },
   },
   {
+    promise: 'a directory is renamed twice while a renamed file in it is held and being written',
+    async check({ doors: { disk }, root }) {
+      await disk.makeDirectory(`${root}/d`)
+      const file = await disk.open(`${root}/d/a`, 'exclusive')
+      const held = disk.hold(file)
+      await disk.rename(`${root}/d/a`, `${root}/d/b`)
+      const written = writeAt(disk, file, [Buffer.from('kept')], 0)
+      await Promise.all([written, disk.rename(`${root}/d`, `${root}/e`)])
+      await disk.close(file)
+      await disk.rename(`${root}/e`, `${root}/f`)
+      const bytes = Buffer.alloc(4)
+      held.readNow(bytes, 0)
+      held.release()
+      expect([bytes.toString(), await textOf(disk, `${root}/f/b`)]).toEqual(['kept', 'kept'])
+    },
+  },
+  {
+    promise: 'a file that a rename replaces stays readable while it is open',
+    async check({ doors: { disk }, root }) {
+      await writeText(disk, `${root}/a.deleted`, 'old')
+      await writeText(disk, `${root}/a`, 'new')
+      const file = await disk.open(`${root}/a.deleted`, 'read')
+      await disk.rename(`${root}/a`, `${root}/a.deleted`)
+      const bytes = Buffer.alloc(3)
+      disk.readNow(file, bytes, 0)
+      await disk.close(file)
+      expect([bytes.toString(), await textOf(disk, `${root}/a.deleted`)]).toEqual(['old', 'new'])
+    },
+  },
+  {
     promise: 'what is not there cannot be renamed, removed, listed or synced',
     async check({ doors: { disk }, root }) {
       expect(await failureOf(disk.rename(`${root}/a`, `${root}/b`))).toBe('DISK_NOT_FOUND')
