@@ -128,7 +128,7 @@ test('dev tells the address and folder that the overrides choose, and its end', 
   expect(existsSync(path)).toBe(false)
 })
 
-test('the file that broker start --help shows starts a node, and a closed terminal stops it cleanly', async () => {
+test('the file that broker start --help shows starts a node, which ignores SIGHUP and SIGUSR1', async () => {
   const help = spawnSync(process.execPath, [program, 'broker', 'start', '--help'])
   const shown = [...help.stdout.toString().matchAll(/^ {2}([a-z.]+=.*)$/gm)].map(([, line]) => line)
   const text = shown
@@ -146,8 +146,13 @@ test('the file that broker start --help shows starts a node, and a closed termin
     'cluster.id=cluster-of-the-environment\n',
   )
 
-  broker.kill('SIGHUP')
+  // As under nohup, there is no terminal. Pending signals are delivered in this order.
+  let stderr = ''
+  broker.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr += text))
+  for (const signal of ['SIGHUP', 'SIGUSR1', 'SIGTERM'] as const) broker.kill(signal)
   expect(await once(broker, 'close')).toEqual([0, null])
+  expect(said + stderr).toContain('"signal":"SIGTERM"')
+  expect(stderr).not.toMatch(/debugger|inspector/i)
   expect(existsSync(join(folder, 'data/.kafka_cleanshutdown'))).toBe(true)
 })
 

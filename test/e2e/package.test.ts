@@ -89,15 +89,15 @@ test('a program gets the same node by import and by require, and ends when it is
   expect([stdout, stderr]).toEqual(['true 4.3.1 1 1\n', ''])
 })
 
-test('a Node that is too old is told of in a sentence', async () => {
+test.each(['22.14.0', '23.3.0'])('Node %s is rejected in one sentence', async (version) => {
   // Stands for one: `process.versions` is all that is looked at.
-  const old = "Object.defineProperty(process, 'versions', { value: { node: '22.14.0' } })"
+  const old = `Object.defineProperty(process, 'versions', { value: { node: '${version}' } })`
   const program = `${old}
     for (const entry of ['samsa', 'samsa/testing'])
       await import(entry).catch(({ message }) => console.log(message))`
   writeFileSync(join(shell.cwd, 'old.mjs'), program)
   const { stdout } = await run(shell, [process.execPath, 'old.mjs'])
-  expect(stdout.match(/samsa needs Node 22\.15 or later, this is .+/g)).toHaveLength(2)
+  expect(stdout.match(/samsa needs Node 22\.15 or later .+ 23\.8 .+, this is .+/g)).toHaveLength(2)
 })
 
 test.each([1, 3])(

@@ -3,20 +3,27 @@ import v8 from 'node:v8'
 
 /** What the sources need, which Node runs as they are. */
 const forSources = {
-  oldest: '24.0',
+  oldest: ['24.0'],
+  needed: '24 or later',
   remedy: 'Start it with "npx -y pnpm@12 start", which installs the pinned one.',
 }
 
-/** What the published package needs. */
-export const forPackage = { oldest: '22.15', remedy: 'Get a newer one at nodejs.org.' }
+/** What the published package needs. Node 23 got zstd with 23.8, later than its first releases. */
+export const forPackage = {
+  oldest: ['22.15', '23.8'],
+  needed: '22.15 or later (on Node 23: 23.8 or later)',
+  remedy: 'Get a newer one at nodejs.org.',
+}
 
 /** Why this Node cannot run Samsa; undefined where it can. */
-export function complaintOfNode({ oldest, remedy }) {
+export function complaintOfNode({ oldest, needed, remedy }) {
   const [major, minor] = process.versions.node.split('.').map(Number)
-  const [majorMin, minorMin] = oldest.split('.').map(Number)
-  if (major > majorMin || (major === majorMin && minor >= minorMin)) return undefined
-  const needed = minorMin === 0 ? majorMin : oldest
-  return `samsa needs Node ${needed} or later, this is ${process.version}. ${remedy}`
+  const lines = oldest.map((version) => version.split('.').map(Number))
+  const isNewer = lines.every(([majorMin]) => major > majorMin)
+  if (isNewer || lines.some(([majorMin, minorMin]) => major === majorMin && minor >= minorMin)) {
+    return undefined
+  }
+  return `samsa needs Node ${needed}, this is ${process.version}. ${remedy}`
 }
 
 /** Ends the process when this Node cannot run Samsa. */

@@ -1,8 +1,10 @@
 import { ExitCode } from './frame/command.ts'
 import { processTerminal } from './frame/terminal.ts'
 import { runCommand } from './run-command.ts'
+import { ignoreStraySignals } from './signals.ts'
 import { standWhereCalled } from './stand-where-called.ts'
 
+ignoreStraySignals()
 standWhereCalled()
 // What a program exits with that ends before it knows.
 process.exitCode = ExitCode.failed

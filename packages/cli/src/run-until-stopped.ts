@@ -1,6 +1,7 @@
 import { constants } from 'node:os'
 import type { Logger } from '@samsa/base'
 import { ExitCode } from './frame/command.ts'
+import { stopSignals } from './signals.ts'
 
 /** A stop that takes longer is told of. */
 const STOP_MS_MAX = 10_000
@@ -28,7 +29,7 @@ export interface RunUntilStoppedOptions<Nodes extends Running> {
 }
 
 /**
- * Runs until SIGTERM, SIGINT or SIGHUP, a closed terminal's (a clean stop; a second signal exits at once),
+ * Runs until one of `stopSignals` (a clean stop; a second signal exits at once),
  * or until it fails. Resolves with the exit code.
  */
 export async function runUntilStopped<Nodes extends Running>(
@@ -95,10 +96,11 @@ function nextSignal(): Promise<NodeJS.Signals> {
   return new Promise((resolve) => {
     let isStopping = false
     const onSignal = (signal: NodeJS.Signals): void => {
-      if (isStopping) process.exit(128 + constants.signals[signal])
+      // A closing terminal sends SIGHUP twice, once from the kernel and once from the shell.
+      if (isStopping && signal !== 'SIGHUP') process.exit(128 + constants.signals[signal])
       isStopping = true
       resolve(signal)
     }
-    for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, onSignal)
+    for (const signal of stopSignals()) process.on(signal, onSignal)
   })
 }

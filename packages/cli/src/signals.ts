@@ -1,0 +1,24 @@
+import { isatty } from 'node:tty'
+
+/**
+ * Whether SIGHUP means that the user's terminal has closed. Node resets the ignored signal that `nohup` passes on,
+ * so the redirected streams are the only trace of it. On macOS and BSD `nohup` leaves stdin alone.
+ */
+function isOnTerminal(): boolean {
+  if (process.platform === 'win32') return true
+  return (process.platform === 'linux' ? [0, 1, 2] : [1, 2]).some((file) => isatty(file))
+}
+
+/** The signals that stop a node or an operator cleanly. SIGBREAK is Ctrl-Break on Windows. */
+export function stopSignals(): readonly NodeJS.Signals[] {
+  return ['SIGTERM', 'SIGINT', 'SIGBREAK', ...(isOnTerminal() ? (['SIGHUP'] as const) : [])]
+}
+
+/**
+ * Log rotation sends SIGUSR1 or SIGHUP. By default the first opens Node's debugger to every local user, and the
+ * second ends the process, even under `nohup`.
+ */
+export function ignoreStraySignals(): void {
+  process.on('SIGUSR1', () => {})
+  if (!isOnTerminal()) process.on('SIGHUP', () => {})
+}
