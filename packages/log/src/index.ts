@@ -8,6 +8,7 @@ export type {
   EpochEndOffset,
   LogDirectory,
   LogListener,
+  LogLoss,
   LogManager,
   LogPlacement,
   LogRead,

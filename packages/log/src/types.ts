@@ -314,6 +314,16 @@ export interface PartitionPlaces {
   readonly missing: ReadonlyMap<Uuid, string>
 }
 
+/** A replica of this node that has fewer records than its checkpoints say it had. */
+export interface LogLoss {
+  readonly topic: string
+  readonly partition: number
+  /** The larger of the checkpointed high watermark and recovery point. */
+  readonly expectedEndOffset: Offset
+  /** Undefined if the partition has no folder. */
+  readonly logEndOffset: Offset | undefined
+}
+
 /** What the node knows and the manager writes down. */
 export interface LogSources {
   /** For the clean-shutdown marker; −1 when never registered. */
@@ -352,6 +362,11 @@ export interface LogManager {
    * or `LogOldFormatError`.
    */
   load(configOf: (topic: string) => LogConfig, places?: PartitionPlaces): Promise<void>
+  /**
+   * Found by `load`, among the partitions of its `places`. The checkpoints are rewritten afterwards, so the next
+   * start does not find the same losses again.
+   */
+  readonly lossesAtLoad: readonly LogLoss[]
 
   get(topic: string, partition: number): PartitionLog | undefined
   /**

@@ -8,7 +8,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { type Uuid, uuid, ZERO_UUID } from '@samsa/base'
+import { offset, type Uuid, uuid, ZERO_UUID } from '@samsa/base'
 import type { LogManager, PartitionPlaces, PlacedPartition } from '@samsa/log'
 import { expect, test } from 'vitest'
 import { batchOf } from './support/batches.ts'
@@ -124,16 +124,54 @@ test('records that were set aside, and that the partition lacks, are told of', a
   expect(told().length).toBe(1)
 })
 
-test('whoever removes the folder of a partition with records hears that it begins anew', async () => {
+test('a partition whose folder was removed is reported as a loss, once', async () => {
   await using directories = await Directories.make()
   await written(directories, 5)
   rmSync(join(directories.paths[0]!, 't-0'), { recursive: true })
-  const told = (): unknown[] =>
-    directories.workshop.logger.lines.filter((line) => line.includes('begin anew'))
-  await (await directories.open({}, {}, known)).close()
-  expect(told().length).toBe(1)
-  await (await directories.open({}, {}, known)).close()
-  expect(told().length).toBe(1)
+  const manager = await directories.open({}, {}, known)
+  expect(manager.lossesAtLoad).toEqual([
+    { topic: 't', partition: 0, expectedEndOffset: 5, logEndOffset: undefined },
+  ])
+  expect(directories.workshop.logger.lines.join()).toContain('partitions have lost records')
+  await manager.close()
+  expect((await directories.open({}, {}, known)).lossesAtLoad).toEqual([])
+})
+
+test('a log that ends before its checkpoints is reported as a loss', async () => {
+  await using directories = await Directories.make()
+  await written(directories, 5)
+  const segment = join(directories.paths[0]!, 't-0', `${'0'.repeat(20)}.log`)
+  writeFileSync(segment, readFileSync(segment).subarray(0, -1))
+  expect((await directories.open({}, {}, known)).lossesAtLoad).toEqual([
+    { topic: 't', partition: 0, expectedEndOffset: 5, logEndOffset: 4 },
+  ])
+})
+
+test('a crash in the middle of a truncation is no loss', async () => {
+  await using directories = await Directories.make()
+  await written(directories, 5)
+  const manager = await directories.open({}, {}, known)
+  // The sync comes right after the segment is truncated.
+  directories.failing.fail(['datasync'], /t-0\/0+\.log$/)
+  await expect(manager.get('t', 0)!.truncateTo(offset(2))).rejects.toThrow(/truncation failed/)
+  await manager.abandon()
+  const again = await directories.open({}, {}, known)
+  expect([ends(again), again.lossesAtLoad]).toEqual([[['t-0', 2]], []])
+})
+
+test('a topic that was deleted and created again has lost nothing', async () => {
+  await using directories = await Directories.make()
+  await written(directories, 5)
+  const recreated = told({ topics: { t: OTHER_ID } })
+  const manager = await directories.open({}, {}, known)
+  await manager.delete('t', 0)
+  await manager.getOrCreate('t', OTHER_ID, 0, config)
+  await manager.abandon()
+  const again = await directories.open({}, {}, recreated)
+  expect(again.lossesAtLoad).toEqual([])
+  await append(again.get('t', 0)!, batchOf())
+  await again.close()
+  expect((await directories.open({}, {}, known)).lossesAtLoad).toEqual([])
 })
 
 test('a folder that comes from a node that has crashed is checked, wherever it is put', async () => {

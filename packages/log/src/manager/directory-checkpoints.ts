@@ -38,3 +38,9 @@ export async function readCheckpoints(
     firstDirtyOffsets: await read(FIRST_DIRTY_OFFSET_FILE),
   }
 }
+
+/** The log reached at least this offset when the checkpoints were written. */
+export function checkpointedEnd(checkpoints: DirectoryCheckpoints, name: string): number {
+  const { highWatermarks, recoveryPoints } = checkpoints
+  return Math.max(highWatermarks.get(name) ?? 0, recoveryPoints.get(name) ?? 0)
+}

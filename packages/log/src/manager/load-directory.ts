@@ -13,7 +13,11 @@ import { partitionFiles } from '../files/partition-folder.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { LogOwner } from '../partition/log.ts'
 import type { PartitionPlaces } from '../types.ts'
-import { type DirectoryCheckpoints, readCheckpoints } from './directory-checkpoints.ts'
+import {
+  checkpointedEnd,
+  type DirectoryCheckpoints,
+  readCheckpoints,
+} from './directory-checkpoints.ts'
 import type { DirectoryFiles } from './directory-files.ts'
 import { orLose } from './fail-directory.ts'
 import type { FoundLogs } from './found-logs.ts'
@@ -111,6 +115,8 @@ async function loadDirectory(
     const placeFound = foundId === undefined ? place : { ...place, foundId }
     const log = await openInDirectory(environment, directory.state, placeFound, hints, target.owner)
     log.core.firstDirtyOffset = checkpoints.firstDirtyOffsets.get(name) ?? NO_OFFSET
+    log.core.loadedHighWatermark = checkpoints.highWatermarks.get(name) ?? NO_OFFSET
+    log.core.checkpointedEndMax = checkpointedEnd(checkpoints, name)
     logs.add(log, folder)
     progress.load()
   })

@@ -41,6 +41,7 @@ export class LogFolders {
     await files.write('recoveryPoints')
     await files.write('logStartOffsets')
     await files.write('firstDirtyOffsets')
+    await files.write('highWatermarks')
     if (this.#stale.get(directory) === gone) this.#stale.delete(directory)
   }
 
@@ -70,16 +71,16 @@ export class LogFolders {
    */
   async forgetAbsent(
     directory: DirectoryState,
-    { recoveryPoints, logStartOffsets, firstDirtyOffsets }: DirectoryCheckpoints,
+    checkpoints: DirectoryCheckpoints,
     logs: Iterable<Log>,
   ): Promise<void> {
     const present = new Set<string>()
     for (const log of logs) {
       if (log.core.identity.directory === directory) present.add(log.name)
     }
-    const names = [recoveryPoints, logStartOffsets, firstDirtyOffsets].flatMap((at) => [
-      ...at.keys(),
-    ])
+    const { recoveryPoints, logStartOffsets, firstDirtyOffsets, highWatermarks } = checkpoints
+    const files = [recoveryPoints, logStartOffsets, firstDirtyOffsets, highWatermarks]
+    const names = files.flatMap((at) => [...at.keys()])
     if (!names.every((name) => present.has(name))) await this.#noteGone(directory)
   }
 

@@ -32,6 +32,7 @@ import {
 import type { Log, LogOwner } from '../partition/log.ts'
 import type {
   LogDirectory,
+  LogLoss,
   LogManager,
   LogPlacement,
   LogSources,
@@ -45,6 +46,7 @@ import { FoundLogs } from './found-logs.ts'
 import { loadDirectories, type LoadedDirectory, type LoadTarget } from './load-directory.ts'
 import { LoadProgress } from './load-progress.ts'
 import { LogFolders } from './log-folders.ts'
+import { findLosses, logLosses } from './log-losses.ts'
 import { doWithout, type OpenDirectory, openDirectory, openOrLose } from './open-directory.ts'
 import { NewLogs } from './new-logs.ts'
 import { openInDirectory, type PartitionPlace } from './open-partition-log.ts'
@@ -54,7 +56,6 @@ import { ReplicaMoves } from './replica-moves.ts'
 import { runRetentionRounds } from './retention-rounds.ts'
 import { sideBySide } from './side-by-side.ts'
 import { settleSpare } from './spare-logs.ts'
-import { tellGone } from './tell-gone.ts'
 import { Volumes } from './volumes.ts'
 
 /** The search for expired producers lets other work in after so many. */
@@ -92,6 +93,7 @@ export async function openLogManager(options: LogManagerOptions): Promise<LogMan
 class Manager implements LogManager, LogOwner {
   readonly directories: readonly LogDirectory[]
   readonly metadataDirectory: LogDirectory
+  lossesAtLoad: readonly LogLoss[]
   readonly #environment: LogEnvironment
   readonly #open: readonly OpenDirectory[]
   /** One of `#open`, or one that holds nothing else. */
@@ -102,7 +104,6 @@ class Manager implements LogManager, LogOwner {
   readonly #creating: Map<string, Promise<Log>>
   /** Being renamed: the name is free once it has ended. */
   readonly #leaving: Map<string, Promise<void>>
-  readonly #highWatermarks: Map<string, Offset>
   readonly #folders: LogFolders
   readonly #newLogs: NewLogs
   readonly #keeper: CopyKeeper
@@ -123,6 +124,7 @@ class Manager implements LogManager, LogOwner {
   ) {
     this.directories = directories
     this.metadataDirectory = metadata
+    this.lossesAtLoad = []
     this.#environment = environment
     this.#open = directories
     this.#metadata = metadata
@@ -130,7 +132,6 @@ class Manager implements LogManager, LogOwner {
     this.#logs = new PartitionMap()
     this.#creating = new Map()
     this.#leaving = new Map()
-    this.#highWatermarks = new Map()
     this.#volumes = new Volumes(environment)
     this.#work = new PeriodicWork(environment)
     const { metrics, cleaner = () => defaultCleanerConfig } = options
@@ -147,9 +148,10 @@ class Manager implements LogManager, LogOwner {
     this.#files = directories.map(
       (directory) =>
         new DirectoryFiles(environment.disk, directory, {
-          recoveryPoints: () => this.#offsets(directory, (log) => log.recoveryPoint),
+          recoveryPoints: () =>
+            this.#offsets(directory, (log) => log.core.checkpointed(log.recoveryPoint)),
           logStartOffsets: () => this.#offsets(directory, movedStartOffset),
-          highWatermarks: () => this.#offsets(directory, (log) => this.#highWatermark(log)),
+          highWatermarks: () => this.#offsets(directory, (log) => this.#highWatermarkToWrite(log)),
           firstDirtyOffsets: () => this.#offsets(directory, knownFirstDirtyOffset),
         }),
     )
@@ -195,7 +197,7 @@ class Manager implements LogManager, LogOwner {
   }
 
   checkpointedHighWatermark(topic: string, partition: number): Offset {
-    return this.#highWatermarks.get(partitionName(topic, partition)) ?? NO_OFFSET
+    return this.#logs.get(topic, partition)?.core.loadedHighWatermark ?? NO_OFFSET
   }
 
   async openMetadataLog(config: LogConfig): Promise<PartitionLog> {
@@ -229,12 +231,6 @@ class Manager implements LogManager, LogOwner {
     const loaded = await loading.finally(() => progress.end())
     if (this.unusable !== undefined) throw this.unusable
     await shortage.insist('', () => this.#settle(loaded, target))
-    // Of its own directory: another one may know the name by a log that was set aside.
-    for (const log of this.#logs.all()) {
-      const own = loaded.find(({ state }) => state === log.core.identity.directory)
-      const at = own?.checkpoints.highWatermarks.get(log.name)
-      if (at !== undefined) this.#highWatermarks.set(log.name, at)
-    }
     this.#environment.logger.log('info', 'logs loaded', {
       partitions: progress.loaded,
       tookMs: progress.tookMs,
@@ -255,9 +251,9 @@ class Manager implements LogManager, LogOwner {
     await found.settle(tools)
     const spare = loaded.map((directory) => directory.spare)
     await settleSpare(spare, { ...target, ...tools, logs: this.#logs })
-    if (!tools.hasLostDirectory && places.missing.size === 0) {
-      tellGone(loaded, this.#environment, this.#logs, places)
-    }
+    const isDirectoryMissing = tools.hasLostDirectory || places.missing.size > 0
+    this.lossesAtLoad = findLosses(loaded, this.#logs, places, isDirectoryMissing)
+    logLosses(this.#environment.logger, this.lossesAtLoad)
     const { fileDeleteDelayMs } = configOf('')
     for (const { doomed } of spare) {
       for (const path of doomed) this.#folders.removeLater(path, fileDeleteDelayMs)
@@ -302,7 +298,7 @@ class Manager implements LogManager, LogOwner {
     topicId: Uuid,
     partition: number,
     config: LogConfig,
-    placement: LogPlacement = NEW_PLACEMENT,
+    placement: LogPlacement = { isNew: true },
   ): Promise<PartitionLog> {
     const name = partitionName(topic, partition)
     while (this.#leaving.has(name)) await this.#leaving.get(name)
@@ -357,7 +353,6 @@ class Manager implements LogManager, LogOwner {
   async #giveUp(log: Log, suffix: FolderSuffix): Promise<string> {
     const { name, topic, partition } = log
     this.#logs.delete(topic, partition)
-    this.#highWatermarks.delete(name)
     const leaving = this.#moves.cancel(name).then(() => this.#folders.moveAside(log, suffix))
     this.#leaving.set(
       name,
@@ -452,6 +447,10 @@ class Manager implements LogManager, LogOwner {
     await this.#folders.filesOf(log.core.identity.directory)?.write('recoveryPoints')
   }
 
+  async checkpointHighWatermark(log: Log): Promise<void> {
+    await this.#folders.filesOf(log.core.identity.directory)?.write('highWatermarks')
+  }
+
   async checkpointFirstDirtyOffset(log: Log): Promise<void> {
     await this.#folders.filesOf(log.core.identity.directory)?.write('firstDirtyOffsets')
   }
@@ -469,6 +468,12 @@ class Manager implements LogManager, LogOwner {
 
   #highWatermark(log: Log): Offset | undefined {
     return this.#sources?.highWatermark(log)
+  }
+
+  /** A log that no partition uses yet keeps the high watermark that it was loaded with. */
+  #highWatermarkToWrite(log: Log): Offset | undefined {
+    const at = this.#highWatermark(log) ?? log.core.loadedHighWatermark
+    return at === NO_OFFSET ? undefined : log.core.checkpointed(at)
   }
 
   async close(): Promise<void> {
@@ -547,8 +552,6 @@ const noPlaces: PartitionPlaces = {
   knows: () => false,
   missing: new Map(),
 }
-
-const NEW_PLACEMENT: LogPlacement = { isNew: true }
 
 /**
  * Also where it is the first segment's base offset: until the renames of the segments before it are

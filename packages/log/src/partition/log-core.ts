@@ -2,6 +2,7 @@ import {
   type BrokerError,
   type LeaderEpoch,
   NO_OFFSET,
+  offset,
   type Offset,
   type ProducerId,
   type Uuid,
@@ -70,6 +71,12 @@ export class LogCore implements AppendState {
   logStartOffset: Offset
   logEndOffset: Offset
   recoveryPoint: Offset
+  /** From the checkpoint, at start; −1 if there was none. */
+  loadedHighWatermark: Offset
+  /** No checkpoint on disk has a higher recovery point or high watermark for this log. */
+  checkpointedEndMax: number
+  /** Infinity unless a truncation is in progress. */
+  truncatingTo: number
   /** All below it was compacted; −1 when nothing ever was. Checkpointed by the owner. */
   firstDirtyOffset: Offset
   /** Where the last cleaning ended, also one that left out a damaged segment; −1 at first. In memory only. */
@@ -112,6 +119,9 @@ export class LogCore implements AppendState {
     this.logStartOffset = loaded.logStartOffset
     this.logEndOffset = loaded.logEndOffset
     this.recoveryPoint = loaded.recoveryPoint
+    this.loadedHighWatermark = NO_OFFSET
+    this.checkpointedEndMax = 0
+    this.truncatingTo = Infinity
     this.firstDirtyOffset = NO_OFFSET
     this.cleanedAroundTo = NO_OFFSET
     this.sizeBytes = loaded.segments.sizeBytes
@@ -149,6 +159,13 @@ export class LogCore implements AppendState {
 
   get firstDamaged(): Segment | undefined {
     return this.segments.all.find(({ isDamaged }) => isDamaged)
+  }
+
+  /** Limits an offset that is about to be checkpointed to what the log has, and records it. */
+  checkpointed(wanted: Offset): Offset {
+    const at = offset(Math.min(wanted, this.logEndOffset, this.truncatingTo))
+    this.checkpointedEndMax = Math.max(this.checkpointedEndMax, at)
+    return at
   }
 
   /** Forgets where batches lie: positions or offsets are about to change. */

@@ -60,6 +60,8 @@ export interface LogOwner {
   checkpointStartOffset(log: Log): Promise<void>
   /** The recovery point went down: what a start goes by must not stay above it. */
   checkpointRecoveryPoint(log: Log): Promise<void>
+  /** The log is about to be truncated below its checkpointed high watermark. */
+  checkpointHighWatermark?(log: Log): Promise<void>
   /** The first dirty offset has changed. */
   checkpointFirstDirtyOffset(log: Log): Promise<void>
   /** It is being copied to another directory, and must stay as it is until then. */
@@ -251,20 +253,21 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   truncateTo(at: Offset): Promise<void> {
-    return this.#cleaning.pausedFor(() => this.#truncate(() => truncateLog(this.core, at)))
+    return this.#cleaning.pausedFor(() => this.#truncate(at, () => truncateLog(this.core, at)))
   }
 
   truncateFullyAndStartAt(at: Offset): Promise<void> {
-    return this.#cleaning.pausedFor(() => this.#truncate(() => restartLog(this.core, at)))
+    return this.#cleaning.pausedFor(() => this.#truncate(0, () => restartLog(this.core, at)))
   }
 
-  /** A failure half way takes the directory offline. */
-  #truncate(work: () => Promise<void>): Promise<void> {
+  /** `lowestEnd` is where a crash half way can leave the log. A failure takes the directory offline. */
+  #truncate(lowestEnd: number, work: () => Promise<void>): Promise<void> {
     return this.#appender.exclusive(() =>
       this.#serial.run(async () => {
         this.core.ensureOnline()
         const { recoveryPoint, logStartOffset, firstDirtyOffset } = this.core
         try {
+          await this.#lowerCheckpoints(lowestEnd)
           await this.core.insist(work)
           // Counted once more: a read that began during the truncation has seen records that are gone now.
           this.core.truncations += 1
@@ -280,9 +283,28 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
           }
         } catch (error) {
           throw this.core.fail('truncation', error)
+        } finally {
+          this.core.truncatingTo = Infinity
         }
       }),
     )
+  }
+
+  /** Runs before a truncation, so that a start after a crash does not take the shorter log for a loss. */
+  async #lowerCheckpoints(lowestEnd: number): Promise<void> {
+    const { core } = this
+    // Below the first segment the log is emptied first.
+    core.truncatingTo = lowestEnd < core.segments.first.baseOffset ? 0 : lowestEnd
+    core.loadedHighWatermark = offset(Math.min(core.loadedHighWatermark, lowestEnd))
+    if (core.checkpointedEndMax <= core.truncatingTo) return
+    try {
+      await this.#owner.checkpointRecoveryPoint(this)
+      await this.#owner.checkpointHighWatermark?.(this)
+      core.checkpointedEndMax = core.truncatingTo
+    } catch (error) {
+      // On a full disk the truncation is what makes room.
+      if (!(error instanceof LogPostponedError)) throw error
+    }
   }
 
   /** Not during a truncation: a cleaning would drop records for newer ones that are cut, or bring those back. */
