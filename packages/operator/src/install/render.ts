@@ -2,7 +2,7 @@ import { nearestName } from '@samsa/base'
 import { keyOf, type KubeObject } from '../kube/objects.ts'
 import { defaultModelSettings } from '../model/settings.ts'
 import type { Kafka } from '../resources/kafka.ts'
-import { kafkaKind, nodePoolKind, podSetKind } from '../resources/kinds.ts'
+import { kafkaKind, nodePoolKind, podSetKind, topicKind, userKind } from '../resources/kinds.ts'
 import { label } from '../resources/labels.ts'
 import type { KafkaNodePool } from '../resources/node-pool.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
@@ -30,6 +30,12 @@ export interface Rendering {
   readonly refusals: string[]
 }
 
+/** Kinds of Strimzi's API group that the operator does not run. */
+const OTHER_KINDS: readonly string[] =
+  'KafkaBridge KafkaConnect KafkaConnector KafkaMirrorMaker KafkaMirrorMaker2 KafkaRebalance'.split(
+    ' ',
+  )
+
 interface Resource {
   /** `kafka.yaml:1: Kafka my-cluster`. */
   readonly title: string
@@ -52,12 +58,18 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
       `${title}: skipped: its label ${label.cluster} names no Kafka of its namespace in these files.`,
     )
   }
+  for (const resource of resources) {
+    const warning = entityWarningOf(resource, kafkas)
+    if (warning !== undefined) rendering.remarks.push(`${resource.title}: warning: ${warning}`)
+  }
+  const owners = new Map<string, string>()
   for (const { title, cluster, object } of kafkas) {
     const own = pools.filter((pool) => pool.cluster === cluster).map((pool) => pool.object)
     if (object === undefined || own.includes(undefined)) continue
     try {
       const model = defaultModelSettings(settings.image)
       const { objects, warnings } = renderCluster(object as Kafka, own as KafkaNodePool[], model)
+      reserveNames(owners, cluster, objects)
       rendering.objects.push(...objects)
       rendering.remarks.push(...warnings.map((warning) => `${title}: warning: ${warning}`))
     } catch (error) {
@@ -68,17 +80,68 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
   return rendering
 }
 
+/** `owners` has the cluster of each object so far. Throws `RefusedResourceError` if another cluster has one of the names. */
+function reserveNames(
+  owners: Map<string, string>,
+  cluster: string,
+  objects: readonly KubeObject[],
+): void {
+  const names = objects.map(({ kind, metadata }) => `${kind} ${keyOf(metadata)}`)
+  const taken = names.find((name) => owners.has(name))
+  if (taken !== undefined) {
+    throw new RefusedResourceError(
+      `It needs the ${taken}, and so does the Kafka ${owners.get(taken)}. Rename one of the Kafkas or its pool.`,
+    )
+  }
+  for (const name of names) owners.set(name, cluster)
+}
+
+/** Why no operator would reconcile a KafkaTopic or KafkaUser. Files without a Kafka are taken to belong to one elsewhere. */
+function entityWarningOf(
+  { kind, object }: Resource,
+  kafkas: readonly Resource[],
+): string | undefined {
+  if (object === undefined || (kind !== topicKind.name && kind !== userKind.name)) return undefined
+  const field = kind === topicKind.name ? 'topicOperator' : 'userOperator'
+  const { labels, namespace } = object.metadata
+  const cluster = labels?.[label.cluster]
+  if (!cluster) {
+    return `it has no label ${label.cluster}, so the Entity Operator ignores it. Set the label to the name of its Kafka.`
+  }
+  if (kafkas.length === 0 || kafkas.some((kafka) => kafka.object === undefined)) return undefined
+  const named = kafkas
+    .map((kafka) => kafka.object as Kafka)
+    .filter(({ metadata }) => metadata.name === cluster)
+  if (named.length === 0) return `its label ${label.cluster} names no Kafka in these files.`
+  const isWatched = named.some(({ metadata, spec }) => {
+    const operator = spec?.entityOperator?.[field]
+    return operator !== undefined && (operator.watchedNamespace || metadata.namespace) === namespace
+  })
+  if (isWatched) return undefined
+  return `the Kafka ${cluster} has no spec.entityOperator.${field} that watches the namespace ${namespace}, so it is ignored.`
+}
+
+/** Like kubectl, accepts an empty file only beside one that has a manifest. */
+function readSources(sources: readonly Source[], into: Rendering): Manifest[] {
+  const read = sources.map(({ text, name }) => readPlacedManifests(text, name))
+  const manifests = read.flat()
+  for (const { name } of sources.filter((_, at) => read[at]?.length === 0)) {
+    if (manifests.length === 0) into.refusals.push(`${name}: there is no manifest in it.`)
+    else into.remarks.push(`${name}: warning: there is no manifest in it.`)
+  }
+  return manifests
+}
+
 function resourcesOf(sources: readonly Source[], namespace: string, into: Rendering): Resource[] {
   const definitions = unpackDefinitions().filter(({ kind }) => kind !== podSetKind)
   const resources = new Map<string, Resource>()
-  for (const manifest of sources.flatMap(({ text, name }) => readPlacedManifests(text, name))) {
+  for (const manifest of readSources(sources, into)) {
     const { kind, metadata } = manifest.object
     const title = `${manifest.placeOf([])}: ${kind} ${metadata.name}`
     const definition = definitions.find((one) => one.kind.name === kind)
     if (definition === undefined) {
-      const meant = meantKind(manifest.object, definitions)
-      if (meant !== undefined)
-        into.refusals.push(`${title}: there is no such kind. Did you mean ${meant}?`)
+      const error = kindErrorOf(manifest.object, definitions)
+      if (error !== undefined) into.refusals.push(`${title}: ${error}`)
       else into.remarks.push(`${title}: skipped: the operator makes nothing of this kind.`)
       continue
     }
@@ -97,15 +160,18 @@ function resourcesOf(sources: readonly Source[], namespace: string, into: Render
   return [...resources.values()]
 }
 
-function meantKind(
+/** For a kind that is none of `definitions`. Undefined if the API server may know it. */
+function kindErrorOf(
   { apiVersion, kind }: KubeObject,
   definitions: readonly Definition[],
 ): string | undefined {
-  const ofGroup = definitions.filter((one) => apiVersion.startsWith(`${one.kind.group}/`))
-  return nearestName(
-    kind,
-    ofGroup.map((one) => one.kind.name),
-  )
+  const kinds = [...definitions.map((one) => one.kind.name), ...OTHER_KINDS]
+  if (kinds.includes(kind)) return undefined
+  const byLowerCase = new Map(kinds.map((name) => [name.toLowerCase(), name]))
+  const isOfGroup = apiVersion.startsWith(`${kafkaKind.group}/`)
+  if (!isOfGroup && !byLowerCase.has(kind.toLowerCase())) return undefined
+  const meant = byLowerCase.get(nearestName(kind.toLowerCase(), byLowerCase.keys()) ?? '')
+  return `there is no such kind. ${meant ? `Did you mean ${meant}?` : `Use one of ${kinds.join(', ')}.`}`
 }
 
 function checked(

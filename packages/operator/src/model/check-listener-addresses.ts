@@ -2,14 +2,15 @@ import type { Listener } from '../resources/kafka.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import { advertisedOf } from './addresses.ts'
 import { brokerServiceName, listenerBootstrapName } from './names.ts'
-import type { ClusterPlan } from './plan.ts'
+import type { ClusterPlan, Warn } from './plan.ts'
 import { PORT_MAX } from './ports.ts'
 
 const SERVICE_NAME_LENGTH_MAX = 63
 
 /** What can be wrong with a listener only together with the brokers, or with other listeners. */
-export function checkListenerAddresses(plan: ClusterPlan): void {
+export function checkListenerAddresses(plan: ClusterPlan, warn: Warn): void {
   for (const listener of plan.listeners) {
+    warnOfUnknownBrokers(plan, listener, warn)
     const fault =
       nameFaultOf(plan, listener) ?? portFaultOf(plan, listener) ?? nodePortFaultOf(plan, listener)
     if (fault === undefined) continue
@@ -17,6 +18,21 @@ export function checkListenerAddresses(plan: ClusterPlan): void {
       `The listener ${listener.name} in spec.kafka.listeners ${fault}.`,
     )
   }
+}
+
+function warnOfUnknownBrokers({ nodes }: ClusterPlan, listener: Listener, warn: Warn): void {
+  const brokerIds = nodes.filter(({ isBroker }) => isBroker).map(({ id }) => id)
+  const configured = (listener.configuration?.brokers ?? []).map(({ broker }) => broker)
+  const unknown = configured.filter((id) => !brokerIds.includes(id))
+  // Entries for brokers to come are usual. Together with a broker that has none, the ids are probably wrong.
+  const missing = brokerIds.filter((id) => !configured.includes(id))
+  if (unknown.length === 0 || missing.length === 0) return
+  warn({
+    reason: 'UnknownBrokers',
+    message:
+      `configuration.brokers of the listener ${listener.name} has an entry for ${unknown[0]}, which is not a broker, ` +
+      `and none for broker ${missing[0]}. Check the ids against status.nodeIds of the pools.`,
+  })
 }
 
 function nameFaultOf({ name, nodes }: ClusterPlan, listener: Listener): string | undefined {

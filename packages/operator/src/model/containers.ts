@@ -2,6 +2,7 @@
 import type { Container, Fields, Pod } from '../kube/objects.ts'
 import type { JvmOptions, Probe, ResourceTemplate } from '../resources/shared.ts'
 import { checkPod } from './check-pod.ts'
+import { isStrimziImage } from './images.ts'
 import type { ModelSettings } from './settings.ts'
 
 export interface Named extends Fields {
@@ -45,11 +46,6 @@ export const PROBE_FIELDS: readonly string[] = [
   'failureThreshold',
 ]
 
-/** In any registry, since many mirror them. */
-export function isStrimziImage(image: string): boolean {
-  return /(^|\/)(strimzi\/(kafka|operator)|amq-streams\/[\w-]+)([:@]|$)/.test(image)
-}
-
 export function listIn(template: ResourceTemplate | undefined, field: string): readonly Named[] {
   return (template?.[field] ?? []) as readonly Named[]
 }
@@ -64,7 +60,7 @@ export function containerOf(
   const given = listIn(template, 'env').filter(({ name }) => own.every((one) => one.name !== name))
   return {
     ...rest,
-    image: image === undefined || isStrimziImage(image) ? settings.image : image,
+    image: image === undefined || isStrimziImage(image, settings) ? settings.image : image,
     imagePullPolicy: settings.imagePullPolicy,
     env: [...own, ...given],
     volumeMounts: [

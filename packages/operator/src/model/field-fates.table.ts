@@ -1,6 +1,7 @@
 /** What becomes of each field of `Kafka` and `KafkaNodePool`, in all generations of their schemas. */
 import type { Labels } from '../kube/objects.ts'
-import { isStrimziImage, PROBE_FIELDS } from './containers.ts'
+import { PROBE_FIELDS } from './containers.ts'
+import { isStrimziImage } from './images.ts'
 import { OAUTH_ADVICE } from './custom-authentication.ts'
 import {
   all,
@@ -30,8 +31,10 @@ const service = section({ metadata, ...all('ipFamilyPolicy ipFamilies') })
 const budget = section({ metadata, maxUnavailable: honoured })
 const probe = section(all(PROBE_FIELDS.join(' ')))
 
-const image = unless(({ value }) =>
-  isStrimziImage(String(value)) ? warned("Samsa's image runs in place of Strimzi's") : undefined,
+const image = unless(({ value, plan }) =>
+  isStrimziImage(String(value), plan.settings)
+    ? warned("Samsa's image runs in place of Strimzi's")
+    : undefined,
 )
 
 const jvmOptions = section({

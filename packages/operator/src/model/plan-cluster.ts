@@ -6,6 +6,7 @@ import { checkLabels, checkNames } from './check-names.ts'
 import { checkQuorum, checkReplication } from './check-nodes.ts'
 import { entitiesOf } from './entity-containers.ts'
 import { checkFields } from './ignored-fields.ts'
+import { checkImages } from './images.ts'
 import { podName } from './names.ts'
 import { planListeners } from './plan-listeners.ts'
 import { planPools } from './plan-pools.ts'
@@ -47,9 +48,10 @@ export function planCluster(input: ClusterInput): ClusterPlan {
   }
   checkNames(plan)
   checkLabels(plan)
-  checkListenerAddresses(plan)
+  checkListenerAddresses(plan, warn)
   checkRack(spec.kafka)
   checkFields(plan, warn)
+  checkImages(plan, warn)
   checkAuthorization(spec.kafka)
   checkQuorum(plan, { pools: remembered, voters }, isQuorumFixed, warn)
   checkUserConfig(spec.kafka, warn)

@@ -23,7 +23,7 @@ const TYPES_OF_OPTIONS: Readonly<Record<string, readonly Type[]>> = {
   allocateLoadBalancerNodePorts: ['loadbalancer'],
   finalizers: ['loadbalancer'],
   preferredNodePortAddressType: ['nodeport'],
-  nodePort: ['nodeport'],
+  nodePort: ['nodeport', 'loadbalancer'],
   externalIPs: ['nodeport'],
   createBootstrapService: ['loadbalancer'],
   ipFamilyPolicy: EXTERNAL,
@@ -88,7 +88,7 @@ function securityFaultOf({
     return `has authentication of type oauth, which needs Strimzi's Java classes: ${OAUTH_ADVICE}`
   }
   if (tls) return undefined
-  if (ROUTED.includes(type)) return `needs tls: true for the type ${type}`
+  if (type === 'route' || type === 'ingress') return `needs tls: true for the type ${type}`
   if (login === 'tls') return 'needs tls: true for authentication of type tls'
   return configuration?.brokerCertChainAndKey && 'needs tls: true for brokerCertChainAndKey'
 }

@@ -1,25 +1,31 @@
 /** `spec.kafka.config`. */
 import { loadStaticConfig } from '@samsa/config'
+import { configText, mayBeRounded } from '../resources/config-text.ts'
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import { warnOfIdleKeys } from './idle-config.ts'
 import type { Warn } from './plan.ts'
 import { propertiesText, type Property } from './properties.ts'
 
-/** What the operator sets itself: Strimzi's list, the port of the probes and our config providers. */
+/** Keys that the operator sets itself: Strimzi's list, the port of the probes and our config providers. */
 const FORBIDDEN_PREFIXES: readonly string[] =
   `listeners advertised. broker. listener. host.name port inter.broker.listener.name sasl. ssl. security. password.
-  log.dir zookeeper. authorizer. super.user node.id process.roles controller. metadata.log.dir cordoned.log.dirs
-  cruise.control.metrics. client.quota.callback.static. prometheus.metrics.reporter. samsa.http.address
-  config.providers.strimzi`.split(/\s+/)
+  log.dir authorizer. super.user node.id process.roles controller. metadata.log.dir cordoned.log.dirs
+  samsa.http.address config.providers.strimzi`.split(/\s+/)
 
 const EXCEPTIONS: readonly RegExp[] = [
   /^ssl\.(cipher\.suites|protocol|enabled\.protocols)$/,
+  /^sasl\.server\.max\.receive\.size$/,
   /^broker\.(session\.timeout|heartbeat\.interval)\.ms$/,
   /^controller\.quorum\.(election\.backoff\.max|election\.timeout|fetch\.timeout)\.ms$/,
   /^listener\.name\.[^.]+\.(max\.connections|max\.connection\.creation\.rate)$/,
   /^listener\.name\..+\.connections\.max\.reauth\.ms$/,
 ]
+
+/** Keys for components that Samsa does not have. They stay out of the nodes' files, so they never cause a restart. */
+const UNUSED_PREFIXES: readonly string[] =
+  `zookeeper. cruise.control.metrics. client.quota.callback.static. prometheus.metrics.reporter.
+  ssl.secure.random.implementation controller.socket.timeout.ms`.split(/\s+/)
 
 /** The least that a node needs, beside which the user's keys are tried. */
 const TRIAL_NODE: readonly Property[] = [
@@ -30,8 +36,13 @@ const TRIAL_NODE: readonly Property[] = [
   ['controller.quorum.voters', '0@localhost:9090'],
 ]
 
+function isUnused(key: string): boolean {
+  return UNUSED_PREFIXES.some((prefix) => key.startsWith(prefix))
+}
+
 function isForbidden(key: string): boolean {
   return (
+    !isUnused(key) &&
     FORBIDDEN_PREFIXES.some((prefix) => key.startsWith(prefix)) &&
     !EXCEPTIONS.some((exception) => exception.test(key))
   )
@@ -39,14 +50,13 @@ function isForbidden(key: string): boolean {
 
 /** The keys that a user may set, in order, with their values as text. */
 export function userConfigOf({ config = {} }: KafkaClusterSpec): ReadonlyMap<string, string> {
-  const keys = Object.keys(config).filter((key) => !isForbidden(key))
+  const keys = Object.keys(config).filter((key) => !isForbidden(key) && !isUnused(key))
   return new Map(keys.sort().map((key) => [key, textOf(key, config[key])]))
 }
 
 function textOf(key: string, value: unknown): string {
-  if (typeof value === 'string') return value
-  if (typeof value === 'number' || typeof value === 'boolean') return String(value)
-  if (Array.isArray(value)) return value.map((item) => textOf(key, item)).join(',')
+  const text = configText(value)
+  if (text !== undefined) return text
   throw new RefusedResourceError(
     `spec.kafka.config needs text, a number, true or false for ${key}.`,
   )
@@ -65,15 +75,23 @@ export function checkUserConfig(spec: KafkaClusterSpec, warn: Warn): void {
     const faults = loaded.failure.map(({ message }) => message).join(' ')
     throw new RefusedResourceError(`No node starts with this spec.kafka.config. ${faults}`)
   }
-  const forbidden = Object.keys(spec.config ?? {}).filter(isForbidden)
+  const given = Object.keys(spec.config ?? {}).sort()
+  const rounded = given.filter((key) => mayBeRounded(spec.config?.[key]))
+  if (rounded.length > 0) {
+    warn({
+      reason: 'RoundedConfiguration',
+      message: `These keys of spec.kafka.config have numbers above 2^53, which may have been rounded: ${rounded.join(', ')}. Put the numbers in quotes.`,
+    })
+  }
+  const forbidden = given.filter(isForbidden)
   if (forbidden.length > 0) {
     warn({
       reason: 'ForbiddenConfiguration',
-      message: `These keys of spec.kafka.config are the operator's to set, and are left out: ${forbidden.sort().join(', ')}. Remove them.`,
+      message: `These keys of spec.kafka.config are the operator's to set, and are left out: ${forbidden.join(', ')}. Remove them.`,
     })
   }
   const { unusedKeys, warnings } = loaded.value
   const idle = new Set([...unusedKeys, ...warnings.map(({ key }) => key)])
   const ignored = known.map(([key]) => key).filter((key) => idle.has(key))
-  warnOfIdleKeys(ignored, warn)
+  warnOfIdleKeys([...ignored, ...given.filter(isUnused)], warn)
 }

@@ -1,9 +1,10 @@
 /** From a resource and its topic as Kafka has it to what is to be done. No I/O. */
 import type { ConfigChange, MorePartitions, NewTopic } from '@samsa/client'
 import type { Warning } from '../runtime/conditions.ts'
+import { configText } from '../resources/config-text.ts'
 import type { KafkaTopic } from '../resources/topic.ts'
 import { claimedName, MANAGED, wantedName } from './claims.ts'
-import { configText, isSameValue } from './config-values.ts'
+import { isSameValue } from './config-values.ts'
 
 /** The keys of `spec.config` that the operator may set and remove. */
 export type AlterableConfigs = 'all' | readonly string[]

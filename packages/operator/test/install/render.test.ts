@@ -112,3 +112,109 @@ test("a mistyped kind is refused, and Strimzi's other kinds are skipped", () => 
   expect(as('KafkaNodepool').refusals[0]).toMatch(/no such kind. Did you mean KafkaNodePool\?$/)
   expect(as('KafkaConnect').remarks).toEqual([expect.stringContaining('main: skipped')])
 })
+
+const withKafkaFields = (fields: string): Rendering =>
+  rendered(kafka.replace('  entityO', `    ${fields}\n  entityO`))
+
+test.for([
+  ['KAFKA', 'Did you mean Kafka?'],
+  ['kafkanodepool', 'Did you mean KafkaNodePool?'],
+  ['KafkaConect', 'Did you mean KafkaConnect?'],
+  ['Topic', 'Use one of Kafka, '],
+])("the kind %s in Strimzi's group is refused", ([kind, advice]) => {
+  const { refusals } = rendered(kafka.replace('kind: Kafka\n', `kind: ${kind}\n`))
+  expect(refusals).toEqual([expect.stringContaining(`there is no such kind. ${advice}`)])
+})
+
+test('a file without a manifest is refused alone, and warned of beside another', () => {
+  expect(rendered('# nothing\n---\n').refusals).toEqual(['f: there is no manifest in it.'])
+  const sources = [
+    { name: 'a', text: '' },
+    { name: 'b', text: kafka },
+  ]
+  expect(render(sources, { namespace: 'kafka', image: 'samsa:1' })).toMatchObject({
+    remarks: ['a: warning: there is no manifest in it.'],
+    refusals: [],
+  })
+})
+
+test('of two clusters whose objects have the same names, the second is refused', () => {
+  const first = kafka.replace('name: main', 'name: eu-main')
+  const second = kafka.replaceAll(': shop', ': shop-eu')
+  const { objects, refusals } = rendered(`${first}---\n${second}`)
+  expect(refusals).toEqual([
+    expect.stringMatching(
+      /Kafka shop-eu: .*data-shop-eu-main-0, and so does the Kafka kafka\/shop\./,
+    ),
+  ])
+  expect(objects).toEqual(rendered(first).objects)
+})
+
+test.for([
+  ['KafkaTopic', '', ['has no label strimzi.io/cluster']],
+  ['KafkaUser', '', ['has no label strimzi.io/cluster']],
+  ['KafkaTopic', 'labels: {strimzi.io/cluster: shob}', ['names no Kafka']],
+  ['KafkaUser', 'labels: {strimzi.io/cluster: shop}', ['no spec.entityOperator.userOperator']],
+  ['KafkaTopic', 'namespace: b, labels: {strimzi.io/cluster: shop}', ['the namespace b']],
+  ['KafkaTopic', 'labels: {strimzi.io/cluster: shop}', []],
+] as const)('a %s with %j is warned of if no operator reconciles it', ([kind, more, warnings]) => {
+  const entity = `{apiVersion: kafka.strimzi.io/v1, kind: ${kind}, metadata: {name: a, ${more}}, spec: {}}`
+  const { remarks } = rendered(`${kafka}---\n${entity}`)
+  expect(remarks).toEqual(warnings.map((warning) => expect.stringContaining(warning)))
+})
+
+test('a load balancer gets the node ports that its listener names', () => {
+  const { objects, remarks } = withKafkaFields(
+    '  - {name: out, port: 9094, type: loadbalancer, tls: false, configuration: {bootstrap: {nodePort: 32100}, brokers: [{broker: 0, nodePort: 32101}, {broker: 1}]}}',
+  )
+  expect(remarks).toEqual([])
+  expect(manifestsText(objects).match(/nodePort: \d+/g)).toEqual([
+    'nodePort: 32100',
+    'nodePort: 32101',
+  ])
+})
+
+test.for([
+  ['type: tlsroute', 'is left out'],
+  ['type: nodeport, configuration: {brokers: [{broker: 1}]}', 'has an entry for 1, which is not'],
+])('a listener with %j is warned of', ([fields, warning]) => {
+  const { remarks } = withKafkaFields(`  - {name: out, port: 9094, tls: false, ${fields}}`)
+  expect(remarks).toEqual([expect.stringContaining(warning!)])
+})
+
+test('the largest long keeps its value, and other numbers above 2^53 are warned of', () => {
+  const { objects, remarks } = withKafkaFields(
+    'config: {log.flush.interval.messages: 9223372036854775807, log.retention.ms: 9223372036854775}',
+  )
+  expect(manifestsText(objects)).toContain('log.flush.interval.messages=9223372036854775807')
+  expect(remarks).toEqual([expect.stringContaining('may have been rounded: log.retention.ms.')])
+})
+
+test("Strimzi's exceptions to the forbidden keys are set, or named as having no effect", () => {
+  const { objects, remarks } = withKafkaFields('config: {sasl.server.max.receive.size: 1000000}')
+  expect(manifestsText(objects)).toContain('sasl.server.max.receive.size=1000000')
+  expect(remarks).toEqual([])
+  for (const key of [
+    'zookeeper.connection.timeout.ms',
+    'controller.socket.timeout.ms',
+    'ssl.secure.random.implementation',
+    'cruise.control.metrics.topic.num.partitions',
+  ]) {
+    expect(withKafkaFields(`config: {${key}: 1}`)).toMatchObject({
+      objects: rendered(kafka).objects,
+      remarks: [expect.stringContaining(`have no effect in this version of Samsa: ${key}.`)],
+    })
+  }
+})
+
+test.for([
+  ['example.com/mirror/kafka:0.45.0-kafka-3.9.0', 'replaced'],
+  ['example.com:5000/kafka:1.2.0-kafka-4.3.1-amd64@sha256:0a', 'replaced'],
+  ['example.com/strimzi-kafka@sha256:0a', 'replaced'],
+  ['example.com/kafka:3.9.0', 'warned of'],
+  ['example.com/samsa:1.0.0-kafka-4.3.1', 'used'],
+])('the image %s is %s', ([image, outcome]) => {
+  const { objects, remarks } = withKafkaFields(`image: ${image}`)
+  expect(manifestsText(objects).includes(image!)).toBe(outcome !== 'replaced')
+  expect(remarks).toEqual(outcome === 'used' ? [] : [expect.stringContaining('spec.kafka.image')])
+})
