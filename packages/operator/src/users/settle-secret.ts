@@ -8,7 +8,7 @@ import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import type { UserOperatorSettings } from '../runtime/settings-users.ts'
 import type { ClientsAuthority } from './clients-authority.ts'
 import { certificateData, scramData } from './credentials.ts'
-import { isSecretOf, secretNameOf, secretOf, secretPatch } from './user-secret.ts'
+import { isAdoptable, isSecretOf, secretNameOf, secretOf, secretPatch } from './user-secret.ts'
 
 export interface SecretWork {
   readonly context: OperatorContext
@@ -27,9 +27,9 @@ export async function settleSecret(work: SecretWork, user: KafkaUser): Promise<S
     if (live !== undefined && !isForeign) await context.api.delete(secretKind, live.metadata)
     return undefined
   }
-  if (isForeign) {
+  if (isForeign && !isAdoptable(user, live)) {
     throw new RefusedResourceError(
-      `The Secret ${name} exists, and the User Operator has not made it for this KafkaUser. It is left as it is. Give the KafkaUser another name, or remove the Secret if nothing needs it.`,
+      `The Secret ${name} exists, and its labels or its owner say that it is not this KafkaUser's. It is left as it is. Give the KafkaUser another name, or remove the Secret if nothing needs it.`,
       'ForeignSecret',
     )
   }

@@ -20,6 +20,19 @@ export function isSecretOf(user: KafkaUser, { metadata }: Secret): boolean {
   return isOwned && metadata.labels?.[label.managed] === 'true'
 }
 
+/** Whether a User Operator, ours or Strimzi's, has made the Secret for a KafkaUser of this name and cluster: a backup has no valid owner. */
+export function isAdoptable(user: KafkaUser, { metadata }: Secret): boolean {
+  const { labels = {}, ownerReferences = [] } = metadata
+  const hasOtherOwner = ownerReferences.some(({ kind, name, controller }) =>
+    kind === userKind.name ? name !== user.metadata.name : controller === true,
+  )
+  return (
+    labels[label.kind] === userKind.name &&
+    labels[label.cluster] === user.metadata.labels?.[label.cluster] &&
+    !hasOtherOwner
+  )
+}
+
 export function secretOf(user: KafkaUser, settings: UserOperatorSettings, data: Labels): Secret {
   const { name, namespace, labels: inherited = {} } = user.metadata
   const template = user.spec?.template?.secret?.metadata
@@ -60,7 +73,7 @@ export function secretOf(user: KafkaUser, settings: UserOperatorSettings, data: 
 
 /** A merge patch for this very version of `live`; undefined where nothing differs. */
 export function secretPatch(wanted: Secret, live: Secret): Fields | undefined {
-  const { labels, annotations, resourceVersion } = live.metadata
+  const { labels, annotations, resourceVersion, ownerReferences: owners = [] } = live.metadata
   const listed = (name: string): string[] => annotations?.[name]?.split(',') ?? []
   const data = difference(wanted.data, live.data, Object.keys(live.data ?? {}))
   // Taken back in the write that fulfils it, so that it is fulfilled once.
@@ -72,8 +85,14 @@ export function secretPatch(wanted: Secret, live: Secret): Fields | undefined {
       ...fulfilled,
     ]),
   }
-  const isSame = [data, ...Object.values(metadata)].every((it) => Object.keys(it).length === 0)
-  return isSame ? undefined : { metadata: { ...metadata, resourceVersion }, data }
+  const [user] = wanted.metadata.ownerReferences ?? []
+  const adoption = owners.some(({ uid }) => uid === user?.uid)
+    ? {}
+    : { ownerReferences: [...owners.filter(({ kind }) => kind !== userKind.name), user] }
+  const isSame = [data, adoption, ...Object.values(metadata)].every(
+    (it) => Object.keys(it).length === 0,
+  )
+  return isSame ? undefined : { metadata: { ...metadata, ...adoption, resourceVersion }, data }
 }
 
 function difference(
