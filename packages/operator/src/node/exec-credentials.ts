@@ -1,16 +1,20 @@
-import { execFile } from 'node:child_process'
-import { promisify } from 'node:util'
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { isatty } from 'node:tty'
+import { messageOf } from '../runtime/message-of.ts'
 import { SettingsError } from '../runtime/settings-error.ts'
 import type { Environment } from '../runtime/settings.ts'
 import type { Credentials, CredentialSource, KubeAccess } from './kube-access.ts'
 import { fieldsOf, type KubeconfigEntry, listOf } from './kubeconfig.ts'
 
-/** Time enough for a login in a browser. */
-const PLUGIN_MS_MAX = 120_000
+/** The usual lifetime of a code for a login in a browser. */
+const PLUGIN_MS_MAX = 15 * 60_000
+const OUTPUT_CHARACTERS_MAX = 1024 * 1024
+const QUOTED_CHARACTERS_MAX = 500
 /** Credentials are fetched anew so long before they expire. */
 const MARGIN_MS = 10_000
 
-type Reach = Pick<KubeAccess, 'server' | 'trusted' | 'serverName' | 'skipsVerification'>
+type Reach = Pick<KubeAccess, 'server' | 'trusted' | 'serverName' | 'skipsVerification' | 'proxy'>
 
 interface Issued {
   readonly credentials: Credentials
@@ -44,15 +48,19 @@ async function runPlugin(
   const exec = fieldsOf(user.fields['exec'])
   const command = String(exec['command'])
   const plugin = `${command}, the credential plugin of ${user.title},`
+  const interactive = exec['interactiveMode'] !== 'Never' && isatty(0)
+  if (exec['interactiveMode'] === 'Always' && !interactive) {
+    throw new SettingsError(`${plugin} has interactiveMode Always. Run this command in a terminal.`)
+  }
   const spec = {
-    interactive: false,
+    interactive,
     cluster: exec['provideClusterInfo'] ? infoOf(reach) : undefined,
   }
   const info = { apiVersion: exec['apiVersion'], kind: 'ExecCredential', spec }
   const added = listOf(exec['env'])
     .map(fieldsOf)
     .map(({ name, value }) => [String(name), String(value)] as const)
-  const running = promisify(execFile)(
+  const child = spawn(
     command.includes('/') ? user.resolve(command) : command,
     listOf(exec['args']).map(String),
     {
@@ -61,29 +69,43 @@ async function runPlugin(
         ...Object.fromEntries(added),
         KUBERNETES_EXEC_INFO: JSON.stringify(info),
       },
+      stdio: interactive ? ['inherit', 'pipe', 'inherit'] : ['ignore', 'pipe', 'pipe'],
       timeout: PLUGIN_MS_MAX,
     },
   )
-  running.child.stdin?.end()
-  const { stdout } = await running.catch((error: unknown) => {
-    const { code, signal, stderr } = fieldsOf(error)
+  const stdout = await outputOf(child).catch((error: unknown) => {
     const hint = typeof exec['installHint'] === 'string' ? ` ${exec['installHint']}` : ''
-    if (code === 'ENOENT') throw new SettingsError(`${plugin} is not installed.${hint}`)
-    throw new SettingsError(
-      `${plugin} failed (${String(code ?? signal)}): ${String(stderr).trim()}`,
-    )
+    if (fieldsOf(error)['code'] === 'ENOENT')
+      throw new SettingsError(`${plugin} is not installed.${hint}`)
+    throw new SettingsError(`${plugin} failed: ${messageOf(error)}`)
   })
   const issued = issuedOf(stdout)
   if (issued !== undefined) return issued
   throw new SettingsError(`${plugin} printed no ExecCredential with a token or a certificate.`)
 }
 
-function infoOf({ server, trusted, serverName, skipsVerification }: Reach): object {
+/** Passes the plugin's stderr on while it runs: a login code is of use only then. */
+async function outputOf(child: ChildProcess): Promise<string> {
+  let [stdout, stderr] = ['', '']
+  child.stdout?.setEncoding('utf8').on('data', (text: string) => {
+    if (stdout.length < OUTPUT_CHARACTERS_MAX) stdout += text
+  })
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+    process.stderr.write(text)
+    stderr = (stderr + text).slice(-QUOTED_CHARACTERS_MAX)
+  })
+  const [code, signal] = (await once(child, 'close')) as [number | null, string | null]
+  if (code === 0) return stdout
+  throw new Error(`it ended with ${signal ?? `code ${code}`}. ${stderr}`.trim())
+}
+
+function infoOf({ server, trusted, serverName, skipsVerification, proxy }: Reach): object {
   return {
     server: server.href.replace(/\/$/, ''),
     'certificate-authority-data': trusted && Buffer.from(trusted).toString('base64'),
     'tls-server-name': serverName,
     'insecure-skip-tls-verify': skipsVerification,
+    'proxy-url': proxy?.href,
   }
 }
 

@@ -21,6 +21,8 @@ export interface KubeAccess {
   /** The name in the server's certificate, where it is not the host. */
   readonly serverName?: string | undefined
   readonly skipsVerification?: boolean | undefined
+  /** With http, https or socks5; undefined for direct connections. */
+  readonly proxy?: URL | undefined
   readonly credentials: CredentialSource
   /** Of the service account, or of the kubeconfig's context. */
   readonly namespace: string

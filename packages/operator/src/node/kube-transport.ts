@@ -3,6 +3,7 @@ import { Agent, request } from 'node:https'
 import type { Clock, Timer } from '@samsa/base'
 import { httpStatus, KubeError } from '../kube/kube-error.ts'
 import type { Credentials, KubeAccess } from './kube-access.ts'
+import { ProxyAgent, type TunnelOptions } from './proxy-agent.ts'
 
 export interface KubeRequest {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE'
@@ -28,16 +29,30 @@ const REQUEST_MS_MAX = 30_000
 const ANSWER_CHARACTERS_MAX = 128 * 1024 * 1024
 /** Less than load balancers leave an idle connection open. */
 const IDLE_MS_MAX = 30_000
-const ATTEMPTS_MAX = 5
+/** As client-go. */
+const RETRIES_MAX = 10
 const RETRY_AFTER_SECONDS_MAX = 10
 const UNAUTHORIZED = 401
 const TOO_MANY_REQUESTS = 429
+const SERVER_ERROR_MIN = 500
+
+interface Response extends Answer {
+  readonly retryAfter: string | undefined
+}
+
+/** Undefined if the server does not ask for a retry. It has not carried out such a request, so any method is safe. */
+function retryDelayMsOf({ status, retryAfter = '' }: Response): number | undefined {
+  const seconds = /^\d+$/.test(retryAfter) ? Number(retryAfter) : undefined
+  const isRetried =
+    status === TOO_MANY_REQUESTS || (status >= SERVER_ERROR_MIN && seconds !== undefined)
+  return isRetried ? Math.min(seconds ?? 1, RETRY_AFTER_SECONDS_MAX) * 1000 : undefined
+}
 
 /** Requests to one API server, over connections that are kept. */
 export class KubeTransport {
   readonly #access: KubeAccess
   readonly #clock: Clock
-  readonly #agent = new Agent({ keepAlive: true, maxFreeSockets: 4, timeout: IDLE_MS_MAX })
+  readonly #agent: Agent
   /** One for each request or pause that is under way. */
   readonly #pending = new Set<AbortController>()
   #isClosed = false
@@ -45,6 +60,8 @@ export class KubeTransport {
   constructor(access: KubeAccess, clock: Clock) {
     this.#access = access
     this.#clock = clock
+    const options = { keepAlive: true, maxFreeSockets: 4, timeout: IDLE_MS_MAX }
+    this.#agent = access.proxy ? new ProxyAgent(access.proxy, options) : new Agent(options)
   }
 
   /** Resolves with any answer; rejects with a `KubeError` of status 0 where none comes. */
@@ -67,15 +84,16 @@ export class KubeTransport {
   }
 
   async #sendPatiently(asked: KubeRequest, stream: Stream | undefined): Promise<Answer> {
-    for (let attempt = 1; ; attempt++) {
+    let hasNewCredentials = false
+    for (let retries = 0; ; retries++) {
       const answer = await this.#abortable(stream, (ending) =>
         this.#exchange(asked, stream, ending),
       )
-      if (answer.status === TOO_MANY_REQUESTS && attempt < ATTEMPTS_MAX) {
-        const seconds = /^\d+$/.test(answer.retryAfter ?? '') ? Number(answer.retryAfter) : 1
-        const pauseMs = Math.min(seconds, RETRY_AFTER_SECONDS_MAX) * 1000
+      const pauseMs = retryDelayMsOf(answer)
+      if (pauseMs !== undefined && retries < RETRIES_MAX) {
         await this.#abortable(stream, ({ signal }) => this.#pause(pauseMs, signal))
-      } else if (answer.status === UNAUTHORIZED && attempt === 1) {
+      } else if (answer.status === UNAUTHORIZED && !hasNewCredentials) {
+        hasNewCredentials = true
         this.#access.credentials.forget?.()
       } else {
         return answer
@@ -117,7 +135,7 @@ export class KubeTransport {
     asked: KubeRequest,
     stream: Stream | undefined,
     ending: AbortController,
-  ): Promise<Answer & { readonly retryAfter: string | undefined }> {
+  ): Promise<Response> {
     const credentials = await this.#access.credentials.current()
     const limit = (ms: number): Timer =>
       this.#clock.setTimer(ms, () => ending.abort(new Error(`no answer within ${ms} ms`)))
@@ -154,6 +172,7 @@ export class KubeTransport {
     const { server, trusted, serverName, skipsVerification } = this.#access
     const { method, path, body } = asked
     const { token, cert, key } = credentials
+    const tunnel: TunnelOptions = { tunnelSignal: signal }
     signal.throwIfAborted()
     return new Promise((resolve, reject) => {
       let isAnswered = false
@@ -171,6 +190,7 @@ export class KubeTransport {
         },
         agent: this.#agent,
         signal,
+        ...tunnel,
         ca: trusted,
         cert,
         key,

@@ -1,11 +1,12 @@
 import { SettingsError } from '../runtime/settings-error.ts'
 import type { Environment } from '../runtime/settings.ts'
+import { chooseProxy } from './choose-proxy.ts'
 import { execCredentials } from './exec-credentials.ts'
 import type { CredentialSource, KubeAccess } from './kube-access.ts'
 import { type KubeconfigEntry, readKubeconfig } from './kubeconfig.ts'
 
-/** Skipping one would take another way, or act as somebody else, than the file means. */
-const unsupported = ['proxy-url', 'auth-provider', 'username', 'as', 'as-groups', 'as-uid']
+/** Skipping one would act as another user than the file means. */
+const unsupported = ['auth-provider', 'username', 'as', 'as-groups', 'as-uid']
 
 export async function accessOfKubeconfig(
   paths: readonly string[],
@@ -28,6 +29,7 @@ export async function accessOfKubeconfig(
     trusted: await cluster.pem('certificate-authority'),
     serverName: cluster.text('tls-server-name'),
     skipsVerification: cluster.fields['insecure-skip-tls-verify'] === true,
+    proxy: chooseProxy(cluster, server, environment),
   }
   const userName = context.text('user')
   const user = userName === undefined ? undefined : supported(config.entry('user', userName))

@@ -5,6 +5,9 @@ import type { Controller, OperatorContext } from './context.ts'
 import { LeaseClaim, type LeaseSettings } from './lease.ts'
 import { messageOf } from './message-of.ts'
 
+/** A request that hangs must leave time for others before the renewal is overdue. */
+const ATTEMPTS_PER_RENEWAL = 4
+
 /** Runs a controller while this process holds the lease. It leads once: after a loss the process has to end. */
 export class LeaderElection {
   /** Resolves when the lead is lost. Passes may still be running, and must be kept from writing at once. */
@@ -17,6 +20,9 @@ export class LeaderElection {
   #controller: Controller | undefined
   #holder: string | undefined
   #attempt: Promise<void>
+  #startedAttempts = 0
+  /** The number of the newest attempt that has learned who holds the lease. */
+  #answeredAttempt = 0
   #retry: Timer | undefined
   #deadline: Timer | undefined
   #state: 'running' | 'stopping' | 'ended' | 'lost' = 'running'
@@ -51,16 +57,25 @@ export class LeaderElection {
 
   async #try(): Promise<void> {
     const { clock } = this.#context
+    const { identity, renewMsMax, retryMs } = this.#settings
     // Others may see the write from now on, however late its answer comes.
-    const untilMs = clock.monotonicMs() + this.#settings.renewMsMax
+    const untilMs = clock.monotonicMs() + renewMsMax
+    const attempt = ++this.#startedAttempts
+    // A slow attempt is not abandoned: it may be the first to succeed.
+    this.#retryAfter(Math.max(retryMs, Math.floor(renewMsMax / ATTEMPTS_PER_RENEWAL)))
     const holder = await this.#claim.claim().catch((error: unknown) => {
       if (!hasStatus(error, httpStatus.conflict)) this.#warn('take or renew', error)
     })
-    if (this.#isOver()) return
-    if (holder === this.#settings.identity) this.#hold(untilMs - clock.monotonicMs())
+    if (this.#isOver() || attempt < this.#answeredAttempt) return
+    if (holder !== undefined) this.#answeredAttempt = attempt
+    if (holder === identity) this.#hold(untilMs - clock.monotonicMs())
     else if (holder !== undefined) this.#follow(holder)
-    if (this.#isOver()) return
-    this.#retry = clock.setTimer(this.#settings.retryMs, () => void (this.#attempt = this.#try()))
+    if (!this.#isOver() && attempt === this.#startedAttempts) this.#retryAfter(retryMs)
+  }
+
+  #retryAfter(ms: number): void {
+    this.#retry?.cancel()
+    this.#retry = this.#context.clock.setTimer(ms, () => void (this.#attempt = this.#try()))
   }
 
   #hold(leftMs: number): void {

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { issueCertificate } from '@samsa/security/issuing'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { podKind } from '../../src/kube/kinds.ts'
 import { findAccess } from '../../src/node/find-access.ts'
 import { openKubeApi } from '../../src/node/open-kube-api.ts'
@@ -89,4 +89,25 @@ test('what cannot be used is told in a sentence that quotes no secret', async ()
   await expect(open(kubeconfigText(server, { as: 'other' }))).rejects.toThrow('has as, which')
   const exec = { command: './absent', installHint: 'Get it.' }
   await expect(open(kubeconfigText(server, { exec }))).rejects.toThrow('is not installed. Get it.')
+})
+
+test('a login code that a credential plugin prints is shown while the plugin waits', async () => {
+  const { folder, server, open } = await setUp()
+  const loggedIn = join(folder, 'logged-in')
+  const shown = vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
+    if (String(text).includes('Enter AB-CD')) writeFileSync(loggedIn, '')
+    return true
+  })
+  onTestFinished(() => shown.mockRestore())
+  const script = `console.error('Enter AB-CD')
+    setInterval(() => fs.existsSync(process.argv[1]) && (console.log('{"status":{"token":"t"}}'), process.exit()), 5)
+    setTimeout(() => process.exit(1), 4000)`
+  const exec = { command: process.execPath, args: ['-e', script, loggedIn] }
+  await expect(open(kubeconfigText(server, { exec }))).resolves.toBeDefined()
+})
+
+test('a credential plugin that needs a terminal is refused without one', async () => {
+  const { server, open } = await setUp()
+  const exec = { command: './absent', interactiveMode: 'Always' }
+  await expect(open(kubeconfigText(server, { exec }))).rejects.toThrow('in a terminal')
 })

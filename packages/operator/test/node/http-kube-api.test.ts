@@ -105,19 +105,32 @@ test("a delete spares a newer object, and a refusal has the server's message", a
   expect(JSON.parse(heard[0]!.body)).toEqual(options)
 })
 
-test('a request that is throttled is sent again after the time that the server names', async () => {
-  const { api, heard, clock } = await connected(
-    inTurn([429, {}, { 'retry-after': '3' }], [200, served]),
-  )
-  const delays: number[] = []
+test('a 503 without Retry-After is not retried, and one with it ten times', async () => {
+  const plain = await connected(() => [503, {}])
+  await expect(plain.api.get(configMapKind, name)).rejects.toMatchObject({ status: 503 })
+  const { api, heard, clock } = await connected(() => [503, {}, { 'retry-after': '0' }])
   const setTimer = clock.setTimer.bind(clock)
-  clock.setTimer = (ms, callback) => (delays.push(ms), setTimer(ms, callback))
-  const got = api.get(configMapKind, name)
-  await until(() => delays.includes(3000), 'the pause')
-  expect(heard).toHaveLength(1)
-  await clock.advance(3000)
-  expect(await got).toEqual(object)
+  clock.setTimer = (ms, callback) => (ms === 0 && queueMicrotask(callback), setTimer(ms, callback))
+  await expect(api.create(configMapKind, object)).rejects.toMatchObject({ status: 503 })
+  expect([plain.heard.length, heard.length]).toEqual([1, 11])
 })
+
+test.for([429, 500, 503])(
+  'a request that gets %d is sent again after its Retry-After',
+  async (status) => {
+    const { api, heard, clock } = await connected(
+      inTurn([status, {}, { 'retry-after': '3' }], [200, served]),
+    )
+    const delays: number[] = []
+    const setTimer = clock.setTimer.bind(clock)
+    clock.setTimer = (ms, callback) => (delays.push(ms), setTimer(ms, callback))
+    const got = api.get(configMapKind, name)
+    await until(() => delays.includes(3000), 'the pause')
+    expect(heard).toHaveLength(1)
+    await clock.advance(3000)
+    expect(await got).toEqual(object)
+  },
+)
 
 test('a kept connection that the server has cut is replaced', async () => {
   const { api, heard } = await connected(inTurn([200, served], undefined, [200, served]))

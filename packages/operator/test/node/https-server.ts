@@ -70,8 +70,12 @@ export function temporaryFolder(): string {
   return folder
 }
 
-export function kubeconfigText({ url, trusted }: HttpsServer, user: object): string {
-  const cluster = { server: url.href, 'certificate-authority-data': btoa(trusted) }
+export function kubeconfigText(
+  { url, trusted }: HttpsServer,
+  user: object,
+  more: object = {},
+): string {
+  const cluster = { server: url.href, 'certificate-authority-data': btoa(trusted), ...more }
   return JSON.stringify({
     'current-context': 'here',
     contexts: [{ name: 'here', context: { cluster: 'one', user: 'me', namespace: 'kafka' } }],

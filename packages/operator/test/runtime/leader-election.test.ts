@@ -90,3 +90,15 @@ test('a leader that stops keeps the lease until its passes have ended, and then 
   await next.stop()
   expect(clock.timerCount).toBe(0)
 })
+
+test('a leader keeps the lease although one of its requests hangs', async () => {
+  const { clock, told, cutOff, candidate } = setUp()
+  candidate('a')
+  candidate('b')
+  await turn()
+  cutOff.add('a')
+  await clock.advance(lease.retryMs)
+  cutOff.clear()
+  await clock.advance(60_000)
+  expect(told).toEqual(['a leads'])
+})
