@@ -82,7 +82,7 @@ async function reconcile(
   const kafka = cluster.name === '' ? undefined : await context.api.get(kafkaKind, cluster)
   if (kafka === undefined) {
     await releaseTopics(context, cluster)
-    await removeRightsElsewhere(context, options, cluster, [])
+    await removeRightsElsewhere(context, options, cluster, 'deleted')
     await reportPoolsWithoutKafka(context, cluster)
     if (cluster.name !== '') await removeInitBinding(context.api, cluster)
     return {}

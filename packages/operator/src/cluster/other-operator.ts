@@ -1,6 +1,7 @@
 /** Strimzi makes objects of the same names from the same resources, so a cluster must never have both operators. */
 import type { KubeApi } from '../kube/api.ts'
-import { claimKind, podKind } from '../kube/kinds.ts'
+import { claimKind, type Kind, podKind } from '../kube/kinds.ts'
+import { httpStatus, KubeError } from '../kube/kube-error.ts'
 import type { Condition, KubeObject, Pod } from '../kube/objects.ts'
 import { selectorOf, selects } from '../kube/selector.ts'
 import type { Kafka } from '../resources/kafka.ts'
@@ -34,20 +35,17 @@ export async function findObstacle(
   options: PassOptions,
   cluster: ClusterName,
   kafka: Kafka,
+  isRunByUs: boolean,
 ): Promise<Obstacle | undefined> {
   const strimzis = selectorOf({
     [label.cluster]: cluster.name,
     [label.name]: `${cluster.name}-kafka`,
   })
   const made = { namespace: cluster.namespace, labels: `${strimzis},!${label.managed}` }
-  const operators = `${label.kind}=cluster-operator,!${label.managed}`
-  const [sets = [], claims = [], ...pods] = await allEnded<readonly KubeObject[]>(
-    [
-      api.list(podSetKind, made),
-      api.list(claimKind, made),
-      ...options.namespaces.map((namespace) => api.list(podKind, { namespace, labels: operators })),
-    ].map(async (listing) => (await listing).items),
-  )
+  const [sets = [], claims = [], ...pods] = await allEnded<readonly KubeObject[]>([
+    ...[podSetKind, claimKind].map(async (kind: Kind) => (await api.list(kind, made)).items),
+    ...options.namespaces.map((namespace) => listOperatorPods(api, namespace, kafka, isRunByUs)),
+  ])
   const other = (pods.flat() as Pod[]).find((pod) => !isOurs(pod, options) && manages(pod, kafka))
   const volumes =
     claims.length === 0
@@ -68,6 +66,26 @@ export async function findObstacle(
   return claims.length === 0
     ? undefined
     : { reason: APACHE_VOLUMES, message: volumes, sharesStatus: false }
+}
+
+/** A failure in another namespace must not stop this cluster: deleting a namespace takes our rights in it away. */
+async function listOperatorPods(
+  api: KubeApi,
+  namespace: string | undefined,
+  { metadata }: Kafka,
+  isRunByUs: boolean,
+): Promise<readonly Pod[]> {
+  try {
+    const labels = `${label.kind}=cluster-operator,!${label.managed}`
+    return (await api.list(podKind, { namespace, labels })).items
+  } catch (error) {
+    const isElsewhere = namespace !== undefined && namespace !== metadata.namespace
+    if (!(error instanceof KubeError) || !isElsewhere) throw error
+    const isGone = error.status === httpStatus.forbidden || error.status === httpStatus.notFound
+    // A cluster that we have never run is not taken on a guess: the other operator may be in that namespace.
+    if (isGone || isRunByUs) return []
+    throw error
+  }
 }
 
 /** What the other operator says of its cluster stays, since people wait for its `Ready`. */

@@ -34,11 +34,8 @@ export async function reconcileCluster(
   const start = { context, options, kafka, findings }
   try {
     const { api } = context
-    const [pools, own, obstacle] = await Promise.all([
-      listPools(api, cluster),
-      listOwn(api, cluster),
-      findObstacle(api, options, cluster, kafka),
-    ])
+    const [pools, own] = await Promise.all([listPools(api, cluster), listOwn(api, cluster)])
+    const obstacle = await findObstacle(api, options, cluster, kafka, own.length > 0)
     if (obstacle !== undefined) {
       await reportObstacle(context, kafka, obstacle)
       return { againMs: Math.min(options.resyncMs, RECHECK_MS) }

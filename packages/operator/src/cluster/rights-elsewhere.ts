@@ -1,4 +1,5 @@
 import { type Kind, roleBindingKind, roleKind } from '../kube/kinds.ts'
+import { httpStatus, KubeError } from '../kube/kube-error.ts'
 import { keyOf, type KubeObject, type ObjectName } from '../kube/objects.ts'
 import { selectorOf } from '../kube/selector.ts'
 import { entityBindingName, entityOperatorName } from '../model/names.ts'
@@ -16,14 +17,16 @@ export async function removeRightsElsewhere(
   context: OperatorContext,
   { namespaces, settings }: PassOptions,
   cluster: ClusterName,
-  wanted: readonly Desired[],
+  wanted: readonly Desired[] | 'deleted',
 ): Promise<void> {
   if (!settings.allowsWatchedNamespace || cluster.name === '') return
   const { api } = context
+  const isDeleted = wanted === 'deleted'
   const isWanted = (kind: Kind, name: ObjectName): boolean =>
+    !isDeleted &&
     wanted.some((one) => one.kind === kind && keyOf(one.object.metadata) === keyOf(name))
   const labels = selectorOf(ownLabels(cluster.name))
-  for (const scope of namespaces) {
+  const removeIn = async (scope: string | undefined): Promise<void> => {
     const { items } = await api.list(roleBindingKind, { namespace: scope, labels })
     for (const { metadata } of items.filter((binding) => isAwayFrom(cluster, binding))) {
       if (isWanted(roleBindingKind, metadata)) continue
@@ -35,6 +38,20 @@ export async function removeRightsElsewhere(
       }
       await api.delete(roleBindingKind, metadata)
     }
+  }
+  for (const namespace of namespaces) {
+    // A failure in another namespace must not stop this cluster. The next pass tries again.
+    await removeIn(namespace).catch((error: unknown) => {
+      const isElsewhere = namespace !== undefined && namespace !== cluster.namespace
+      if (!(error instanceof KubeError) || !isElsewhere) throw error
+      const isGone = error.status === httpStatus.forbidden || error.status === httpStatus.notFound
+      // Once the Kafka is deleted, only a failure brings another pass.
+      if (isDeleted && !isGone) throw error
+      context.logger.log('warn', 'cannot remove unused role bindings', {
+        namespace,
+        reason: error.message,
+      })
+    })
   }
 }
 

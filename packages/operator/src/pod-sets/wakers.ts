@@ -43,9 +43,13 @@ export function startWakers(
   )
 }
 
+/** It is synced once all namespaces have been tried and one is listed: a namespace that fails does not make it unready. */
 export function controllerOf(queue: WorkQueue, wakers: readonly Waker[]): Controller {
+  const byNamespace = [...Map.groupBy(wakers, ({ namespace }) => namespace).values()]
+  const listed = byNamespace.map((group) => Promise.all(group.map(({ synced }) => synced)))
+  const attempts = wakers.map(({ attempted }) => attempted)
   return {
-    synced: Promise.all(wakers.map(({ synced }) => synced)).then(() => {}),
+    synced: Promise.all([Promise.race(listed), ...attempts]).then(() => {}),
     stop: () => {
       for (const waker of wakers) waker.stop()
       return queue.stop()

@@ -34,10 +34,16 @@ const WATCH_MS_MIN = 1000
 export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
   /** Resolves after the first list. */
   readonly synced: Promise<void>
+  /** Resolves after the first list or the first failure. */
+  readonly attempted: Promise<void>
+  readonly namespace: string | undefined
   readonly #doors: InformerDoors
   readonly #options: InformerOptions<Of, Kept>
   readonly #objects = new Map<string, Kept>()
   #onSynced: () => void = () => {}
+  #onFailed: () => void = () => {}
+  /** A failure that lasts, as in a deleted namespace, is logged once. */
+  #loggedReason: string | undefined
   /** Undefined where a list is due. */
   #resourceVersion: string | undefined
   #failures = 0
@@ -49,6 +55,9 @@ export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
     this.#doors = doors
     this.#options = options
     this.synced = new Promise((resolve) => (this.#onSynced = resolve))
+    const failed = new Promise<void>((resolve) => (this.#onFailed = resolve))
+    this.attempted = Promise.race([this.synced, failed])
+    this.namespace = options.scope.namespace
     this.#follow()
   }
 
@@ -77,6 +86,7 @@ export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
       if (isRefused) this.#resourceVersion = undefined
       if (error !== undefined && !hasStatus(error, httpStatus.gone)) this.#warn(error)
       const hasLasted = clock.monotonicMs() - startMs >= WATCH_MS_MIN
+      if (error === undefined) this.#loggedReason = undefined
       this.#failures = hasLasted && error === undefined ? 0 : this.#failures + 1
       const delayMs = this.#failures === 0 ? 0 : backoffMs(this.#failures, this.#doors.random)
       this.#timer = clock.setTimer(delayMs, () => this.#follow())
@@ -85,7 +95,10 @@ export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
   }
 
   #warn(error: unknown): void {
+    this.#onFailed()
     const reason = messageOf(error)
+    if (reason === this.#loggedReason) return
+    this.#loggedReason = reason
     this.#doors.logger.log('warn', `cannot watch ${this.#options.kind.plural}`, { reason })
   }
 
