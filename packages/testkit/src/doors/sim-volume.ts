@@ -30,6 +30,8 @@ export interface VolumeImage {
 export class SimVolume {
   /** Set to `usedBytes`, it makes the volume full. */
   sizeBytesMax: number
+  /** Names keep their case and are found in any case, as by default on macOS and Windows. */
+  foldsCase: boolean
   journal: NameJournal
   readonly faults: DiskFaults
   /** Paths locked by the node that runs. */
@@ -41,6 +43,7 @@ export class SimVolume {
 
   constructor(random: Prng, limits: { readonly diskBytesMax: number }) {
     this.sizeBytesMax = limits.diskBytesMax
+    this.foldsCase = false
     this.journal = new NameJournal()
     this.faults = new DiskFaults()
     this.locks = new Set()
@@ -109,7 +112,7 @@ export class SimVolume {
   makeDirectories(path: string): void {
     let directory = this.#root
     for (const name of partsOf(path)) {
-      let next = directory.names.get(name)
+      let next = directory.names.get(this.#storedName(directory, name))
       if (next === undefined) {
         next = this.newDirectory()
         this.journal.change([{ directory, name, node: next }])
@@ -147,12 +150,18 @@ export class SimVolume {
     const name = parts.pop()
     let directory = this.#root
     for (const part of parts) {
-      const next = directory.names.get(part)
+      const next = directory.names.get(this.#storedName(directory, part))
       if (!(next instanceof SimDirectory)) throw notFound(operation, path)
       directory = next
     }
     if (name === undefined) return { directory, name: '.', node: directory }
-    return { directory, name, node: directory.names.get(name) }
+    const stored = this.#storedName(directory, name)
+    return { directory, name: stored, node: directory.names.get(stored) }
+  }
+
+  #storedName({ names }: SimDirectory, name: string): string {
+    if (!this.foldsCase || names.has(name)) return name
+    return names.keys().find((other) => other.toLowerCase() === name.toLowerCase()) ?? name
   }
 
   directoryAt(operation: string, path: string): SimDirectory {
