@@ -13,7 +13,11 @@ export function metadataSettingsOf({ metadataLogDir, parsed }: StaticConfig): Me
 
 export const GIVEN_UP = 'samsa.lost.log.dirs'
 
-/** Ids of directories that somebody has given up. */
-export function givenUpDirectories({ parsed }: StaticConfig): readonly string[] {
-  return valueOrDefault(parsed, GIVEN_UP)?.list ?? []
+/** Ids of the directories that the configuration gives up. `*` means all of `absent`. */
+export function givenUpDirectories(
+  { parsed }: StaticConfig,
+  absent: readonly string[] = [],
+): readonly string[] {
+  const listed = valueOrDefault(parsed, GIVEN_UP)?.list ?? []
+  return listed.includes('*') ? absent : listed
 }

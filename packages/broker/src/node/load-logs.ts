@@ -36,7 +36,8 @@ export async function loadLogs(
   const { config, image, logs, nodeId, survey } = options
   const byDirectory = partitionsByDirectory(image, nodeId)
   const here = new Set<Uuid>(logs.directories.map(({ meta }) => meta.directoryId))
-  const givenUp = givenUpDirectories(config)
+  const absent = [...byDirectory.keys()].filter((id) => !here.has(id) && !isReservedDirectory(id))
+  const givenUp = givenUpDirectories(config, absent)
   const missing = new Map<Uuid, string>()
   for (const id of byDirectory.keys()) {
     const isHere = here.has(id) || isReservedDirectory(id) || givenUp.includes(id)

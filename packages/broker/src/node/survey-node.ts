@@ -45,7 +45,7 @@ export async function surveyNode(
     const message = 'another metadata log lies here, and metadata.log.dir passes it over'
     logger.log('warn', message, { path, used: metadataDirectory })
   }
-  const givenUp = givenUpDirectories(config)
+  const givenUp = givenUpDirectories(config, [...survey.away.values()])
   const away = new Map([...survey.away].filter(([, id]) => !givenUp.includes(id)))
   return { clusterId: own.meta.clusterId, away, lastPaths, ids }
 }

@@ -279,7 +279,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'samsa.login.deadline.ms':
     'A connection to a listener with SASL is closed when it has not logged in within this time.',
   'samsa.lost.log.dirs':
-    'The directory.id of log directories that are lost for good: partitions that had all they had there begin anew, empty, in others.',
+    'The directory.id of log directories that are lost for good, or * for all that are absent: partitions that had all they had there begin anew, empty, in others.',
   'samsa.oauthbearer.allowed.urls':
     'The only URLs of OAuth providers that the node calls. -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls in KAFKA_OPTS sets it too.',
   'samsa.open.files.max': 'Segment and index files that are open at a time.',
