@@ -2,6 +2,7 @@
 import { valueOf } from '@samsa/client'
 import {
   awaitOrder,
+  claimKind,
   CLUSTER,
   creation,
   DISK_BROKER,
@@ -172,4 +173,67 @@ test('a cluster of one node whose volume is deleted begins anew, and can grow', 
     await api.patch(nodePoolKind, named(world.stage, 'a'), { spec: { replicas: 3 } })
     await awaitVoters(world, 0, 1, 2)
     expect(await world.ask((admin) => admin.listTopics())).toEqual([])
+  }))
+
+const BROKER_POD = `${CLUSTER}-b-1`
+
+/** A controller, and a broker with the only replica of the topic `alone`. */
+async function createLoneBroker(world: OperatorWorld, broker: Parameters<typeof poolOf>[1] = {}) {
+  const { api, namespace } = world.stage
+  await api.create(nodePoolKind, poolOf('a', { replicas: 1 }))
+  await api.create(nodePoolKind, poolOf('b', { replicas: 1, roles: ['broker'], ...broker }))
+  await api.create(kafkaKind, { ...kafkaOf(), metadata: { name: CLUSTER, namespace } })
+  await awaitOrder(world.stage, 'the cluster is created', async () => true)
+  await world.ask((admin) => admin.createTopic({ name: 'alone', assignment: [[1]] }))
+  await awaitLeader(world, 1)
+}
+
+function awaitLeader(world: OperatorWorld, leaderId: number): Promise<void> {
+  return awaitOrder(world.stage, `the leader is ${leaderId}`, async () => {
+    const [topic] = await world.ask((admin) => admin.listTopics())
+    return topic?.partitions[0]?.leaderId === leaderId
+  })
+}
+
+async function restartBroker({ stage }: OperatorWorld, annotation: string): Promise<void> {
+  const pod = named(stage, BROKER_POD)
+  const { metadata } = await stage.api.patch(podKind, pod, {
+    metadata: { annotations: { [annotation]: 'true' } },
+  })
+  await awaitOrder(
+    stage,
+    'the pod is replaced',
+    async () => (await stage.api.get(podKind, pod))?.metadata.uid !== metadata.uid,
+  )
+}
+
+test('partitions of one replica get a leader after delete-pod-and-pvc, and after a later loss only when it is given up', () =>
+  OperatorWorld.run(SEED, async (world) => {
+    const { stage } = world
+    await createLoneBroker(world)
+    await restartBroker(world, 'strimzi.io/delete-pod-and-pvc')
+    await awaitLeader(world, 1)
+
+    await stage.api.delete(claimKind, named(stage, `data-${BROKER_POD}`))
+    await stage.api.delete(podKind, named(stage, BROKER_POD))
+    const warning = async (): Promise<string | undefined> => {
+      const { status } = (await stage.api.get(kafkaKind, named(stage, CLUSTER)))!
+      return status?.conditions?.find(({ reason }) => reason === 'LostVolume')?.message
+    }
+    await awaitOrder(stage, 'the loss is reported', async () => (await warning()) !== undefined)
+    await awaitLeader(world, -1)
+    expect(await warning()).toMatch(new RegExp(`${BROKER_POD}.*samsa/give-up-lost-volumes=true`))
+    // The broker has logged the loss.
+    expect(world.nodes.errors.splice(0)).not.toEqual([])
+
+    await restartBroker(world, 'samsa/give-up-lost-volumes')
+    await awaitLeader(world, 1)
+    await awaitOrder(stage, 'the warning is gone', async () => (await warning()) === undefined)
+  }))
+
+test('partitions of one replica on ephemeral storage get a leader after a restart', () =>
+  OperatorWorld.run(SEED, async (world) => {
+    await createLoneBroker(world, { storage: { type: 'ephemeral' } })
+    await restartBroker(world, 'strimzi.io/manual-rolling-update')
+    await expect(awaitLeader(world, 1)).resolves.toBeUndefined()
   }))

@@ -33,7 +33,7 @@ export type Ask = <Answer>(
 
 /** Over the replication listener, with a client that lasts for one question. */
 export function askerOf(
-  { context, options }: ClusterPass,
+  { context, options, findings }: ClusterPass,
   { name, namespace }: ClusterPlan,
   tls: TlsSettings,
 ): Ask {
@@ -46,7 +46,9 @@ export function askerOf(
     const admin = options.connect(bootstrap, tls)
     const deadline = context.clock.setTimer(ANSWER_MS_MAX, () => admin.close())
     try {
-      return success(await question(admin))
+      const response = await question(admin)
+      findings.hasResponse = true
+      return success(response)
     } catch (error) {
       if (!(error instanceof ClientError)) throw error
       const statement = `The operator gets no answer from the brokers on port ${ports.replication}`

@@ -6,7 +6,7 @@ import type { Controller, OperatorContext } from '../runtime/context.ts'
 import { countResources, measured } from '../runtime/metrics.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import { type Pass, WorkQueue } from '../runtime/work-queue.ts'
-import type { PassOptions } from './cluster-pass.ts'
+import type { PassOptions, Schedule } from './cluster-pass.ts'
 import { clustersWithInitBinding, removeInitBinding } from './init-binding.ts'
 import { type ClusterName, watchedKinds } from './observe.ts'
 import { reportPoolsWithoutKafka } from './pool-status.ts'
@@ -29,10 +29,11 @@ export function startClusterOperator(
   options: ClusterOperatorOptions,
 ): Controller {
   const { namespaces, resourceSelector, identity } = options
+  const schedules = new Map<string, Schedule>()
   const queue = new WorkQueue({
     ...context,
     concurrency: PASSES_AT_ONCE_MAX,
-    reconcile: (key) => reconcile(context, options, kafkas, nameOfKey(key)),
+    reconcile: (key) => reconcile(context, options, kafkas, schedules, nameOfKey(key)),
   })
   const kafkas: readonly Waker[] = startWakers(context, queue, namespaces, {
     kind: kafkaKind,
@@ -77,10 +78,12 @@ async function reconcile(
   context: OperatorContext,
   options: ClusterOperatorOptions,
   kafkas: readonly Waker[],
+  schedules: Map<string, Schedule>,
   cluster: ClusterName,
 ): Promise<Pass> {
   const kafka = cluster.name === '' ? undefined : await context.api.get(kafkaKind, cluster)
   if (kafka === undefined) {
+    schedules.delete(keyOf(cluster))
     await releaseTopics(context, cluster)
     await removeRightsElsewhere(context, options, cluster, 'deleted')
     await reportPoolsWithoutKafka(context, cluster)
@@ -89,9 +92,11 @@ async function reconcile(
   }
   // Not selected, or so new that its own event is still to come.
   if (!isWatched(kafkas, cluster)) return {}
+  const schedule = schedules.get(keyOf(cluster)) ?? { partitionCheckMs: 0 }
+  schedules.set(keyOf(cluster), schedule)
   try {
     return await measured(context, 'Kafka', cluster.namespace, () =>
-      reconcileCluster(context, options, cluster, kafka),
+      reconcileCluster(context, options, cluster, kafka, schedule),
     )
   } catch (error) {
     // The status has said it, and trying again at once would not help.

@@ -53,6 +53,13 @@ export interface ClusterPass {
   readonly pools: readonly KafkaNodePool[]
   readonly inventory: Inventory
   readonly findings: Findings
+  readonly schedule: Schedule
+}
+
+/** Outlives a pass, but only to spare the cluster requests: nothing depends on it after a restart of the operator. */
+export interface Schedule {
+  /** On the monotonic clock: partitions are not listed before then. */
+  partitionCheckMs: number
 }
 
 export interface Plans {
@@ -81,6 +88,8 @@ export interface Findings {
   isHeldBack?: boolean
   /** The same, where that is a matter of seconds: replicas are being copied. */
   isUnderWay?: boolean
+  /** A broker has responded to a request of this pass. */
+  hasResponse?: boolean
   readonly warnings: Warning[]
 }
 

@@ -13,7 +13,7 @@ export async function reportPause(context: OperatorContext, kafka: Kafka): Promi
 
 /** What the pass has not got far enough to learn stays as it was. */
 export async function reportKafka(
-  { context, options, kafka, findings }: Omit<ClusterPass, 'pools' | 'inventory'>,
+  { context, options, kafka, findings }: Omit<ClusterPass, 'pools' | 'inventory' | 'schedule'>,
   condition: Condition,
 ): Promise<void> {
   const { status: previous = {}, plan, listeners, warnings } = findings

@@ -4,7 +4,7 @@ import { isPaused, ready } from '../runtime/conditions.ts'
 import type { OperatorContext } from '../runtime/context.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import type { Pass } from '../runtime/work-queue.ts'
-import type { ClusterPass, Findings, PassOptions, Wait } from './cluster-pass.ts'
+import type { ClusterPass, Findings, PassOptions, Schedule, Wait } from './cluster-pass.ts'
 import { Inventory } from './inventory.ts'
 import { failureCondition, OVERDUE, waitCondition } from './kafka-conditions.ts'
 import { reportKafka, reportPause } from './kafka-status.ts'
@@ -24,6 +24,7 @@ export async function reconcileCluster(
   options: PassOptions,
   cluster: ClusterName,
   kafka: Kafka,
+  schedule: Schedule,
 ): Promise<Pass> {
   if (kafka.metadata.deletionTimestamp !== undefined) return {}
   if (isPaused(kafka)) {
@@ -40,7 +41,7 @@ export async function reconcileCluster(
       await reportObstacle(context, kafka, obstacle)
       return { againMs: Math.min(options.resyncMs, RECHECK_MS) }
     }
-    const pass = { ...start, pools, inventory: new Inventory(api, cluster.name, own) }
+    const pass = { ...start, pools, schedule, inventory: new Inventory(api, cluster.name, own) }
     const wait = await takeSteps(pass).catch(async (error: unknown) => {
       if (error instanceof RefusedResourceError) await reportPools(pass)
       throw error

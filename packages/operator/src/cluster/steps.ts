@@ -21,10 +21,13 @@ import { ofKind, placeOf } from './inventory.ts'
 import { awaitLatePools } from './late-pools.ts'
 import { listenerStatusOf } from './listener-status.ts'
 import { laterPlacesOf } from './needed-names.ts'
+import { warnOfOfflinePartitions } from './offline-partitions.ts'
 import { recordClaims } from './record-claims.ts'
 import { removeUnwanted } from './remove-unwanted.ts'
 import { resizeClaims } from './resize-claims.ts'
 import { removeRightsElsewhere } from './rights-elsewhere.ts'
+import { warnOfDeletedClaims } from './rolling/claim-loss.ts'
+import { brokersGivingUp } from './rolling/lost-volumes.ts'
 import { settleNodes } from './settle-nodes.ts'
 import { unregisterBrokers } from './unregister-brokers.ts'
 
@@ -33,6 +36,7 @@ export async function takeSteps(pass: ClusterPass): Promise<Wait | undefined> {
   const { inventory, findings } = pass
   const step = stepperOf(pass)
 
+  await step('claims', () => warnOfDeletedClaims(pass))
   const plans = await step('plan', () => guardedPlanOf(pass))
   const { plan } = plans
   findings.warnings.push(...plan.warnings)
@@ -56,14 +60,19 @@ export async function takeSteps(pass: ClusterPass): Promise<Wait | undefined> {
   const poolsWait = await step('pools', () => awaitLatePools(pass, plan))
   if (poolsWait !== undefined) return poolsWait
   const facts = { clusterId, addresses, certificateAnnotations: certificates.annotations }
-  await step('config maps', () => inventory.apply(configMapKind, nodeConfigMapsOf(plan, facts)))
-  const sets = await step('pod sets', () => inventory.apply(podSetKind, podSetsOf(plan, facts)))
+  const wantedSets = step('pod sets', () => podSetsOf(plan, facts))
+  const givingUp = brokersGivingUp(pass, plan, wantedSets)
+  await step('config maps', () =>
+    inventory.apply(configMapKind, nodeConfigMapsOf(plan, facts, givingUp)),
+  )
+  const sets = await step('pod sets', () => inventory.apply(podSetKind, wantedSets))
   findings.kafkaVersion = sets[0]?.metadata.annotations?.[annotation.kafkaVersion]
   await step('claim records', () => recordClaims(pass, plan, clusterId))
 
   // All that a pod needs is written, and nothing is removed yet.
   const ask = askerOf(pass, plan, certificates.operatorTls)
   const nodesWait = await settleNodes(pass, plans, sets, ask)
+  await step('partitions', () => warnOfOfflinePartitions(pass, plan, ask))
   if (nodesWait !== undefined) return nodesWait
 
   // After the nodes, in each phase of a new key too: it has to trust what they show, and they what it shows.

@@ -1,5 +1,6 @@
 import { configMapKind, typeOf } from '../kube/kinds.ts'
 import type { ConfigMap } from '../kube/objects.ts'
+import { annotation } from '../resources/labels.ts'
 import { authorizationProperties } from './authorization.ts'
 import { providerProperties } from './config-providers.ts'
 import { listenerProperties } from './listener-config.ts'
@@ -18,13 +19,28 @@ import { logDirectoriesOf, logDirectory, metadataVolumeOf } from './volumes.ts'
  */
 const VOTERS = 'controller.quorum.voters'
 
-/** One for each node, named as its pod: what `samsa operator start-node` reads. */
-export function nodeConfigMapsOf(plan: ClusterPlan, facts: ClusterFacts): ConfigMap[] {
+export const LOST_LOG_DIRS = 'samsa.lost.log.dirs'
+
+/**
+ * One for each node, named as its pod: what `samsa operator start-node` reads. The nodes of `givingUp` give up their lost
+ * log directories at their next start. That is no part of a pod's revision, so it causes no restart.
+ */
+export function nodeConfigMapsOf(
+  plan: ClusterPlan,
+  facts: ClusterFacts,
+  givingUp: ReadonlySet<number> = new Set(),
+): ConfigMap[] {
+  const marker = { annotations: { [annotation.givingUp]: 'true' } }
   return plan.nodes.map((node) => ({
     ...typeOf(configMapKind),
-    metadata: poolMetadataOf(plan, node.pool, node.podName),
+    metadata: poolMetadataOf(
+      plan,
+      node.pool,
+      node.podName,
+      givingUp.has(node.id) ? marker : undefined,
+    ),
     data: {
-      [configFiles.server]: serverConfigOf(plan, node, facts),
+      [configFiles.server]: serverConfigOf(plan, node, facts, givingUp.has(node.id)),
       [configFiles.clusterId]: facts.clusterId,
       [configFiles.metadataVersion]: plan.metadataVersion,
     },
@@ -32,8 +48,15 @@ export function nodeConfigMapsOf(plan: ClusterPlan, facts: ClusterFacts): Config
 }
 
 /** It names no other broker, so that adding one restarts none. */
-function serverConfigOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts): string {
-  return propertiesText(propertiesOf(plan, node, facts))
+function serverConfigOf(
+  plan: ClusterPlan,
+  node: NodePlan,
+  facts: ClusterFacts,
+  givesUp: boolean,
+): string {
+  const properties = new Map(propertiesOf(plan, node, facts))
+  if (givesUp) properties.set(LOST_LOG_DIRS, '*')
+  return propertiesText(properties)
 }
 
 /** The part of `serverConfigOf` for whose change the node has to start anew. */

@@ -46,10 +46,23 @@ export function logDirectoriesOf(storage: Storage, nodeId: number): string[] {
   return dataVolumesOf(storage).map((volume) => logDirectory(volume, nodeId))
 }
 
+const DATA_VOLUME = /^data(-\d+)?$/
+
+/** Without the claims that a template adds. */
+export function dataClaimNamesIn({ spec }: Pod): string[] {
+  const volumes = (spec['volumes'] ?? []) as readonly {
+    readonly name: string
+    readonly persistentVolumeClaim?: { readonly claimName: string }
+  }[]
+  return volumes
+    .filter(({ name }) => DATA_VOLUME.test(name))
+    .flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [])
+}
+
 /** Those that the pod was made with. */
 export function logDirectoriesIn({ spec }: Pod, nodeId: number): string[] {
   const volumes = (spec['volumes'] ?? []) as readonly { readonly name: string }[]
   return volumes
-    .filter(({ name }) => /^data(-\d+)?$/.test(name))
+    .filter(({ name }) => DATA_VOLUME.test(name))
     .map(({ name }) => logDirectory({ mountPath: mountPathOf(name) }, nodeId))
 }

@@ -50,6 +50,10 @@ export const annotation = {
   drains: 'samsa/drains',
   /** On a claim, as JSON: the cluster and the nodes that it belongs to. */
   claimRecord: 'samsa/claim-record',
+  /** On a pod, set by the user: restart it, and give up the log directories that it no longer has. */
+  giveUpLostVolumes: 'samsa/give-up-lost-volumes',
+  /** On a node's ConfigMap: its `server.config` gives up lost log directories until the next pod is ready. */
+  givingUp: 'samsa/giving-up-lost-volumes',
   /** The digest of the object as it was last applied. */
   appliedHash: 'samsa/applied-hash',
 } as const

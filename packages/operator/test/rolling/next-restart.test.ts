@@ -33,6 +33,8 @@ interface Facts {
   readonly leaderId?: number
   readonly behind?: readonly number[]
   readonly fenced?: readonly number[]
+  /** Brokers whose log directory is offline. */
+  readonly lost?: readonly number[]
   readonly partitions?: readonly (readonly [replicas: number[], inSync: number[], min: number])[]
 }
 
@@ -57,7 +59,7 @@ function healthOf(nodes: readonly RollNode[], facts: Facts): Health {
       leaderEpoch: 0,
       replicas,
       inSyncReplicas,
-      offlineReplicas: [],
+      offlineReplicas: replicas.filter((id) => fenced.includes(id) || facts.lost?.includes(id)),
       inSyncMin,
     })),
   }
@@ -161,7 +163,7 @@ test('nodes whose certificates lock the operator out go without an answer', () =
 
 function randomCluster(random: SeededRandom): {
   nodes: RollNode[]
-  facts: Required<Omit<Facts, 'isDynamic' | 'voteless'>>
+  facts: Required<Omit<Facts, 'isDynamic' | 'voteless' | 'lost'>>
 } {
   const some = (ids: number[], share: number): number[] =>
     ids.filter(() => random.fraction() < share)
@@ -234,4 +236,36 @@ test('in 200 random clusters that heal, each due node goes once, and the leader 
     const sorted = due.toSorted((one, other) => rank(one) - rank(other))
     expect(order, `seed ${seed}`).toEqual(sorted.map(({ podName }) => podName))
   }
+})
+
+const leaderless: Facts = { partitions: [[[1, 2], [], 1]] }
+const steady = { ...controller, ...current }
+
+test.for<[string, Traits, Facts, string]>([
+  ['is restarted', {}, { lost: [2] }, 'p1'],
+  ['keeps its volumes', emptied, { lost: [2] }, 'the most complete log'],
+  [
+    'keeps its volumes while down',
+    { ...emptied, state: 'down' },
+    { fenced: [1] },
+    'the most complete log',
+  ],
+  ['loses a volume that is lost already', emptied, { lost: [1] }, 'p1'],
+  [
+    'loses its volumes if no replica is online',
+    { ...emptied, state: 'down' },
+    { fenced: [1, 2] },
+    'p1',
+  ],
+])('a broker with a replica of an offline partition %s', ([, traits, facts, expected]) => {
+  const nodes = nodesOf(steady, { ...broker, ...traits }, { ...broker, ...current })
+  const decision = decide(nodes, success(healthOf(nodes, { ...leaderless, ...facts })))
+  expect(decision).toEqual(expected === 'p1' ? expected : expect.stringContaining(expected))
+})
+
+test('an unready broker is restarted although it is the last in the ISR of an offline partition', () => {
+  const nodes = nodesOf(steady, { ...broker, state: 'unready' }, { ...broker, ...current })
+  const health = healthOf(nodes, { fenced: [1], partitions: [[[1, 2], [1], 1]] })
+  const partitions = health.partitions.map((partition) => ({ ...partition, leaderId: -1 }))
+  expect(decide(nodes, success({ ...health, partitions }))).toBe('p1')
 })

@@ -89,7 +89,8 @@ export class SimulatedKubelet {
       const name = source.name ?? source.secretName ?? source.claimName ?? ''
       // Kubernetes puts it into each namespace.
       if (name === 'kube-root-ca.crt') return true
-      return (await this.#api.get(kind, { name, namespace })) !== undefined
+      const found = await this.#api.get(kind, { name, namespace })
+      return found !== undefined && found.metadata.deletionTimestamp === undefined
     }
     const checks = volumes
       .flatMap((volume) => volume.projected?.sources ?? volume)

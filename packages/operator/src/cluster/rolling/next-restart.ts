@@ -18,11 +18,14 @@
  *    voter: it would lead at once with empty metadata. A cluster of one node has nobody to mislead, and may.
  *    Nor those of one of two voters in a dynamic quorum: the other alone could not give it its vote back.
  * 11. A pod that alone keeps a deleted claim goes only where its annotation asks for empty volumes (`claim-loss.ts`).
+ * 12. A partition without a leader holds up no restart, with two exceptions. If all its replicas are back, the
+ *    controller is about to elect one, and gets a minute for that. And no replica that may still be elected is deleted.
  */
 import type { Result } from '@samsa/base'
 import type { Silence } from '../ask-cluster.ts'
 import type { Health } from '../health.ts'
 import {
+  electionObstacle,
   partitionObstacle,
   quorumObstacle,
   returnObstacle,
@@ -37,6 +40,8 @@ export interface RollView {
   readonly health: Result<Health, Silence> | undefined
   /** `controller.quorum.fetch.timeout.ms`. */
   readonly voterLagMsMax: number
+  /** A broker has become ready within the last minute. */
+  readonly hasRecentStart?: boolean
 }
 
 export type RollStep =
@@ -112,12 +117,13 @@ function firstInOrder(due: readonly RollNode[], leaderId: number): RollNode[] {
 }
 
 function obstacleOf(node: RollNode, view: RollView, health: Health): string | undefined {
-  const { nodes, voterLagMsMax } = view
+  const { nodes, voterLagMsMax, hasRecentStart = false } = view
   const returning = isReady(node) ? youngestBrokers(nodes).filter((other) => other !== node) : []
   return (
     smallQuorumObstacle(node, nodes, health) ??
     quorumObstacle(node, health, voterLagMsMax) ??
     partitionObstacle(node, health) ??
+    (isReady(node) && hasRecentStart ? electionObstacle(node, health) : undefined) ??
     returning.map((broker) => returnObstacle(broker, health)).find(Boolean)
   )
 }

@@ -43,11 +43,12 @@ export function smallQuorumObstacle(
   return voteless && `the quorum needs it while controller ${voteless.id} has no vote`
 }
 
-export function partitionObstacle(node: RollNode, { partitions }: Health): string | undefined {
+export function partitionObstacle(node: RollNode, health: Health): string | undefined {
+  const { partitions } = health
   const held = partitions.filter(({ inSyncReplicas }) => inSyncReplicas.includes(node.id))
   const tight = held.find(
-    ({ replicas, inSyncReplicas, inSyncMin }) =>
-      replicas.length > inSyncMin && inSyncReplicas.length <= inSyncMin,
+    ({ leaderId, replicas, inSyncReplicas, inSyncMin }) =>
+      leaderId >= 0 && replicas.length > inSyncMin && inSyncReplicas.length <= inSyncMin,
   )
   if (tight !== undefined) {
     return (
@@ -57,9 +58,39 @@ export function partitionObstacle(node: RollNode, { partitions }: Health): strin
   }
   if (!node.reasons.includes('DeletePodAndPvc')) return undefined
   const last = held.find((one) => one.replicas.length > 1 && one.inSyncReplicas.length === 1)
+  if (last === undefined) return candidateObstacle(node, health)
+  return `its volumes hold the only replica of partition ${partitionNameOf(last)} that is in sync`
+}
+
+/** The ISR of a partition without a leader may be empty, so any of its replicas may have the most complete log. */
+function candidateObstacle({ id }: RollNode, { partitions, unfenced }: Health): string | undefined {
+  const offline = partitions.find(({ leaderId, replicas, offlineReplicas }) => {
+    if (leaderId >= 0 || replicas.length === 1 || !replicas.includes(id)) return false
+    const isLost = unfenced.has(id) && offlineReplicas.includes(id)
+    // Without any replica online no election could end this wait.
+    return !isLost && replicas.some((one) => unfenced.has(one) && !offlineReplicas.includes(one))
+  })
   return (
-    last &&
-    `its volumes hold the only replica of partition ${partitionNameOf(last)} that is in sync`
+    offline &&
+    `partition ${partitionNameOf(offline)} has no leader, and its volumes may hold the most complete log. ` +
+      'The Warning OfflinePartitions says how to get a leader'
+  )
+}
+
+/** The controller waits for all replicas, so a restart just before the election would keep the partition offline. */
+export function electionObstacle(
+  { id }: RollNode,
+  { partitions, unfenced }: Health,
+): string | undefined {
+  const electing = partitions.find(
+    ({ leaderId, replicas, offlineReplicas }) =>
+      leaderId < 0 &&
+      replicas.includes(id) &&
+      offlineReplicas.length === 0 &&
+      replicas.every((one) => unfenced.has(one)),
+  )
+  return (
+    electing && `the controller is electing a leader for partition ${partitionNameOf(electing)}`
   )
 }
 

@@ -1,12 +1,16 @@
 /** What pods, their sets and their claims say of the nodes. */
+import { claimKind, podKind } from '../../kube/kinds.ts'
 import { isPodReady, type PersistentVolumeClaim, type Pod } from '../../kube/objects.ts'
 import { nodeIdOf } from '../../model/remembered-pools.ts'
 import { isPodCurrent } from '../../pod-sets/revision.ts'
 import { annotation, label } from '../../resources/labels.ts'
+import type { StrimziPodSet } from '../../resources/pod-set.ts'
+import type { Inventory } from '../inventory.ts'
 
-/** The reasons of Events; Strimzi's, but for the first. */
+/** The reasons of Events; Strimzi's, except for the first two. */
 export type RestartReason =
   | 'DeletePodAndPvc'
+  | 'GiveUpLostVolumes'
   | 'ManualRollingUpdate'
   | 'KafkaCertificatesChanged'
   | 'ConfigChangeRequiresRestart'
@@ -34,6 +38,12 @@ export interface RollObjects {
   readonly listed: readonly Pod[]
   readonly pods: readonly Pod[]
   readonly claims: readonly PersistentVolumeClaim[]
+}
+
+export function observedNodesOf(inventory: Inventory, sets: readonly StrimziPodSet[]): RollNode[] {
+  const listed = sets.flatMap(({ spec }) => spec.pods)
+  const [pods, claims] = [inventory.observed(podKind), inventory.observed(claimKind)]
+  return rollNodesOf({ listed, pods, claims })
 }
 
 /** In the order of their ids. None is `recovering`: only the node itself can tell. */
@@ -95,6 +105,7 @@ function reasonsOf(
   const hasOldCertificates = [annotation.trustHash, annotation.serverCertHash].some(differs)
   const reasons: (RestartReason | false)[] = [
     asks(annotation.deletePodAndClaims) && 'DeletePodAndPvc',
+    asks(annotation.giveUpLostVolumes) && 'GiveUpLostVolumes',
     asks(annotation.manualRollingUpdate) && 'ManualRollingUpdate',
     isOld && hasOldCertificates && 'KafkaCertificatesChanged',
     isOld && differs(annotation.configurationHash) && 'ConfigChangeRequiresRestart',

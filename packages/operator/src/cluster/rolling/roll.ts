@@ -1,8 +1,10 @@
+import { isoTime } from '@samsa/base'
 import { claimKind, podKind } from '../../kube/kinds.ts'
 import { isPodReady, type Pod } from '../../kube/objects.ts'
 import { selectorOf } from '../../kube/selector.ts'
 import { podHost, ports } from '../../model/names.ts'
 import type { ClusterPlan } from '../../model/plan.ts'
+import { label } from '../../resources/labels.ts'
 import type { StrimziPodSet } from '../../resources/pod-set.ts'
 import { digestOf } from '../../runtime/digest.ts'
 import type { Ask } from '../ask-cluster.ts'
@@ -17,7 +19,10 @@ import { handDownManualRoll } from './manual-roll.ts'
 import { nextRestart, type RollView } from './next-restart.ts'
 import { returnObstacle, youngestBrokers } from './obstacles.ts'
 import { restartPod } from './restart-pod.ts'
-import { type RollNode, rollNodesOf } from './roll-nodes.ts'
+import { observedNodesOf, type RollNode } from './roll-nodes.ts'
+
+/** Rule 12. An election that has not happened by then is not waited for. */
+const RECOVERY_WAIT_MS = 60_000
 
 export interface RollWait extends Wait {
   /** The cluster answers, and what it says holds the roll up. */
@@ -33,8 +38,13 @@ export async function rollOn(
 ): Promise<RollWait | undefined> {
   const handedDown = await handDownManualRoll(pass, plan, sets)
   if (handedDown !== undefined) return handedDown
-  const nodes = await withRecovery(pass, plan, nodesOf(pass, sets))
-  const unasked: RollView = { nodes, health: undefined, voterLagMsMax: voterLagMsMaxOf(plan) }
+  const nodes = await withRecovery(pass, plan, observedNodesOf(pass.inventory, sets))
+  const unasked: RollView = {
+    nodes,
+    health: undefined,
+    voterLagMsMax: voterLagMsMaxOf(plan),
+    hasRecentStart: hasRecentStart(pass),
+  }
   const needsAnswer = nextRestart(unasked).kind === 'ask'
   const health = needsAnswer ? await askHealth(ask, witnessesOf(nodes)) : undefined
   const step = nextRestart({ ...unasked, health })
@@ -66,7 +76,7 @@ export async function finishRoll(
 ): Promise<RollWait | undefined> {
   if (!pass.findings.status?.conditions?.some(({ reason }) => reason === RECONCILING))
     return undefined
-  const nodes = nodesOf(pass, sets).filter(({ state }) => state === 'ready')
+  const nodes = observedNodesOf(pass.inventory, sets).filter(({ state }) => state === 'ready')
   const health = await askHealth(ask, witnessesOf(nodes))
   if (!health.ok) return { message: health.failure.message, isPolled: true }
   const returned = youngestBrokers(nodes)
@@ -78,10 +88,14 @@ export async function finishRoll(
   return undefined
 }
 
-function nodesOf({ inventory }: ClusterPass, sets: readonly StrimziPodSet[]): RollNode[] {
-  const listed = sets.flatMap(({ spec }) => spec.pods)
-  const [pods, claims] = [inventory.observed(podKind), inventory.observed(claimKind)]
-  return rollNodesOf({ listed, pods, claims })
+/** Whether a broker has become ready within `RECOVERY_WAIT_MS`. */
+function hasRecentStart({ context, inventory }: ClusterPass): boolean {
+  const since = isoTime(context.clock.wallMs() - RECOVERY_WAIT_MS)
+  return inventory.observed(podKind).some(({ metadata, status }) => {
+    const ready = status?.conditions?.find(({ type }) => type === 'Ready')
+    const isBroker = metadata.labels?.[label.brokerRole] === 'true'
+    return isBroker && (ready?.lastTransitionTime ?? metadata.creationTimestamp ?? '') > since
+  })
 }
 
 /** By the pod's address where it has one: a name may still stand for the pod before. */

@@ -1,0 +1,73 @@
+import { isoTime } from '@samsa/base'
+import { eventKind, typeOf } from '../kube/kinds.ts'
+import { httpStatus, KubeError } from '../kube/kube-error.ts'
+import type { KubeObject } from '../kube/objects.ts'
+import { label } from '../resources/labels.ts'
+import type { Warning } from '../runtime/conditions.ts'
+import { digestOf } from '../runtime/digest.ts'
+import type { ClusterPass } from './cluster-pass.ts'
+
+export interface ClusterEvent {
+  /** The same in a pass that is repeated, so that it creates no second Event. */
+  readonly name: string
+  readonly type: 'Normal' | 'Warning'
+  readonly action: string
+  readonly reason: string
+  readonly note: string
+  readonly related?: KubeObject
+}
+
+/** The API server rejects a longer note. Ours are ASCII. */
+const NOTE_BYTES_MAX = 1024
+const LIST_CHARACTERS_MAX = 150
+
+/** Creates an Event on the `Kafka`. A failure is only logged. */
+export async function recordEvent(
+  { context, kafka }: ClusterPass,
+  { name, note, related, ...event }: ClusterEvent,
+): Promise<void> {
+  const labels = { [label.cluster]: kafka.metadata.name, [label.managed]: 'true' }
+  try {
+    await context.api.create(eventKind, {
+      ...typeOf(eventKind),
+      metadata: { name, namespace: kafka.metadata.namespace, labels },
+      eventTime: `${isoTime(context.clock.wallMs()).slice(0, 19)}.000000Z`,
+      reportingController: 'strimzi.io/cluster-operator',
+      reportingInstance: 'samsa-cluster-operator',
+      regarding: referenceTo(kafka),
+      related: related && referenceTo(related),
+      note: note.slice(0, NOTE_BYTES_MAX),
+      ...event,
+    })
+  } catch (error) {
+    if (!(error instanceof KubeError)) throw error
+    if (error.status === httpStatus.conflict) return
+    context.logger.log('warn', 'cannot create an Event', { event: name, cause: error.message })
+  }
+}
+
+/** Adds a Warning condition, and an Event unless the status already has the same message. */
+export async function warnWithEvent(pass: ClusterPass, warning: Warning): Promise<void> {
+  const { reason, message } = warning
+  const { metadata, status } = pass.kafka
+  pass.findings.warnings.push(warning)
+  if (status?.conditions?.some((it) => it.reason === reason && it.message === message)) return
+  const name = `${metadata.name}.${digestOf([metadata.uid, metadata.resourceVersion, message])}`
+  await recordEvent(pass, { name, type: 'Warning', action: 'Reconcile', reason, note: message })
+}
+
+/** As `a, b and 7 more`: the first item, and as many others as leave room for the rest of an Event's note. */
+export function boundedList<Item>(items: readonly Item[], nameOf: (item: Item) => string): string {
+  let text = ''
+  for (const [at, item] of items.entries()) {
+    const longer = at === 0 ? nameOf(item) : `${text}, ${nameOf(item)}`
+    if (at > 0 && longer.length > LIST_CHARACTERS_MAX)
+      return `${text} and ${items.length - at} more`
+    text = longer
+  }
+  return text
+}
+
+function referenceTo({ apiVersion, kind, metadata: { name, namespace, uid } }: KubeObject): object {
+  return { apiVersion, kind, name, namespace, uid }
+}

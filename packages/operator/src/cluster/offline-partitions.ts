@@ -1,0 +1,99 @@
+/** Warnings about partitions without a leader. They never hold up a pass. */
+import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import type { TopicDescription } from '@samsa/client'
+import { LOST_LOG_DIRS } from '../model/node-config.ts'
+import type { ClusterPlan } from '../model/plan.ts'
+import { annotation } from '../resources/labels.ts'
+import type { Warning } from '../runtime/conditions.ts'
+import { type Ask, type Broker, brokersOf, readyNodesOf } from './ask-cluster.ts'
+import type { ClusterPass } from './cluster-pass.ts'
+import { boundedList, warnWithEvent } from './events.ts'
+
+const OFFLINE = 'OfflinePartitions'
+const LOST_VOLUME = 'LostVolume'
+/** Passes may follow each other within a second. 100,000 partitions are listed at most every 20 seconds. */
+const PARTITIONS_PER_SECOND = 5000
+
+interface OfflinePartition extends TopicPartition {
+  readonly isReplicated: boolean
+  /** Brokers of its replicas that are offline. */
+  readonly awaited: readonly number[]
+}
+
+/** Comes after other requests of the pass: if no broker has responded to those, another would only add its timeout. */
+export async function warnOfOfflinePartitions(
+  pass: ClusterPass,
+  plan: ClusterPlan,
+  ask: Ask,
+): Promise<void> {
+  const { context, findings, kafka, schedule } = pass
+  const nowMs = context.clock.monotonicMs()
+  if (findings.hasResponse === true && nowMs >= schedule.partitionCheckMs) {
+    const listed = await ask(readyNodesOf(pass, 'brokerRole'), async (admin) => ({
+      live: new Set((await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId)),
+      topics: await admin.listTopics(),
+    }))
+    if (listed.ok) {
+      const { live, topics } = listed.value
+      const count = topics.reduce((sum, { partitions }) => sum + partitions.length, 0)
+      schedule.partitionCheckMs = nowMs + Math.floor(count / PARTITIONS_PER_SECOND) * 1000
+      for (const warning of offlineWarningsOf(topics, live, brokersOf(plan))) {
+        await warnWithEvent(pass, warning)
+        findings.isHeldBack = true
+      }
+      return
+    }
+  }
+  // Nothing new is known, so the last warnings stay, and the check is repeated soon.
+  findings.isHeldBack = true
+  for (const { reason, message = '' } of kafka.status?.conditions ?? []) {
+    if (reason === OFFLINE || reason === LOST_VOLUME) findings.warnings.push({ reason, message })
+  }
+}
+
+/** `live`: the ids of the unfenced brokers. */
+export function offlineWarningsOf(
+  topics: readonly TopicDescription[],
+  live: ReadonlySet<number>,
+  brokers: readonly Broker[],
+): Warning[] {
+  const offline = topics.flatMap(({ name: topic, partitions }) =>
+    partitions
+      .filter(({ leaderId }) => leaderId < 0)
+      .map(({ partition, replicas, offlineReplicas }): OfflinePartition => ({
+        topic,
+        partition,
+        isReplicated: replicas.length > 1,
+        awaited: replicas.filter((id) => offlineReplicas.includes(id) || !live.has(id)),
+      })),
+  )
+  if (offline.length === 0) return []
+  const awaited = [...new Set(offline.flatMap((one) => one.awaited))].sort(
+    (one, other) => one - other,
+  )
+  const listOf = (ids: readonly number[]): string =>
+    boundedList(ids, (id) => {
+      const pod = brokers.find((broker) => broker.id === id)?.podName
+      return `broker ${id} (${pod === undefined ? 'in no pool' : `pod ${pod}`})`
+    })
+  const sentences = [
+    `Offline partitions (${offline.length}): ${boundedList(offline, partitionNameOf)}.`,
+    awaited.length === 0 ? 'All their replicas are online.' : `They wait for ${listOf(awaited)}.`,
+    offline.some(({ isReplicated }) => isReplicated)
+      ? 'The controller elects the most complete log once all replicas are back, or after ' +
+        'samsa.unclean.recovery.timeout.ms if enough of them are. To override the wait, run ' +
+        '"samsa partition elect TOPIC --partition N --unclean": that may lose acknowledged records. ' +
+        "With --dry-run it shows each replica's log end."
+      : 'They have no other replica.',
+  ]
+  const warnings = [{ reason: OFFLINE, message: sentences.join(' ') }]
+  // The replica of a running broker is offline only if its log directory is.
+  const damaged = awaited.filter((id) => live.has(id))
+  if (damaged.length === 0) return warnings
+  const message =
+    `Offline partitions have replicas on a volume that is lost or has failed: ${listOf(damaged)}. ` +
+    'If the volume can be restored, restore it and restart the pod. If it is lost for good, annotate the pod with ' +
+    `${annotation.giveUpLostVolumes}=true: it restarts once with ${LOST_LOG_DIRS}, and partitions without another ` +
+    `replica start empty. Unlike ${annotation.deletePodAndClaims}, that keeps the volumes which the pod has now.`
+  return [...warnings, { reason: LOST_VOLUME, message }]
+}

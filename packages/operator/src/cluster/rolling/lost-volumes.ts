@@ -1,0 +1,34 @@
+/** A broker keeps the partitions of a missing log directory offline until it is started with that directory given up. */
+import { configMapKind } from '../../kube/kinds.ts'
+import type { ClusterPlan } from '../../model/plan.ts'
+import { dataVolumesOf, isPersistent } from '../../model/volumes.ts'
+import { annotation } from '../../resources/labels.ts'
+import type { StrimziPodSet } from '../../resources/pod-set.ts'
+import type { ClusterPass } from '../cluster-pass.ts'
+import { isAnnotated, observedNodesOf } from './roll-nodes.ts'
+
+/**
+ * The ids of the brokers whose next start gives up lost log directories: from the pass that sees the annotation, which
+ * comes before the restart, until the new pod is ready. A later loss is so not given up unasked. Ephemeral storage is
+ * lost with each pod, and needs no annotation.
+ */
+export function brokersGivingUp(
+  { inventory, kafka }: ClusterPass,
+  plan: ClusterPlan,
+  sets: readonly StrimziPodSet[],
+): ReadonlySet<number> {
+  const marked = inventory
+    .observed(configMapKind)
+    .filter(({ metadata }) => isAnnotated(metadata, annotation.givingUp))
+    .map(({ metadata }) => metadata.name)
+  const hasRun = kafka.status?.operatorLastSuccessfulVersion !== undefined
+  const nodes = observedNodesOf(inventory, sets).filter(({ id, podName, reasons, state }) => {
+    const broker = plan.nodes.find((node) => node.id === id && node.isBroker)
+    if (broker === undefined) return false
+    if (reasons.includes('DeletePodAndPvc') || reasons.includes('GiveUpLostVolumes')) return true
+    const isEphemeral = hasRun && !dataVolumesOf(broker.pool.spec.storage).some(isPersistent)
+    if (isEphemeral) return state !== 'ready' || reasons.length > 0
+    return state !== 'ready' && marked.includes(podName)
+  })
+  return new Set(nodes.map(({ id }) => id))
+}
