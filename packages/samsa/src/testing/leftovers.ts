@@ -44,7 +44,13 @@ export class Leftovers {
   }
 
   readonly #removeAll = (): void => {
-    for (const folder of this.#folders) rmSync(folder, { recursive: true, force: true })
+    for (const folder of this.#folders) {
+      try {
+        rmSync(folder, { recursive: true, force: true })
+      } catch {
+        // Windows keeps the lock file of a running node. A later process removes the folder.
+      }
+    }
   }
 }
 

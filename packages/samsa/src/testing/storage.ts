@@ -123,7 +123,8 @@ export class TemporaryFolder implements Storage {
   close(): void {
     this.#files = filesBelow(this.#directory)
     if (this.#files === undefined) return
-    rmSync(this.#directory, { recursive: true, force: true })
+    // On Windows a virus scanner may still have a file open.
+    rmSync(this.#directory, { recursive: true, force: true, maxRetries: 5 })
     this.#leftovers.delete(this.#directory)
   }
 }
