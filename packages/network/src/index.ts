@@ -7,6 +7,7 @@ export {
 export { ConnectionQuotas } from './connection/connection-quotas.ts'
 export { Connection } from './connection/connection.ts'
 export { ForeignProtocolLog } from './connection/foreign-protocol.ts'
+export { RejectedRequestLog } from './connection/rejected-requests.ts'
 export {
   BudgetedFrameMemory,
   type FrameBudgetLimits,

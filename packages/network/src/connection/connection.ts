@@ -13,6 +13,7 @@ import {
 import { FrameReader } from './frame-reader.ts'
 import type { NetLimits } from './net-limits.ts'
 import { type ChunkBuffers, PieceSender } from './piece-sender.ts'
+import type { RejectedRequestLog } from './rejected-requests.ts'
 import type { RequestTurns } from './request-turns.ts'
 import { ResponseOrder, type ResponseSlot } from './response-order.ts'
 
@@ -25,6 +26,7 @@ export interface ConnectionHost {
   readonly chunks: ChunkBuffers
   readonly turns: RequestTurns
   readonly foreignProtocols: ForeignProtocolLog
+  readonly rejectedRequests: RejectedRequestLog
   /** Absent on a listener without SASL. */
   readonly authenticatorOf?:
     | ((connection: Connection, host: ConnectionHost) => Authenticator)
@@ -219,6 +221,11 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#flushLater()
   }
 
+  /** Logs why a request ends the connection. `frame` is absent if the request was not read. */
+  warnRejected(reason: string, frame?: Uint8Array): void {
+    this.#host.rejectedRequests.warn(reason, this, frame)
+  }
+
   #logClosing(reason: string): void {
     if (!this.#host.logger.isEnabled('debug')) return
     this.#host.logger.log('debug', 'connection closed', { connection: this.id, reason })
@@ -374,12 +381,12 @@ export class Connection implements ConnectionInfo, TurnJob {
     const fault = this.#reader.fault
     const foreign = this.#hasAsked ? undefined : this.#reader.foreignProtocol()
     if (foreign !== undefined) this.#tellForeign(foreign)
-    this.closeInOrder(
+    const reason =
       fault?.kind === 'tooLarge'
         ? `frame of ${fault.sizeBytes} bytes, allowed are ${fault.sizeBytesMax}`
-        : `frame size ${fault?.sizeBytes ?? 0}`,
-      undefined,
-    )
+        : `frame size ${fault?.sizeBytes ?? 0}`
+    if (foreign === undefined) this.warnRejected(reason)
+    this.closeInOrder(reason, undefined)
   }
 
   #tellForeign(protocol: ForeignProtocol): void {
@@ -414,8 +421,10 @@ export class Connection implements ConnectionInfo, TurnJob {
     const isLogin = authenticator !== undefined && authenticator.claims(apiKey)
     const rule = isLogin ? LOGIN_ORDER : this.#host.orderRule(apiKey)
     if (rule === undefined) {
+      const reason = `API ${apiKey} is not served on listener ${this.listenerName}`
+      this.warnRejected(reason, bytes)
       frame.release()
-      this.closeInOrder(`API ${apiKey} is not served on listener ${this.listenerName}`, undefined)
+      this.closeInOrder(reason, undefined)
       return
     }
     if (!this.#gate.mayStart(apiKey, rule)) {

@@ -15,6 +15,7 @@ import type { ListenerDefinition } from './listener-definition.ts'
 import type { NetLimits } from './net-limits.ts'
 import { ChunkBuffers } from './piece-sender.ts'
 import { ANONYMOUS, type Principal } from './principal.ts'
+import { RejectedRequestLog } from './rejected-requests.ts'
 import { RequestTurns } from './request-turns.ts'
 
 export interface ServerOptions {
@@ -61,6 +62,7 @@ export class Server {
   readonly #chunks: ChunkBuffers
   readonly #turns: RequestTurns
   readonly #foreignProtocols: ForeignProtocolLog
+  readonly #rejectedRequests: RejectedRequestLog
   readonly #doors: OpenDoor[]
   readonly #tallies: readonly ConnectionTally[]
   #lastConnectionId: number
@@ -73,6 +75,7 @@ export class Server {
     this.#chunks = new ChunkBuffers()
     this.#turns = new RequestTurns(options.clock, options.limits.turnMsMax)
     this.#foreignProtocols = new ForeignProtocolLog(options.clock, options.logger)
+    this.#rejectedRequests = new RejectedRequestLog(options.clock, options.logger)
     this.#doors = []
     this.#tallies = options.listeners.map(({ definition }) => ({
       listenerName: definition.name,
@@ -224,6 +227,7 @@ export class Server {
       chunks: this.#chunks,
       turns: this.#turns,
       foreignProtocols: this.#foreignProtocols,
+      rejectedRequests: this.#rejectedRequests,
       authenticatorOf: sasl && saslAuthenticators(sasl),
       orderRule: (apiKey) => dispatcher.orderRule(apiKey),
       admit: (connection, frame, slot) => {

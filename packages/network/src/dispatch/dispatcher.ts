@@ -85,6 +85,7 @@ export class Dispatcher<Services extends DispatcherServices> {
   admit(connection: Connection, frame: Lease, slot: ResponseSlot): void {
     const negotiated = negotiate(frame.bytes, this.#versionsOf)
     if (negotiated.kind === 'close') {
+      connection.warnRejected(negotiated.reason, frame.bytes)
       frame.release()
       return connection.closeInOrder(negotiated.reason, slot)
     }
@@ -122,7 +123,10 @@ export class Dispatcher<Services extends DispatcherServices> {
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error
       const isTooMuch = error.code === 'PROTOCOL_TOO_MANY_ELEMENTS'
-      if (!isTooMuch || handler.mayWantNoAnswer === true) return active.close(error.message)
+      if (!isTooMuch || handler.mayWantNoAnswer === true) {
+        active.connection.warnRejected(error.message, active.frameBytes)
+        return active.close(error.message)
+      }
       const refusal = handler.api.refusal(ErrorCode.INVALID_REQUEST, version)
       return this.#refuseUnread(active, refusal, startedMs)
     }

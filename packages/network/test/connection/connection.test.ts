@@ -4,6 +4,7 @@ import { Connection, type ConnectionHost } from '../../src/connection/connection
 import type { OrderRule } from '../../src/connection/effect-gate.ts'
 import { defaultNetLimits, type NetLimits } from '../../src/connection/net-limits.ts'
 import { ChunkBuffers } from '../../src/connection/piece-sender.ts'
+import { RejectedRequestLog } from '../../src/connection/rejected-requests.ts'
 import { RequestTurns } from '../../src/connection/request-turns.ts'
 import type { ResponseSlot } from '../../src/connection/response-order.ts'
 import { ForeignProtocolLog } from '../../src/connection/foreign-protocol.ts'
@@ -51,6 +52,7 @@ function connect(options: ConnectOptions = {}) {
     foreignProtocols: new ForeignProtocolLog(clock, {
       log: (_level, message) => void told.push(message),
     }),
+    rejectedRequests: new RejectedRequestLog(clock, silentLogger),
     orderRule: (apiKey) => (apiKey === 999 || apiKey < 0 ? undefined : plain),
     admit: (_connection, frame, slot) => {
       admitted.push({ apiKey: (frame.bytes[0]! << 8) | frame.bytes[1]!, frame, slot })

@@ -8,6 +8,7 @@ import {
   defaultNetLimits,
   Dispatcher,
   ForeignProtocolLog,
+  RejectedRequestLog,
   HandlerTable,
   RequestTurns,
 } from '@samsa/network'
@@ -62,6 +63,7 @@ export class TestClient implements Disposable {
       limits: defaultNetLimits,
       chunks: new ChunkBuffers(),
       turns: new RequestTurns(services.clock, defaultNetLimits.turnMsMax),
+      rejectedRequests: new RejectedRequestLog(services.clock, services.logger),
       foreignProtocols: new ForeignProtocolLog(services.clock, services.logger),
       orderRule: (apiKey) => dispatcher.orderRule(apiKey),
       admit: (connection, frame, slot) => dispatcher.admit(connection, frame, slot),

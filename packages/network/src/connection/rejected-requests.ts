@@ -1,0 +1,62 @@
+import { addressText, type Clock, type Logger } from '@samsa/base'
+import { apisByKey } from '@samsa/protocol'
+import type { ConnectionInfo } from './connection-info.ts'
+
+const INTERVAL_MS = 60_000
+const LINES_PER_INTERVAL_MAX = 20
+/** API key, version, correlation id and the length of the client id: the same in every header version. */
+const CLIENT_ID_POSITION = 10
+const CLIENT_ID_BYTES_MAX = 256
+
+/**
+ * The protocol has no error response for an unsupported or malformed request, so the client sees only a closed
+ * connection and this log is the one place that says why. Clients retry: each is logged once a minute.
+ */
+export class RejectedRequestLog {
+  readonly #clock: Pick<Clock, 'monotonicMs'>
+  readonly #logger: Pick<Logger, 'log'>
+  readonly #logged = new Set<string>()
+  #intervalStartMs = -Infinity
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>, logger: Pick<Logger, 'log'>) {
+    this.#clock = clock
+    this.#logger = logger
+  }
+
+  warn(
+    reason: string,
+    { listenerName, remote }: Pick<ConnectionInfo, 'listenerName' | 'remote'>,
+    frame?: Uint8Array,
+  ): void {
+    const nowMs = this.#clock.monotonicMs()
+    if (nowMs - this.#intervalStartMs >= INTERVAL_MS) {
+      this.#intervalStartMs = nowMs
+      this.#logged.clear()
+    }
+    if (this.#logged.size >= LINES_PER_INTERVAL_MAX) return
+    const header = frame === undefined ? {} : readHeaderFields(frame)
+    const subject = JSON.stringify([remote.host, header])
+    if (this.#logged.has(subject)) return
+    this.#logged.add(subject)
+    this.#logger.log('warn', 'closed a connection because of an unsupported or invalid request', {
+      reason,
+      ...header,
+      client: addressText(remote),
+      listener: listenerName,
+    })
+  }
+}
+
+/** As much of the header as the frame has. */
+function readHeaderFields(frame: Uint8Array): object {
+  const bytes = Buffer.from(frame.buffer, frame.byteOffset, frame.length)
+  if (bytes.length < CLIENT_ID_POSITION) return {}
+  const apiKey = bytes.readInt16BE(0)
+  const length = Math.min(bytes.readInt16BE(CLIENT_ID_POSITION - 2), CLIENT_ID_BYTES_MAX)
+  return {
+    api: apisByKey[apiKey]?.name ?? apiKey,
+    version: bytes.readInt16BE(2),
+    clientId:
+      length < 0 ? null : bytes.toString('utf8', CLIENT_ID_POSITION, CLIENT_ID_POSITION + length),
+  }
+}
