@@ -29,6 +29,7 @@ import type { LeaderChannel } from '../quorum/leader-channel.ts'
 import { brokerSettingsOf } from './limits.ts'
 import type { DirectoryReports } from './directory-reports.ts'
 import { Listeners, servedBy, sharedServicesOf } from './listeners.ts'
+import { describeSharedAddress } from '../registration/reach-check.ts'
 import type { NodeParts } from './node-parts.ts'
 
 export interface BrokerServingOptions {
@@ -139,6 +140,11 @@ export class BrokerServing {
       isInSync: ({ topicId, partition }) => {
         const image = metadata.reader.image().topics.byId(topicId)?.partitions[partition]
         return image?.isr.includes(nodeId) === true
+      },
+      addressConflictOf: (id) => {
+        const { cluster } = metadata.reader.image()
+        const endpoints = cluster.brokers.get(id)?.endpoints ?? []
+        return describeSharedAddress(cluster, interBrokerListenerName, endpoints)
       },
       addressOf: (id) =>
         metadata.reader

@@ -17,7 +17,7 @@ import {
   errorName,
 } from '@samsa/protocol'
 import type { ImageConditions } from './image-conditions.ts'
-import { RegistrationError } from './registration-error.ts'
+import { explainRegistrationError, RegistrationError } from './registration-error.ts'
 import { LACKS_CLUSTER_ACTION } from '../security/authorizer.ts'
 
 /** What this node says of itself as a broker. */
@@ -116,8 +116,18 @@ export class BrokerLifecycle {
 
   /** Why it still has to wait before it may join, where somebody can do something about it. */
   get obstacle(): string | undefined {
-    if (this.#registrationError !== ErrorCode.DUPLICATE_BROKER_REGISTRATION) return undefined
-    return reasonOf(this.#options.nodeId, this.#registrationError)
+    if (this.#registrationError !== ErrorCode.NONE) return this.#explain(this.#registrationError)
+    return refusedHeartbeats[this.#refusedWith]
+  }
+
+  #explain(errorCode: number): string {
+    const { description, nodeId, reader } = this.#options
+    const broker = {
+      nodeId,
+      endpoints: description.endpoints(),
+      directories: description.directories(),
+    }
+    return explainRegistrationError(errorCode, broker, reader.image())
   }
 
   /**
@@ -132,7 +142,11 @@ export class BrokerLifecycle {
       this.#registrationError = errorCode
       if (errorCode === ErrorCode.NONE) break
       if (this.#state === 'gone') return
-      if (clock.monotonicMs() >= untilMs || final.has(errorCode)) throw refusal(nodeId, errorCode)
+      if (clock.monotonicMs() >= untilMs || final.has(errorCode)) {
+        throw new RegistrationError(
+          `Broker ${nodeId} cannot join the cluster: ${this.#explain(errorCode)}`,
+        )
+      }
       await new Promise<void>((resolve) => {
         clock.setTimer(REGISTER_AGAIN_MS, resolve)
       })
@@ -310,28 +324,3 @@ const final: ReadonlySet<number> = new Set([
   ErrorCode.UNSUPPORTED_VERSION,
   ErrorCode.BROKER_ID_NOT_REGISTERED,
 ])
-
-function refusal(nodeId: NodeId, errorCode: number): RegistrationError {
-  return new RegistrationError(
-    `Broker ${nodeId} cannot join the cluster: ${reasonOf(nodeId, errorCode)}`,
-  )
-}
-
-function reasonOf(nodeId: NodeId, errorCode: number): string {
-  switch (errorCode) {
-    case ErrorCode.INCONSISTENT_CLUSTER_ID:
-      return 'the controllers are of another cluster. Correct controller.quorum.voters or controller.quorum.bootstrap.servers, or take the log directories that belong to it.'
-    case ErrorCode.DUPLICATE_BROKER_REGISTRATION:
-      return `another process with node.id=${nodeId} is alive. Give each node an id of its own.`
-    case ErrorCode.CLUSTER_AUTHORIZATION_FAILED:
-      return `${LACKS_CLUSTER_ACTION}.`
-    case ErrorCode.INVALID_REGISTRATION:
-      return 'one of its listeners has no address that others can dial. Correct advertised.listeners.'
-    case ErrorCode.UNSUPPORTED_VERSION:
-      return 'the cluster has finalized features that this release does not have. Lower their levels with kafka-features.'
-    case ErrorCode.REQUEST_TIMED_OUT:
-      return 'no active controller has answered within initial.broker.registration.timeout.ms.'
-    default:
-      return `the controller answers ${errorName(errorCode)}; its log says why.`
-  }
-}

@@ -1,7 +1,76 @@
-import { BrokerError } from '@samsa/base'
+import { BrokerError, type NodeId, type Uuid } from '@samsa/base'
+import { type EndpointImage, type MetadataImage, supportedFeatures } from '@samsa/metadata'
+import { ErrorCode, errorName } from '@samsa/protocol'
+import { LACKS_CLUSTER_ACTION } from '../security/authorizer.ts'
 
 /** The controller does not let this node into the cluster. */
 export class RegistrationError extends BrokerError {
   override readonly name = 'RegistrationError'
   readonly code = 'NODE_REGISTRATION_REFUSED'
+}
+
+export interface RegisteringBroker {
+  readonly nodeId: NodeId
+  readonly endpoints: readonly EndpointImage[]
+  readonly directories: readonly Uuid[]
+}
+
+/**
+ * The cause and its remedy. A BrokerRegistration response has only an error code, which can have several causes:
+ * the broker's own copy of the metadata shows which one applies.
+ */
+export function explainRegistrationError(
+  errorCode: number,
+  broker: RegisteringBroker,
+  image: MetadataImage,
+): string {
+  switch (errorCode) {
+    case ErrorCode.INCONSISTENT_CLUSTER_ID:
+      return 'the controllers are of another cluster. Correct controller.quorum.voters or controller.quorum.bootstrap.servers, or take the log directories that belong to it.'
+    case ErrorCode.DUPLICATE_BROKER_REGISTRATION:
+      return `another process with node.id=${broker.nodeId} is alive. Give each node an id of its own. If that process was just killed, its session ends after broker.session.timeout.ms.`
+    case ErrorCode.CLUSTER_AUTHORIZATION_FAILED:
+      return `${LACKS_CLUSTER_ACTION}.`
+    case ErrorCode.INVALID_REGISTRATION:
+      return explainInvalidRegistration(broker, image)
+    case ErrorCode.UNSUPPORTED_VERSION:
+      return explainUnsupportedFeature(image)
+    case ErrorCode.REQUEST_TIMED_OUT:
+      return 'no active controller has answered within initial.broker.registration.timeout.ms.'
+    default:
+      return `the controller answers ${errorName(errorCode)}; its log says why.`
+  }
+}
+
+function explainInvalidRegistration(
+  { directories, endpoints, nodeId }: RegisteringBroker,
+  { cluster }: MetadataImage,
+): string {
+  for (const other of cluster.brokers.values()) {
+    const shared = directories.find((id) => other.directories.includes(id))
+    if (other.id === nodeId || shared === undefined) continue
+    return (
+      `its log directory with directory.id=${shared} (see meta.properties) is registered for broker ${other.id}. ` +
+      `If it is a copy, give this broker a new, empty directory and format that. If it is the original, it holds the data of broker ${other.id}: start it with node.id=${other.id}.`
+    )
+  }
+  const repeated = directories.find((id, index) => directories.indexOf(id) < index)
+  if (repeated !== undefined) {
+    return `two of its log directories have directory.id=${repeated}, so one is a copy of the other. Remove the copy from log.dirs.`
+  }
+  const unreachable = endpoints.find(({ host, port }) => host === '' || port === 0)
+  if (unreachable !== undefined) {
+    return `listener ${unreachable.name} has no address that others can dial. Correct advertised.listeners.`
+  }
+  return 'the controller answers INVALID_REGISTRATION, and its log says why. The usual cause is a log directory that was copied from another broker with its directory.id.'
+}
+
+function explainUnsupportedFeature({ features }: MetadataImage): string {
+  for (const [name, level] of features.levels) {
+    const { min = 0, max = 0 } = supportedFeatures.find((it) => it.name === name) ?? {}
+    if (level >= min && level <= max) continue
+    const remedy = level > max ? 'Lower' : 'Raise'
+    return `the cluster has finalized ${name} at level ${level}, and this release supports ${min} to ${max}. ${remedy} the level with kafka-features.`
+  }
+  return 'the cluster has finalized features that this release does not have. Lower their levels with kafka-features.'
 }

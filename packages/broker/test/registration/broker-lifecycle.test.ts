@@ -119,11 +119,21 @@ test('a broker whose id another process has says so while it waits, and no longe
   controller.registrationError = ErrorCode.DUPLICATE_BROKER_REGISTRATION
   const joining = broker.register()
   await clock.advance(100)
-  expect(broker.obstacle).toBe(
+  expect(broker.obstacle).toContain(
     'another process with node.id=1 is alive. Give each node an id of its own.',
   )
   controller.registrationError = ErrorCode.NONE
   await clock.advance(100)
   await joining
   expect(broker.obstacle).toBeUndefined()
+})
+
+test('a broker that may not register names the missing right while it waits', async () => {
+  controller.registrationError = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+  const joining = broker.register()
+  await clock.advance(100)
+  expect(broker.obstacle).toMatch(/cluster.?action/i)
+  controller.registrationError = ErrorCode.NONE
+  await clock.advance(100)
+  await joining
 })

@@ -30,6 +30,7 @@ export interface FollowersOptions {
   brokerEpoch(): number
   /** Where other brokers reach a node; undefined while that is not known. Asked anew at each dial. */
   addressOf(nodeId: NodeId): Address | undefined
+  readonly addressConflictOf?: ReplicationTools['addressConflictOf']
   /** Whether the metadata has this node among the partition's replicas in sync. */
   isInSync(partition: FollowedPartition): boolean
 }
@@ -90,7 +91,8 @@ class NodeFollowers implements RunningFollowers {
       brokerEpoch: () => options.brokerEpoch(),
       addressOf: (id) => options.addressOf(id),
     }
-    this.#tools = { backOffMs, checksum, clock, logger, traffic: { bytesIn: 0 } }
+    const { addressConflictOf } = options
+    this.#tools = { addressConflictOf, backOffMs, checksum, clock, logger, traffic: { bytesIn: 0 } }
     this.#places = new Map()
     this.#fetchers = new Map()
     this.#mender = new Mender(this.#fetching, checksum, () =>

@@ -44,6 +44,8 @@ export interface ReplicationTools {
   readonly logger: Logger
   readonly checksum: Checksum
   readonly backOffMs: number
+  /** For the log: a description if another broker advertises the leader's address too. */
+  readonly addressConflictOf?: ((leader: NodeId) => string | undefined) | undefined
   /** Of all batches that they have appended. */
   readonly traffic: { bytesIn: number }
 }
@@ -180,7 +182,9 @@ export class Replication implements SessionMember {
     if (effect.kind !== 'pause') return
     this.retryAtMs = clock.monotonicMs() + effect.ms
     if (effect.news === '') return
-    logger.log('warn', 'a partition is not replicated', { ...fields, reason: effect.news })
+    const cause = this.#tools.addressConflictOf?.(this.leader)
+    const message = `a partition is not replicated${cause === undefined ? '' : `: ${cause}`}`
+    logger.log('warn', message, { ...fields, reason: effect.news })
   }
 
   async #append(
