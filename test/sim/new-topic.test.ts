@@ -18,6 +18,7 @@ import {
 } from '@samsa/protocol'
 import { Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
+import { inCluster, STATIC_VOTERS } from './support/role-cluster.ts'
 import {
   connectFrom,
   formatHost,
@@ -148,4 +149,64 @@ test('why a topic cannot be made is told once a minute, however often clients as
     await node.stop()
   })
   expect(lines.filter((line) => line.includes('cannot make a topic'))).toHaveLength(1)
+})
+
+test(
+  'with samsa.auto.create.topics.wait.ms the first Metadata response has leaders, on a broker that is no controller',
+  inCluster(async (cluster) => {
+    await cluster.startWith()
+    const settings = `${STATIC_VOTERS}\nsamsa.auto.create.topics.wait.ms=3000\nnum.partitions=3`
+    await cluster.start('b4', settings)
+    await cluster.start('b5', `${settings}\ndefault.replication.factor=3`)
+    const ask = async (broker: string, name: string) => {
+      const request = metadataRequest({
+        topics: [metadataRequestTopic({ name })],
+        allowAutoTopicCreation: true,
+      })
+      const [topic] = (await cluster.ask(broker, metadataApi, request)).topics
+      return [topic?.errorCode, ...topic!.partitions.map(({ errorCode }) => errorCode)]
+    }
+    expect(await Promise.all([ask('b4', 'new'), ask('b4', 'new')])).toEqual([
+      [0, 0, 0, 0],
+      [0, 0, 0, 0],
+    ])
+    // A topic that the controller rejects is not waited for.
+    const rejected = ask('b5', 'too-many-replicas')
+    expect(await cluster.timeOf(rejected)).toBeLessThan(1000)
+    expect(await rejected).toEqual([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION])
+  }),
+)
+
+test('an unsupported CreateTopics version is logged once a minute with version, client id and address', async () => {
+  const simulation = new Simulation({ seed: 1 })
+  const host = simulation.host('node')
+  const lines: string[] = []
+  await simulation.complete(async () => {
+    await formatHost(host.doors)
+    const writeLine = (line: string): void => void lines.push(line)
+    const node = await startSimulatedNode(
+      host,
+      [],
+      plainLogger({ clock: host.doors.clock, level: 'warn', writeLine }),
+    )
+    const request = createTopicsRequest({ topics: [] })
+    const tooOld: typeof createTopicsApi = {
+      ...createTopicsApi,
+      request: { ...createTopicsApi.request, encode: () => {} },
+    }
+    for (const pauseMs of [0, 60_000, 0]) {
+      const connection = await connectFrom(simulation.host('client'), host)
+      await expect(connection.send(tooOld, 1, request)).rejects.toMatchObject({
+        code: 'CLIENT_DISCONNECTED',
+      })
+      await new Promise<void>((resolve) => {
+        simulation.after(pauseMs, resolve)
+      })
+    }
+    await node.stop()
+  })
+  expect(lines).toHaveLength(2)
+  expect(lines[0]).toMatch(
+    / WARN .+ only 2-7" api=CreateTopics version=1 clientId=\w+ client=\S+:\d+/,
+  )
 })

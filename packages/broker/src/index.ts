@@ -14,6 +14,7 @@ export {
   loneNodeConfig,
   type LoneNodeOptions,
   loneNodeProperties,
+  WAIT_FOR_AUTO_CREATED_TOPICS,
   parseInitialControllers,
   reportConfig,
   type ReportedValue,

@@ -2,6 +2,7 @@ import type { Logger } from '@samsa/base'
 import {
   type ClusterNode,
   clusterNodeProperties,
+  WAIT_FOR_AUTO_CREATED_TOPICS,
   type RunningNode,
   type StaticConfig,
 } from '@samsa/broker'
@@ -134,7 +135,7 @@ async function configsOf(options: DevClusterOptions): Promise<readonly StaticCon
   }))
   return nodes.map((node, index) => {
     const http = httpPort === 0 ? 0 : httpPort + index
-    const properties = clusterNodeProperties(node, nodes)
+    const properties = `${clusterNodeProperties(node, nodes)}\n${WAIT_FOR_AUTO_CREATED_TOPICS}`
     const secured = options.security?.nodeProperties({ ...node, plainPort: 0 }) ?? ''
     const propertiesText = `${properties}\n${secured}${BALANCE_SOON}\nsamsa.http.address=${HOST}:${http}`
     const sources = { propertiesText, overrides }

@@ -31,7 +31,12 @@ export { dynamicComplaint, isChangeable, listenerOnlyKeys } from './layers/dynam
 export { ownConfigs } from './layers/own-configs.ts'
 export { loggerNames } from './loggers/logger-names.ts'
 export { type ClusterNode, clusterNodeProperties } from './cluster-node.ts'
-export { loneNodeConfig, type LoneNodeOptions, loneNodeProperties } from './lone-node.ts'
+export {
+  loneNodeConfig,
+  type LoneNodeOptions,
+  loneNodeProperties,
+  WAIT_FOR_AUTO_CREATED_TOPICS,
+} from './lone-node.ts'
 export type { NodeConfig } from './node-config.ts'
 export { ConfigError } from './static/config-error.ts'
 export { type AuthorizerSettings, authorizerSettingsOf } from './static/authorizer-settings.ts'

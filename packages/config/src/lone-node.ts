@@ -12,6 +12,9 @@ export interface LoneNodeOptions {
   readonly overrides?: readonly string[]
 }
 
+/** For development and tests: kafkajs and kafka-go do not retry the first Metadata response for a new topic. */
+export const WAIT_FOR_AUTO_CREATED_TOPICS = 'samsa.auto.create.topics.wait.ms=3000'
+
 /** The `server.properties` of a node that is all there is of its cluster. */
 export function loneNodeProperties(options: Omit<LoneNodeOptions, 'overrides'>): string {
   const { logDir, host = '127.0.0.1', port = 0 } = options

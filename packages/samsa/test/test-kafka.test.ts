@@ -39,6 +39,13 @@ async function consume(groupId: string, topic: string): Promise<() => Promise<vo
   return () => consumer.disconnect()
 }
 
+test('kafkajs subscribes to an auto-created topic at the first attempt', async () => {
+  const consumer = clientOf(kafka).consumer({ groupId: 'first' })
+  await consumer.connect()
+  await expect(consumer.subscribe({ topic: 'auto-created' })).resolves.toBeUndefined()
+  await consumer.disconnect()
+})
+
 test('what is produced is read back, with keys, headers, bytes and places', async () => {
   await kafka.createTopic('kinds', 2)
   const bytes = Uint8Array.of(0xff, 0)

@@ -1,3 +1,4 @@
+import { Completion } from '@samsa/base'
 import {
   CLUSTER_METADATA,
   CONSUMER_OFFSETS,
@@ -14,6 +15,7 @@ import type { NodeContext, NodeServices } from '../handlers/services.ts'
 import { askForClient } from '../quorum/ask-for-client.ts'
 
 const CREATION_MS_MAX = 30_000
+const LEADER_POLL_MS = 5
 /** Every controller since Kafka 2.8 serves it. */
 const CREATION_VERSION = 7
 
@@ -21,19 +23,23 @@ const CREATION_VERSION = 7
  * Makes topics that clients asked for without making them, with the node's defaults, and
  * `__consumer_offsets` with its own settings; other internal topics are made by those who use them, and
  * the folder of the metadata log is nobody else's.
- * Nobody waits: what is refused (too few brokers, a name that collides) is logged, and whoever asks
- * again tries again. With `client` the controller checks that client's rights, else this node's.
+ * A rejection (too few brokers, a name that collides) is logged, and the next request tries again. With `client`
+ * the controller checks that client's rights, else this node's. Resolves with the topics that exist afterwards.
  */
 export function autoCreateTopics(
   services: Pick<NodeServices, 'config' | 'logger' | 'refusedTopics' | 'toController'>,
   names: readonly string[],
   client?: NodeContext,
-): void {
+): Completion<readonly string[]> {
+  const existing = new Completion<readonly string[]>()
   const { config, logger, refusedTopics, toController } = services
   const topics = names
     .filter((name) => name === CONSUMER_OFFSETS || !isReserved(name))
     .map((name) => newTopic(name, config))
-  if (topics.length === 0) return
+  if (topics.length === 0) {
+    existing.resolve([])
+    return existing
+  }
   const request = createTopicsRequest({ topics, timeoutMs: CREATION_MS_MAX })
   const answered =
     client === undefined
@@ -41,17 +47,52 @@ export function autoCreateTopics(
       : askForClient(toController, client, createTopicsApi, CREATION_VERSION, request)
   answered.whenSettled(
     (answer) => {
+      const created: string[] = []
       for (const { name, errorCode, errorMessage } of answer?.topics ?? []) {
         if (errorCode === ErrorCode.NONE) {
           logger.log('info', 'made a topic that was asked for', { topic: name })
         } else if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) {
           // Several who ask at once is how clients start.
           refusedTopics.tell(name, errorCode, errorMessage)
+          continue
         }
+        created.push(name)
       }
+      existing.resolve(created)
     },
-    () => {},
+    () => existing.resolve([]),
   )
+  return existing
+}
+
+/**
+ * Resolves once this node can name a leader for every partition of the `created` topics, or after `waitMs`.
+ * Only a first request for a topic waits here, so polling is cheap enough.
+ */
+export function whenTopicsHaveLeaders(
+  { clock, metadata, replicas }: Pick<NodeServices, 'clock' | 'metadata' | 'replicas'>,
+  created: Completion<readonly string[]>,
+  waitMs: number,
+): Completion<void> {
+  const done = new Completion<void>()
+  const deadline = clock.setTimer(waitMs, () => done.resolve())
+  const hasLeaders = (name: string): boolean => {
+    const topic = metadata.image().topics.byName(name)
+    const hosted = topic && replicas.topicById(topic.id)
+    const isLed = topic?.partitions.every(
+      ({ leader }, index) => leader >= 0 && hosted?.isOpening(index) !== true,
+    )
+    return isLed === true
+  }
+  const poll = (names: readonly string[]): void => {
+    if (done.isSettled) return
+    const pending = names.filter((name) => !hasLeaders(name))
+    if (pending.length > 0) return void clock.setTimer(LEADER_POLL_MS, () => poll(pending))
+    deadline.cancel()
+    done.resolve()
+  }
+  created.whenSettled(poll, () => poll([]))
+  return done
 }
 
 const isReserved = (name: string): boolean => name === CLUSTER_METADATA || isInternalTopic(name)

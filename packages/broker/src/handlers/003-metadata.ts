@@ -10,7 +10,8 @@ import {
   metadataResponseTopic,
   topicNameProblem,
 } from '@samsa/protocol'
-import { autoCreateTopics } from '../answers/auto-create-topics.ts'
+import { laterAdmission } from '@samsa/network'
+import { autoCreateTopics, whenTopicsHaveLeaders } from '../answers/auto-create-topics.ts'
 import type { NodeContext, NodeHandler } from './services.ts'
 import {
   clusterAuthorizedOperations,
@@ -29,7 +30,8 @@ const IDS_SINCE = 12
  * Metadata, v0-13: brokers as this listener's clients dial them, and topics: all (null, in v0 the
  * empty list), or those named, or from v12 on those of the ids given; names count for nothing beside
  * ids. What is not there is made when both the request and `auto.create.topics.enable` say so; this
- * answer still has UNKNOWN_TOPIC_OR_PARTITION for it, as Apache Kafka's has. A partition that this
+ * answer still has UNKNOWN_TOPIC_OR_PARTITION for it, as Apache Kafka's has, unless
+ * `samsa.auto.create.topics.wait.ms` holds it until the topic has leaders. A partition that this
  * node leads, but is still opening, has LEADER_NOT_AVAILABLE: clients ask again before they produce.
  */
 export const metadataHandler: NodeHandler<MetadataRequest, MetadataResponse> = {
@@ -37,37 +39,54 @@ export const metadataHandler: NodeHandler<MetadataRequest, MetadataResponse> = {
   versions: [0, 13],
 
   admit(request, context) {
-    const { services, version } = context
+    const { services } = context
     const wanted = wantedTopics(request, context)
     if (wanted === undefined) return answer(refusal(request, ErrorCode.INVALID_REQUEST))
-    const view = new ListenerView(services.metadata.image(), context)
-    const topics = topicsOf(wanted, request, context, view)
-    if (version >= 8 && request.includeTopicAuthorizedOperations) {
-      for (const topic of topics) {
-        if (topic.name !== null && topic.errorCode !== ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
-          topic.topicAuthorizedOperations = topicAuthorizedOperations(context, topic.name)
-        }
-      }
-    }
-    const tellsCluster = version >= 8 && version <= 10 && request.includeClusterAuthorizedOperations
-    return answer(
-      metadataResponse({
-        brokers: view.aliveBrokers.map(({ id, host, port, rack }) => ({
-          nodeId: id,
-          host,
-          port,
-          rack,
-          unknownTaggedFields: null,
-        })),
-        clusterId: services.clusterId,
-        controllerId: view.controllerId(services.nodeId),
-        topics,
-        clusterAuthorizedOperations: tellsCluster
-          ? clusterAuthorizedOperations(context)
-          : NO_AUTHORIZED_OPERATIONS,
-      }),
+    const toCreate: string[] = []
+    const response = buildResponse(wanted, request, context, toCreate)
+    if (toCreate.length === 0) return answer(response)
+    const created = autoCreateTopics(services, toCreate, context)
+    const waitMs = services.config.number('samsa.auto.create.topics.wait.ms')
+    if (waitMs === 0) return answer(response)
+    return laterAdmission(whenTopicsHaveLeaders(services, created, waitMs), () =>
+      answer(buildResponse(wanted, request, context, [])),
     )
   },
+}
+
+/** Adds the missing topics that are to be created to `toCreate`. */
+function buildResponse(
+  wanted: Wanted,
+  request: MetadataRequest,
+  context: NodeContext,
+  toCreate: string[],
+): MetadataResponse {
+  const { services, version } = context
+  const view = new ListenerView(services.metadata.image(), context)
+  const topics = topicsOf(wanted, request, context, view, toCreate)
+  if (version >= 8 && request.includeTopicAuthorizedOperations) {
+    for (const topic of topics) {
+      if (topic.name !== null && topic.errorCode !== ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+        topic.topicAuthorizedOperations = topicAuthorizedOperations(context, topic.name)
+      }
+    }
+  }
+  const tellsCluster = version >= 8 && version <= 10 && request.includeClusterAuthorizedOperations
+  return metadataResponse({
+    brokers: view.aliveBrokers.map(({ id, host, port, rack }) => ({
+      nodeId: id,
+      host,
+      port,
+      rack,
+      unknownTaggedFields: null,
+    })),
+    clusterId: services.clusterId,
+    controllerId: view.controllerId(services.nodeId),
+    topics,
+    clusterAuthorizedOperations: tellsCluster
+      ? clusterAuthorizedOperations(context)
+      : NO_AUTHORIZED_OPERATIONS,
+  })
 }
 
 type Wanted =
@@ -94,6 +113,7 @@ function topicsOf(
   request: MetadataRequest,
   context: NodeContext,
   view: ListenerView,
+  toCreate: string[],
 ): MetadataResponseTopic[] {
   const { version } = context
   const flavor = { hidesUnavailable: version === 0, namesMissingListener: version >= 6 }
@@ -128,29 +148,27 @@ function topicsOf(
     } else if (topic === undefined) missing.push(name)
     else answers.push(told(topic))
   }
-  return [...answers, ...missingTopics(missing, request, context)]
+  return [...answers, ...missingTopics(missing, request, context, toCreate)]
 }
 
 function missingTopics(
   names: readonly string[],
   request: MetadataRequest,
   context: NodeContext,
+  toCreate: string[],
 ): MetadataResponseTopic[] {
   const { config } = context.services
   const isMaking =
     names.length > 0 && request.allowAutoTopicCreation && config.flag('auto.create.topics.enable')
   const mayMakeAll = isMaking && context.may('create', CLUSTER, 'ifAllowed')
-  const toMake: string[] = []
-  const answers = names.map((name) => {
+  return names.map((name) => {
     if (isMaking && !mayMakeAll && !context.may('create', topicResource(name))) {
       return failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED)
     }
     if (topicNameProblem(name) !== null) return failed(name, ErrorCode.INVALID_TOPIC_EXCEPTION)
-    if (isMaking) toMake.push(name)
+    if (isMaking) toCreate.push(name)
     return failed(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
   })
-  autoCreateTopics(context.services, toMake, context)
-  return answers
 }
 
 function failed(

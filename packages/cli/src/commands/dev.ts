@@ -1,6 +1,11 @@
 import { join, resolve } from 'node:path'
 import type { Logger } from '@samsa/base'
-import { loneNodeProperties, type RunningNode, type StaticConfig } from '@samsa/broker'
+import {
+  loneNodeProperties,
+  type RunningNode,
+  type StaticConfig,
+  WAIT_FOR_AUTO_CREATED_TOPICS,
+} from '@samsa/broker'
 import { calledAs } from '../called-as.ts'
 import { bootstrapText } from '../client-listener.ts'
 import { configOf } from '../config-of.ts'
@@ -87,7 +92,7 @@ other ports of localhost.`,
     const secured = security?.local.nodeProperties({ ...place, plainPort: 0, controllerPort: 0 })
     const config = configOf(
       {
-        propertiesText: `${loneNodeProperties(place)}\n${secured ?? ''}${HTTP}=localhost:${httpPort}`,
+        propertiesText: `${loneNodeProperties(place)}\n${WAIT_FOR_AUTO_CREATED_TOPICS}\n${secured ?? ''}${HTTP}=localhost:${httpPort}`,
         overrides: options.override,
       },
       undefined,
@@ -185,6 +190,8 @@ function clusterGreeting(
 function connection(bootstrap: string | undefined, security: DevSecurity | undefined): string {
   if (security === undefined) return `-b ${bootstrap}`
   const path = security.commandConfig
+  // cmd.exe knows only double quotes, and no Windows path contains one.
+  if (process.platform === 'win32') return `--command-config "${path}"`
   return `--command-config ${/^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`}`
 }
 

@@ -254,6 +254,8 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'Most bytes that are written to a partition in one piece of work.',
   'samsa.append.sync.bytes.max':
     'Writes up to this size are made at once instead of by the thread pool, while little is written.',
+  'samsa.auto.create.topics.wait.ms':
+    'How long a Metadata response waits for a topic that the request auto-creates to have leaders. With 0 the first response has UNKNOWN_TOPIC_OR_PARTITION, as in Apache Kafka, which some clients do not retry. samsa dev, startKafka and the container image set 3000.',
   'samsa.connection.in.flight.max':
     'Requests of one connection that are worked on at a time; beyond it the connection is not read.',
   'samsa.connection.turn.us.max':

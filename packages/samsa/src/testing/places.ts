@@ -1,5 +1,10 @@
 import type { Address } from '@samsa/base'
-import { type ClusterNode, clusterNodeProperties, loneNodeProperties } from '@samsa/broker'
+import {
+  type ClusterNode,
+  clusterNodeProperties,
+  loneNodeProperties,
+  WAIT_FOR_AUTO_CREATED_TOPICS,
+} from '@samsa/broker'
 import { freePorts } from '@samsa/broker/server'
 import type { LocalSecurity } from '@samsa/cli/local'
 
@@ -75,6 +80,7 @@ export class Places {
         ...this.#nodeOf(id, logDir),
         plainPort: this.plainAddressOf(id).port,
       }) ?? '',
+      WAIT_FOR_AUTO_CREATED_TOPICS,
       // One is enough for the groups of a test, and is there sooner.
       'offsets.topic.num.partitions=1',
       ...(this.#ids.length === 1 ? [] : sharingOneThread),
