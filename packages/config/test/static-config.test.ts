@@ -1,5 +1,6 @@
 import { nodeId } from '@samsa/base'
 import { expect, test } from 'vitest'
+import { loneNodeConfig, loneNodeProperties, reportConfig } from '../src/index.ts'
 import { ConfigError } from '../src/static/config-error.ts'
 import { loadStaticConfig } from '../src/static/load-static-config.ts'
 import { quorumEndpoints } from '../src/static/quorum-endpoints.ts'
@@ -582,4 +583,43 @@ test('a controller on all addresses tells the others the host that controller.qu
     'controller.quorum.bootstrap.servers': 'x:1',
   }
   expect(told(bootstrap)).toEqual([{ name: 'CONTROLLER', host: 'localhost', port: 9093 }])
+})
+
+test.for([
+  ['SASL_SSL', '', 'add SASL_SSL:SASL_SSL to'],
+  ['SASL_PLAINTEXT', '', 'add SASL_PLAINTEXT:SASL_PLAINTEXT to'],
+  ['EXTERNAL_TLS', '', 'add EXTERNAL_TLS:SSL to'],
+  ['SASL_OUTER', '', 'add SASL_OUTER:SASL_SSL to'],
+  ['OUTER', ',SSL://:3', 'add it to listener.security.protocol.map with SSL, SASL_SSL'],
+] as const)('the advice for the unmapped listener %s does not open it', ([name, more, advice]) => {
+  const overrides = [
+    `listeners=${name}://:1,CONTROLLER://:2${more}`,
+    'listener.security.protocol.map=CONTROLLER:PLAINTEXT,SSL:SSL',
+  ]
+  const { errors } = reportConfig({
+    propertiesText: loneNodeProperties({ logDir: '/d' }),
+    overrides,
+  })
+  expect(errors[0]?.message).toContain(advice)
+})
+
+test.for([
+  ['SASL_SSL', 'PLAINTEXT', ['are not encrypted and need no SASL login']],
+  ['SASL_SSL', 'SSL', ['connections need no SASL login']],
+  ['OUTER_TLS', 'PLAINTEXT', ['set OUTER_TLS:SSL']],
+  ['PLAINTEXT', 'SSL', []],
+  ['NO_TLS', 'PLAINTEXT', []],
+  ['CLASSLESS', 'PLAINTEXT', []],
+] as const)('a listener %s with the protocol %s warns of %j', ([name, protocol, expected]) => {
+  const overrides = [
+    `listeners=${name}://localhost:1,CONTROLLER://localhost:2`,
+    `inter.broker.listener.name=${name}`,
+    `listener.security.protocol.map=CONTROLLER:PLAINTEXT,${name}:${protocol}`,
+  ]
+  const { warnings } = loneNodeConfig({ logDir: '/d', overrides })
+  expect(warnings.map(({ message }) => message)).toEqual(
+    expected.map((text): unknown => expect.stringContaining(text)),
+  )
+  const propertiesText = loneNodeProperties({ logDir: '/d' })
+  expect(reportConfig({ propertiesText, overrides }).valueWarnings).toEqual(warnings)
 })

@@ -1,6 +1,7 @@
 import { failure, success, type Result } from '@samsa/base'
 import type { SecurityProtocol } from './security-protocol.ts'
 import { ConfigError } from './config-error.ts'
+import { protocolInName } from './listener-protocols.ts'
 import type { Endpoint } from './static-config.ts'
 
 const protocols: readonly SecurityProtocol[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL']
@@ -62,9 +63,23 @@ export function parseProtocolMap(
   return success(map)
 }
 
+/** PLAINTEXT is advised only if nothing suggests that the node is meant to be secured. */
+function mappingAdvice(name: string, entries: readonly string[], map: ProtocolMap): string {
+  const promised = protocolInName(name)
+  // A name such as SASL or OAUTH says nothing against TLS.
+  const isCertain = promised !== 'SASL_PLAINTEXT' || name.includes('PLAINTEXT')
+  if (promised !== undefined) return `add ${name}:${isCertain ? promised : 'SASL_SSL'} to ${MAP}`
+  const hasSecured = entries
+    .map(listenerNameOf)
+    .some((other) => secured.includes(map.get(other) ?? protocolInName(other) ?? ''))
+  if (!hasSecured || name === 'PLAINTEXT') return `add ${name}:PLAINTEXT to ${MAP}`
+  return `add it to ${MAP} with SSL, SASL_SSL, SASL_PLAINTEXT or, for no encryption and no login, PLAINTEXT`
+}
+
 function parseEndpoint(
   key: string,
   entry: string,
+  entries: readonly string[],
   map: ProtocolMap,
   controllerNames: readonly string[],
 ): Result<Endpoint, ConfigError> {
@@ -85,7 +100,7 @@ function parseEndpoint(
   const securityProtocol = map.get(name)
   if (securityProtocol === undefined) {
     return refuse(
-      `No security protocol defined for listener ${name}; add ${name}:PLAINTEXT to ${MAP}`,
+      `No security protocol defined for listener ${name}; ${mappingAdvice(name, entries, map)}`,
     )
   }
   const isController = controllerNames.some((listed) => listed.toUpperCase() === name)
@@ -113,7 +128,7 @@ export function parseEndpoints(
   map: ProtocolMap,
   controllerNames: readonly string[],
 ): Result<readonly Endpoint[], readonly ConfigError[]> {
-  const results = entries.map((entry) => parseEndpoint(key, entry, map, controllerNames))
+  const results = entries.map((entry) => parseEndpoint(key, entry, entries, map, controllerNames))
   const errors = results.flatMap((result) => (result.ok ? [] : [result.failure]))
   if (errors.length > 0) return failure(errors)
 

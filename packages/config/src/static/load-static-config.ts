@@ -10,6 +10,7 @@ import {
   type GivenValue,
   type GivenValues,
 } from './given-values.ts'
+import { weakProtocolWarnings } from './listener-protocols.ts'
 import { checkIds, checkNode } from './node-checks.ts'
 import { readListening, type Listening } from './read-listening.ts'
 import { checkSasl } from './read-sasl.ts'
@@ -109,7 +110,12 @@ function check(
   const crossed = [...checkIds(read.parsed), ...crossCheck(read.parsed)]
   if (!listening.ok) return failure([...listening.failure, ...crossed])
 
-  const warnings = [...gathered.warnings, ...read.warnings, ...selectorWarnings(gathered.values)]
+  const warnings = [
+    ...gathered.warnings,
+    ...read.warnings,
+    ...selectorWarnings(gathered.values),
+    ...weakProtocolWarnings(listening.value, gathered.values),
+  ]
   const config = build(gathered.values, { ...read, warnings }, listening.value)
   const errors = [
     ...crossed,

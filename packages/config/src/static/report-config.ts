@@ -1,6 +1,7 @@
 import { findBrokerKey, staticKeys } from '../keys/key-tables.ts'
 import type { ConfigError } from './config-error.ts'
 import { type ConfigSources, gatherValues } from './given-values.ts'
+import { weakProtocolWarnings } from './listener-protocols.ts'
 import { loadStaticConfig } from './load-static-config.ts'
 import { readValues } from './read-values.ts'
 import { selectorWarnings } from './replica-selector.ts'
@@ -52,7 +53,10 @@ export function reportConfig(sources: ConfigSources): ConfigReport {
     values: reported.sort((one, other) => (one.key < other.key ? -1 : 1)),
     errors: loaded.ok ? [] : loaded.failure,
     warnings: [...ofSources, ...warnings],
-    valueWarnings: selectorWarnings(given),
+    valueWarnings: [
+      ...selectorWarnings(given),
+      ...(loaded.ok ? weakProtocolWarnings(loaded.value, given) : []),
+    ],
     unusedKeys,
   }
 }
