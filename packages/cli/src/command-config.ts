@@ -63,11 +63,15 @@ async function commandConfigOf(
     throw new CommandError(`${path}: client.id is longer than ${CLIENT_ID_BYTES_MAX} bytes.`)
   }
   return {
-    security: await readClientSecurity(given, {
-      ...doors,
-      readFile: readSmallFile,
-      oauth: { fetchHttps, readFile: readSmallFile },
-    }),
+    security: await readClientSecurity(
+      given,
+      {
+        ...doors,
+        readFile: readSmallFile,
+        oauth: { fetchHttps, readFile: readSmallFile },
+      },
+      process.env,
+    ),
     bootstrap:
       servers === undefined ? undefined : addressesOf(servers, `${path}: bootstrap.servers`),
     clientId,

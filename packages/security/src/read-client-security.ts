@@ -1,5 +1,9 @@
 import { escapeUnprintable, nearestName } from '@samsa/base'
 import type { ClientSecurity } from './client-security.ts'
+import { javaSystemProperties } from './java-options.ts'
+import { JAAS_FILE_PROPERTY, loadJaasFile } from './sasl/jaas/jaas-file.ts'
+import type { JaasEntry } from './sasl/jaas/parse-jaas.ts'
+import { JAAS_KEY } from './sasl/mechanism-config.ts'
 import { readSaslLogin } from './sasl/read-login.ts'
 import type { SaslEnvironment } from './sasl/sasl-environment.ts'
 import { SecurityConfigError } from './security-config-error.ts'
@@ -7,6 +11,8 @@ import { clientProperties } from './security-properties.ts'
 import { readTlsSettings } from './tls/read-tls-settings.ts'
 import type { TlsSources } from './tls/stores/open-store.ts'
 import { choiceOf } from './tls/values.ts'
+
+type Variables = Parameters<typeof javaSystemProperties>[0]
 
 /** librdkafka's files look like Java's. Skipping its keys would, for one, trust other authorities than meant. */
 const librdkafkaKeys: ReadonlyMap<string, string> = new Map([
@@ -21,10 +27,14 @@ const librdkafkaKeys: ReadonlyMap<string, string> = new Map([
   ['sasl.password', 'sasl.jaas.config'],
 ])
 
-/** TLS and login from the properties of Kafka's Java client. Rejects with `SecurityConfigError`. */
+/**
+ * TLS and login from the properties of Kafka's Java client. Without `sasl.jaas.config`, the environment's `variables`
+ * may name a JAAS file. Rejects with `SecurityConfigError`.
+ */
 export async function readClientSecurity(
   given: ReadonlyMap<string, string>,
   environment: SaslEnvironment & Pick<TlsSources, 'readFile'>,
+  variables: Variables = {},
 ): Promise<ClientSecurity> {
   const properties = clientProperties(given)
   const protocol = choiceOf(properties, 'security.protocol', [
@@ -53,8 +63,18 @@ export async function readClientSecurity(
   const settings = protocol?.endsWith('SSL')
     ? await readTlsSettings(properties, 'client', sources)
     : undefined
-  return {
-    tls: settings && (() => settings),
-    login: protocol?.startsWith('SASL') ? readSaslLogin(properties, environment) : undefined,
-  }
+  const tls = settings && (() => settings)
+  if (protocol?.startsWith('SASL') !== true) return { tls, login: undefined }
+  const section = given.has(JAAS_KEY) ? undefined : await readClientSection(variables, environment)
+  return { tls, login: readSaslLogin(properties, environment, section) }
+}
+
+async function readClientSection(
+  variables: Variables,
+  { readFile }: Pick<TlsSources, 'readFile'>,
+): Promise<readonly JaasEntry[] | undefined> {
+  const property = javaSystemProperties(variables).get(JAAS_FILE_PROPERTY)
+  if (property === undefined) return undefined
+  const key = `-D${JAAS_FILE_PROPERTY} in ${property.variable}`
+  return (await loadJaasFile(property.value, key, readFile)).get('KafkaClient')
 }

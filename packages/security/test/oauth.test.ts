@@ -93,8 +93,10 @@ describe('a listener', () => {
       'sasl.oauthbearer.expected.issuer': 'us',
       ...more,
     })
+    const stopped = new AbortController()
+    onTestFinished(() => stopped.abort())
     const validate = readValidator(readMechanismConfig('OAUTHBEARER', properties))(
-      environment,
+      { ...environment, signal: stopped.signal },
       silentLogger,
     )
     return async (token, header = 'n,,') => {
@@ -111,6 +113,7 @@ describe('a listener', () => {
     [{ exp: 1 }, 'has expired'],
     [{ exp: undefined }, 'no claim exp'],
     [{ nbf: 2 ** 40 }, 'not valid yet'],
+    [{ nbf: String(2 ** 40) }, 'nbf is no number'],
     [{ aud: ['shop'] }, 'audience'],
     [{ aud: undefined }, 'audience'],
     [{ iss: 'them' }, 'issuer'],
@@ -132,11 +135,14 @@ describe('a listener', () => {
       'sasl.oauthbearer.jwks.endpoint.url': url,
       'sasl.oauthbearer.expected.issuer': issuer,
     })
-    readValidator(readMechanismConfig('OAUTHBEARER', properties))(environment, { log })
+    readValidator(readMechanismConfig('OAUTHBEARER', properties))(
+      { ...environment, signal: AbortSignal.abort() },
+      { log },
+    )
     expect(log).toHaveBeenCalledTimes(count)
   })
 
-  test("takes the provider's signature alone, and is not made to fetch by bad tokens", async () => {
+  test("takes the provider's signature alone, and bad tokens cause only a few fetches", async () => {
     const logIn = listener()
     const good = await sign()
     expect(await Promise.all([logIn(good), logIn(good, 'n,a=alice,')])).toEqual(['alice', 'alice'])
@@ -145,7 +151,47 @@ describe('a listener', () => {
     for (const token of [unsigned, await sign({}, 'new'), await sign({}, 'new', 'old'), 'x']) {
       expect(await logIn(token)).toContain('no key')
     }
-    expect(asked).toHaveLength(1)
+    const unknown = await sign({}, 'new')
+    for (let count = 0; count < 20; count++) expect(await logIn(unknown)).toContain('no key')
+    expect(asked).toHaveLength(5)
+  })
+
+  test('fetches the keys before the first login, and retries after a failure', async () => {
+    const working = serve
+    serve = (request, response) =>
+      asked.length > 2 ? working(request, response) : void response.writeHead(503).end()
+    listener()
+    await expect.poll(() => asked.length).toBe(3)
+  })
+
+  test('accepts a new key at once, even if the provider fails once', async () => {
+    const logIn = listener()
+    expect(await logIn(await sign())).toBe('alice')
+    serve = (_, response) => {
+      publish('new')
+      response.writeHead(503).end()
+    }
+    expect(await logIn(await sign({}, 'new'))).toBe('alice')
+  })
+
+  test.for([
+    [{ x5t: 'print' }, [{ kid: 'a', x5t: 'print' }], 'alice'],
+    [{}, [{ kid: 'a' }], 'alice'],
+    [{ kid: 'a' }, [{ kid: 'a' }, { kid: 'a' }], 'alice'],
+    [{ kid: 'a' }, [{ kid: 'a', key_ops: ['sign', 'verify'] }], 'alice'],
+    [{ kid: 'a' }, [{ kid: 'a', x: 'damaged' }, { kid: 'a' }], 'alice'],
+    [{ kid: 'a' }, [{ kid: 'a', use: 'enc' }], 'no key'],
+    [{ kid: 'a' }, [{ kid: 'a', key_ops: ['encrypt'] }], 'no key'],
+    [{ kid: 'a' }, [{ kid: 'b' }], 'no key'],
+  ] as const)('with the header %j and the keys %j gives %j', async ([header, keys, result]) => {
+    const [own, other] = [pairs.old, pairs.new].map((each) =>
+      each.publicKey.export({ format: 'jwk' }),
+    )
+    answer(200, { keys: [other, null, ...keys.map((members) => ({ ...own, ...members }))] })
+    const token = await new SignJWT(Object.fromEntries(jwtPart(await sign(), 'claims')))
+      .setProtectedHeader({ alg: 'ES256', ...header })
+      .sign(pairs.old.privateKey)
+    expect(await listener()(token)).toContain(result)
   })
 
   test('takes the user from another claim, and allows for clocks as configured', async () => {
@@ -180,7 +226,7 @@ describe('a listener', () => {
     answer(503)
     nowMs += 3_600_000
     expect(await logIn(await sign({}, 'new'))).toBe('alice')
-    expect(asked).toHaveLength(3)
+    expect(asked).toHaveLength(4)
   })
 })
 

@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest'
 import {
   clientProperties,
   loginModules,
-  parseJaasFile,
   parseJaasValue,
+  readClientSecurity,
   readSaslLogin,
   saltPassword,
   type SaslClient,
@@ -36,8 +36,40 @@ describe('JAAS', () => {
     expect(() => parseJaasValue(text, 'key')).toThrow(/^key: (?!.*hunter2)/)
   })
 
-  test('a placeholder in a file does not become a password', () => {
-    expect(() => parseJaasFile('KafkaServer { M required p="${a.b}"; };', 'key')).toThrow(
+  const section = (name: string, password: string): string =>
+    `${name} { ${loginModules.PLAIN} required username=a password="${password}"; };`
+
+  /** The first message of a client that has no `sasl.jaas.config`. */
+  async function logIn(variables: Record<string, string>, path: string, text: string) {
+    const given = new Map([
+      ['security.protocol', 'SASL_PLAINTEXT'],
+      ['sasl.mechanism', 'PLAIN'],
+    ])
+    const readFile = (asked: string): Promise<Uint8Array> =>
+      asked === path ? Promise.resolve(Buffer.from(text)) : Promise.reject(new Error(asked))
+    const environment = { clock: new NodeClock(), random: new NodeRandom(), readFile }
+    const { login } = await readClientSecurity(given, environment, variables)
+    return Buffer.from((await login!.begin().respond(new Uint8Array()))!).toString()
+  }
+  const OPTION = '-Djava.security.auth.login.config'
+
+  test.for([
+    ['KAFKA_OPTS', `${OPTION}=file:/etc/jaas`, '/etc/jaas'],
+    ['KAFKA_OPTS', `${OPTION}==file:///etc/my%20jaas%`, '/etc/my jaas%'],
+    ['KAFKA_OPTS', `${OPTION}=file://localhost/etc/jaas`, '/etc/jaas'],
+    ['KAFKA_OPTS', `${OPTION}=file:config/jaas`, 'config/jaas'],
+    ['KAFKA_OPTS', `${OPTION}=file:/C:/jaas`, 'C:/jaas'],
+    ['KAFKA_OPTS', `${OPTION}=/old ${OPTION}=\${user.home}\${/}jaas`, '/people/a/jaas'],
+    ['JAVA_TOOL_OPTIONS', `-Xss1m ${OPTION}="/my jaas" -Dx=y`, '/my jaas'],
+    ['EXTRA_ARGS', `'${OPTION}=\${base}/jaas' -Dbase=/opt`, '/opt/jaas'],
+  ] as const)('a client finds its section by %s=%s', async ([variable, options, path]) => {
+    const text = section('Client', '${unused}') + section('KafkaClient', 'b')
+    expect(await logIn({ HOME: '/people/a', [variable]: options }, path, text)).toBe('\0a\0b')
+  })
+
+  test('a placeholder in a file does not become a password', async () => {
+    const variables = { KAFKA_OPTS: `${OPTION}=/jaas` }
+    await expect(logIn(variables, '/jaas', section('KafkaClient', '${a.b}'))).rejects.toThrow(
       'system property',
     )
   })

@@ -1,9 +1,11 @@
 import { lookup } from 'node:dns'
 import type { IncomingMessage } from 'node:http'
 import { BlockList, isIP, type LookupFunction } from 'node:net'
+import type { TLSSocket } from 'node:tls'
 import type { HttpsRequest, HttpsResponse } from './https.ts'
 import { NetError } from './net.ts'
 import { tlsClientOptions } from './node-tls-context.ts'
+import { applyServerRules } from './node-tls-peer.ts'
 
 /** Clouds hand out a machine's own credentials at such addresses. */
 export function isLinkLocal(address: string): boolean {
@@ -39,6 +41,7 @@ export async function fetchHttps(request: HttpsRequest): Promise<HttpsResponse> 
     lookup: checkedLookup,
     ...tlsClientOptions({ ...tls, checksHostName: true }),
   })
+  outgoing.once('socket', (socket) => applyServerRules(socket as TLSSocket, tls))
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       outgoing.on('response', resolve).on('error', reject).end(body)

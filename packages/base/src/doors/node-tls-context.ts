@@ -1,5 +1,6 @@
 import type { ConnectionOptions, SecureContext } from 'node:tls'
 
+import { hostNameCheckOf } from './node-tls-peer.ts'
 import type { TlsSettings, TlsVersion } from './tls.ts'
 
 /** Forward secrecy and authenticated encryption only; AES-128-GCM first, because it costs least. */
@@ -47,7 +48,7 @@ export function tlsClientOptions(
     secureContext,
     // Whatever NODE_TLS_REJECT_UNAUTHORIZED says.
     rejectUnauthorized: true,
-    ...(!settings.checksHostName && { checkServerIdentity: () => undefined }),
+    checkServerIdentity: hostNameCheckOf(settings),
   }
 }
 

@@ -12,6 +12,7 @@ const reasons: readonly (readonly [code: RegExp, reason: string])[] = [
   [/CERT_HAS_EXPIRED/, "the peer's certificate has expired"],
   [/CERT_NOT_YET_VALID/, "the peer's certificate is not valid yet"],
   [/INVALID_PURPOSE/, "the key usage of the peer's certificate does not allow this use"],
+  [/INVALID_CA/, "the peer's certificate is signed by one that is no CA (basicConstraints)"],
   [/DID_NOT_RETURN_A_CERT/, 'the peer has shown no certificate, and ssl.client.auth requires one'],
   [
     /UNSUPPORTED_PROTOCOL|VERSION_TOO_LOW|ALERT_PROTOCOL_VERSION/,

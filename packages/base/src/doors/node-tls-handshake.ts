@@ -6,6 +6,7 @@ import { errnoOf } from './node-errors.ts'
 import { certificateAlert, serverSecretIn } from './node-tls-alert.ts'
 import { NOT_TLS, tlsReason } from './node-tls-errors.ts'
 import { onTlsError, tlsHandleOf } from './node-tls-handle.ts'
+import { checkClient } from './node-tls-peer.ts'
 import type { TlsSettings } from './tls.ts'
 
 /** A server's side of one handshake. */
@@ -19,7 +20,7 @@ export class NodeTlsHandshake implements TlsHandshake {
 
   constructor(
     socket: TLSSocket,
-    { clientAuth }: TlsSettings,
+    settings: TlsSettings,
     open: () => Socket,
     handlers: HandshakeHandlers,
   ) {
@@ -31,12 +32,12 @@ export class NodeTlsHandshake implements TlsHandshake {
     handle.oncertcb = () => this.#onHello()
     handle.enableCertCb()
     socket.disableRenegotiation()
-    if (clientAuth !== 'none')
+    if (settings.clientAuth !== 'none')
       socket.on('keylog', (line) => (this.#secret ??= serverSecretIn(line)))
     onTlsError(socket, (error) => this.#fail(this.#failureOf(error)))
     const onHangUp = (): void => this.#fail(this.#hangUp())
     socket.on('end', onHangUp).on('close', onHangUp)
-    socket.once('secure', () => this.#onSecure(open))
+    socket.once('secure', () => this.#onSecure(settings, open))
   }
 
   answer(): void {
@@ -58,12 +59,11 @@ export class NodeTlsHandshake implements TlsHandshake {
     this.#handlers?.onHello()
   }
 
-  #onSecure(open: () => Socket): void {
+  #onSecure(settings: TlsSettings, open: () => Socket): void {
     const socket = this.#socket
     if (socket.destroyed) return
     // OpenSSL has refused a client without a certificate where one is required.
-    const certificate = socket.getPeerX509Certificate()?.raw
-    const error = certificate && tlsHandleOf(socket).verifyError()
+    const { certificate, error } = checkClient(socket, settings)
     if (error) this.#refuse(error)
     else this.#finish()?.onSecured(open(), certificate)
   }

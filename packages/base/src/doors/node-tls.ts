@@ -9,8 +9,9 @@ import type { LookUp } from './node-listener.ts'
 import { connectOptions, NodeSocket } from './node-socket.ts'
 import { secureContextOf, tlsClientOptions } from './node-tls-context.ts'
 import { tlsReason } from './node-tls-errors.ts'
-import { onTlsError, tlsHandleOf } from './node-tls-handle.ts'
+import { onTlsError } from './node-tls-handle.ts'
 import { NodeTlsHandshake } from './node-tls-handshake.ts'
+import { applyServerRules, checkClient } from './node-tls-peer.ts'
 import { NodeTlsSocket, type TlsBuffers } from './node-tls-socket.ts'
 import type { TlsSettings } from './tls.ts'
 
@@ -65,7 +66,7 @@ export class NodeTls implements TlsServing {
       new Promise((resolve, reject) => onTlsError(socket.once(event, resolve), reject))
     try {
       await Promise.all([secured(client, 'secureConnect'), secured(server, 'secure')])
-      const error = server.getPeerX509Certificate() && tlsHandleOf(server).verifyError()
+      const { error } = checkClient(server, ofServer)
       if (error) throw error
     } finally {
       client.destroy()
@@ -83,10 +84,12 @@ export class NodeTls implements TlsServing {
   }
 
   #client(settings: TlsSettings, options: ConnectionOptions): TLSSocket {
-    return this.#module.connect({
+    const socket = this.#module.connect({
       ...options,
       ...tlsClientOptions(settings, this.#contextOf(settings)),
     })
+    applyServerRules(socket, settings)
+    return socket
   }
 
   #contextOf(settings: TlsSettings): SecureContext {

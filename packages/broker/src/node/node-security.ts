@@ -24,12 +24,14 @@ const LOG_INTERVAL_MS = 60_000
 export class NodeSecurity {
   readonly #options: NodeSecurityOptions
   readonly #failures: LogThrottle
+  readonly #closed: AbortController
   #certificates: NodeCertificates | undefined
   #sasl: NodeSasl | undefined
 
   constructor(options: NodeSecurityOptions) {
     this.#options = options
     this.#failures = new LogThrottle(options.doors.clock, LOG_INTERVAL_MS)
+    this.#closed = new AbortController()
     this.#certificates = undefined
     this.#sasl = undefined
   }
@@ -62,6 +64,7 @@ export class NodeSecurity {
   }
 
   close(): void {
+    this.#closed.abort()
     this.#certificates?.close()
   }
 
@@ -78,7 +81,8 @@ export class NodeSecurity {
     const readFile = (path: string): Promise<Uint8Array> =>
       doors.disk.readFile(path, TRUSTSTORE_BYTES_MAX)
     const oauth = { fetchHttps, readFile }
-    this.#sasl = new NodeSasl({ ...doors, oauth, config, logger, jaasFile, stored })
+    const { signal } = this.#closed
+    this.#sasl = new NodeSasl({ ...doors, oauth, signal, config, logger, jaasFile, stored })
   }
 
   #logFailure(listener: string, reason: string): void {

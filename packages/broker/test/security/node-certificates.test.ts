@@ -3,9 +3,16 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { entryLogger, type TlsIdentity } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
-import { loneNodeConfig } from '@samsa/config'
-import { emptyImage } from '@samsa/metadata'
-import { createAuthority, issueCertificate } from '@samsa/security/issuing'
+import { loneNodeConfig, resourceType } from '@samsa/config'
+import { emptyImage, ListInterner, MetadataDeltaBuilder } from '@samsa/metadata'
+import { configRecord, configRecordSchema } from '@samsa/protocol'
+import { metadataRecord } from '@samsa/raft'
+import {
+  createAuthority,
+  issueAuthority,
+  issueCertificate,
+  renewAuthority,
+} from '@samsa/security/issuing'
 import { ManualClock } from '@samsa/testkit/by-hand'
 import { expect, onTestFinished, test } from 'vitest'
 import { LayeredNodeConfig } from '../../src/node/layered-node-config.ts'
@@ -19,7 +26,7 @@ const issued = (CN = 'node', issuer = authority): TlsIdentity =>
 const pemOf = ({ chain, key }: TlsIdentity): string => [key, ...chain].join('\n')
 
 /** A node whose stores are symbolic links, as in a pod. */
-async function mounted(overrides: readonly string[] = []) {
+async function mounted(overrides: readonly string[] = [], dynamic: Record<string, string> = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-certificates-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const swap = (store: string, text: string): void => {
@@ -59,7 +66,19 @@ async function mounted(overrides: readonly string[] = []) {
     logger,
     config: new LayeredNodeConfig(startup, logger),
   })
-  await certificates.follow({ image: () => emptyImage, subscribe: () => {} })
+  const builder = new MetadataDeltaBuilder(emptyImage, new ListInterner())
+  for (const [key, value] of Object.entries(dynamic)) {
+    const record = configRecord({
+      resourceType: resourceType.broker,
+      resourceName: String(startup.nodeId),
+      name: `listener.name.inner.${key}`,
+      value: value.replace('FOLDER', folder),
+    })
+    builder.replay(metadataRecord(configRecordSchema, record), 0)
+  }
+  const { image } = builder.build(emptyImage.offset, emptyImage.leaderEpoch)
+  await certificates.load(image)
+  await certificates.follow({ image: () => image, subscribe: () => {} })
   const look = async (afterMs = 5000): Promise<void> => {
     clock.standStill(afterMs)
     await clock.advance(0)
@@ -123,6 +142,58 @@ test('the log warns before a certificate expires, and says when it has', async (
     expect.stringContaining('expires soon'),
     expect.stringContaining('has expired'),
   ])
+})
+
+test.for(['keystore', 'truststore'])(
+  'if a dynamic %s is gone at the start, the static one is used and other dynamic configs stay',
+  async (store) => {
+    const dynamic = { [`ssl.${store}.location`]: 'FOLDER/gone', 'ssl.client.auth': 'required' }
+    const { certificates, lines } = await mounted([], dynamic)
+    expect(certificates.ofListener('INNER')!.settings().clientAuth).toBe('required')
+    expect(lines).toEqual([expect.stringMatching(`dynamic.*the static ${store} is used.*gone`)])
+  },
+)
+
+test('a dynamic keystore that returns is used again', async () => {
+  const { look, serves, swap } = await mounted([], { 'ssl.keystore.location': 'FOLDER/late' })
+  const late = issued()
+  swap('late', pemOf(late))
+  await look()
+  expect(serves(late)).toBe(true)
+})
+
+test('the public CAs do not replace a dynamic truststore that is gone', async () => {
+  await expect(
+    mounted(['ssl.truststore.location='], { 'ssl.truststore.location': 'FOLDER/gone' }),
+  ).rejects.toThrow(/^dynamic config listener.name.inner.ssl.truststore.location: .*gone/)
+})
+
+const past = { nowMs: nowMs - 9 * DAY_MS, days: 1 }
+const middle = issueAuthority(authority, { subject: { CN: 'middle' }, nowMs })
+
+test('a node starts with an expired cross-certificate in its chain, and warns', async () => {
+  const cross = renewAuthority(
+    authority,
+    past,
+    createAuthority({ subject: { CN: 'older' }, nowMs }),
+  )
+  const { key, chain } = issued('node', middle)
+  const { certificates, lines } = await mounted([
+    'ssl.keystore.location=',
+    `ssl.keystore.key=${key}`,
+    `ssl.keystore.certificate.chain=${chain.with(2, cross.chain[0]!).join('')}`,
+  ])
+  expect(lines).toEqual([expect.stringContaining('the CA certificate "CN=authority" expired')])
+  expect(certificates.listeners[0]!.ends.expiresMs).toBeGreaterThan(nowMs)
+})
+
+test('a running node does not change to a chain whose direct issuer has expired', async () => {
+  const { lines, look, serves, swap } = await mounted()
+  const next = issued('node', renewAuthority(middle, past, authority))
+  swap('keystore', pemOf(next))
+  await look()
+  expect(serves(next)).toBe(false)
+  expect(lines).toEqual([expect.stringContaining('expired')])
 })
 
 test('the share of time for handshakes reaches the listener', async () => {

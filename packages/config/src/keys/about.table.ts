@@ -316,7 +316,9 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'sasl.oauthbearer.jwks.endpoint.refresh.ms':
     'How often the keys of the OAuth provider are read anew.',
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms':
-    'Pause between two fetches of the keys of the OAuth provider.',
+    "Longest pause between two fetches of the OAuth provider's keys, and how long a login waits for a provider that fails.",
+  'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms':
+    "First pause between two fetches of the OAuth provider's keys. It doubles while they fail or bring no new key.",
   'sasl.oauthbearer.jwks.endpoint.url': 'Where the keys of the OAuth provider are.',
   'sasl.oauthbearer.scope': 'Scope that tokens are asked for with.',
   'sasl.oauthbearer.sub.claim.name': 'Claim of a token that holds its subject.',

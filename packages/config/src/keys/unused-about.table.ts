@@ -150,7 +150,6 @@ sasl.oauthbearer.assertion.file | File with a ready OAuth assertion.
 sasl.oauthbearer.assertion.private.key.file | File with the key that OAuth assertions are signed with.
 sasl.oauthbearer.assertion.private.key.passphrase | Passphrase of that key.
 sasl.oauthbearer.assertion.template.file | File with claims that go into every OAuth assertion.
-sasl.oauthbearer.jwks.endpoint.retry.backoff.ms | First pause after a failed attempt to read them.
 sasl.oauthbearer.jwt.retriever.class | Class that gets tokens.
 sasl.oauthbearer.jwt.validator.class | Class that checks tokens.
 sasl.oauthbearer.scope.claim.name | Claim of a token that holds its scope.

@@ -1,3 +1,4 @@
+import { JAAS_FILE_PROPERTY, javaSystemProperties } from '@samsa/security'
 import { secretVariables } from './image-secrets.ts'
 
 /** Variables of Kafka's images that are settings of the JVM or of logging, not of the broker. */
@@ -5,6 +6,7 @@ const notProperties: ReadonlySet<string> = new Set([
   'KAFKA_VERSION',
   'KAFKA_HOME',
   'KAFKA_BOOTSTRAP_SERVERS',
+  'KAFKA_OPTS',
   'KAFKA_HEAP_OPTS',
   'KAFKA_LOG4J_OPTS',
   'KAFKA_JMX_OPTS',
@@ -38,17 +40,17 @@ export interface EnvironmentValue {
 
 /** Java's system properties that secure a broker, and the keys that stand for them. */
 const systemProperties: ReadonlyMap<string, string> = new Map([
-  ['java.security.auth.login.config', 'samsa.jaas.file'],
+  [JAAS_FILE_PROPERTY, 'samsa.jaas.file'],
   ['org.apache.kafka.sasl.oauthbearer.allowed.urls', 'samsa.oauthbearer.allowed.urls'],
 ])
 
-function readJavaOptions(variable: string, options: string): EnvironmentValue[] {
-  return [...options.matchAll(/-D([\w.]+)==?["']?([^\s"']+)/g)].flatMap(
-    ([, property = '', value = '']) => {
-      const key = systemProperties.get(property)
-      return key === undefined ? [] : [{ variable, key, value }]
-    },
-  )
+function readJavaOptions(
+  environment: Readonly<Record<string, string | undefined>>,
+): EnvironmentValue[] {
+  return [...javaSystemProperties(environment)].flatMap(([property, { value, variable }]) => {
+    const key = systemProperties.get(property)
+    return key === undefined ? [] : [{ variable, key, value }]
+  })
 }
 
 /**
@@ -58,14 +60,14 @@ function readJavaOptions(variable: string, options: string): EnvironmentValue[] 
 export function readEnvironment(
   environment: Readonly<Record<string, string | undefined>>,
 ): EnvironmentValue[] {
-  return Object.keys(environment)
+  const values = Object.keys(environment)
     .sort()
     .flatMap((variable) => {
       const value = environment[variable]
       if (value === undefined || !variable.startsWith(PREFIX)) return []
-      if (variable === 'KAFKA_OPTS') return readJavaOptions(variable, value)
       if (variable === PREFIX || notProperties.has(variable) || secretVariables.has(variable))
         return []
       return [{ variable, key: keyOfVariable(variable), value }]
     })
+  return [...readJavaOptions(environment), ...values]
 }

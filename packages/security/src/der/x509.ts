@@ -18,6 +18,22 @@ export const attributeOids = {
 /** Extended key usages. */
 export const usageOids = { server: '1.3.6.1.5.5.7.3.1', client: '1.3.6.1.5.5.7.3.2' } as const
 
+export const ANY_USAGE_OID = '2.5.29.37.0'
+
+export const extensionOids = {
+  subjectKeyId: '2.5.29.14',
+  keyUsage: '2.5.29.15',
+  alternativeNames: '2.5.29.17',
+  basicConstraints: '2.5.29.19',
+  nameConstraints: '2.5.29.30',
+  certificatePolicies: '2.5.29.32',
+  authorityKeyId: '2.5.29.35',
+  policyConstraints: '2.5.29.36',
+  extendedKeyUsage: '2.5.29.37',
+  proxyCertInfo: '1.3.6.1.5.5.7.1.14',
+  netscapeCertType: '2.16.840.1.113730.1.1',
+} as const
+
 export type TlsRole = 'server' | 'client'
 
 export function subjectOf(certificate: Uint8Array): Der {

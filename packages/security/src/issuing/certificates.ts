@@ -16,7 +16,7 @@ import type { TlsIdentity } from '@samsa/base'
 import { Der } from '../der/read.ts'
 import { tags } from '../der/tags.ts'
 import { der, oid, sequence, time } from '../der/write.ts'
-import { extensionsOf, subjectOf, type TlsRole, usageOids } from '../der/x509.ts'
+import { extensionOids, extensionsOf, subjectOf, type TlsRole, usageOids } from '../der/x509.ts'
 import { encodeHost, encodeSubject, type Subject } from './names.ts'
 
 export interface Validity {
@@ -49,12 +49,7 @@ interface Party {
 const HOUR_MS = 3_600_000
 const YEAR_10000_MS = 253_402_300_800_000
 const ids = {
-  subjectKeyId: '2.5.29.14',
-  keyUsage: '2.5.29.15',
-  alternativeNames: '2.5.29.17',
-  basicConstraints: '2.5.29.19',
-  authorityKeyId: '2.5.29.35',
-  extendedKeyUsage: '2.5.29.37',
+  ...extensionOids,
   ecdsaWithSha256: '1.2.840.10045.4.3.2',
   rsaWithSha256: '1.2.840.113549.1.1.11',
 } as const

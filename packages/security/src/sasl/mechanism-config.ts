@@ -28,12 +28,24 @@ export function readMechanismConfig(
   const [text, key] = [properties.get(JAAS_KEY), properties.nameOf(JAAS_KEY)]
   const entries = text === undefined ? section : [parseJaasValue(text, key)]
   for (const entry of entries) checkLoginModule(entry)
+  if (text === undefined) section.forEach(checkNoSystemProperty)
   const module = loginModules[mechanism]
   const own = entries.filter((entry) => entry.module === module)
   // Java takes a user name and password from any module, and people rely on that.
   const [first = entries[0] ?? { module, options: new Map(), key }, ...others] = own
   const options = new Map([...others.toReversed(), first].flatMap((entry) => [...entry.options]))
   return { mechanism, properties, jaas: { ...first, options } }
+}
+
+/** In a file, Java replaces `${property}`. Taken literally, the placeholder would be the password. */
+function checkNoSystemProperty({ key, options }: JaasEntry): void {
+  for (const [name, value] of options) {
+    if (!/\$\{[\w.]+\}/.test(value)) continue
+    throw new SecurityConfigError(
+      key,
+      `the option ${name} refers to a Java system property; write the value itself.`,
+    )
+  }
 }
 
 /** On a listener, `MECHANISM.key` wins over `key`; a JAAS value counts with that prefix only. */

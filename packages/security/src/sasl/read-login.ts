@@ -1,6 +1,7 @@
 import type { SaslLogin } from '../client-security.ts'
 import { SecurityConfigError } from '../security-config-error.ts'
 import type { SecurityProperties } from '../security-properties.ts'
+import type { JaasEntry } from './jaas/parse-jaas.ts'
 import { loginModules, mechanismNamed } from './kafka-classes.ts'
 import { type MechanismConfig, readMechanismConfig } from './mechanism-config.ts'
 import { oauthLogin } from './oauth/oauth-login.ts'
@@ -13,10 +14,11 @@ import { ScramLogin } from './scram/scram-login.ts'
 export function readSaslLogin(
   properties: SecurityProperties,
   environment: SaslEnvironment,
+  section?: readonly JaasEntry[],
 ): SaslLogin {
   const key = 'sasl.mechanism'
   const mechanism = mechanismNamed(properties.get(key), properties.nameOf(key))
-  return saslLoginOf(readMechanismConfig(mechanism, properties), environment)
+  return saslLoginOf(readMechanismConfig(mechanism, properties, section), environment)
 }
 
 /** Throws `SecurityConfigError`. */

@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto'
 import { isoTime } from '@samsa/base'
-import { type TlsRole, usageOids } from '../der/x509.ts'
+import { ANY_USAGE_OID, type TlsRole, usageOids } from '../der/x509.ts'
 import { subjectName } from './principal/subject-name.ts'
 
 /** For messages. */
@@ -8,11 +8,13 @@ export function quotedName(certificate: X509Certificate): string {
   return `"${subjectName(certificate.raw) ?? certificate.serialNumber}"`
 }
 
+/** Compares names only. */
+export function isNamedIssuer(certificate: X509Certificate, issuer: X509Certificate): boolean {
+  return certificate.issuer === issuer.subject || certificate.checkIssued(issuer)
+}
+
 export function isSignedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
-  return (
-    (certificate.issuer === issuer.subject || certificate.checkIssued(issuer)) &&
-    certificate.verify(issuer.publicKey)
-  )
+  return isNamedIssuer(certificate, issuer) && certificate.verify(issuer.publicKey)
 }
 
 /** "expired at …"; undefined while it is valid. */
@@ -25,5 +27,6 @@ export function whyOutOfDate(certificate: X509Certificate, nowMs: number): strin
 
 /** A certificate without extended key usages serves all. */
 export function servesAs(certificate: X509Certificate, role: TlsRole): boolean {
-  return (certificate.keyUsage as readonly string[] | undefined)?.includes(usageOids[role]) ?? true
+  const usages = certificate.keyUsage as readonly string[] | undefined
+  return usages?.some((usage) => usage === usageOids[role] || usage === ANY_USAGE_OID) ?? true
 }

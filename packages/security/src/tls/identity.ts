@@ -1,4 +1,4 @@
-import type { KeyObject, X509Certificate } from 'node:crypto'
+import { type KeyObject, X509Certificate } from 'node:crypto'
 import type { TlsIdentity } from '@samsa/base'
 import type { TlsRole } from '../der/x509.ts'
 import { isSignedBy, quotedName, servesAs, whyOutOfDate } from './certificate.ts'
@@ -41,6 +41,27 @@ export function chooseIdentity(
   )
 }
 
+/** A CA certificate in a keystore's chain that is not valid now. */
+export interface OutOfDateIssuer {
+  /** In the chain; 1 signed the key's own certificate. */
+  readonly index: number
+  /** Names the certificate and its date. */
+  readonly description: string
+}
+
+/**
+ * A peer that trusts a CA lower in the chain, or has a renewed copy, needs none of these. That is usual for a root
+ * that an older one has cross-signed. Roots are left out: peers always go by their own copy.
+ */
+export function outOfDateIssuers({ chain }: TlsIdentity, nowMs: number): OutOfDateIssuer[] {
+  return chain.flatMap((pem, index) => {
+    const certificate = new X509Certificate(pem)
+    const reason = whyOutOfDate(certificate, nowMs)
+    if (index === 0 || reason === undefined || isSignedBy(certificate, certificate)) return []
+    return [{ index, description: `${quotedName(certificate)} ${reason}` }]
+  })
+}
+
 function unlock(entry: KeyEntry, password: string | undefined): KeyObject {
   const key = entry.unlock(password ?? '')
   if (key === undefined)
@@ -78,14 +99,13 @@ function chainOf(
     const last: X509Certificate = next
     if (chain.push(last) > CHAIN_LENGTH_MAX)
       throw refusal(`holds a chain of more than ${CHAIN_LENGTH_MAX} certificates`)
-    const isRoot = isSignedBy(last, last)
-    // Peers go by their own copy of a root, which may have been renewed.
-    const outOfDate = isRoot && chain.length > 1 ? undefined : whyOutOfDate(last, nowMs)
+    // Peers may not need an issuer's certificate: see `outOfDateIssuers`.
+    const outOfDate = chain.length > 1 ? undefined : whyOutOfDate(last, nowMs)
     if (outOfDate !== undefined)
       throw refusal(
         `holds the certificate ${quotedName(last)}, which ${outOfDate}: replace it, or check the clock`,
       )
-    if (isRoot) break
+    if (isSignedBy(last, last)) break
     next = best((each) => !chain.includes(each) && isSignedBy(last, each))
     if (next !== undefined || sharesCertificates) continue
     const stray = certificates.find(

@@ -3,6 +3,7 @@ import type { TlsRole } from '../der/x509.ts'
 import type { SecurityProperties } from '../security-properties.ts'
 import { quotedName, whyOutOfDate } from './certificate.ts'
 import { chooseIdentity } from './identity.ts'
+import { JavaPeerRules } from './peer-rules.ts'
 import { readProtocols } from './protocols.ts'
 import { type TlsSources, withStore } from './stores/open-store.ts'
 import { type Store, StoreError } from './stores/store.ts'
@@ -61,9 +62,16 @@ export async function readTlsSettings(
   const checksPeers = role === 'client' || (clientAuth ?? 'none') !== 'none'
   const trusted = await withStore(properties, 'truststore', sources, (store) => {
     if (checksPeers) checkUsable(store, sources.nowMs)
-    return [...new Set(store.trusted.map(String))]
+    return store.trusted
   })
-  return { identity, trusted, ...protocols, clientAuth: clientAuth ?? 'none', checksHostName }
+  return {
+    identity,
+    trusted: trusted && [...new Set(trusted.map(String))],
+    ...protocols,
+    clientAuth: clientAuth ?? 'none',
+    checksHostName,
+    peerRules: new JavaPeerRules(trusted, role === 'server' ? 'client' : 'server'),
+  }
 }
 
 function readHostNameCheck(properties: SecurityProperties): boolean {

@@ -1,6 +1,6 @@
-import { type Disk, DiskError } from '@samsa/base'
+import type { Disk } from '@samsa/base'
 import { JAAS_FILE_KEY, type StaticConfig } from '@samsa/config'
-import { type JaasFile, parseJaasFile, SecurityConfigError } from '@samsa/security'
+import { JAAS_FILE_PROPERTY, type JaasFile, loadJaasFile } from '@samsa/security'
 
 const FILE_BYTES_MAX = 1_048_576
 
@@ -9,15 +9,8 @@ export async function readJaasFile(
   { given }: StaticConfig,
   disk: Pick<Disk, 'readFile'>,
 ): Promise<JaasFile> {
-  const path = given.get(JAAS_FILE_KEY)?.trim()
-  if (!path) return new Map()
-  const key = `${JAAS_FILE_KEY} (-Djava.security.auth.login.config)`
-  try {
-    return parseJaasFile(Buffer.from(await disk.readFile(path, FILE_BYTES_MAX)).toString(), key)
-  } catch (error) {
-    if (!(error instanceof DiskError)) throw error
-    throw new SecurityConfigError(key, `the file cannot be read: ${error.message}`, {
-      cause: error,
-    })
-  }
+  const location = given.get(JAAS_FILE_KEY)?.trim()
+  if (!location) return new Map()
+  const key = `${JAAS_FILE_KEY} (-D${JAAS_FILE_PROPERTY})`
+  return loadJaasFile(location, key, (path) => disk.readFile(path, FILE_BYTES_MAX))
 }

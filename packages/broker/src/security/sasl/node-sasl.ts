@@ -100,7 +100,8 @@ export class NodeSasl {
   /** Why the node could not go by these configs; undefined where it could. */
   complaintOf(layers: ConfigLayers): string | undefined {
     try {
-      this.#build(layers)
+      // A trial fetches no keys.
+      this.#build(layers, { ...this.#environment, signal: AbortSignal.abort() })
       return undefined
     } catch (error) {
       if (error instanceof SecurityConfigError) return error.message
@@ -150,14 +151,14 @@ export class NodeSasl {
     return this.#built
   }
 
-  #build(layers: ConfigLayers): Mechanisms {
+  #build(layers: ConfigLayers, environment = this.#environment): Mechanisms {
     const { config, jaasFile } = this.#options
     const { listeners, logins } = readSaslConfig(config.startup, layers, jaasFile)
     const offers = new Map<string, Map<string, SaslOffer>>()
     for (const [listenerName, enabled] of listeners) {
       const offered = enabled.map(
         ({ name, serve, sessionMsMax }) =>
-          [name, { sessionMsMax, begin: serve(this.#environment) }] as const,
+          [name, { sessionMsMax, begin: serve(environment) }] as const,
       )
       offers.set(listenerName, new Map(offered))
     }

@@ -13,7 +13,10 @@ export async function checkRenewal(
   door: TlsServing,
   nowMs: number,
 ): Promise<void> {
-  const complaint = namesComplaint(old, next) ?? (await trustComplaint(old, next, door, nowMs))
+  const complaint =
+    namesComplaint(old, next) ??
+    issuerError(old, next) ??
+    (await trustComplaint(old, next, door, nowMs))
   if (complaint === undefined) return
   const isSame = old.certificate?.fingerprint256 === next.certificate?.fingerprint256
   throw new SecurityConfigError(
@@ -36,6 +39,15 @@ function namesComplaint(
   const lost = [...alternativeNames(old).difference(alternativeNames(certificate))]
   if (lost.length === 0 || allows('ssl.allow.san.changes')) return undefined
   return `the new certificate lacks ${lost.join(', ')}, which needs ssl.allow.san.changes=true or a restart`
+}
+
+/** Most peers need the certificate of the node's direct issuer, so a working chain is not given up for this one. */
+function issuerError(old: TlsEnds, next: TlsEnds): string | undefined {
+  const [before, after] = [old, next].map(({ outOfDateIssuers }) =>
+    outOfDateIssuers.find(({ index }) => index === 1),
+  )
+  if (after === undefined || before !== undefined) return undefined
+  return `the issuer's certificate ${after.description}: replace it in the chain, or leave it out`
 }
 
 async function trustComplaint(

@@ -1,9 +1,10 @@
 import { assert, type Doors, isoTime, type Logger, LogThrottle, type TlsServing } from '@samsa/base'
 import type { ConfigLayers } from '@samsa/config'
+import { SecurityConfigError } from '@samsa/security'
 import { checkRenewal } from './check-renewal.ts'
 import { readTlsEnds, type TlsEnds } from './tls-ends.ts'
 import { TlsInputs } from './tls-inputs.ts'
-import { tlsPropertiesOf, type TlsUse } from './tls-uses.ts'
+import { staticStoreFallbacks, tlsPropertiesOf, type TlsUse } from './tls-uses.ts'
 
 const DAY_MS = 86_400_000
 /** Expiry is near within this time, or for short-lived certificates within this part of their life. */
@@ -38,12 +39,49 @@ export class ListenerCertificates {
     return this.#ends
   }
 
-  /** While the node starts, whatever it had before. Rejects with `SecurityConfigError`. */
+  /**
+   * While the node starts, whatever it had before. If a store of the dynamic configs cannot be used, that of the
+   * static configuration is: only a running node can have its dynamic configs corrected. Rejects with
+   * `SecurityConfigError`.
+   */
   async load(layers: ConfigLayers): Promise<void> {
     const { clock, door } = this.#options
     const inputs = await this.#changedInputs(layers)
-    if (inputs !== undefined) this.#ends = await readTlsEnds(this.use, inputs, door, clock.wallMs())
+    if (inputs !== undefined) {
+      this.#ends = await readTlsEnds(this.use, inputs, door, clock.wallMs()).catch(
+        (error: unknown) => this.#readStaticStores(layers, inputs, error),
+      )
+    }
     this.#warnOfExpiry()
+  }
+
+  async #readStaticStores(
+    layers: ConfigLayers,
+    failed: TlsInputs,
+    error: unknown,
+  ): Promise<TlsEnds> {
+    if (!(error instanceof SecurityConfigError)) throw error
+    const { clock, disk, door, logger } = this.#options
+    for (const fallback of staticStoreFallbacks(layers, this.use)) {
+      const inputs = new TlsInputs(tlsPropertiesOf(fallback.layers, this.use), disk)
+      const ends = await readTlsEnds(this.use, inputs, door, clock.wallMs()).catch(() => undefined)
+      if (ends === undefined) continue
+      if (!(await this.#wasJustRefused(layers))) {
+        const message =
+          `the dynamic TLS config cannot be used, so the static ${fallback.stores} is used: ` +
+          'restore the file, or correct or delete the dynamic config with kafka-configs.sh or samsa config alter'
+        logger.log('error', message, { listener: this.use.listenerName, reason: error.message })
+      }
+      this.#refused = { inputs: failed, untilMs: clock.monotonicMs() + RETRY_MS }
+      return ends
+    }
+    if (!layers.perBroker.has(error.key)) throw error
+    throw new SecurityConfigError(
+      `dynamic config ${error.key}`,
+      `${error.message.slice(error.key.length + 2)}. It was set with kafka-configs.sh or samsa config alter; ` +
+        'restore the file, or name a usable store in the static configuration',
+      { cause: error },
+    )
   }
 
   /** Rejects with `SecurityConfigError` where `renew` would keep the old settings. */
@@ -98,9 +136,14 @@ export class ListenerCertificates {
   }
 
   #warnOfExpiry(): void {
-    const { certificate, expiresMs } = this.ends
+    const { certificate, expiresMs, outOfDateIssuers } = this.ends
     if (certificate === undefined) return
     const { clock, logger } = this.#options
+    for (const { description } of outOfDateIssuers) {
+      if (!this.#expiryWarnings.take(description)) continue
+      const message = `the CA certificate ${description}, and peers that need it cannot connect: replace it in the keystore's chain, or remove it`
+      logger.log('warn', message, { listener: this.use.listenerName })
+    }
     const leftMs = expiresMs - clock.wallMs()
     const lifeMs = expiresMs - certificate.validFromDate.getTime()
     if (leftMs > Math.min(NEAR_MS, lifeMs * NEAR_SHARE)) return

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import type { TlsServing, TlsSettings } from '@samsa/base'
 import { readTlsSettings, SecurityConfigError, type SecurityProperties } from '@samsa/security'
-import { whyUntrusted } from '@samsa/security'
+import { type OutOfDateIssuer, outOfDateIssuers, whyUntrusted } from '@samsa/security'
 import type { TlsInputs } from './tls-inputs.ts'
 import type { TlsUse } from './tls-uses.ts'
 
@@ -11,8 +11,9 @@ export interface TlsEnds {
   readonly client: TlsSettings | undefined
   /** The node's own; one that only dials may have none. */
   readonly certificate: X509Certificate | undefined
-  /** When the first certificate of its chain expires; infinite without one. */
+  /** When the first certificate of its chain that peers may need expires; infinite without one. */
   readonly expiresMs: number
+  readonly outOfDateIssuers: readonly OutOfDateIssuer[]
   readonly inputs: TlsInputs
 }
 
@@ -41,11 +42,15 @@ export async function readTlsEnds(
         `${storeKey(inputs, 'truststore')}, because ${reason}`,
     )
   }
-  const chain = (server ?? client)?.identity?.chain.map((pem) => new X509Certificate(pem)) ?? []
+  const identity = (server ?? client)?.identity
+  const chain = identity?.chain.map((pem) => new X509Certificate(pem)) ?? []
+  const outOfDate = identity === undefined ? [] : outOfDateIssuers(identity, nowMs)
+  // An expired cross-certificate must not hide the expiry of the certificates below it.
+  const needed = chain.slice(0, outOfDate.find(({ index }) => index > 1)?.index)
   // Peers go by their own copy of a root.
-  const checked = chain.filter(({ issuer, subject }, index) => index === 0 || issuer !== subject)
+  const checked = needed.filter(({ issuer, subject }, index) => index === 0 || issuer !== subject)
   const expiresMs = Math.min(...checked.map(({ validToDate }) => validToDate.getTime()))
-  return { server, client, certificate: chain[0], expiresMs, inputs }
+  return { server, client, certificate: chain[0], expiresMs, outOfDateIssuers: outOfDate, inputs }
 }
 
 /** Why the client fails a handshake with the server; undefined where it does not, or one is absent. */

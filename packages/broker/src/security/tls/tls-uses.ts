@@ -30,3 +30,35 @@ export function tlsPropertiesOf(layers: ConfigLayers, use: TlsUse): SecurityProp
   if (!use.hasSasl || properties.nameOf(CLIENT_AUTH) !== CLIENT_AUTH) return properties
   return { ...properties, get: (key) => (key === CLIENT_AUTH ? 'none' : properties.get(key)) }
 }
+
+/** Layers in which the static configuration alone gives some stores. */
+export interface StoreFallback {
+  readonly stores: string
+  readonly layers: ConfigLayers
+}
+
+const storeKeys = {
+  keystore: /(^|\.)ssl\.(keystore\.|key\.password$)/,
+  truststore: /(^|\.)ssl\.truststore\./,
+} as const
+
+/**
+ * What to try if the dynamic stores cannot be used, the smallest change first. Other dynamic configs stay, so
+ * that `ssl.client.auth` is not weakened. Nor do the public CAs ever replace a truststore.
+ */
+export function staticStoreFallbacks(layers: ConfigLayers, use: TlsUse): StoreFallback[] {
+  const choices = [['keystore'], ['truststore'], ['keystore', 'truststore']] as const
+  const hasTruststore = (each: ConfigLayers): boolean =>
+    ['location', 'certificates'].some((name) =>
+      tlsPropertiesOf(each, use).get(`ssl.truststore.${name}`)?.trim(),
+    )
+  return choices.flatMap((stores) => {
+    const kept = [...layers.perBroker].filter(
+      ([key]) => !stores.some((store) => storeKeys[store].test(key)),
+    )
+    const fallback = { ...layers, perBroker: new Map(kept) }
+    if (kept.length === layers.perBroker.size) return []
+    if (hasTruststore(layers) && !hasTruststore(fallback)) return []
+    return [{ stores: stores.join(' and '), layers: fallback }]
+  })
+}

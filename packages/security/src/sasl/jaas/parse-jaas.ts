@@ -50,17 +50,6 @@ export function parseJaasFile(text: string, key: string): JaasFile {
     const entries: JaasEntry[] = []
     while (!tokens.takes('}')) entries.push(readEntry(tokens, key))
     tokens.expect(';')
-    // Java puts system properties there. Taken as it stands, the placeholder would be the password.
-    if (
-      entries.some(({ options }) =>
-        [...options.values()].some((value) => /\$\{[\w.]+\}/.test(value)),
-      )
-    ) {
-      throw new SecurityConfigError(
-        key,
-        `section ${name} refers to a Java system property; write the value itself.`,
-      )
-    }
     sections.set(name, entries)
   }
   return sections

@@ -1,79 +1,131 @@
 import type { Clock, Logger } from '@samsa/base'
-import type { createLocalJWKSet, JWK } from 'jose'
+import { jwtPart } from './jwt.ts'
+import { isSignatureAlgorithm, isSignedByAny, readSigningKeys, type SigningKey } from './key-set.ts'
 import type { AskProvider } from './provider.ts'
 
 export interface ProviderKeysOptions {
   readonly ask: AskProvider
   readonly clock: Clock
   readonly logger: Pick<Logger, 'log'>
+  /** Ends all fetching. */
+  readonly signal: AbortSignal | undefined
   /** Older keys are fetched again. */
   readonly ageMsMax: number
-  /** Between two fetches, however many tokens name unknown keys. */
-  readonly pauseMs: number
+  /** Between two fetches. It doubles with each fetch that fails or brings no new keys. */
+  readonly backoffMs: number
+  readonly backoffMsMax: number
 }
 
-/** The public keys of an OAuth provider (JWKS), fetched when a login needs them and kept while it is down. */
+/** While the provider works, a token that fits no key is probably bad: its login waits this long at most. */
+const UNKNOWN_KEY_WAIT_MS = 1000
+
+/**
+ * The public keys of an OAuth provider (JWKS), kept while it is down. Clients treat a rejected login as final, so a
+ * login waits for the next fetch if that may bring its key.
+ */
 export class ProviderKeys {
   readonly #options: ProviderKeysOptions
-  #keys: ReturnType<typeof createLocalJWKSet> | undefined
-  #fetching: Promise<void> | undefined
-  /** When the last good fetch ended, and the last of all; monotonic. */
+  #keys: readonly SigningKey[]
+  /** The key set as JSON, to notice a change. */
+  #published: string
+  #refreshing: Promise<void> | undefined
+  #hasFailed: boolean
+  #backoffMs: number
+  /** Monotonic: when the last successful fetch ended, and when the next one may begin. */
   #fetchedMs: number
-  #triedMs: number
+  #nextMs: number
 
+  /** Begins the first fetch. */
   constructor(options: ProviderKeysOptions) {
     this.#options = options
-    this.#keys = undefined
-    this.#fetching = undefined
+    this.#keys = []
+    this.#published = ''
+    this.#refreshing = undefined
+    this.#hasFailed = false
+    this.#backoffMs = 0
     this.#fetchedMs = -Infinity
-    this.#triedMs = -Infinity
+    this.#nextMs = -Infinity
+    void this.#refreshWithRetries()
   }
 
   /** Whether one of the keys has signed the token. */
   async haveSigned(token: string): Promise<boolean> {
     const { ageMsMax, clock } = this.#options
-    if (clock.monotonicMs() - this.#fetchedMs >= ageMsMax) {
+    const header = jwtPart(token, 'header')
+    if (!isSignatureAlgorithm(header.get('alg'))) return false
+    if (clock.monotonicMs() >= Math.max(this.#fetchedMs + ageMsMax, this.#nextMs)) {
       const refreshed = this.#refresh()
-      // Logins do not wait again for a provider that has failed.
-      if (this.#triedMs === this.#fetchedMs) await refreshed
+      // A login with a known key does not wait again for a provider that has failed.
+      if (!this.#hasFailed) await refreshed
     }
     const tried = this.#keys
-    if (await this.#verifies(token)) return true
-    await this.#refresh()
-    return this.#keys !== tried && this.#verifies(token)
+    if (await isSignedByAny(tried, token, header)) return true
+    if (this.#keys === tried) await this.#refreshWithRetries()
+    return this.#keys !== tried && isSignedByAny(this.#keys, token, header)
   }
 
-  /** A key set gives no key for `none`, nor for algorithms with a shared secret. */
-  async #verifies(token: string): Promise<boolean> {
-    const keys = this.#keys
-    if (keys === undefined) return false
-    const { compactVerify } = await import('jose/jws/compact/verify')
-    return compactVerify(token, keys).then(
-      () => true,
-      () => false,
-    )
+  async #refreshWithRetries(): Promise<void> {
+    const { backoffMsMax, clock, signal } = this.#options
+    const startMs = clock.monotonicMs()
+    if (!this.#hasFailed && this.#nextMs > startMs + UNKNOWN_KEY_WAIT_MS) return
+    do await this.#refresh()
+    while (this.#hasFailed && this.#nextMs < startMs + backoffMsMax && signal?.aborted !== true)
   }
 
-  async #refresh(): Promise<void> {
-    const { clock, pauseMs } = this.#options
-    if (clock.monotonicMs() - this.#triedMs < pauseMs) return
-    this.#fetching ??= this.#fetch().finally(() => (this.#fetching = undefined))
-    await this.#fetching
+  /** All callers share one fetch. */
+  #refresh(): Promise<void> {
+    this.#refreshing ??= this.#whenDue()
+      .then(() => (this.#options.signal?.aborted === true ? undefined : this.#fetch()))
+      .finally(() => (this.#refreshing = undefined))
+    return this.#refreshing
+  }
+
+  #whenDue(): Promise<void> {
+    const { clock, signal } = this.#options
+    const waitMs = Math.ceil(this.#nextMs - clock.monotonicMs())
+    if (waitMs <= 0 || signal?.aborted === true) return Promise.resolve()
+    return new Promise((resolve) => {
+      const end = (): void => {
+        timer.cancel()
+        signal?.removeEventListener('abort', end)
+        resolve()
+      }
+      const timer = clock.setTimer(waitMs, end)
+      signal?.addEventListener('abort', end)
+    })
   }
 
   async #fetch(): Promise<void> {
-    const { ask, clock, logger } = this.#options
+    const { ask, backoffMs, backoffMsMax, clock, logger } = this.#options
+    if (clock.monotonicMs() > this.#nextMs + backoffMsMax) this.#backoffMs = 0
     try {
-      const { createLocalJWKSet } = await import('jose/jwks/local')
-      const response = await ask({ headers: { accept: 'application/json' } })
-      this.#keys = createLocalJWKSet({ keys: response.get('keys') as JWK[] })
+      const keys = (await ask({ headers: { accept: 'application/json' } })).get('keys')
+      if (!Array.isArray(keys)) throw new Error('the response is no JSON Web Key Set')
+      this.#update(keys)
+      this.#hasFailed = false
       this.#fetchedMs = clock.monotonicMs()
-      this.#triedMs = this.#fetchedMs
     } catch (error) {
-      this.#triedMs = clock.monotonicMs()
-      logger.log('warn', 'the keys of the OAuth provider cannot be fetched', {
-        reason: (error as Error).message,
-      })
+      // The retries of one outage are logged only once they have slowed down.
+      if (!this.#hasFailed || this.#backoffMs >= backoffMsMax) {
+        logger.log('warn', 'the keys of the OAuth provider cannot be fetched', {
+          reason: (error as Error).message,
+        })
+      }
+      this.#hasFailed = true
     }
+    this.#backoffMs = Math.min(Math.max(this.#backoffMs * 2, backoffMs, 1), backoffMsMax)
+    this.#nextMs = clock.monotonicMs() + this.#backoffMs
+  }
+
+  #update(keys: readonly unknown[]): void {
+    // Some providers list their keys in a different order each time.
+    const published = keys
+      .map((each) => JSON.stringify(each))
+      .sort()
+      .join()
+    if (published === this.#published) return
+    this.#published = published
+    this.#keys = readSigningKeys(keys)
+    this.#backoffMs = 0
   }
 }

@@ -54,20 +54,21 @@ function signedTokens(config: MechanismConfig): CreateValidator {
   const given = rulesOf(config)
   const rules = { ...given, audiences: given.audiences ?? [] }
   const ageMsMax = numberOf(properties, 'sasl.oauthbearer.jwks.endpoint.refresh.ms', 3_600_000)
-  const pauseMs = numberOf(
+  const backoffMs = numberOf(properties, 'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms', 100)
+  const backoffMsMax = numberOf(
     properties,
     'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms',
     10_000,
   )
   return (environment, logger) => {
-    const { clock } = environment
+    const { clock, signal } = environment
     // Some providers sign the tokens of all their tenants with the same keys.
     if (rules.issuer === undefined) {
       const key = properties.nameOf(ISSUER_KEY)
       logger.log('warn', `OAUTHBEARER takes tokens of any issuer that has these keys: set ${key}`)
     }
     const ask = providerAt(JWKS_URL_KEY, config, environment)
-    const keys = new ProviderKeys({ ask, clock, logger, ageMsMax, pauseMs })
+    const keys = new ProviderKeys({ ask, clock, logger, signal, ageMsMax, backoffMs, backoffMsMax })
     return async (token) =>
       (await keys.haveSigned(token))
         ? validateClaims(jwtPart(token, 'claims'), rules, clock.wallMs())

@@ -24,6 +24,7 @@ export function validateClaims(claims: JsonObject, rules: ClaimRules, nowMs: num
   const endMs = timeClaim(claims, 'exp')
   if (endMs === undefined) return failure('the token has no claim exp')
   if (nowMs >= endMs + skewMs) return failure('the token has expired')
+  if (typeof (claims.get('nbf') ?? 0) !== 'number') return failure('the claim nbf is no number')
   if (nowMs + skewMs < (timeClaim(claims, 'nbf') ?? 0)) return failure('the token is not valid yet')
   if (issuer !== undefined && claims.get('iss') !== issuer) {
     return failure("the token's issuer is not sasl.oauthbearer.expected.issuer")

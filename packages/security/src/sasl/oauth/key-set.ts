@@ -1,0 +1,56 @@
+import { createPublicKey, type JsonWebKey, type KeyObject } from 'node:crypto'
+import type { JsonObject } from './jwt.ts'
+
+/** A token that names no key is tried against this many, so that its cost is bounded. */
+const CANDIDATES_MAX = 16
+/** Leaves out `none` and the algorithms with a shared secret. */
+const SIGNATURE_ALGORITHM = /^([REP]S(256|384|512)|EdDSA|Ed25519)$/
+
+/** A public key of a JSON Web Key Set (RFC 7517). */
+export interface SigningKey {
+  readonly members: JsonObject
+  readonly key: KeyObject
+}
+
+/** The keys that can verify signatures. Unreadable ones are skipped, as they are in Apache Kafka. */
+export function readSigningKeys(keys: readonly unknown[]): SigningKey[] {
+  return keys.flatMap((jwk) => {
+    const members: JsonObject = new Map(Object.entries(jwk ?? {}))
+    const isForSignatures =
+      (members.get('use') ?? 'sig') === 'sig' &&
+      [members.get('key_ops') ?? 'verify'].flat().includes('verify') &&
+      isSignatureAlgorithm(members.get('alg') ?? 'RS256')
+    if (!isForSignatures) return []
+    try {
+      return [{ members, key: createPublicKey({ key: jwk as JsonWebKey, format: 'jwk' }) }]
+    } catch {
+      return []
+    }
+  })
+}
+
+export function isSignatureAlgorithm(name: unknown): boolean {
+  return typeof name === 'string' && SIGNATURE_ALGORITHM.test(name)
+}
+
+/** Whether one of the keys that the token's header allows has signed the token. */
+export async function isSignedByAny(
+  keys: readonly SigningKey[],
+  token: string,
+  header: JsonObject,
+): Promise<boolean> {
+  const { compactVerify } = await import('jose/jws/compact/verify')
+  const matches = ({ members }: SigningKey, name: string): boolean =>
+    header.has(name) && members.get(name) === header.get(name)
+  const allowed = keys.filter((each) => !header.has('kid') || matches(each, 'kid'))
+  const byThumbprint = allowed.filter((each) => matches(each, 'x5t') || matches(each, 'x5t#S256'))
+  const candidates = byThumbprint.length > 0 ? byThumbprint : allowed
+  for (const { key } of candidates.slice(0, CANDIDATES_MAX)) {
+    const isValid = await compactVerify(token, key).then(
+      () => true,
+      () => false,
+    )
+    if (isValid) return true
+  }
+  return false
+}

@@ -1,0 +1,92 @@
+/**
+ * Finds certification paths that Java accepts and OpenSSL misses: OpenSSL tries only the first CA with the right
+ * name, and does not know anyExtendedKeyUsage. This search is deliberately narrow. A path with anything that is not
+ * checked here, such as name constraints, is not accepted.
+ */
+import type { X509Certificate } from 'node:crypto'
+import { Extensions, keyUsageBits } from '../der/extensions.ts'
+import { Der } from '../der/read.ts'
+import { tags } from '../der/tags.ts'
+import { extensionOids, type TlsRole } from '../der/x509.ts'
+import { isNamedIssuer, servesAs, whyOutOfDate } from './certificate.ts'
+
+/** A peer chooses its chain, and must not choose how long the search takes. */
+const SIGNATURE_CHECKS_MAX = 24
+const RSA_BITS_MIN = 2048
+const CURVES: ReadonlySet<string | undefined> = new Set(['prime256v1', 'secp384r1', 'secp521r1'])
+/** RSA (PKCS #1) and ECDSA with SHA-256, SHA-384 or SHA-512; Ed25519 and Ed448. */
+const STRONG_SIGNATURE =
+  /^(1\.2\.840\.113549\.1\.1\.1[123]|1\.2\.840\.10045\.4\.3\.[234]|1\.3\.101\.11[23])$/
+
+const mayBeCritical: ReadonlySet<string> = new Set([
+  extensionOids.basicConstraints,
+  extensionOids.keyUsage,
+  extensionOids.extendedKeyUsage,
+  extensionOids.alternativeNames,
+  extensionOids.certificatePolicies,
+])
+/** These restrict a certificate even if they are not marked critical. */
+const uncheckedRestrictions: ReadonlySet<string> = new Set([
+  extensionOids.nameConstraints,
+  extensionOids.policyConstraints,
+  extensionOids.proxyCertInfo,
+  extensionOids.netscapeCertType,
+])
+
+export interface PathSearch {
+  /** As the peer sent it: its own certificate first, the others in any order. */
+  readonly chain: readonly X509Certificate[]
+  readonly trusted: readonly X509Certificate[]
+  readonly role: TlsRole
+  readonly nowMs: number
+}
+
+/** Whether the peer's certificate is trusted itself, or has a valid path to a trusted CA. Throws on malformed ones. */
+export function hasCertificationPath({ chain, nowMs, role, trusted }: PathSearch): boolean {
+  const candidates = [...trusted, ...chain.slice(1)]
+  let checksLeft = SIGNATURE_CHECKS_MAX
+  const leadsToTrust = (last: X509Certificate, below: readonly X509Certificate[]): boolean => {
+    if (!isUsable(last, role, nowMs)) return false
+    if (trusted.some(({ raw }) => raw.equals(last.raw))) return true
+    if (!STRONG_SIGNATURE.test(new Der(last.raw).child(1).child(0).oid())) return false
+    const path = [...below, last]
+    return candidates.some(
+      (issuer) =>
+        !path.includes(issuer) &&
+        isNamedIssuer(last, issuer) &&
+        checksLeft-- > 0 &&
+        pathLengthOf(issuer, trusted.includes(issuer)) >= below.length &&
+        last.verify(issuer.publicKey) &&
+        leadsToTrust(issuer, path),
+    )
+  }
+  return chain[0] !== undefined && leadsToTrust(chain[0], [])
+}
+
+/** How many CAs may be below the certificate; -1 if it may not sign certificates at all. */
+export function pathLengthOf(certificate: X509Certificate, isTrusted: boolean): number {
+  const isVersion1 = new Der(certificate.raw).child(0).child(0).tag !== tags.explicit
+  // Version 1 has no extensions with which a root could say that it is a CA.
+  if (isVersion1) return isTrusted && certificate.issuer === certificate.subject ? Infinity : -1
+  const extensions = new Extensions(certificate.raw)
+  return extensions.allowsKeyUsage(keyUsageBits.keyCertSign) ? extensions.pathLength() : -1
+}
+
+function isUsable(certificate: X509Certificate, role: TlsRole, nowMs: number): boolean {
+  const { all, critical } = new Extensions(certificate.raw)
+  return (
+    // An unreadable date is NaN, which no comparison would reject.
+    certificate.validFromDate <= certificate.validToDate &&
+    whyOutOfDate(certificate, nowMs) === undefined &&
+    servesAs(certificate, role) &&
+    hasStrongKey(certificate) &&
+    critical.every((id) => mayBeCritical.has(id)) &&
+    !all.some((id) => uncheckedRestrictions.has(id))
+  )
+}
+
+function hasStrongKey({ publicKey }: X509Certificate): boolean {
+  const { asymmetricKeyDetails: details, asymmetricKeyType: type } = publicKey
+  if (type === 'rsa') return (details?.modulusLength ?? 0) >= RSA_BITS_MIN
+  return type === 'ec' ? CURVES.has(details?.namedCurve) : type === 'ed25519' || type === 'ed448'
+}

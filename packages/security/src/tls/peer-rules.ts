@@ -1,0 +1,103 @@
+import { X509Certificate } from 'node:crypto'
+import type { TlsPeerRules } from '@samsa/base'
+import { Extensions, keyUsageBits } from '../der/extensions.ts'
+import { attributeOids, subjectOf, type TlsRole } from '../der/x509.ts'
+import { isNamedIssuer } from './certificate.ts'
+import { hasCertificationPath, pathLengthOf } from './certification-path.ts'
+
+/** Java's `jdk.tls.maxCertificateChainLength`. */
+const CHAIN_LENGTH_MAX = 10
+
+/** Java's rules for the certificates of peers in `role`, as far as they differ from OpenSSL's and are safe. */
+export class JavaPeerRules implements TlsPeerRules {
+  /** Undefined: the public CAs. */
+  readonly #trusted: readonly X509Certificate[] | undefined
+  /** OpenSSL lets these sign others if their key usage says so. */
+  readonly #trustedNonCas: readonly X509Certificate[]
+  readonly #role: TlsRole
+
+  constructor(trusted: readonly X509Certificate[] | undefined, role: TlsRole) {
+    this.#trusted = trusted
+    this.#trustedNonCas = (trusted ?? []).filter(
+      (each) => !orFalse(() => pathLengthOf(each, true) >= 0),
+    )
+    this.#role = role
+  }
+
+  checkChain(
+    encoded: readonly Uint8Array[],
+    openSslError: Error | undefined,
+    nowMs: number,
+  ): Error | undefined {
+    const [trusted, role] = [this.#trusted, this.#role]
+    // With RSA key exchange a server's key decrypts and does not sign.
+    const usages =
+      keyUsageBits.digitalSignature | (role === 'server' ? keyUsageBits.keyEncipherment : 0)
+    if (!orFalse(() => new Extensions(encoded[0]!).allowsKeyUsage(usages))) {
+      return openSslError ?? rejection('INVALID_PURPOSE')
+    }
+    if (trusted === undefined || (openSslError === undefined && this.#trustedNonCas.length === 0))
+      return openSslError
+    const isSuspect = (link: X509Certificate): boolean =>
+      this.#trustedNonCas.some((each) => !each.raw.equals(link.raw) && isNamedIssuer(link, each))
+    const isAccepted = orFalse(() => {
+      if (encoded.length > CHAIN_LENGTH_MAX) return false
+      const chain = encoded.map((each) => new X509Certificate(each))
+      if (openSslError === undefined && !chain.some(isSuspect)) return true
+      return hasCertificationPath({ chain, trusted, role, nowMs })
+    })
+    return isAccepted ? undefined : (openSslError ?? rejection('INVALID_CA'))
+  }
+
+  namesHost(certificate: Uint8Array, host: string): boolean | undefined {
+    // Java too is stricter about wildcards in certificates of public CAs.
+    return this.#trusted && orFalse(() => namesHost(certificate, host))
+  }
+}
+
+/** An address must be among the alternative names. The last CN counts only if no DNS name is among them. */
+function namesHost(certificate: Uint8Array, host: string): boolean {
+  if (/^[\d.]+$|:/.test(host)) return new X509Certificate(certificate).checkIP(host) !== undefined
+  const names = new Extensions(certificate).dnsNames()
+  const commonName = subjectOf(certificate)
+    .children()
+    .flatMap((part) => part.children())
+    .findLast((attribute) => attribute.child(0).oid() === attributeOids.CN)
+  if (names.length === 0 && commonName !== undefined)
+    names.push(commonName.child(1).content.toString('latin1'))
+  const labels = labelsOf(host)
+  return names
+    .map(labelsOf)
+    .some(
+      (patterns) =>
+        patterns.length === labels.length &&
+        patterns.at(-1) === labels.at(-1) &&
+        patterns.every((pattern, index) => matchesLabel(pattern, labels[index]!)),
+    )
+}
+
+function labelsOf(name: string): string[] {
+  return name.toLowerCase().replace(/\.$/, '').split('.')
+}
+
+function matchesLabel(pattern: string, label: string): boolean {
+  const [prefix = '', suffix, ...more] = pattern.split('*')
+  if (suffix === undefined) return pattern === label
+  return (
+    more.length === 0 && label.startsWith(prefix) && label.slice(prefix.length).endsWith(suffix)
+  )
+}
+
+/** `code` is OpenSSL's for the same fault. */
+function rejection(code: string): Error {
+  return Object.assign(new Error(code), { code })
+}
+
+/** A malformed certificate fails the check that reads it. */
+function orFalse(check: () => boolean): boolean {
+  try {
+    return check()
+  } catch {
+    return false
+  }
+}
