@@ -22,7 +22,7 @@ export { ActiveController } from './controller/active-controller.ts'
 export type { Controller, ControllerOperation } from './controller/controller.ts'
 export type { ControllerChannel } from './controller/controller-channel.ts'
 export { type Dial, type DialAnswer, dialThrough } from './controller/duties/dial.ts'
-export { dutyRules, silenceRules } from './controller/duties/duty-rules.ts'
+export { dutyRules, recoveryRules, silenceRules } from './controller/duties/duty-rules.ts'
 export { MissingBrokers } from './controller/duties/missing-brokers.ts'
 export { newTopicRules } from './controller/new-topic-rules.ts'
 export {
@@ -117,6 +117,7 @@ export {
   knownFeatures,
   KRAFT_VERSION,
   METADATA_VERSION,
+  registeredFeatures,
   supportedFeatures,
 } from './image/features.ts'
 export {
@@ -169,6 +170,7 @@ export { sameImage } from './image/same.ts'
 export { inspectStorage, lookAtDirectory } from './image/storage-info.ts'
 export { surveyStorage } from './image/storage-survey.ts'
 export { SortedTopicsImage } from './image/topics-image.ts'
+export { UncleanElections } from './image/unclean-elections.ts'
 export { imageRecords } from './snapshot/image-records.ts'
 export { SnapshotGenerator, type SnapshotLimits } from './snapshot/snapshot-generator.ts'
 export { describeClientQuotas } from './quotas/describe-quotas.ts'

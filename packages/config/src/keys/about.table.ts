@@ -281,7 +281,7 @@ export const brokerAbout: Readonly<Record<string, string>> = {
   'samsa.login.deadline.ms':
     'A connection to a listener with SASL is closed when it has not logged in within this time.',
   'samsa.lost.log.dirs':
-    'The directory.id of log directories that are lost for good, or * for all that are absent: partitions that had all they had there begin anew, empty, in others.',
+    'The directory.id of log directories that are permanently lost, or * for all that are missing. Their replicas start empty in other directories. Only needed for partitions that no other broker has.',
   'samsa.oauthbearer.allowed.urls':
     'The only URLs of OAuth providers that the node calls. -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls in KAFKA_OPTS sets it too.',
   'samsa.open.files.max': 'Segment and index files that are open at a time.',
@@ -297,6 +297,12 @@ export const brokerAbout: Readonly<Record<string, string>> = {
     'Memory for the newest records of partitions that are read at their end; 0 switches it off.',
   'samsa.tail.cache.idle.ms':
     'A partition that nobody has read at its end for so long is not cached.',
+  'samsa.truncated.retention.bytes':
+    'Size limit, for the whole broker, of the copies it keeps when a truncation may remove acknowledged records.',
+  'samsa.truncated.retention.ms':
+    'How long such a copy is kept. Until then, or until its file is deleted, samsa status reports the truncation.',
+  'samsa.unclean.recovery.timeout.ms':
+    'How long the controller waits for all replicas of a partition that has no ISR or ELR member to elect. After that it elects the most complete log if enough intact replicas are present.',
   'sasl.enabled.mechanisms':
     'Mechanisms of listeners with SASL: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER. The default, Kerberos, is refused there.',
   'sasl.jaas.config':

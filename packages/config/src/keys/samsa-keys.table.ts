@@ -28,4 +28,7 @@ samsa.small.request.memory.bytes.max | int | 67108864 | [65536,...] | low | read
 samsa.ssl.handshake.time.percent | int | 20 | [1,...,100] | low | read-only
 samsa.tail.cache.bytes | int | 33554432 | [0,...] | medium | read-only
 samsa.tail.cache.idle.ms | int | 10000 | [0,...] | low | read-only
+samsa.truncated.retention.bytes | long | 1073741824 | [0,...] | low | read-only
+samsa.truncated.retention.ms | long | 604800000 | [0,...] | low | read-only
+samsa.unclean.recovery.timeout.ms | long | 60000 | [0,...] | high | read-only
 `

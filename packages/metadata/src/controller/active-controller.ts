@@ -35,6 +35,7 @@ import { DecisionLog } from './decision-log.ts'
 import { Duties, type DutyRules } from './duties/duties.ts'
 import type { SilenceRules } from './duties/duty-rules.ts'
 import type { BrokerLife, MissingBrokers } from './duties/missing-brokers.ts'
+import { type RecoveryRules, RecoveryRunner } from './duties/recovery-runner.ts'
 import { SessionWatch } from './duties/session-watch.ts'
 import { fenceBroker } from './operations/broker-state.ts'
 
@@ -53,6 +54,8 @@ export interface ActiveControllerOptions {
   readonly missing?: MissingBrokers
   /** What else it does by itself; absent where nobody follows. Ends with `resign`, too. */
   readonly duties?: DutyRules
+  /** For unclean recovery; absent if no broker reports its logs. */
+  readonly recovery?: RecoveryRules
   /** What a new leader writes before anything else: `activationRecords`. */
   activation(image: MetadataImage, isInTransaction: boolean): readonly MetadataRecord[]
 }
@@ -84,6 +87,7 @@ export class ActiveController implements Controller, LoadedController {
   #log: DecisionLog | undefined
   #watch: SessionWatch | undefined
   #duties: Duties | undefined
+  #recovery: RecoveryRunner | undefined
   #lastWriteMs: number
   /** Of the last record that was written, until the node's image has it. */
   #uncommittedOffset: Offset | undefined
@@ -96,6 +100,7 @@ export class ActiveController implements Controller, LoadedController {
     this.#log = undefined
     this.#watch = undefined
     this.#duties = undefined
+    this.#recovery = undefined
     this.#lastWriteMs = 0
     this.#uncommittedOffset = undefined
     this.#waiters = []
@@ -128,6 +133,7 @@ export class ActiveController implements Controller, LoadedController {
     }
     this.#options.missing?.follow(image.cluster)
     this.#options.missing?.lead((life) => this.#fenceDead(life))
+    this.#recovery = this.#newRecoveryRunner()
     this.#duties = this.#newDuties()
     this.#duties?.follow(image)
   }
@@ -201,6 +207,7 @@ export class ActiveController implements Controller, LoadedController {
       nextOffset: raft.nextOffset(),
       sessions: this.#sessions,
       electionConfigs,
+      voters: raft.voters(),
       randomInteger: (below) => random.integer(below),
       randomUuid: () => random.uuid(),
     }
@@ -215,13 +222,17 @@ export class ActiveController implements Controller, LoadedController {
   }
 
   #heard(
-    { heartbeat }: Decision<unknown> | PartialDecision<unknown>,
+    { heartbeat, rest }: Decision<unknown> | PartialDecision<unknown>,
     writtenOffset: Offset | undefined,
   ): void {
     if (heartbeat === undefined) return
     const { clock, raft } = this.#options
     const endOffset = raft.nextOffset() - 1
     this.#sessions.heard(heartbeat, { endOffset, writtenOffset }, clock.monotonicMs())
+    if (rest !== undefined) return
+    this.#sessions.recordLeaderlessLogs(heartbeat, clock.monotonicMs())
+    const { brokerId, leaderlessLogs } = heartbeat
+    if (leaderlessLogs.length > 0) this.#recovery?.onReport(brokerId, leaderlessLogs)
   }
 
   /** Whatever else has arrived comes first. */
@@ -288,6 +299,16 @@ export class ActiveController implements Controller, LoadedController {
     return broker?.epoch === brokerEpoch && !broker.isFenced
   }
 
+  #newRecoveryRunner(): RecoveryRunner | undefined {
+    const { clock, recovery: rules } = this.#options
+    if (rules === undefined) return undefined
+    return new RecoveryRunner({
+      clock,
+      rules,
+      run: (operation, done) => this.#submitOwn(operation, done),
+    })
+  }
+
   #newDuties(): Duties | undefined {
     const { clock, duties: rules, raft } = this.#options
     if (rules === undefined) return undefined
@@ -301,14 +322,17 @@ export class ActiveController implements Controller, LoadedController {
   }
 
   /** What nobody has asked for. Where the log has failed the node has been told, and stops. */
-  #submitOwn(operation: ControllerOperation<void>, done: () => void = () => {}): void {
+  #submitOwn<Response>(
+    operation: ControllerOperation<Response>,
+    done: (response: Response | undefined) => void = () => {},
+  ): void {
     const fail = (error: Error): void => {
       if (!(error instanceof RaftLogFailedError)) throw error
     }
     try {
-      const { response } = this.submit(operation, () => undefined)
+      const { response } = this.submit<Response | undefined>(operation, () => undefined)
       if (response instanceof Completion) response.whenSettled(done, fail)
-      else done()
+      else done(response)
     } catch (error) {
       fail(error as Error)
     }

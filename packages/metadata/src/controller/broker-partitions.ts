@@ -98,7 +98,7 @@ export function beforePartitions(
 /** Without an event nothing changes. */
 function partitionChanges(
   image: MetadataImage,
-  { electionConfigs }: DecisionContext,
+  context: DecisionContext,
   concerned: PartitionsEvent | undefined,
   from: Place,
 ): PartitionChanges {
@@ -108,7 +108,7 @@ function partitionChanges(
   const { leaving, joining, uncleanlyStopped, prefersFirstReplica = false } = concerned.event
   const ruled = partitionRules(
     image,
-    electionConfigs,
+    context,
     (id) => id !== leaving && id !== uncleanlyStopped && (id === joining || isActive(cluster, id)),
   )
   let count = 0

@@ -1,4 +1,5 @@
-import type { NodeId } from '@samsa/base'
+import type { NodeId, Uuid } from '@samsa/base'
+import type { LeaderlessLog } from '@samsa/protocol'
 import type { ClusterImage } from '../image/image.ts'
 
 /** What a decision has learnt of a broker that no record says. */
@@ -10,7 +11,17 @@ export interface Heartbeat {
   readonly isShuttingDown: boolean
   /** The broker was told to stop: its session is over, and its successor need not wait for the end. */
   readonly isLast: boolean
+  /** The broker's replicas of all partitions that have no leader, for unclean recovery. */
+  readonly leaderlessLogs: readonly LeaderlessLog[]
 }
+
+export interface ReportedLog extends LeaderlessLog {
+  /** When it was first reported in this leader epoch, on the monotonic clock. */
+  readonly sinceMs: number
+}
+
+/** By topic id and partition. */
+type ReportedLogs = ReadonlyMap<Uuid, ReadonlyMap<number, ReportedLog>>
 
 /** One life of a broker, as the active controller has heard of it. */
 export interface BrokerSession {
@@ -29,6 +40,8 @@ export interface BrokerSession {
   readonly isReplaceable: boolean
   /** A heartbeat has come since this controller became active. */
   readonly isHeard: boolean
+  /** From the last heartbeat. */
+  readonly leaderlessLogs: ReportedLogs
 }
 
 /** What decisions may read of the sessions. */
@@ -68,6 +81,7 @@ export class BrokerSessions {
         shutdownOffset: undefined,
         isReplaceable: id === self,
         isHeard: false,
+        leaderlessLogs: new Map(),
       })
     }
   }
@@ -87,8 +101,8 @@ export class BrokerSessions {
       return
     }
     // Leaders move in several decisions: others have to know the last of them.
-    const shutdownOffset =
-      writtenOffset ?? this.get(brokerId, brokerEpoch)?.shutdownOffset ?? endOffset
+    const before = this.get(brokerId, brokerEpoch)
+    const shutdownOffset = writtenOffset ?? before?.shutdownOffset ?? endOffset
     this.#sessions.set(brokerId, {
       brokerId,
       brokerEpoch,
@@ -97,7 +111,22 @@ export class BrokerSessions {
       shutdownOffset: isShuttingDown ? shutdownOffset : undefined,
       isReplaceable: false,
       isHeard: true,
+      leaderlessLogs: before?.leaderlessLogs ?? new Map(),
     })
+  }
+
+  /** Replaces the logs that the broker reported before. */
+  recordLeaderlessLogs({ brokerId, brokerEpoch, leaderlessLogs }: Heartbeat, nowMs: number): void {
+    const session = this.get(brokerId, brokerEpoch)
+    if (session === undefined) return
+    const byTopic = new Map<Uuid, Map<number, ReportedLog>>()
+    for (const log of leaderlessLogs) {
+      const earlier = session.leaderlessLogs.get(log.topicId)?.get(log.partition)
+      const sinceMs = earlier?.leaderEpoch === log.leaderEpoch ? earlier.sinceMs : nowMs
+      const partitions = byTopic.get(log.topicId) ?? new Map<number, ReportedLog>()
+      byTopic.set(log.topicId, partitions.set(log.partition, { ...log, sinceMs }))
+    }
+    this.#sessions.set(brokerId, { ...session, leaderlessLogs: byTopic })
   }
 
   /** Of the broker that has kept silent for longest, where that is longer than `timeoutMs`. */

@@ -1,4 +1,4 @@
-import type { Admission, Uuid } from '@samsa/base'
+import type { Admission, NodeId, Uuid } from '@samsa/base'
 import type { MetadataRecord, VoterEndpoint } from '@samsa/raft'
 import type { ElectionConfigs } from '@samsa/config'
 import type { MetadataImage } from '../image/image.ts'
@@ -57,6 +57,8 @@ export interface DecisionContext {
   /** Who is alive. Only of the active controller, and not in the metadata. */
   readonly sessions: BrokerSessionsReader
   readonly electionConfigs: ElectionConfigs
+  /** The node ids of the quorum's voters. */
+  readonly voters: readonly NodeId[]
   randomInteger(below: number): number
   randomUuid(): Uuid
 }

@@ -12,6 +12,7 @@ import {
   hasDirectoryAssignment,
   partitionRecordVersion,
 } from '../image/metadata-version.ts'
+import { RECOVERING } from '../image/unclean-elections.ts'
 import {
   elect,
   type Election,
@@ -19,10 +20,6 @@ import {
   type Targets as ElectionTargets,
 } from './partition-election.ts'
 import { assignmentOf, completed, type ReplicaAssignment } from './reassignment.ts'
-
-/** `leaderRecoveryState`: whether the leader may have lost records by its election. */
-export const RECOVERED = 0
-export const RECOVERING = 1
 
 /** What is to become of a partition, and by which rules. */
 export interface PartitionChange extends ElectionContext {

@@ -8,6 +8,9 @@ export interface ElectionContext {
   readonly usesEligibleLeaderReplicas: boolean
   /** `unclean.leader.election.enable` of the topic. */
   readonly allowsUncleanElection: boolean
+  /** An unclean leader is chosen by comparing logs (`unclean-recovery.ts`), and comes as `uncleanLeader`. */
+  readonly usesUncleanRecovery: boolean
+  readonly uncleanLeader?: NodeId | undefined
   /** An election of the preferred leader: the first replica leads where it may. */
   readonly prefersFirstReplica?: boolean
   isAcceptableLeader(id: NodeId): boolean
@@ -28,8 +31,9 @@ export interface Election {
 
 /**
  * Who leads next: the present leader, a replica of the ISR (of the ELR when the ISR is empty) in order
- * of assignment, the last known leader, and where it is allowed any replica. An election of the
- * preferred leader begins with the first replica. KIP-966.
+ * of assignment, then the replica that unclean recovery has chosen. Without unclean recovery, as in Apache
+ * Kafka: the last known leader, and any replica if that is allowed. An election of the preferred leader
+ * begins with the first replica. KIP-966.
  */
 export function elect(context: ElectionContext, targets: Targets): Election {
   const { leader } = context.partition
@@ -44,6 +48,7 @@ export function elect(context: ElectionContext, targets: Targets): Election {
 
 function uncleanLeader(context: ElectionContext, targets: Targets): NodeId | undefined {
   const { partition, usesEligibleLeaderReplicas } = context
+  if (context.usesUncleanRecovery) return context.uncleanLeader
   const [lastKnown, ...others] = partition.lastKnownLeaderReplicas
   const isPoolEmpty = targets.isr.length === 0 && targets.eligible.length === 0
   if (usesEligibleLeaderReplicas && isPoolEmpty && lastKnown !== undefined && others.length === 0) {

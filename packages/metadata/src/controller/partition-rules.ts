@@ -1,10 +1,11 @@
 import type { NodeId } from '@samsa/base'
-import type { ElectionConfigs } from '@samsa/config'
 import { directoryForNewReplica, isReplicaOnDisk } from '../image/directory-ids.ts'
 import { usesEligibleLeaderReplicas } from '../image/features.ts'
 import type { MetadataImage, PartitionImage, TopicImage } from '../image/image.ts'
+import type { DecisionContext } from './controller.ts'
 import type { PartitionChange } from './partition-change.ts'
 import { isActive } from './placement/new-partition.ts'
+import { uncleanRecoveryScope } from './unclean-recovery.ts'
 
 /**
  * A partition of a topic with the rules for it, and nothing to change yet. `partition` stands in for the
@@ -22,11 +23,12 @@ export type RuledPartition = (
  */
 export function partitionRules(
   image: MetadataImage,
-  electionConfigs: ElectionConfigs,
+  { electionConfigs, voters }: DecisionContext,
   isAcceptableLeader: (id: NodeId) => boolean = (id) => isActive(image.cluster, id),
 ): RuledPartition {
   const { cluster, features } = image
   const configOf = lastOneKept(electionConfigs(image.configs))
+  const usesUncleanRecovery = uncleanRecoveryScope(image, voters)
   const rules = {
     metadataVersion: features.metadataVersion,
     usesEligibleLeaderReplicas: usesEligibleLeaderReplicas(features),
@@ -45,6 +47,7 @@ export function partitionRules(
       // A partition never needs more than its topic has replicas.
       minInsyncReplicas: Math.min(minInsyncReplicas, partitions[0]!.replicas.length),
       allowsUncleanElection: uncleanLeaderElectionEnabled,
+      usesUncleanRecovery: usesUncleanRecovery(partition),
       targetIsr: partition.isr,
     }
   }

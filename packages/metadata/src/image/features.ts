@@ -20,7 +20,7 @@ export interface FeatureRange {
 }
 
 /**
- * What this release supports: in ApiVersions, and in the registrations of broker and controller. A
+ * The features that this release supports, as ApiVersions lists them. A
  * feature whose levels above 0 are not finished is not here (group.version, transaction.version,
  * share.version, streams.version).
  */
@@ -28,6 +28,18 @@ export const supportedFeatures: readonly FeatureRange[] = [
   { name: ELIGIBLE_LEADER_REPLICAS_VERSION, min: 0, max: 1 },
   { name: KRAFT_VERSION, min: 0, max: 1 },
   { name: METADATA_VERSION, min: METADATA_VERSION_MIN, max: METADATA_VERSION_MAX },
+]
+
+/**
+ * Marks a node that takes part in unclean recovery. It is never finalized and not in ApiVersions; Apache
+ * Kafka stores features that it does not know with a registration.
+ */
+export const UNCLEAN_RECOVERY = 'samsa.unclean.recovery'
+
+/** The features that brokers and controllers register with. */
+export const registeredFeatures: readonly FeatureRange[] = [
+  ...supportedFeatures,
+  { name: UNCLEAN_RECOVERY, min: 0, max: 1 },
 ]
 
 /** Of Kafka 4.3, besides `metadata.version`. */

@@ -1,5 +1,11 @@
 import type { Clock } from '@samsa/base'
-import type { CommittedBatch, LeaderAndEpoch, RaftListener, SnapshotStream } from '@samsa/raft'
+import type {
+  CommittedBatch,
+  LeaderAndEpoch,
+  MetadataRecord,
+  RaftListener,
+  SnapshotStream,
+} from '@samsa/raft'
 import { deltaBetween } from './diff.ts'
 import { emptyImage } from './empty-image.ts'
 import type { MetadataImage } from './image.ts'
@@ -42,6 +48,8 @@ export interface LoaderOptions {
   readonly clock: Clock
   /** A record cannot be applied, or a publisher threw: the image stays where it is for good. */
   onFailure(error: Error): void
+  /** Called for each record of the log, but not of a snapshot, before the image has it. */
+  onRecord?(record: MetadataRecord): void
 }
 
 /**
@@ -181,6 +189,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
     let index = this.#replayedOfFirst
     while (index < records.length && !budget.isSpent) {
       this.#replay.record(records[index]!, baseOffset + index, leaderEpoch)
+      this.#options.onRecord?.(records[index]!)
       index += 1
       budget.use()
     }

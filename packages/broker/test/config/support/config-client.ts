@@ -115,6 +115,7 @@ export class ConfigClient {
           nextOffset: 0,
           sessions: { get: () => undefined },
           electionConfigs: electionConfigsOf(this.config.startup),
+          voters: [],
           randomInteger: () => 0,
           randomUuid: () => {
             throw new Error('configs need no ids')

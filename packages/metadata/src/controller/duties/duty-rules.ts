@@ -1,6 +1,7 @@
 import type { Logger } from '@samsa/base'
 import type { NodeConfig } from '@samsa/config'
 import type { DutyRules } from './duties.ts'
+import type { RecoveryRules } from './recovery-runner.ts'
 
 /** When brokers are fenced because they keep silent. */
 export interface SilenceRules {
@@ -29,4 +30,8 @@ export function dutyRules(config: Pick<NodeConfig, 'flag' | 'number'>): DutyRule
 
 export function silenceRules(config: Pick<NodeConfig, 'number'>, logger: Logger): SilenceRules {
   return { sessionTimeoutMs: config.number('broker.session.timeout.ms'), logger }
+}
+
+export function recoveryRules(config: Pick<NodeConfig, 'number'>, logger: Logger): RecoveryRules {
+  return { timeoutMs: () => config.number('samsa.unclean.recovery.timeout.ms'), logger }
 }

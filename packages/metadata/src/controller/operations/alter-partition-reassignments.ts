@@ -24,8 +24,8 @@ type Change = Result<MetadataRecord | undefined, Refusal>
 export function alterPartitionReassignments(request: Request): ControllerOperation<Response> {
   return {
     name: 'alterPartitionReassignments',
-    decide(image, { electionConfigs }) {
-      const ruled = partitionRules(image, electionConfigs)
+    decide(image, context) {
+      const ruled = partitionRules(image, context)
       const records: MetadataRecord[] = []
       const response = answered(request, (topic, asked) => {
         const change = changeOf(image, topic, asked, ruled, request.allowReplicationFactorChange)

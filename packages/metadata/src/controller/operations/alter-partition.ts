@@ -12,10 +12,10 @@ import {
 } from '@samsa/protocol'
 import { NO_LEADER_CHANGE, NO_RECOVERY_CHANGE } from '../../delta/topics-delta-builder.ts'
 import type { ClusterImage, MetadataImage, PartitionImage, TopicImage } from '../../image/image.ts'
-import type { ElectionConfigs } from '@samsa/config'
-import type { ControllerOperation, MetadataRecord } from '../controller.ts'
+import { RECOVERED, RECOVERING } from '../../image/unclean-elections.ts'
+import type { ControllerOperation, DecisionContext, MetadataRecord } from '../controller.ts'
 import { TURN_PARTITIONS_MAX } from '../parts.ts'
-import { partitionChange, RECOVERED, RECOVERING } from '../partition-change.ts'
+import { partitionChange } from '../partition-change.ts'
 import { partitionRules, type RuledPartition } from '../partition-rules.ts'
 import { isActive } from '../placement/new-partition.ts'
 
@@ -68,12 +68,12 @@ function altering(
   const brokerId = nodeId(request.brokerId)
   return {
     name: 'alterPartition',
-    decide(image, { electionConfigs }) {
+    decide(image, context) {
       if (image.cluster.brokers.get(brokerId)?.epoch !== request.brokerEpoch) {
         const errorCode = ErrorCode.STALE_BROKER_EPOCH
         return { records: [], response: alterPartitionResponse({ errorCode }) }
       }
-      const turn = new Altering(image, electionConfigs, brokerId)
+      const turn = new Altering(image, context, brokerId)
       const now = asked.slice(answered.length, answered.length + TURN_PARTITIONS_MAX)
       const answers = [
         ...answered,
@@ -111,11 +111,11 @@ class Altering {
   /** By the state that was theirs: a request may name a partition twice. */
   readonly #changed: Set<PartitionImage>
 
-  constructor(image: MetadataImage, electionConfigs: ElectionConfigs, leaderId: NodeId) {
+  constructor(image: MetadataImage, context: DecisionContext, leaderId: NodeId) {
     this.records = []
     this.#cluster = image.cluster
     this.#leaderId = leaderId
-    this.#ruled = partitionRules(image, electionConfigs)
+    this.#ruled = partitionRules(image, context)
     this.#changed = new Set()
   }
 

@@ -11,8 +11,7 @@ import {
 import { isDirectoryOnline, isReplicaOnDisk } from '../../image/directory-ids.ts'
 import type { MetadataImage, PartitionImage } from '../../image/image.ts'
 import { hasDirectoryAssignment } from '../../image/metadata-version.ts'
-import type { ElectionConfigs } from '@samsa/config'
-import type { ControllerOperation, MetadataRecord } from '../controller.ts'
+import type { ControllerOperation, DecisionContext, MetadataRecord } from '../controller.ts'
 import { partitionChange } from '../partition-change.ts'
 import { partitionRules, type RuledPartition } from '../partition-rules.ts'
 
@@ -34,11 +33,11 @@ export function assignDirectories(
 ): ControllerOperation<void> {
   return {
     name: 'assignDirectories',
-    decide(image, { electionConfigs }) {
+    decide(image, context) {
       if (!hasDirectoryAssignment(image.features.metadataVersion)) {
         return { records: [], response: undefined }
       }
-      const assigning = new Assigning(image, electionConfigs, brokerId)
+      const assigning = new Assigning(image, context, brokerId)
       for (const assignment of assignments) assigning.add(assignment)
       return { records: assigning.records, response: undefined, isAtomic: false }
     },
@@ -52,12 +51,12 @@ export function assignReplicasToDirs(
   const brokerId = nodeId(request.brokerId)
   return {
     name: 'assignReplicasToDirs',
-    decide(image, { electionConfigs }) {
+    decide(image, context) {
       const errorCode = refusalOf(image, request)
       if (errorCode !== ErrorCode.NONE) {
         return { records: [], response: assignReplicasToDirsResponse({ errorCode }) }
       }
-      const assigning = new Assigning(image, electionConfigs, brokerId)
+      const assigning = new Assigning(image, context, brokerId)
       const directories = request.directories.map(({ id, topics }) =>
         assignReplicasToDirsResponseDirectory({
           id,
@@ -96,11 +95,11 @@ class Assigning {
   readonly #brokerId: NodeId
   readonly #ruled: RuledPartition
 
-  constructor(image: MetadataImage, electionConfigs: ElectionConfigs, brokerId: NodeId) {
+  constructor(image: MetadataImage, context: DecisionContext, brokerId: NodeId) {
     this.records = []
     this.#image = image
     this.#brokerId = brokerId
-    this.#ruled = partitionRules(image, electionConfigs)
+    this.#ruled = partitionRules(image, context)
   }
 
   /** An error code where the broker has no such replica. */

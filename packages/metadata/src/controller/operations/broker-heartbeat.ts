@@ -4,6 +4,7 @@ import {
   type BrokerHeartbeatResponse,
   brokerHeartbeatResponse,
   ErrorCode,
+  leaderlessLogsTag,
 } from '@samsa/protocol'
 import type { BrokerRegistrationImage, MetadataImage } from '../../image/image.ts'
 import type { BrokerSessionsReader, Heartbeat } from '../broker-sessions.ts'
@@ -63,6 +64,7 @@ export function brokerHeartbeat(
         metadataOffset,
         isShuttingDown: next === 'controlled shutdown',
         isLast: next === 'shutdown now',
+        leaderlessLogs: leaderlessLogsTag.decode(request.unknownTaggedFields) ?? [],
       }
       // Directories first: a broker that opens leads nothing that it has just lost.
       const steps = inSequence(image, context, [

@@ -1,3 +1,4 @@
+import type { NodeId } from '@samsa/base'
 import {
   type ElectLeadersRequest,
   type ElectLeadersResponse,
@@ -5,12 +6,14 @@ import {
   type ElectLeadersResponseReplicaElectionResult,
   type ElectLeadersResponseReplicaElectionResultPartitionResult,
   ErrorCode,
+  mostCompleteReplicas,
 } from '@samsa/protocol'
 import type { MetadataImage, PartitionImage } from '../../image/image.ts'
 import type { ControllerOperation, DecisionContext, MetadataRecord } from '../controller.ts'
-import { partitionChange } from '../partition-change.ts'
+import { type PartitionChange, partitionChange } from '../partition-change.ts'
 import { partitionRules, type RuledPartition } from '../partition-rules.ts'
 import { excessiveRecords, type Refusal, REQUEST_RECORDS_MAX } from '../refusal.ts'
+import { reportedReplicas } from './recover-partitions.ts'
 
 const PREFERRED = 0
 const UNCLEAN = 1
@@ -31,8 +34,8 @@ const noLeader: Refusal = {
 }
 
 /**
- * Elects preferred leaders, or any leader for partitions that have none (KIP-460), each partition for
- * itself. Where all are asked for, those that have the right leader are not told.
+ * Elects preferred leaders, or the most complete replica for partitions that have none (KIP-460), each
+ * partition for itself. Where all are asked for, those that have the right leader are not told.
  */
 export function electLeaders(
   request: ElectLeadersRequest,
@@ -84,13 +87,15 @@ type Outcome = ElectLeadersResponseReplicaElectionResultPartitionResult
 class Elections {
   readonly records: MetadataRecord[]
   readonly #image: MetadataImage
+  readonly #context: DecisionContext
   readonly #ruled: RuledPartition
   readonly #isUnclean: boolean
 
-  constructor(image: MetadataImage, { electionConfigs }: DecisionContext, electionType: number) {
+  constructor(image: MetadataImage, context: DecisionContext, electionType: number) {
     this.records = []
     this.#image = image
-    this.#ruled = partitionRules(image, electionConfigs)
+    this.#context = context
+    this.#ruled = partitionRules(image, context)
     this.#isUnclean = electionType === UNCLEAN
   }
 
@@ -107,8 +112,10 @@ class Elections {
       return { errorCode, message: `No such partition as ${name}-${partitionId}` }
     }
     if (this.#isLedWell(partition)) return notNeeded
+    const rules = this.#ruled(topic, partitionId)
     const record = partitionChange({
-      ...this.#ruled(topic, partitionId),
+      ...rules,
+      uncleanLeader: this.#isUnclean ? this.#mostComplete(rules) : undefined,
       allowsUncleanElection: this.#isUnclean,
       prefersFirstReplica: !this.#isUnclean,
     })
@@ -116,6 +123,13 @@ class Elections {
     if (this.records.length === REQUEST_RECORDS_MAX) return excessiveRecords
     this.records.push(record)
     return null
+  }
+
+  /** The administrator does not wait, so a replica whose log has not been reported is the last resort. */
+  #mostComplete(rules: PartitionChange): NodeId | undefined {
+    const replicas = reportedReplicas(this.#image, this.#context, rules)
+    const candidates = replicas.filter(({ canLead }) => canLead)
+    return (mostCompleteReplicas(candidates)[0] ?? candidates[0])?.id
   }
 
   #isLedWell({ leader, replicas }: PartitionImage): boolean {

@@ -1,0 +1,131 @@
+import type { Clock, Logger, NodeId } from '@samsa/base'
+import type { LeaderlessLog } from '@samsa/protocol'
+import type { ControllerOperation } from '../controller.ts'
+import { recoverPartitions, type RecoveryOutcome } from '../operations/recover-partitions.ts'
+import type { RecoveryReplica } from '../unclean-recovery.ts'
+
+export interface RecoveryRules {
+  /** `samsa.unclean.recovery.timeout.ms` */
+  timeoutMs(): number
+  readonly logger: Logger
+}
+
+export interface RecoveryRunnerOptions {
+  readonly clock: Clock
+  readonly rules: RecoveryRules
+  /** Submits the operation; the outcomes are undefined if this node is no longer the active controller. */
+  run(
+    operation: ControllerOperation<readonly RecoveryOutcome[]>,
+    done: (outcomes: readonly RecoveryOutcome[] | undefined) => void,
+  ): void
+}
+
+/** Partitions that one log line names. */
+const PARTITIONS_LOGGED_MAX = 10
+/** Brokers that start together report within moments of each other, which is not worth a warning. */
+const QUIET_WAIT_MS = 1500
+const REPEAT_WARNING_MS = 60_000
+
+/**
+ * Runs unclean recovery after each heartbeat that reports leaderless partitions, one pass at a time, and logs
+ * the outcomes. It needs no timer: brokers repeat their reports in every heartbeat until there is a leader.
+ */
+export class RecoveryRunner {
+  readonly #options: RecoveryRunnerOptions
+  /** The latest report of each broker that no pass has covered yet. */
+  readonly #due: Map<NodeId, readonly LeaderlessLog[]>
+  /** When each kind of wait was last logged, by its message. */
+  readonly #warnedMs: Map<string, number>
+  #isRunning: boolean
+
+  constructor(options: RecoveryRunnerOptions) {
+    this.#options = options
+    this.#due = new Map()
+    this.#warnedMs = new Map()
+    this.#isRunning = false
+  }
+
+  onReport(brokerId: NodeId, logs: readonly LeaderlessLog[]): void {
+    this.#due.set(brokerId, logs)
+    if (!this.#isRunning) this.#runNext()
+  }
+
+  #runNext(): void {
+    const { clock, rules } = this.#options
+    const [brokerId] = this.#due.keys()
+    this.#isRunning = brokerId !== undefined
+    if (brokerId === undefined) return
+    clock.afterIo(() => {
+      const logs = this.#due.get(brokerId)!
+      this.#due.delete(brokerId)
+      this.#options.run(recoverPartitions(logs, rules.timeoutMs()), (outcomes = []) => {
+        this.#logElections(outcomes.filter(({ leader }) => leader !== undefined))
+        this.#logWaits(outcomes.filter(({ leader }) => leader === undefined))
+        this.#runNext()
+      })
+    })
+  }
+
+  #logElections(elected: readonly RecoveryOutcome[]): void {
+    for (const [absent, outcomes] of byAbsentBrokers(elected)) {
+      const message =
+        absent === ''
+          ? 'unclean recovery elected the most complete log of all replicas'
+          : `unclean recovery elected the most complete log without ${absent}`
+      const partitions = summarize(outcomes, ({ name, leader, replicas }) => {
+        return `${name}: leader ${leader} (${replicas.map(describeReplica).join('; ')})`
+      })
+      this.#options.rules.logger.log('warn', message, { count: outcomes.length, partitions })
+    }
+  }
+
+  #logWaits(waiting: readonly RecoveryOutcome[]): void {
+    const { clock, rules } = this.#options
+    const nowMs = clock.monotonicMs()
+    for (const [message, atMs] of this.#warnedMs) {
+      if (nowMs - atMs >= REPEAT_WARNING_MS) this.#warnedMs.delete(message)
+    }
+    const noticeable = waiting.filter(({ waitedMs }) => waitedMs >= QUIET_WAIT_MS)
+    for (const [absent, outcomes] of byAbsentBrokers(noticeable)) {
+      const isOverdue = outcomes[0]!.waitedMs >= rules.timeoutMs()
+      const message = waitMessage(absent, isOverdue)
+      if (this.#warnedMs.has(message)) continue
+      this.#warnedMs.set(message, nowMs)
+      const fields = { count: outcomes.length, partitions: summarize(outcomes, ({ name }) => name) }
+      rules.logger.log(isOverdue ? 'error' : 'warn', message, fields)
+    }
+  }
+}
+
+function waitMessage(absent: string, isOverdue: boolean): string {
+  const state = isOverdue
+    ? `partitions stay offline: unclean recovery needs the replicas on ${absent}, which may have the only copy of acknowledged records`
+    : `partitions have no leader: unclean recovery waits for the replicas on ${absent}`
+  return (
+    `${state}. Bring those replicas back online. If they are lost for good, compare the other logs with ` +
+    '"samsa partition elect --all --unclean --dry-run"; without --dry-run it elects leaders now and can lose records'
+  )
+}
+
+/** Groups by a text such as "broker 3" or "brokers 2, 3"; it is empty if no replica is absent. */
+function byAbsentBrokers(outcomes: readonly RecoveryOutcome[]): Map<string, RecoveryOutcome[]> {
+  return Map.groupBy(outcomes, ({ absent }) => {
+    const ids = absent.toSorted((a, b) => a - b).join(', ')
+    return absent.length === 0 ? '' : `${absent.length === 1 ? 'broker' : 'brokers'} ${ids}`
+  })
+}
+
+function describeReplica({ id, log }: RecoveryReplica): string {
+  if (log === undefined) return `broker ${id} absent`
+  const loss = log.isIntact ? '' : ', lost records'
+  return `broker ${id} at epoch ${log.lastEpoch}, offset ${log.logEndOffset}${loss}`
+}
+
+function summarize(
+  outcomes: readonly RecoveryOutcome[],
+  describe: (outcome: RecoveryOutcome) => string,
+): string {
+  const shown = outcomes.slice(0, PARTITIONS_LOGGED_MAX).map(describe).join(', ')
+  const more = outcomes.length - PARTITIONS_LOGGED_MAX
+  return more > 0 ? `${shown} and ${more} more` : shown
+}

@@ -1,0 +1,105 @@
+import { NO_NODE_ID, type NodeId, partitionName } from '@samsa/base'
+import type { LeaderlessLog } from '@samsa/protocol'
+import type { MetadataImage } from '../../image/image.ts'
+import type { ReportedLog } from '../broker-sessions.ts'
+import type { ControllerOperation, DecisionContext, MetadataRecord } from '../controller.ts'
+import { type PartitionChange, partitionChange } from '../partition-change.ts'
+import { partitionRules } from '../partition-rules.ts'
+import { TURN_PARTITIONS_MAX } from '../parts.ts'
+import { isActive } from '../placement/new-partition.ts'
+import { planRecovery, type RecoveryPlan, type RecoveryReplica } from '../unclean-recovery.ts'
+
+/** What unclean recovery did with a partition, for the controller's log. */
+export interface RecoveryOutcome extends RecoveryPlan {
+  /** `topic-partition`. */
+  readonly name: string
+  readonly replicas: readonly RecoveryReplica[]
+  /** The time since the first replica was reported. */
+  readonly waitedMs: number
+}
+
+/** Runs unclean recovery for the partitions that a broker has just reported as leaderless. */
+export function recoverPartitions(
+  reported: readonly LeaderlessLog[],
+  timeoutMs: number,
+): ControllerOperation<readonly RecoveryOutcome[]> {
+  const from = (
+    first: number,
+    earlier: readonly RecoveryOutcome[],
+  ): ControllerOperation<readonly RecoveryOutcome[]> => ({
+    name: 'recoverPartitions',
+    decide(image, context) {
+      const ruled = partitionRules(image, context)
+      const next = first + TURN_PARTITIONS_MAX
+      const records: MetadataRecord[] = []
+      const outcomes = [...earlier]
+      const seen = new Set<unknown>()
+      for (const { topicId, partition: partitionId } of reported.slice(first, next)) {
+        const topic = image.topics.byId(topicId)
+        const partition = topic?.partitions[partitionId]
+        if (topic === undefined || partition?.leader !== NO_NODE_ID || seen.has(partition)) continue
+        seen.add(partition)
+        const rules = ruled(topic, partitionId)
+        if (!rules.usesUncleanRecovery || hasCleanLeader(rules)) continue
+        const outcome = recover(rules, reportedReplicas(image, context, rules), context, timeoutMs)
+        outcomes.push({ ...outcome, name: partitionName(topic.name, partitionId) })
+        const { leader: uncleanLeader } = outcome
+        if (uncleanLeader !== undefined) records.push(partitionChange({ ...rules, uncleanLeader })!)
+      }
+      return next < reported.length
+        ? { records, rest: from(next, outcomes), isAtomic: false }
+        : { records, response: outcomes, isAtomic: false }
+    },
+  })
+  return from(0, [])
+}
+
+interface ReportedReplica extends RecoveryReplica {
+  readonly log: ReportedLog | undefined
+}
+
+/** A report counts only while its broker is active, and in the leader epoch in which it was made. */
+export function reportedReplicas(
+  { cluster }: MetadataImage,
+  { sessions }: DecisionContext,
+  rules: PartitionChange,
+): ReportedReplica[] {
+  const { topicId, partitionId, partition } = rules
+  return partition.replicas.map((id) => {
+    const session = isActive(cluster, id)
+      ? sessions.get(id, cluster.brokers.get(id)!.epoch)
+      : undefined
+    const log = session?.leaderlessLogs.get(topicId)?.get(partitionId)
+    return {
+      id,
+      log: log?.leaderEpoch === partition.leaderEpoch ? log : undefined,
+      canLead: rules.isAcceptableLeader(id),
+    }
+  })
+}
+
+/** True while the operation that unfences an ISR or ELR member has not reached this partition yet. */
+function hasCleanLeader(rules: PartitionChange): boolean {
+  const { isr, eligibleLeaderReplicas } = rules.partition
+  const isAcceptable = (id: NodeId): boolean => rules.isAcceptableLeader(id)
+  return (isr.length > 0 ? isr : eligibleLeaderReplicas).some(isAcceptable)
+}
+
+function recover(
+  { partition, minInsyncReplicas, allowsUncleanElection }: PartitionChange,
+  replicas: readonly ReportedReplica[],
+  { monotonicMs }: DecisionContext,
+  timeoutMs: number,
+): Omit<RecoveryOutcome, 'name'> {
+  const firstReportMs = Math.min(...replicas.map(({ log }) => log?.sinceMs ?? monotonicMs))
+  const waitedMs = monotonicMs - firstReportMs
+  // Before a reassignment added replicas, fewer were enough to acknowledge a write.
+  const originalCount = partition.replicas.length - partition.addingReplicas.length
+  const plan = planRecovery({
+    replicas,
+    minInsyncReplicas: Math.min(minInsyncReplicas, originalCount),
+    allowsUncleanElection,
+    isOverdue: waitedMs >= timeoutMs,
+  })
+  return { ...plan, replicas, waitedMs }
+}

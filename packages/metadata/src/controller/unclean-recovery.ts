@@ -1,0 +1,91 @@
+import type { NodeId } from '@samsa/base'
+import { mostCompleteReplicas, type ReplicaLogEnd } from '@samsa/protocol'
+import { UNCLEAN_RECOVERY, usesEligibleLeaderReplicas } from '../image/features.ts'
+import type { MetadataImage, PartitionImage } from '../image/image.ts'
+
+/*
+ * Unclean recovery (KIP-966) finds a leader for a partition that has no ISR or ELR member to elect.
+ * Brokers report the logs of their leaderless partitions in heartbeats, and the most complete one leads:
+ *
+ * | replicas that have reported | before the timeout | after it |
+ * | --- | --- | --- |
+ * | all | elect | elect |
+ * | enough intact ones to overlap every set that could have acknowledged a write | wait | elect |
+ * | fewer | wait | wait |
+ *
+ * With `unclean.leader.election.enable` the controller waits only for replicas that are online.
+ */
+
+/** One replica of a leaderless partition, as the controller knows it. */
+export interface RecoveryReplica {
+  readonly id: NodeId
+  /** Undefined if its broker is not active or has not reported it in this leader epoch. */
+  readonly log: ReplicaLogEnd | undefined
+  /** Its broker is active and its log directory is online. */
+  readonly canLead: boolean
+}
+
+export interface RecoveryInput {
+  /** In order of assignment, which breaks ties. */
+  readonly replicas: readonly RecoveryReplica[]
+  /** The fewest replicas that may have acknowledged a write. */
+  readonly minInsyncReplicas: number
+  readonly allowsUncleanElection: boolean
+  /** `samsa.unclean.recovery.timeout.ms` has passed since the first report. */
+  readonly isOverdue: boolean
+}
+
+export interface RecoveryPlan {
+  /** Undefined while the partition has to wait. */
+  readonly leader: NodeId | undefined
+  /** The replicas that the partition waits for, or that the election went ahead without. */
+  readonly absent: readonly NodeId[]
+}
+
+export function planRecovery(input: RecoveryInput): RecoveryPlan {
+  const { replicas } = input
+  const absent = replicas.filter(({ log }) => log === undefined).map(({ id }) => id)
+  if (!hasWaitedEnough(input)) return { leader: undefined, absent }
+  const best = mostCompleteReplicas(replicas)
+  const leader = best.find(({ canLead }) => canLead)?.id
+  // The best logs are in directories that the metadata has as offline: electing another would lose records.
+  return {
+    leader,
+    absent: leader === undefined ? [...absent, ...best.map(({ id }) => id)] : absent,
+  }
+}
+
+function hasWaitedEnough(input: RecoveryInput): boolean {
+  const { replicas, minInsyncReplicas, allowsUncleanElection, isOverdue } = input
+  if (replicas.every(({ log }) => log !== undefined)) return true
+  if (allowsUncleanElection) {
+    return isOverdue || replicas.every(({ canLead, log }) => log !== undefined || !canLead)
+  }
+  const intact = replicas.filter(({ log }) => log?.isIntact === true).length
+  return isOverdue && intact > replicas.length - minInsyncReplicas
+}
+
+/**
+ * Returns whether a partition gets unclean recovery instead of Apache Kafka's rule, which elects the last
+ * known leader. That needs ELR, because only then may the metadata log have an empty ISR, and no voter and
+ * no replica on a program that lacks the feature.
+ */
+export function uncleanRecoveryScope(
+  { cluster, features }: MetadataImage,
+  voters: readonly NodeId[],
+): (partition: PartitionImage) => boolean {
+  const isSupported =
+    usesEligibleLeaderReplicas(features) &&
+    voters.every((id) => supportsRecovery(cluster.controllers.get(id)))
+  return ({ replicas }) =>
+    isSupported &&
+    replicas.length > 1 &&
+    replicas.every((id) => supportsRecovery(cluster.brokers.get(id)))
+}
+
+/** A node without a registration is not running, so it is no reason to fall back. */
+function supportsRecovery(
+  node: { readonly features: readonly { readonly name: string }[] } | undefined,
+): boolean {
+  return node === undefined || node.features.some(({ name }) => name === UNCLEAN_RECOVERY)
+}

@@ -1,0 +1,28 @@
+import type { LeaderEpoch, Offset } from '@samsa/base'
+
+/** Where a replica's log ends. */
+export interface ReplicaLogEnd {
+  /** The last leader epoch in the log; −1 if the log is empty or its epochs are lost. */
+  readonly lastEpoch: LeaderEpoch
+  readonly logEndOffset: Offset
+  /** False if the broker knows that the replica has lost records, as on a new disk. */
+  readonly isIntact: boolean
+}
+
+/**
+ * The replicas with the highest last leader epoch and, among those, the highest log end offset; in the given
+ * order, intact ones first. A log without epochs (emptied by retention, or with a lost epoch checkpoint) can
+ * only be compared by its end offset.
+ */
+export function mostCompleteReplicas<Replica extends { readonly log: ReplicaLogEnd | undefined }>(
+  replicas: readonly Replica[],
+): Replica[] {
+  const logs = replicas.flatMap(({ log }) => log ?? [])
+  const lastEpoch = Math.max(...logs.map((log) => log.lastEpoch))
+  const contenders = logs.filter((log) => log.lastEpoch === lastEpoch || log.lastEpoch < 0)
+  const endOffset = Math.max(...contenders.map(({ logEndOffset }) => logEndOffset))
+  const best = replicas.filter(
+    ({ log }) => log !== undefined && contenders.includes(log) && log.logEndOffset === endOffset,
+  )
+  return best.sort((a, b) => Number(b.log!.isIntact) - Number(a.log!.isIntact))
+}

@@ -1,0 +1,145 @@
+import { type LeaderEpoch, leaderEpoch, type Offset, offset, type Uuid } from '@samsa/base'
+import { DecodeError } from './codec/errors.ts'
+import { Reader } from './codec/reader.ts'
+import { recordWriter } from './codec/stored-frame.ts'
+import type { UnknownTaggedField } from './codec/tagged-field.ts'
+import type { Writer } from './codec/writer.ts'
+import type { ReplicaLogEnd } from './replica-log-end.ts'
+
+/*
+ * Tagged fields (KIP-482) that Samsa adds to Kafka's messages. Apache Kafka skips tags that it does not
+ * know, so the schemas and versions stay Kafka's. A response carries one only if the request asked for
+ * it. The byte layout is in docs/protocol.md; a new layout takes a new tag.
+ */
+
+/** Far above Kafka's own tags, which count up from 0. */
+const SAMSA_TAG = 10_000
+
+type TaggedFields = UnknownTaggedField[] | null
+
+/** Converts a value to and from the `unknownTaggedFields` of a message. */
+export interface SamsaTag<Value> {
+  encode(value: Value): UnknownTaggedField[]
+  /** Undefined if the field is absent or malformed. */
+  decode(fields: TaggedFields): Value | undefined
+}
+
+/** The log of a replica whose partition has no leader. It cannot change before the next leader epoch. */
+export interface LeaderlessLog extends ReplicaLogEnd {
+  readonly topicId: Uuid
+  readonly partition: number
+  /** The partition's leader epoch in the broker's metadata. */
+  readonly leaderEpoch: LeaderEpoch
+}
+
+/** A truncation that may have removed acknowledged records. */
+export interface KeptTruncation {
+  /** `topic-partition`. */
+  readonly partition: string
+  readonly firstOffset: Offset
+  /** The log end offset before the truncation. */
+  readonly endOffset: Offset
+  readonly timeMs: number
+  /** The file on the broker that has the removed records. */
+  readonly path: string
+}
+
+const LOG_END_BYTES = 13
+const LEADERLESS_LOG_BYTES = 24 + LOG_END_BYTES
+const TRUNCATION_BYTES_MIN = 26
+
+/** In a ListOffsets or DescribeLogDirs request: the client understands Samsa's tags in the response. */
+export const detailsRequestTag: SamsaTag<true> = samsaTag<true>(
+  () => {},
+  () => true,
+)
+
+/** In each partition of a ListOffsets response. */
+export const replicaLogEndTag: SamsaTag<ReplicaLogEnd> = samsaTag(writeLogEnd, readLogEnd)
+
+/** In a BrokerHeartbeat request. */
+export const leaderlessLogsTag: SamsaTag<readonly LeaderlessLog[]> = samsaListTag<LeaderlessLog>(
+  LEADERLESS_LOG_BYTES,
+  (writer, log) => {
+    writer.uuid(log.topicId)
+    writer.int32(log.partition)
+    writer.int32(log.leaderEpoch)
+    writeLogEnd(writer, log)
+  },
+  (reader) => ({
+    topicId: reader.uuid(),
+    partition: reader.int32(),
+    leaderEpoch: leaderEpoch(reader.int32()),
+    ...readLogEnd(reader),
+  }),
+)
+
+/** In each directory of a DescribeLogDirs response. */
+export const truncationsTag: SamsaTag<readonly KeptTruncation[]> = samsaListTag<KeptTruncation>(
+  TRUNCATION_BYTES_MIN,
+  (writer, truncation) => {
+    writer.compactString(truncation.partition)
+    writer.int64(truncation.firstOffset)
+    writer.int64(truncation.endOffset)
+    writer.int64(truncation.timeMs)
+    writer.compactString(truncation.path)
+  },
+  (reader) => ({
+    partition: reader.compactString(),
+    firstOffset: offset(reader.int64()),
+    endOffset: offset(reader.int64()),
+    timeMs: reader.int64(),
+    path: reader.compactString(),
+  }),
+)
+
+function writeLogEnd(writer: Writer, { lastEpoch, logEndOffset, isIntact }: ReplicaLogEnd): void {
+  writer.int32(lastEpoch)
+  writer.int64(logEndOffset)
+  writer.bool(isIntact)
+}
+
+function readLogEnd(reader: Reader): ReplicaLogEnd {
+  return {
+    lastEpoch: leaderEpoch(reader.int32()),
+    logEndOffset: offset(reader.int64()),
+    isIntact: reader.bool(),
+  }
+}
+
+function samsaListTag<Item>(
+  itemBytesMin: number,
+  write: (writer: Writer, item: Item) => void,
+  read: (reader: Reader) => Item,
+): SamsaTag<readonly Item[]> {
+  return samsaTag<readonly Item[]>(
+    (writer, items) => {
+      writer.compactArray(items.length)
+      for (const item of items) write(writer, item)
+    },
+    (reader) => Array.from({ length: reader.compactArray(itemBytesMin) }, () => read(reader)),
+  )
+}
+
+function samsaTag<Value>(
+  write: (writer: Writer, value: Value) => void,
+  read: (reader: Reader) => Value,
+): SamsaTag<Value> {
+  return {
+    encode(value) {
+      const writer = recordWriter()
+      write(writer, value)
+      return [{ tag: SAMSA_TAG, bytes: writer.finishBytes() }]
+    },
+    decode(fields) {
+      const field = fields?.find(({ tag }) => tag === SAMSA_TAG)
+      if (field === undefined) return undefined
+      try {
+        return read(new Reader(field.bytes))
+      } catch (error) {
+        if (error instanceof DecodeError) return undefined
+        throw error
+      }
+    },
+  }
+}
