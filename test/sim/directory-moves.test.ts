@@ -50,6 +50,10 @@ test.for([
       const faults = (['write', 'read', 'open'] as const).map((operation) =>
         node.host.volume.inject({ operation, code: 'DISK_IO', path, times: Infinity }),
       )
+      // An empty directory is not touched, so its failure shows only when it gets the next partition.
+      if (fails === 'source' && when === 'after') {
+        await world.admin.createTopic({ name: 'next', assignment: [[2, 1]] })
+      }
       await topic.write(5)
       await world.operator.pass(15_000)
       await topic.write(5)

@@ -23,7 +23,7 @@ test(
 )
 
 test(
-  'a wiped broker asks for its disk only where no other broker has the partitions',
+  'a wiped broker advises giving up its directory only for partitions without another replica',
   inCluster(async (cluster) => {
     const startWiped = async (): Promise<string> => {
       await cluster.pass(1000)
@@ -34,10 +34,10 @@ test(
     const [, other] = await cluster.startWith('b4', 'b5')
     await cluster.create('b4', 'shared', 2)
     const said = await startWiped()
-    expect(said).not.toContain('mount the disk')
-    expect(said).toContain('Other nodes have all of them')
+    expect(said).not.toContain('samsa.lost.log.dirs')
+    expect(said).toContain('copied from their leader')
     await other!.stop()
     await cluster.create('b4', 'own')
-    expect(await startWiped()).toContain('mount the disk')
+    expect(await startWiped()).toContain('given up with samsa.lost.log.dirs=')
   }),
 )

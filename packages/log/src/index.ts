@@ -67,10 +67,13 @@ export {
   replaceFile,
   syncFile,
   transferred,
+  unlinkIfThere,
   writeFully,
 } from './files/atomic-file.ts'
 export type { FileContent, ReplaceOptions } from './files/atomic-file.ts'
 export { FileShortage } from './files/file-shortage.ts'
+export { parseTruncatedFileName, truncatedFileName } from './files/truncated-file.ts'
+export { Serial } from './partition/serial.ts'
 export { openLogManager } from './manager/log-manager.ts'
 export { openPartitionLog } from './manager/open-partition-log.ts'
 export type { OpenPartitionLogOptions } from './manager/open-partition-log.ts'

@@ -1,4 +1,5 @@
 import {
+  detailsRequestTag,
   ErrorCode,
   listOffsetsApi,
   listOffsetsResponse,
@@ -6,6 +7,7 @@ import {
   type ListOffsetsRequestTopicPartition,
   type ListOffsetsResponse,
   type ListOffsetsResponseTopicPartition,
+  replicaLogEndTag,
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
 import {
@@ -20,6 +22,7 @@ import {
   PartitionsInRequest,
   READ_COMMITTED,
   READ_UNCOMMITTED,
+  replicaLogEnd,
   replicaOf,
 } from '@samsa/replica'
 import { topicResource } from '../security/authorizer.ts'
@@ -38,7 +41,7 @@ const LEADER_EPOCH_VERSION = 4
  * remote storage, which is not there: −1. A version that does not know a negative timestamp answers
  * UNSUPPORTED_VERSION, a partition that is named twice INVALID_REQUEST, each for that partition.
  * OFFSET_NOT_AVAILABLE reads LEADER_NOT_AVAILABLE before v5. Replicas see what is not committed; replica id
- * −2 is answered by followers too.
+ * −2 is answered by followers too, for `samsa partition elect` with the last leader epoch in their log.
  */
 export const listOffsetsHandler: NodeHandler<ListOffsetsRequest, ListOffsetsResponse> = {
   api: listOffsetsApi,
@@ -56,6 +59,7 @@ export const listOffsetsHandler: NodeHandler<ListOffsetsRequest, ListOffsetsResp
       isReadCommitted: request.isolationLevel === READ_COMMITTED,
     }
     const findOne = request.replicaId === DEBUGGER ? replicaOf : leaderOf
+    const wantsLogEnds = detailsRequestTag.decode(request.unknownTaggedFields) === true
     const isKnownIsolation =
       request.isolationLevel === READ_UNCOMMITTED || request.isolationLevel === READ_COMMITTED
     for (const [name, byIndex] of asked.topics) {
@@ -70,6 +74,7 @@ export const listOffsetsHandler: NodeHandler<ListOffsetsRequest, ListOffsetsResp
         partitions.push(answer)
         if (found instanceof Promise) gathering.wait(found.then((it) => fill(answer, it, context)))
         else fill(answer, found, context)
+        if (wantsLogEnds && code === ErrorCode.NONE) addLogEnd(answer, name, context)
       }
       response.topics.push({ name, partitions, unknownTaggedFields: null })
     }
@@ -103,6 +108,17 @@ function find(
     logger.log('warn', 'an offset cannot be looked up', { partition: partition.name, error })
     return noOffset(codeOfLogFailure(error))
   })
+}
+
+function addLogEnd(
+  response: ListOffsetsResponseTopicPartition,
+  topic: string,
+  { services }: NodeContext,
+): void {
+  const partition = services.replicas.topic(topic)?.partitions[response.partitionIndex]
+  if (partition?.isOpen !== true) return
+  const logEnd = replicaLogEnd(partition, services.recovery.incomplete)
+  response.unknownTaggedFields = replicaLogEndTag.encode(logEnd)
 }
 
 function partitionResponse(partitionIndex: number): ListOffsetsResponseTopicPartition {

@@ -8,7 +8,9 @@ import {
   type DescribeLogDirsResponseResult,
   describeLogDirsResponseResult,
   type DescribeLogDirsResponseResultTopic,
+  detailsRequestTag,
   ErrorCode,
+  truncationsTag,
 } from '@samsa/protocol'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { isCordoned } from '@samsa/metadata'
@@ -24,7 +26,8 @@ const UNKNOWN_LAG = -1
  * DescribeLogDirs, v1-5: the log directories and the size of every partition's log in them, as the
  * logs themselves know it: no file is looked at. One that is on its way to another directory is told
  * twice, its copy as a future replica with what it lacks. From v4 on with the room on the volume, from v5 on
- * with whether new replicas keep out (KIP-1066). A directory that is lost is KAFKA_STORAGE_ERROR.
+ * with whether new replicas keep out (KIP-1066). A directory that is lost is KAFKA_STORAGE_ERROR. For
+ * `samsa status` it also lists the truncations that may have removed acknowledged records.
  */
 export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, DescribeLogDirsResponse> =
   {
@@ -51,6 +54,9 @@ export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, Describ
         result.topics = [...(topics.get(directory.meta.directoryId)?.values() ?? [])]
         result.isCordoned = isCordoned(self, directory.meta.directoryId)
         if (context.version >= VOLUME_VERSION) gathering.wait(addVolume(result, directory, context))
+      }
+      if (detailsRequestTag.decode(request.unknownTaggedFields) === true) {
+        gathering.wait(addTruncations(response, context))
       }
       return answer(gathering.answer())
     },
@@ -109,6 +115,17 @@ function lagOf(
   if (partition === undefined) return UNKNOWN_LAG
   const end = isFuture ? partition.log.logEndOffset : partition.highWatermark
   return Math.max(end - log.logEndOffset, 0)
+}
+
+async function addTruncations(
+  response: DescribeLogDirsResponse,
+  { services }: NodeContext,
+): Promise<void> {
+  const truncations = await services.recovery.truncated.list()
+  const byDirectory = Map.groupBy(truncations, ({ path }) => path.slice(0, path.lastIndexOf('/')))
+  for (const result of response.results) {
+    result.unknownTaggedFields = truncationsTag.encode(byDirectory.get(result.logDir) ?? [])
+  }
 }
 
 /** The result is that of a lost directory where its volume does not answer. */

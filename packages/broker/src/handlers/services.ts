@@ -17,7 +17,12 @@ import type {
   TokenIssuer,
 } from '@samsa/metadata'
 import type { GroupCoordinator, ProducerIds } from '@samsa/coordinator'
-import type { FetchSessions, ReplicaManager } from '@samsa/replica'
+import type {
+  FetchSessions,
+  IncompleteReplicas,
+  ReplicaManager,
+  TruncatedRecords,
+} from '@samsa/replica'
 import type { RefusedTopics } from '../answers/refused-topics.ts'
 import type { NodeSasl } from '../security/sasl/node-sasl.ts'
 import type { NodeCertificates } from '../security/tls/node-certificates.ts'
@@ -67,6 +72,10 @@ export interface NodeServices extends Omit<ControllerServices, 'innerRequests' |
   readonly replicas: ReplicaManager
   /** For administration; whoever works on a partition goes through `replicas`. */
   readonly logs: Pick<LogManager, 'all' | 'directories' | 'futures' | 'move' | 'volumeOf'>
+  readonly recovery: {
+    readonly incomplete: Pick<IncompleteReplicas, 'has'>
+    readonly truncated: Pick<TruncatedRecords, 'list'>
+  }
   readonly fetchSessions: FetchSessions
   readonly producerIds: ProducerIds
   readonly groups: GroupCoordinator

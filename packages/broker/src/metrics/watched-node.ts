@@ -3,6 +3,7 @@ import type { LogManager, PartitionLog } from '@samsa/log'
 import type { StaticConfig } from '@samsa/config'
 import type { RunningGroupCoordinator } from '@samsa/coordinator'
 import type { NodeMetadata } from '../node/node-metadata.ts'
+import type { ReplicaRecovery } from '../node/replica-recovery.ts'
 import type { RequestMetrics, Server } from '@samsa/network'
 import type { FetchSessionCache, LocalReplicaManager, RunningFollowers } from '@samsa/replica'
 import type { NodeQuotas } from '../quotas/node-quotas.ts'
@@ -26,6 +27,7 @@ export type NodeStage =
 export interface ServedParts {
   readonly followers: RunningFollowers
   readonly groups: RunningGroupCoordinator
+  readonly recovery: ReplicaRecovery
   readonly replicas: LocalReplicaManager
   readonly sessions: FetchSessionCache
 }

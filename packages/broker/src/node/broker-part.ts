@@ -1,7 +1,7 @@
 import { type Address, type Uuid } from '@samsa/base'
 import type { LogDirectory, LogManager } from '@samsa/log'
 import { dialThrough } from '@samsa/metadata'
-import type { ReplicaManager } from '@samsa/replica'
+import { LeaderlessReplicas, type ReplicaManager } from '@samsa/replica'
 import type { WatchedNode } from '../metrics/watched-node.ts'
 import type { LeaderChannel } from '../quorum/leader-channel.ts'
 import { BrokerLifecycle } from '../registration/broker-lifecycle.ts'
@@ -15,6 +15,7 @@ import { loadLogs } from './load-logs.ts'
 import type { NodeParts } from './node-parts.ts'
 import { patiently } from './patience.ts'
 import { registeredEndpoints } from './registered-endpoints.ts'
+import { ReplicaRecovery } from './replica-recovery.ts'
 import type { NodeSurvey } from './survey-node.ts'
 
 export interface BrokerPartOptions {
@@ -41,7 +42,9 @@ export class BrokerPart {
   readonly #channel: LeaderChannel
   readonly #lifecycle: BrokerLifecycle
   readonly #reports: DirectoryReports
+  readonly #recovery: ReplicaRecovery
   #serving: BrokerServing | undefined
+  #leaderless: LeaderlessReplicas | undefined
 
   constructor(parts: NodeParts, options: BrokerPartOptions) {
     const { doors, nodeConfig, nodeId, metadata } = parts
@@ -60,7 +63,9 @@ export class BrokerPart {
       brokerEpoch: () => this.#lifecycle.brokerEpoch,
       onLost: () => this.#lifecycle.tell(),
     })
+    this.#recovery = new ReplicaRecovery(parts, options.logs)
     this.#serving = undefined
+    this.#leaderless = undefined
   }
 
   get addresses(): ReadonlyMap<string, Address> {
@@ -76,10 +81,12 @@ export class BrokerPart {
     const { nodeConfig, metadata } = this.#parts
     const { logs, watched } = this.#options
     watched.stage = 'loading logs'
-    await this.#load()
+    const isReplaced = await this.#load()
+    await this.#recovery.load()
     const serving = new BrokerServing(this.#parts, {
       logs,
       reports: this.#reports,
+      recovery: this.#recovery,
       brokerEpoch: () => this.#lifecycle.brokerEpoch,
       toController: this.#options.openChannel(FORWARDING_MS_MAX),
       partitionsToController: this.#options.openChannel(PARTITIONS_MS_MAX),
@@ -108,7 +115,9 @@ export class BrokerPart {
     // The controller misses a broker that has had no connection for 100 ms.
     this.#heartbeats.onDisconnected = () => this.#lifecycle.tell()
     watched.stage = 'opening partitions'
+    metadata.reader.subscribe(this.#recovery.incomplete)
     await serving.open()
+    this.#reportLeaderless(serving.replicas, isReplaced)
     if (bindsLate) await serving.listeners.server.start()
     await this.#patiently('opens this broker to clients', this.#lifecycle.open())
     await serving.replicas.whenSettled()
@@ -125,6 +134,19 @@ export class BrokerPart {
     return registeredEndpoints(this.#parts, false, new Map()).every(
       ({ host, port }) => host !== '' && port > 0,
     )
+  }
+
+  #reportLeaderless(replicas: ReplicaManager, isReplaced: (directoryId: Uuid) => boolean): void {
+    const { doors, metadata, nodeId } = this.#parts
+    this.#leaderless = new LeaderlessReplicas({
+      clock: doors.clock,
+      nodeId,
+      replicas,
+      incomplete: this.#recovery.incomplete,
+      isReplaced,
+      onChange: () => this.#lifecycle.tell(),
+    })
+    metadata.reader.subscribe(this.#leaderless)
   }
 
   #checkReach(): void {
@@ -150,7 +172,9 @@ export class BrokerPart {
   async close(): Promise<void> {
     this.#lifecycle.close()
     this.#reports.close()
+    this.#leaderless?.close()
     await this.#serving?.close()
+    await this.#recovery.close()
     this.#heartbeats.close()
     this.#channel.close()
   }
@@ -175,7 +199,11 @@ export class BrokerPart {
         incarnationId,
         endpoints: () => registeredEndpoints(this.#parts, false, this.addresses),
         rack: config.rack,
-        previousBrokerEpoch: epochOfCleanStop(logs.directories),
+        previousBrokerEpoch: () =>
+          this.#recovery.incomplete.isAnyElectable(metadata.reader.image())
+            ? -1
+            : epochOfCleanStop(logs.directories),
+        leaderlessLogs: () => this.#leaderless?.logs() ?? [],
         directories: () => logs.directories.filter(({ isOffline }) => !isOffline).map(partId),
         lostDirectories: () => this.#reports.lostDirectories,
         cordonedDirectories: () => cordonedDirectories(nodeConfig, logs).map(partId),
@@ -196,7 +224,7 @@ export class BrokerPart {
     return metadata.orFailed(patiently(teller, told, work))
   }
 
-  async #load(): Promise<void> {
+  #load(): Promise<(directoryId: Uuid) => boolean> {
     const { config, doors, loggers, metadata, nodeConfig, nodeId } = this.#parts
     const { logs, survey } = this.#options
     const options = {
@@ -208,7 +236,7 @@ export class BrokerPart {
       logs,
       survey,
     }
-    await loadLogs(options, (topic) => nodeConfig.topics.of(topic).log)
+    return loadLogs(options, (topic) => nodeConfig.topics.of(topic).log)
   }
 }
 

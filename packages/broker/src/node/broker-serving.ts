@@ -31,11 +31,13 @@ import type { DirectoryReports } from './directory-reports.ts'
 import { Listeners, servedBy, sharedServicesOf } from './listeners.ts'
 import { describeSharedAddress } from '../registration/reach-check.ts'
 import type { NodeParts } from './node-parts.ts'
+import type { ReplicaRecovery } from './replica-recovery.ts'
 
 export interface BrokerServingOptions {
   /** Loaded. */
   readonly logs: LogManager
   readonly reports: DirectoryReports
+  readonly recovery: ReplicaRecovery
   readonly brokerEpoch: () => number
   /** For what clients ask. */
   readonly toController: LeaderChannel
@@ -92,6 +94,7 @@ export class BrokerServing {
     return {
       followers: this.#followers,
       groups: this.#groups,
+      recovery: this.#options.recovery,
       replicas: this.replicas,
       sessions: this.#sessions,
     }
@@ -128,6 +131,7 @@ export class BrokerServing {
   #createFollowers(): RunningFollowers {
     const { config, doors, loggers, metadata, nodeConfig, nodeId, tools, wheel } = this.#parts
     const { interBrokerListenerName } = config
+    const { incomplete, truncator } = this.#options.recovery
     return createFollowers({
       ...doors,
       wheel,
@@ -136,6 +140,8 @@ export class BrokerServing {
       checksum: tools.checksum,
       config: nodeConfig,
       nodeId,
+      truncator,
+      markIncomplete: ({ topicId, partition }) => incomplete.add(topicId, partition),
       brokerEpoch: this.#options.brokerEpoch,
       isInSync: ({ topicId, partition }) => {
         const image = metadata.reader.image().topics.byId(topicId)?.partitions[partition]
@@ -188,13 +194,14 @@ export class BrokerServing {
   #services(): Omit<NodeServices, 'apiVersions'> {
     const parts = this.#parts
     const { doors, loggers, nodeId } = parts
-    const { brokerEpoch, logs, toController } = this.#options
+    const { brokerEpoch, logs, recovery, toController } = this.#options
     const shared = sharedServicesOf(parts)
     return {
       ...shared,
       controller: controllerOfBroker(shared),
       replicas: this.replicas,
       logs,
+      recovery,
       fetchSessions: this.#sessions,
       producerIds: new ProducerIdAllocator(blocksThroughChannel(toController, nodeId, brokerEpoch)),
       groups: this.#groups,

@@ -11,6 +11,7 @@ import {
   type PartitionsByDirectory,
   partitionsByDirectory,
   PlacedPartitions,
+  UNASSIGNED_DIRECTORY,
   writeKnownDirectories,
 } from '@samsa/metadata'
 import { GIVEN_UP, givenUpDirectories } from './directory-settings.ts'
@@ -28,11 +29,14 @@ export interface LoadLogsOptions {
   readonly survey: NodeSurvey
 }
 
-/** Loads the logs of a node where the metadata has them, and tells people of those that are not here. */
+/**
+ * Loads the logs that the metadata assigns to this node, and logs the directories that are missing. Returns a
+ * function that says whether a new disk has replaced a directory.
+ */
 export async function loadLogs(
   options: LoadLogsOptions,
   configOf: (topic: string) => LogConfig,
-): Promise<void> {
+): Promise<(directoryId: Uuid) => boolean> {
   const { config, image, logs, nodeId, survey } = options
   const byDirectory = partitionsByDirectory(image, nodeId)
   const here = new Set<Uuid>(logs.directories.map(({ meta }) => meta.directoryId))
@@ -49,6 +53,20 @@ export async function loadLogs(
   const away = [...missing.keys(), ...survey.away.values()]
   tellMissing(options, byDirectory, away)
   for (const id of givenUp) tellGivenUp(options, byDirectory, id, away)
+  const replaced = [...missing.keys()].filter((id) => isReplaced(options, id))
+  // A replica that the metadata has in no directory yet may have been in any of the missing ones.
+  const areAllReplaced = replaced.length > 0 && replaced.length === missing.size
+  return (id) => replaced.includes(id) || (id === UNASSIGNED_DIRECTORY && areAllReplaced)
+}
+
+/**
+ * A missing directory was replaced if its path has another directory now, or if no directory remembers the
+ * path because all of them are new. One that is not mounted or was removed from `log.dirs` may return.
+ */
+function isReplaced({ logs, survey }: LoadLogsOptions, directoryId: Uuid): boolean {
+  if (logs.directories.some(({ isOffline }) => isOffline)) return false
+  const path = survey.lastPaths.get(directoryId)
+  return path === undefined || logs.directories.some(({ absolutePath }) => absolutePath === path)
 }
 
 /** Who gives up a directory means it once: the key does harm where it is forgotten, and none where it is mistyped. */
@@ -101,30 +119,30 @@ function tellMissing(
     if (awayPath !== undefined) {
       logger.log('error', new LogDirectoryAwayError(awayPath, id).message, { partitions })
     } else if (partitions > 0 && !hasFailed) {
-      const unshared = byDirectory
+      const unreplicated = byDirectory
         .get(id)
-        ?.filter(({ topic, partition }) => !isOnOtherNode(options, topic, partition))
-      const isReplicated = absentIn(logs, unshared) === 0
-      const text = missingText(id, survey.lastPaths.get(id), isReplicated)
-      logger.log(isReplicated ? 'warn' : 'error', text, { partitions })
+        ?.filter(({ topic, partition }) => !hasOtherReplicas(options, topic, partition))
+      const onlyCopies = absentIn(logs, unreplicated)
+      const text = missingText(id, survey.lastPaths.get(id), onlyCopies)
+      logger.log(onlyCopies === 0 ? 'warn' : 'error', text, { partitions })
     }
   }
 }
 
-/** Whether another node is in the ISR of the partition. */
-function isOnOtherNode({ image, nodeId }: LoadLogsOptions, topic: string, index: number): boolean {
-  const { isr } = image.topics.byName(topic)!.partitions[index]!
-  return isr.some((id) => id !== nodeId)
+function hasOtherReplicas({ image }: LoadLogsOptions, topic: string, index: number): boolean {
+  return image.topics.byName(topic)!.partitions[index]!.replicas.length > 1
 }
 
-function missingText(id: Uuid, path: string | undefined, isReplicated: boolean): string {
+function missingText(id: Uuid, path: string | undefined, onlyCopies: number): string {
   const where = path === undefined ? `directory.id=${id}` : `${path}, directory.id=${id}`
-  const what = `Partitions of this node lie in a log directory that is not here (${where}).`
-  if (isReplicated) return `${what} Other nodes have all of them, and they are replicated anew`
+  const missing =
+    `A log directory with partitions of this broker is missing (${where}). If the disk still exists, mount it ` +
+    'or add it to log.dirs again, and restart the broker. Partitions with other replicas are copied from their ' +
+    'leader as soon as they have one'
+  if (onlyCopies === 0) return missing
   return (
-    `${what} What other nodes have in sync is ` +
-    'replicated anew, the rest stays offline: mount the disk, or name it in log.dirs again, and start the node ' +
-    `anew. What is lost for good is given up with ${GIVEN_UP}=${id}`
+    `${missing}. Partitions without another replica (${onlyCopies}) stay offline. If the disk is permanently ` +
+    `lost, their records are given up with ${GIVEN_UP}=${id}`
   )
 }
 

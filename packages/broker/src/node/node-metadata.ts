@@ -5,6 +5,7 @@ import type {
   MetadataLoader,
   MissingBrokers,
   SnapshotGenerator,
+  UncleanElections,
 } from '@samsa/metadata'
 import type { LeaderWatch } from '../quorum/leader-watch.ts'
 import { ImageConditions } from '../registration/image-conditions.ts'
@@ -17,6 +18,7 @@ export interface NodeMetadataParts {
   readonly leaders: LeaderWatch
   readonly missingBrokers: MissingBrokers
   readonly snapshots: SnapshotGenerator
+  readonly uncleanElections: UncleanElections
   readonly failure: Failure
 }
 
@@ -30,6 +32,7 @@ export class NodeMetadata {
   readonly controller: ActiveController
   readonly leaders: LeaderWatch
   readonly missingBrokers: MissingBrokers
+  readonly uncleanElections: UncleanElections
   readonly conditions: ImageConditions
   readonly #snapshots: SnapshotGenerator
   readonly #failure: Failure
@@ -40,6 +43,7 @@ export class NodeMetadata {
     this.controller = parts.controller
     this.leaders = parts.leaders
     this.missingBrokers = parts.missingBrokers
+    this.uncleanElections = parts.uncleanElections
     this.conditions = new ImageConditions()
     this.#snapshots = parts.snapshots
     this.#failure = parts.failure

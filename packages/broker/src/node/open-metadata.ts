@@ -34,9 +34,11 @@ import {
   MetadataLoader,
   MissingBrokers,
   readBootstrap,
+  recoveryRules,
   silenceRules,
   SnapshotGenerator,
   type SnapshotLimits,
+  UncleanElections,
 } from '@samsa/metadata'
 import { LeaderWatch } from '../quorum/leader-watch.ts'
 import { Failure } from './failure.ts'
@@ -86,7 +88,12 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
   const { doors, logger, quorum } = options
   const failure = new Failure((error) => options.onFailure(error))
   const onFailure = (error: Error): void => failure.happened(error)
-  const loader = new MetadataLoader({ clock: doors.clock, onFailure })
+  const uncleanElections = new UncleanElections(quorum.self.id)
+  const loader = new MetadataLoader({
+    clock: doors.clock,
+    onFailure,
+    onRecord: (record) => uncleanElections.replay(record),
+  })
   const leaders = new LeaderWatch()
   const storedVoters = await readStoredVoters(doors.disk, options.log.path)
   const raft = openQuorum(options, staticVotersOf(options, storedVoters), onFailure)
@@ -123,6 +130,7 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
     silence: silenceRules(options.config, logger),
     ...(options.startup.isController && { missing: missingBrokers }),
     duties: dutyRules(options.config),
+    recovery: recoveryRules(options.config, logger),
     activation: ({ features: { metadataVersion } }, isInTransaction) =>
       activationRecords({ metadataVersion, isInTransaction, bootstrapRecords, electionConfigs }),
   })
@@ -134,6 +142,7 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
     leaders,
     missingBrokers,
     snapshots,
+    uncleanElections,
     failure,
   })
 }

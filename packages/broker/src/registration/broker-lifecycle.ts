@@ -4,7 +4,7 @@ import {
   type EndpointImage,
   hasCordonedDirectories,
   type MetadataReader,
-  supportedFeatures,
+  registeredFeatures,
 } from '@samsa/metadata'
 import {
   brokerHeartbeatApi,
@@ -15,6 +15,8 @@ import {
   type BrokerRegistrationRequest,
   ErrorCode,
   errorName,
+  type LeaderlessLog,
+  leaderlessLogsTag,
 } from '@samsa/protocol'
 import type { ImageConditions } from './image-conditions.ts'
 import { explainRegistrationError, RegistrationError } from './registration-error.ts'
@@ -27,8 +29,8 @@ export interface BrokerDescription {
   readonly incarnationId: Uuid
   /** `broker.rack`. */
   readonly rack: string | null
-  /** From the marker of a clean stop; −1 when there was none (KIP-966). */
-  readonly previousBrokerEpoch: number
+  /** From the marker of a clean stop; −1 if there was none, or if records have been lost since (KIP-966). */
+  previousBrokerEpoch(): number
   /** What other nodes and clients are told to dial. */
   endpoints(): readonly EndpointImage[]
   /** `directory.id` of each log directory that is online. */
@@ -37,6 +39,8 @@ export interface BrokerDescription {
   lostDirectories(): readonly Uuid[]
   /** Online, and given no new replicas (KIP-1066). */
   cordonedDirectories(): readonly Uuid[]
+  /** For unclean recovery. */
+  leaderlessLogs(): readonly LeaderlessLog[]
 }
 
 export interface BrokerLifecycleOptions {
@@ -224,13 +228,13 @@ export class BrokerLifecycle {
 
   async #registerOnce(): Promise<number> {
     const { channel, description, nodeId } = this.#options
-    const { clusterId, incarnationId, previousBrokerEpoch, rack } = description
+    const { clusterId, incarnationId, rack } = description
     const request: BrokerRegistrationRequest = brokerRegistrationRequest({
       brokerId: nodeId,
       clusterId,
       incarnationId,
       listeners: description.endpoints().map((it) => ({ ...it, unknownTaggedFields: null })),
-      features: supportedFeatures.map(({ name, min, max }) => ({
+      features: registeredFeatures.map(({ name, min, max }) => ({
         name,
         minSupportedVersion: min,
         maxSupportedVersion: max,
@@ -238,7 +242,7 @@ export class BrokerLifecycle {
       })),
       rack,
       logDirs: [...description.directories()],
-      previousBrokerEpoch,
+      previousBrokerEpoch: description.previousBrokerEpoch(),
     })
     const response = await channel.ask(brokerRegistrationApi, request).toPromise()
     if (response === undefined) return ErrorCode.REQUEST_TIMED_OUT
@@ -252,6 +256,7 @@ export class BrokerLifecycle {
     if (this.#state === 'gone' || this.#state === 'unregistered') return
     const { channel, description, nodeId, reader } = this.#options
     const image = reader.image()
+    const leaderlessLogs = description.leaderlessLogs()
     const request = brokerHeartbeatRequest({
       brokerId: nodeId,
       brokerEpoch: this.#brokerEpoch,
@@ -262,6 +267,8 @@ export class BrokerLifecycle {
       cordonedLogDirs: hasCordonedDirectories(image.features.metadataVersion)
         ? [...description.cordonedDirectories()]
         : null,
+      unknownTaggedFields:
+        leaderlessLogs.length > 0 ? leaderlessLogsTag.encode(leaderlessLogs) : null,
     })
     this.#isBeating = true
     this.#isStale = false

@@ -6,7 +6,7 @@ import {
   type MetadataDelta,
   type MetadataImage,
   type MetadataPublisher,
-  supportedFeatures,
+  registeredFeatures,
 } from '@samsa/metadata'
 import {
   controllerRegistrationApi,
@@ -102,7 +102,7 @@ export class ControllerRegistrar implements MetadataPublisher {
       incarnationId,
       zkMigrationReady: false,
       listeners: endpoints.map((it) => ({ ...it, unknownTaggedFields: null })),
-      features: supportedFeatures.map(({ name, min, max }) => ({
+      features: registeredFeatures.map(({ name, min, max }) => ({
         name,
         minSupportedVersion: min,
         maxSupportedVersion: max,

@@ -1,4 +1,5 @@
 import { fileNameOf, partitionOfDirectoryName } from '../files/names.ts'
+import { parseTruncatedFileName } from '../files/truncated-file.ts'
 import { contentOfTopic, type LogContent } from './record-content.ts'
 
 /** What can be looked into. `checkpoint` are the small text files, `metadata` is the quorum's log. */
@@ -15,6 +16,7 @@ export type FileKind = (typeof fileKinds)[number]
 
 const kindsByEnd: readonly (readonly [end: string, kind: FileKind])[] = [
   ['.log', 'log'],
+  ['.truncated', 'log'],
   ['.index', 'index'],
   ['.timeindex', 'timeindex'],
   ['.txnindex', 'txnindex'],
@@ -39,11 +41,14 @@ export function kindOfFile(path: string): FileKind | undefined {
 
 /** Whose records a segment has, by the name of its folder. */
 export function contentOfFile(path: string): LogContent {
-  const folder = path.split(/[/\\]/).at(-2) ?? ''
+  const truncated = parseTruncatedFileName(fileNameOf(path))
+  const folder = truncated?.partition ?? path.split(/[/\\]/).at(-2) ?? ''
   return contentOfTopic(partitionOfDirectoryName(folder)?.topic ?? '')
 }
 
 /** The offset that a file's name begins with; 0 where there is none. */
 export function baseOffsetOfFile(path: string): number {
+  const truncated = parseTruncatedFileName(fileNameOf(path))
+  if (truncated !== undefined) return truncated.firstOffset
   return Number(/^\d{20}/.exec(fileNameOf(path))?.[0] ?? 0)
 }

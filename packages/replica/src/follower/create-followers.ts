@@ -7,8 +7,10 @@ import {
   type Wheel,
 } from '@samsa/base'
 import type { NodeConfig } from '@samsa/config'
+import type { PartitionLog } from '@samsa/log'
 import { type Checksum, javaHash } from '@samsa/protocol'
 import type { ClientSecurity } from '@samsa/security'
+import type { Truncator } from '../recovery/truncator.ts'
 import { Pace } from '../throttle/pace.ts'
 import { Fetcher, type FetcherOptions } from './fetcher.ts'
 import type { FollowedPartition, Followers } from './followers.ts'
@@ -26,6 +28,9 @@ export interface FollowersOptions {
   readonly checksum: Checksum
   readonly config: Pick<NodeConfig, 'number' | 'onChange'>
   readonly nodeId: NodeId
+  readonly truncator: Truncator
+  /** Resolves once it is stored that the replica may lack records it has acknowledged. */
+  markIncomplete(log: PartitionLog): Promise<void>
   /** That of the node's registration, −1 before it has one. */
   brokerEpoch(): number
   /** Where other brokers reach a node; undefined while that is not known. Asked anew at each dial. */
@@ -74,7 +79,7 @@ class NodeFollowers implements RunningFollowers {
   #isClosed: boolean
 
   constructor(options: FollowersOptions) {
-    const { checksum, clock, config, logger, net, nodeId, wheel } = options
+    const { checksum, clock, config, logger, net, nodeId, truncator, wheel } = options
     const settings = fetchSettingsOf(config)
     const { backOffMs } = settings
     this.#config = config
@@ -92,7 +97,15 @@ class NodeFollowers implements RunningFollowers {
       addressOf: (id) => options.addressOf(id),
     }
     const { addressConflictOf } = options
-    this.#tools = { addressConflictOf, backOffMs, checksum, clock, logger, traffic: { bytesIn: 0 } }
+    this.#tools = {
+      addressConflictOf,
+      backOffMs,
+      checksum,
+      clock,
+      logger,
+      truncator,
+      traffic: { bytesIn: 0 },
+    }
     this.#places = new Map()
     this.#fetchers = new Map()
     this.#mender = new Mender(this.#fetching, checksum, () =>

@@ -18,6 +18,7 @@ import {
   ErrorCode,
   type FetchResponseTopicPartition,
 } from '@samsa/protocol'
+import type { Truncator } from '../recovery/truncator.ts'
 import {
   FETCHING,
   FINDING,
@@ -46,6 +47,7 @@ export interface ReplicationTools {
   readonly backOffMs: number
   /** For the log: a description if another broker advertises the leader's address too. */
   readonly addressConflictOf?: ((leader: NodeId) => string | undefined) | undefined
+  readonly truncator: Truncator
   /** Of all batches that they have appended. */
   readonly traffic: { bytesIn: number }
 }
@@ -222,15 +224,7 @@ export class Replication implements SessionMember {
   }
 
   async #cut(at: Offset): Promise<void> {
-    const { logEndOffset: from } = this.#log
-    await this.#log.truncateTo(at)
-    const { logEndOffset: to } = this.#log
-    const { highWatermark } = this.partition
-    if (to !== from) {
-      const level = to < highWatermark ? 'warn' : 'info'
-      const fields = { partition: this.name, leader: this.leader, from, to, highWatermark }
-      this.#tools.logger.log(level, 'a log was cut, as its leader has other records', fields)
-    }
+    await this.#tools.truncator.truncate(this.partition, at, this.leader, () => this.isOver)
     this.#onTruncated()
   }
 

@@ -166,6 +166,11 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.#log === undefined || (this.isLeader && !this.#hold.isFree)
   }
 
+  /** Its log is open, and neither replication nor an earlier append is writing to it. */
+  get isLogAtRest(): boolean {
+    return this.#log?.appendQueueBytes === 0 && this.#hold.isFree
+  }
+
   /** Asserts that it is open: whoever has no refusal knows it. */
   get log(): PartitionLog {
     // Not `assert`: the sentence would be made each time.

@@ -102,7 +102,7 @@ test('a log whose directory is lost is quietly over, and is let go of', async ()
     await leader!.write(1)
     await pass(3000)
     await new Promise<void>((resolve) => followers.unfollow(partition, resolve))
-    expect(logger.lines.filter((line) => !line.includes('a log was cut'))).toEqual([])
+    expect(logger.lines.filter((line) => !line.includes('truncated log'))).toEqual([])
   })
 })
 

@@ -13,7 +13,7 @@ test('a follower that ends before its leader begins drops what it has and begins
     follower.follow(leader, 2)
     await until(() => follower.log.logEndOffset === 30)
     expect(follower.log.logStartOffset).toBe(20)
-    expect(logger.lines.join()).not.toContain('a log was cut')
+    expect(logger.lines.join()).not.toContain('truncated log')
     expect(logger.lines.join()).toContain('a log begins anew')
     expect(await follower.content()).toEqual(await leader.content())
   })

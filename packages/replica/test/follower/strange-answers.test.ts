@@ -79,7 +79,8 @@ test('whatever a leader answers, a follower has its log once the answers make se
         // It may have been told that the log begins later.
         expect(await follower.content(own)).toEqual(content.slice(own.log.logStartOffset))
       }
-      expect(logger.lines.filter((line) => line.startsWith('error'))).toEqual([])
+      // A leader that claims a shorter log makes the follower truncate, which is rightly an error.
+      expect(logger.lines.filter((line) => /^error (?!truncated log)/.test(line))).toEqual([])
     }
     try {
       await inCluster(2, tell, { seed, partitions: 2 })

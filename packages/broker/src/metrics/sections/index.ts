@@ -25,6 +25,7 @@ import {
 } from './process.ts'
 import { quorumSection, quorumStateSection } from './quorum.ts'
 import { quotaSections } from './quotas.ts'
+import { recoverySection } from './recovery.ts'
 import { replicasSection } from './replicas.ts'
 import {
   requestCountsSection,
@@ -56,7 +57,13 @@ export const metricsSections: Readonly<Record<string, readonly Section[]>> = {
     loginsSection,
   ],
   Quotas: quotaSections,
-  Replicas: [replicasSection, replicationInSection, fetchersSection, partitionsSection],
+  Replicas: [
+    replicasSection,
+    replicationInSection,
+    fetchersSection,
+    recoverySection,
+    partitionsSection,
+  ],
   Logs: [
     logsSection,
     logManagerSection,

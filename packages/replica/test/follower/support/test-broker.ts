@@ -28,7 +28,12 @@ import {
   records,
   walkBatches,
 } from '@samsa/protocol'
-import { createFollowers, type FollowedPartition, type RunningFollowers } from '@samsa/replica'
+import {
+  createFollowers,
+  type FollowedPartition,
+  type RunningFollowers,
+  Truncator,
+} from '@samsa/replica'
 import type { SimHost, Simulation } from '@samsa/testkit'
 import { FetchService, servedByLeaders } from './fetch-service.ts'
 import { type LedLog, readFrom } from './led-log.ts'
@@ -202,6 +207,12 @@ export class TestBroker {
       checksum: tools.checksum,
       config: this.config,
       nodeId: this.id,
+      truncator: new Truncator({
+        logger,
+        kept: { keep: () => Promise.resolve(undefined) },
+        uncleanElections: { has: () => false },
+      }),
+      markIncomplete: () => Promise.resolve(),
       brokerEpoch: () => 7,
       isInSync: () => true,
       addressOf: (id) => ({ host: `broker-${id}`, port: PORT }),

@@ -1,0 +1,33 @@
+import type { LogManager } from '@samsa/log'
+import { IncompleteReplicas, TruncatedRecords, Truncator } from '@samsa/replica'
+import type { NodeParts } from './node-parts.ts'
+
+/** A broker's record of lost records: which replicas are incomplete, and what truncations have removed. */
+export class ReplicaRecovery {
+  readonly incomplete: IncompleteReplicas
+  readonly truncated: TruncatedRecords
+  readonly truncator: Truncator
+  readonly #parts: NodeParts
+
+  constructor(parts: NodeParts, logs: LogManager) {
+    const { doors, loggers, metadata, nodeConfig: config, nodeId, wheel } = parts
+    const { clock, disk } = doors
+    const logger = loggers.get('kafka.server')
+    const { uncleanElections } = metadata
+    this.#parts = parts
+    this.incomplete = new IncompleteReplicas({ disk, logger, nodeId, logs })
+    this.truncated = new TruncatedRecords({ clock, config, disk, logger, logs, wheel })
+    this.truncator = new Truncator({ logger, kept: this.truncated, uncleanElections })
+  }
+
+  /** Call it once the logs are loaded, before the broker registers. */
+  async load(): Promise<void> {
+    await this.incomplete.load(this.#parts.metadata.reader.image())
+    await this.truncated.list()
+  }
+
+  async close(): Promise<void> {
+    await this.incomplete.close()
+    await this.truncated.close()
+  }
+}

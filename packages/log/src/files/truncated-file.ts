@@ -1,0 +1,33 @@
+import { type Offset, offset } from '@samsa/base'
+
+/** What the name of a `.truncated` file says; docs/formats/truncated-records.md. */
+export interface TruncatedFileName {
+  /** `topic-partition`; the start of a very long topic name is enough. */
+  readonly partition: string
+  readonly firstOffset: Offset
+  /** The log end offset before the truncation. */
+  readonly endOffset: Offset
+  readonly timeMs: number
+}
+
+/** Leaves room for the numbers within the 255 bytes that file systems allow. */
+const TOPIC_LENGTH_MAX = 180
+
+export function truncatedFileName(name: TruncatedFileName): string {
+  const { partition, firstOffset, endOffset, timeMs } = name
+  const dash = partition.lastIndexOf('-')
+  const shortened = partition.slice(0, Math.min(dash, TOPIC_LENGTH_MAX)) + partition.slice(dash)
+  return `${shortened}.${firstOffset}-${endOffset}.${timeMs}.truncated`
+}
+
+/** Undefined for any other file. */
+export function parseTruncatedFileName(name: string): TruncatedFileName | undefined {
+  const match = /^(.+-\d+)\.(\d{1,16})-(\d{1,16})\.(\d{1,15})\.truncated$/.exec(name)
+  if (match === null) return undefined
+  return {
+    partition: match[1]!,
+    firstOffset: offset(Number(match[2])),
+    endOffset: offset(Number(match[3])),
+    timeMs: Number(match[4]),
+  }
+}

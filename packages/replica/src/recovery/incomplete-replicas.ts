@@ -1,0 +1,203 @@
+import { type Disk, DiskError, type Logger, type NodeId, type Uuid } from '@samsa/base'
+import { type LogManager, readTextFile, replaceFile, Serial, unlinkIfThere } from '@samsa/log'
+import type { MetadataDelta, MetadataImage, MetadataPublisher, TopicImage } from '@samsa/metadata'
+import { parseUuid } from '@samsa/protocol'
+
+/** In every log directory, so that it outlasts the loss of one; docs/formats/incomplete-replicas.md. */
+const FILE_NAME = 'incomplete-replicas'
+const FILE_BYTES_MAX = 67_108_864
+const FILE_HEAD =
+  '# Replicas that may lack records they once acknowledged, until they are in the ISR again.\n' +
+  '# topic id, partition, and the directory.id of the missing log directory if that is the cause\n'
+
+export interface IncompleteReplicasOptions {
+  readonly disk: Disk
+  readonly logger: Logger
+  readonly nodeId: NodeId
+  readonly logs: Pick<LogManager, 'directories' | 'get' | 'lossesAtLoad'>
+}
+
+interface IncompleteReplica {
+  readonly topicId: Uuid
+  readonly partition: number
+  /** Set if the log is in a directory that is missing: the replica is intact again if that returns. */
+  readonly missingDirectoryId: Uuid | undefined
+}
+
+/**
+ * The replicas on this broker that have lost records, which unclean recovery must not count as intact. The
+ * evidence (a missing folder, a checkpoint past the log end) is gone once the broker runs, so it is stored.
+ *
+ * | a replica is added when | and removed when |
+ * | --- | --- |
+ * | at start it has no log, or one that ends before its checkpoints | it is in the ISR again |
+ * | the follower drops its log to copy it again | it is no longer assigned here, or its missing directory is back |
+ */
+export class IncompleteReplicas implements MetadataPublisher {
+  readonly name = 'incomplete replicas'
+  readonly #options: IncompleteReplicasOptions
+  readonly #replicas: Map<string, IncompleteReplica>
+  readonly #writes: Serial
+  /** The write that has not begun yet; later changes share it. */
+  #nextWrite: Promise<void> | undefined
+  #isClosed: boolean
+
+  constructor(options: IncompleteReplicasOptions) {
+    this.#options = options
+    this.#replicas = new Map()
+    this.#writes = new Serial()
+    this.#nextWrite = undefined
+    this.#isClosed = false
+  }
+
+  get count(): number {
+    return this.#replicas.size
+  }
+
+  has(topicId: Uuid, partition: number): boolean {
+    return this.#replicas.has(keyOf(topicId, partition))
+  }
+
+  /** Compares the loaded logs with the metadata and the stored list. Call it before any log is created. */
+  async load({ topics }: MetadataImage): Promise<void> {
+    const { logs, nodeId } = this.#options
+    const stored = await this.#read()
+    const shortened = new Set(logs.lossesAtLoad.map((loss) => keyOf(loss.topic, loss.partition)))
+    for (const topic of topics.values()) {
+      for (const [partition, { replicas }] of topic.partitions.entries()) {
+        if (replicas.length < 2 || !replicas.includes(nodeId)) continue
+        const key = keyOf(topic.id, partition)
+        const isShortened = shortened.has(keyOf(topic.name, partition))
+        const replica = this.#check(topic, partition, stored.get(key), isShortened)
+        if (replica !== undefined) this.#replicas.set(key, replica)
+      }
+    }
+    if (stored.size > 0 || this.#replicas.size > 0) await this.#save()
+  }
+
+  /**
+   * Whether the controller would elect one of these replicas without comparing logs. The broker must then
+   * register as after an unclean shutdown, which takes it out of every ISR and ELR.
+   */
+  isAnyElectable({ topics }: MetadataImage): boolean {
+    const { nodeId } = this.#options
+    return this.#replicas.values().some(({ topicId, partition }) => {
+      const image = topics.byId(topicId)?.partitions[partition]
+      return [image?.isr, image?.eligibleLeaderReplicas].some((ids) => ids?.includes(nodeId))
+    })
+  }
+
+  /** Resolves once the mark is on disk. */
+  add(topicId: Uuid, partition: number): Promise<void> {
+    const replica = { topicId, partition, missingDirectoryId: undefined }
+    this.#replicas.set(keyOf(topicId, partition), replica)
+    return this.#save()
+  }
+
+  /** Subscribe after the registration: before it, an ISR with this broker is about its previous process. */
+  publish({ topics: changes }: MetadataDelta, { topics }: MetadataImage): void {
+    const { count } = this
+    if (count === 0) return
+    const { nodeId } = this.#options
+    for (const { topic, partitions } of changes.changed) {
+      for (const partition of partitions) {
+        const { isr, leader, replicas } = topic.partitions[partition]!
+        const isOver = !replicas.includes(nodeId) || (leader >= 0 && isr.includes(nodeId))
+        if (isOver) this.#replicas.delete(keyOf(topic.id, partition))
+      }
+    }
+    if (changes.deleted.length > 0) {
+      for (const [key, { topicId }] of this.#replicas) {
+        if (topics.byId(topicId) === undefined) this.#replicas.delete(key)
+      }
+    }
+    if (this.count < count) void this.#save()
+  }
+
+  /** Resolves once nothing is written any more. */
+  close(): Promise<void> {
+    this.#isClosed = true
+    return this.#writes.idle()
+  }
+
+  #check(
+    topic: TopicImage,
+    partition: number,
+    stored: IncompleteReplica | undefined,
+    isShortened: boolean,
+  ): IncompleteReplica | undefined {
+    const { logs, nodeId } = this.#options
+    const log = logs.get(topic.name, partition)
+    const lost = { topicId: topic.id, partition, missingDirectoryId: undefined }
+    if (log === undefined) {
+      const { directories, replicas } = topic.partitions[partition]!
+      const directoryId = directories[replicas.indexOf(nodeId)]
+      const isOnline = this.#onlineDirectories().some(
+        ({ meta }) => meta.directoryId === directoryId,
+      )
+      return isOnline ? lost : (stored ?? { ...lost, missingDirectoryId: directoryId })
+    }
+    if (isShortened) return lost
+    return stored?.missingDirectoryId === log.directoryId ? undefined : stored
+  }
+
+  #onlineDirectories(): LogManager['directories'] {
+    return this.#options.logs.directories.filter(({ isOffline }) => !isOffline)
+  }
+
+  /** The union of all directories' files, since a directory may have been offline for the last write. */
+  async #read(): Promise<ReadonlyMap<string, IncompleteReplica>> {
+    const stored = new Map<string, IncompleteReplica>()
+    await this.#inEachDirectory('read', async (path) => {
+      const text = await readTextFile(this.#options.disk, `${path}/${FILE_NAME}`, FILE_BYTES_MAX)
+      for (const replica of parseReplicas(text ?? '')) {
+        const key = keyOf(replica.topicId, replica.partition)
+        const isKnownLost = stored.has(key) && stored.get(key)!.missingDirectoryId === undefined
+        if (!isKnownLost) stored.set(key, replica)
+      }
+    })
+    return stored
+  }
+
+  #save(): Promise<void> {
+    if (this.#isClosed) return Promise.resolve()
+    this.#nextWrite ??= this.#writes.run(() => {
+      this.#nextWrite = undefined
+      const { disk } = this.#options
+      const lines = [...this.#replicas.values()].map(formatReplica)
+      return this.#inEachDirectory('write', (path) =>
+        lines.length === 0
+          ? unlinkIfThere(disk, `${path}/${FILE_NAME}`)
+          : replaceFile(disk, path, FILE_NAME, Buffer.from(FILE_HEAD + lines.join(''))),
+      )
+    })
+    return this.#nextWrite
+  }
+
+  /** A full or failing disk must not keep the broker from replicating what it has lost. */
+  async #inEachDirectory(action: string, work: (path: string) => Promise<void>): Promise<void> {
+    for (const { path } of this.#onlineDirectories()) {
+      try {
+        await work(path)
+      } catch (error) {
+        if (!(error instanceof DiskError)) throw error
+        const message = `cannot ${action} the list of incomplete replicas`
+        this.#options.logger.log('warn', message, { path: `${path}/${FILE_NAME}`, error })
+      }
+    }
+  }
+}
+
+const keyOf = (topic: string, partition: number): string => `${topic} ${partition}`
+
+function formatReplica({ topicId, partition, missingDirectoryId }: IncompleteReplica): string {
+  return `${[topicId, partition, missingDirectoryId ?? []].flat().join(' ')}\n`
+}
+
+function parseReplicas(text: string): IncompleteReplica[] {
+  return [...text.matchAll(/^(\S{22}) (\d+)(?: (\S{22}))?\s*$/gm)].flatMap((match) => {
+    const topicId = parseUuid(match[1]!)
+    const missingDirectoryId = parseUuid(match[3] ?? '') ?? undefined
+    return topicId === null ? [] : { topicId, partition: Number(match[2]), missingDirectoryId }
+  })
+}

@@ -1,0 +1,131 @@
+import {
+  type Clock,
+  NO_LEADER_EPOCH,
+  NO_NODE_ID,
+  type NodeId,
+  offset,
+  type Timer,
+  type Uuid,
+} from '@samsa/base'
+import type { MetadataDelta, MetadataPublisher, PartitionImage } from '@samsa/metadata'
+import { ErrorCode, type LeaderlessLog, type ReplicaLogEnd } from '@samsa/protocol'
+import type { LocalPartition } from '../partition/local-partition.ts'
+import type { ReplicaManager } from '../partition/replica-manager.ts'
+import type { IncompleteReplicas } from './incomplete-replicas.ts'
+
+export interface LeaderlessReplicasOptions {
+  readonly clock: Clock
+  readonly nodeId: NodeId
+  readonly replicas: Pick<ReplicaManager, 'topicById'>
+  readonly incomplete: Pick<IncompleteReplicas, 'has'>
+  /** Whether a new disk has taken the place of this log directory, as opposed to one that may return. */
+  isReplaced(directoryId: Uuid): boolean
+  /** There is more to report than the last heartbeat had. */
+  onChange(): void
+}
+
+/** How often logs that are still being opened or written are checked. */
+const POLL_MS = 20
+
+const EMPTY_LOG: ReplicaLogEnd = {
+  lastEpoch: NO_LEADER_EPOCH,
+  logEndOffset: offset(0),
+  isIntact: false,
+}
+
+/** Where a replica's log ends, for unclean recovery and for `samsa partition elect`. */
+export function replicaLogEnd(
+  { log, topicId, partition }: LocalPartition,
+  incomplete: Pick<IncompleteReplicas, 'has'>,
+): ReplicaLogEnd {
+  const { latestLeaderEpoch: lastEpoch, logEndOffset } = log
+  return { lastEpoch, logEndOffset, isIntact: !incomplete.has(topicId, partition) }
+}
+
+/**
+ * The replicas on this broker whose partition has no leader. Heartbeats report their logs, from which the
+ * controller elects the most complete. Subscribe it to the metadata after the replica manager.
+ *
+ * | replica | report |
+ * | --- | --- |
+ * | its log is being opened, or a write is in flight | none yet |
+ * | its log is at rest | last leader epoch, log end offset, and whether it is intact |
+ * | its disk was replaced | an empty log, not intact |
+ * | offline for another reason, so its records may return | none |
+ */
+export class LeaderlessReplicas implements MetadataPublisher {
+  readonly name = 'leaderless replicas'
+  readonly #options: LeaderlessReplicasOptions
+  readonly #leaderless: Map<LocalPartition, PartitionImage>
+  /** Leaderless, and `onChange` has not been called for them yet. */
+  readonly #unannounced: Set<LocalPartition>
+  #timer: Timer | undefined
+
+  constructor(options: LeaderlessReplicasOptions) {
+    this.#options = options
+    this.#leaderless = new Map()
+    this.#unannounced = new Set()
+    this.#timer = undefined
+  }
+
+  publish({ topics }: MetadataDelta): void {
+    for (const { topic, partitions } of topics.changed) {
+      const hosted = this.#options.replicas.topicById(topic.id)
+      for (const index of partitions) {
+        const [partition, image] = [hosted?.partitions[index], topic.partitions[index]!]
+        if (partition === undefined) continue
+        if (image.leader === NO_NODE_ID && image.replicas.length > 1) {
+          this.#leaderless.set(partition, image)
+          this.#unannounced.add(partition)
+        } else this.#leaderless.delete(partition)
+      }
+    }
+    this.#announceAfter(0)
+  }
+
+  logs(): LeaderlessLog[] {
+    const logs: LeaderlessLog[] = []
+    for (const [partition, image] of this.#leaderless) {
+      if (partition.isStopped) this.#leaderless.delete(partition)
+      const end = partition.isStopped ? undefined : this.#logEnd(partition, image)
+      if (end === undefined) continue
+      const { topicId, partition: index } = partition
+      logs.push({ topicId, partition: index, leaderEpoch: image.leaderEpoch, ...end })
+    }
+    return logs
+  }
+
+  close(): void {
+    this.#timer?.cancel()
+    this.#leaderless.clear()
+    this.#unannounced.clear()
+  }
+
+  #logEnd(partition: LocalPartition, image: PartitionImage): ReplicaLogEnd | undefined {
+    const { incomplete, nodeId } = this.#options
+    if (!isOffline(partition)) {
+      return partition.isLogAtRest ? replicaLogEnd(partition, incomplete) : undefined
+    }
+    const directoryId = image.directories[image.replicas.indexOf(nodeId)]!
+    return !partition.isOpen && this.#options.isReplaced(directoryId) ? EMPTY_LOG : undefined
+  }
+
+  #announceAfter(delayMs: number): void {
+    if (this.#unannounced.size === 0 || this.#timer !== undefined) return
+    this.#timer = this.#options.clock.setTimer(delayMs, () => {
+      this.#timer = undefined
+      let hasChanged = false
+      for (const partition of this.#unannounced) {
+        const isLeaderless = this.#leaderless.has(partition) && !partition.isStopped
+        if (isLeaderless && !partition.isLogAtRest && !isOffline(partition)) continue
+        this.#unannounced.delete(partition)
+        hasChanged ||= isLeaderless
+      }
+      if (hasChanged) this.#options.onChange()
+      this.#announceAfter(POLL_MS)
+    })
+  }
+}
+
+const isOffline = ({ refusal }: LocalPartition): boolean =>
+  refusal === ErrorCode.KAFKA_STORAGE_ERROR

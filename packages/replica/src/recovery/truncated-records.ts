@@ -1,0 +1,227 @@
+import {
+  type Clock,
+  type Disk,
+  DiskError,
+  type FileDescriptor,
+  type Logger,
+  type Offset,
+  offset,
+  type Timer,
+  type Wheel,
+} from '@samsa/base'
+import type { NodeConfig } from '@samsa/config'
+import {
+  type LogManager,
+  type LogRead,
+  parseTruncatedFileName,
+  type PartitionLog,
+  Serial,
+  syncFile,
+  truncatedFileName,
+  unlinkIfThere,
+  writeFully,
+} from '@samsa/log'
+import { ErrorCode, type KeptTruncation } from '@samsa/protocol'
+
+export interface TruncatedRecordsOptions {
+  readonly clock: Clock
+  readonly disk: Disk
+  readonly wheel: Wheel
+  readonly logger: Logger
+  readonly config: Pick<NodeConfig, 'number'>
+  readonly logs: Pick<LogManager, 'directories'>
+}
+
+export interface KeptRecords {
+  readonly path: string
+  /** The first offset that the file lacks: the old log end offset, unless the copy had to stop early. */
+  readonly endOffset: Offset
+}
+
+interface KeptFile extends KeptTruncation {
+  readonly sizeBytes: number
+}
+
+const RETENTION_MS = 'samsa.truncated.retention.ms'
+const RETENTION_BYTES = 'samsa.truncated.retention.bytes'
+const READ_BYTES = 262_144
+const EXPIRY_CHECK_MS = 60_000
+
+/**
+ * Copies of the records that truncations removed although they may have been acknowledged: one file for each
+ * truncation, in the log directory beside the partition's folder. The files are the only state, so deleting
+ * one clears its entry in `samsa status`. When the size limit is reached, older files stay and the new one
+ * gets as many of its first batches as fit.
+ */
+export class TruncatedRecords {
+  readonly #options: TruncatedRecordsOptions
+  /** By absolute path. */
+  #files: Map<string, KeptFile>
+  /** One at a time, so that the size limit holds. */
+  readonly #work: Serial
+  #timer: Timer | undefined
+  #isClosed: boolean
+
+  constructor(options: TruncatedRecordsOptions) {
+    this.#options = options
+    this.#files = new Map()
+    this.#work = new Serial()
+    this.#timer = undefined
+    this.#isClosed = false
+  }
+
+  /** The number of files, as of the last check of the directories. */
+  get count(): number {
+    return this.#files.size
+  }
+
+  /** Checks the directories, deletes expired files and returns the others. Call it once at start. */
+  async list(): Promise<readonly KeptTruncation[]> {
+    await this.#work.run(() => this.#scan())
+    return [...this.#files.values()]
+  }
+
+  /**
+   * Copies the log's batches from `from` on. Undefined if `isCancelled` became true, or if the disk failed,
+   * which is logged.
+   */
+  keep(
+    log: PartitionLog,
+    from: Offset,
+    isCancelled: () => boolean,
+  ): Promise<KeptRecords | undefined> {
+    return this.#work.run(async () => {
+      const isStopped = (): boolean => this.#isClosed || isCancelled()
+      try {
+        return isStopped() ? undefined : await this.#keep(log, from, isStopped)
+      } catch (error) {
+        this.#logDiskError('cannot keep a copy of truncated records', error)
+        return undefined
+      }
+    })
+  }
+
+  /** Resolves once nothing is written any more. */
+  close(): Promise<void> {
+    this.#isClosed = true
+    this.#timer?.cancel()
+    return this.#work.idle()
+  }
+
+  async #keep(
+    log: PartitionLog,
+    from: Offset,
+    isStopped: () => boolean,
+  ): Promise<KeptRecords | undefined> {
+    const { clock, disk, logs } = this.#options
+    const directory = logs.directories.find(({ meta }) => meta.directoryId === log.directoryId)!
+    const start = offset(Math.max(from, log.logStartOffset))
+    const firstOffset = await batchStart(log, start)
+    const name = { partition: log.name, firstOffset, endOffset: log.logEndOffset }
+    const timeMs = Math.floor(clock.wallMs())
+    const path = `${directory.absolutePath}/${truncatedFileName({ ...name, timeMs })}`
+    const file = await disk.open(path, 'create')
+    let copied
+    try {
+      copied = await this.#copy(log, start, file, isStopped)
+    } finally {
+      await disk.close(file)
+    }
+    if (isStopped()) {
+      await unlinkIfThere(disk, path)
+      return undefined
+    }
+    await disk.syncDirectory(directory.absolutePath)
+    this.#files.set(path, { ...name, timeMs, path, sizeBytes: copied.sizeBytes })
+    this.#checkExpiryLater()
+    return { path, endOffset: copied.endOffset }
+  }
+
+  /** Stops early at the size limit, at a corrupt batch and on a full disk; what was copied is kept. */
+  async #copy(
+    log: PartitionLog,
+    from: Offset,
+    file: FileDescriptor,
+    isStopped: () => boolean,
+  ): Promise<{ readonly endOffset: Offset; readonly sizeBytes: number }> {
+    const { config, disk } = this.#options
+    const usedBytes = this.#files.values().reduce((sum, kept) => sum + kept.sizeBytes, 0)
+    const roomBytes = config.number(RETENTION_BYTES) - usedBytes
+    let [endOffset, sizeBytes] = [from, 0]
+    while (endOffset < log.logEndOffset && sizeBytes < roomBytes && !isStopped()) {
+      const read = await readBatches(log, endOffset, Math.min(READ_BYTES, roomBytes - sizeBytes))
+      const { errorCode, nextOffset } = read
+      const bytes = Buffer.concat(read.pieces)
+      read.release()
+      const fits = sizeBytes + bytes.length <= roomBytes
+      if (errorCode !== ErrorCode.NONE || bytes.length === 0 || !fits) break
+      try {
+        await writeFully(disk, file, bytes, sizeBytes)
+      } catch (error) {
+        this.#logDiskError('cannot keep a copy of all truncated records', error)
+        await disk.truncate(file, sizeBytes)
+        break
+      }
+      ;[endOffset, sizeBytes] = [nextOffset, sizeBytes + bytes.length]
+    }
+    await syncFile(disk, file)
+    return { endOffset, sizeBytes }
+  }
+
+  async #scan(): Promise<void> {
+    if (this.#isClosed) return
+    const files = new Map<string, KeptFile>()
+    for (const { absolutePath, isOffline } of this.#options.logs.directories) {
+      if (isOffline) continue
+      await this.#scanDirectory(absolutePath, files).catch((error: unknown) =>
+        this.#logDiskError('cannot check the copies of truncated records', error),
+      )
+    }
+    this.#files = files
+    this.#checkExpiryLater()
+  }
+
+  async #scanDirectory(directory: string, files: Map<string, KeptFile>): Promise<void> {
+    const { clock, config, disk, logger } = this.#options
+    for (const name of await disk.list(directory)) {
+      const truncation = parseTruncatedFileName(name)
+      if (truncation === undefined) continue
+      const path = `${directory}/${name}`
+      if (clock.wallMs() - truncation.timeMs >= config.number(RETENTION_MS)) {
+        await unlinkIfThere(disk, path)
+        logger.log('info', `deleted truncated records after ${RETENTION_MS}`, { path })
+        continue
+      }
+      const { sizeBytes = 0 } = this.#files.get(path) ?? (await disk.status(path)) ?? {}
+      files.set(path, { ...truncation, path, sizeBytes })
+    }
+  }
+
+  #checkExpiryLater(): void {
+    const { clock, wheel } = this.#options
+    if (this.#files.size === 0 || this.#timer !== undefined) return
+    if (this.#isClosed || wheel.isClosed) return
+    this.#timer = wheel.schedule(clock.monotonicMs() + EXPIRY_CHECK_MS, () => {
+      this.#timer = undefined
+      void this.list()
+    })
+  }
+
+  #logDiskError(message: string, error: unknown): void {
+    if (!(error instanceof DiskError)) throw error
+    this.#options.logger.log('warn', message, { error })
+  }
+}
+
+/** A truncation in the middle of a batch removes all of it. */
+async function batchStart(log: PartitionLog, at: Offset): Promise<Offset> {
+  const read = await readBatches(log, at, 1)
+  read.release()
+  return read.baseOffset >= 0 ? read.baseOffset : at
+}
+
+function readBatches(log: PartitionLog, from: Offset, maxBytes: number): Promise<LogRead> {
+  return new Promise((resolve) => {
+    log.read(from, { maxBytes, upTo: log.logEndOffset, minOneBatch: true }, resolve)
+  })
+}

@@ -1,0 +1,55 @@
+import type { Logger, NodeId, Offset, Uuid } from '@samsa/base'
+import type { FollowedPartition } from '../follower/followers.ts'
+import type { KeptRecords, TruncatedRecords } from './truncated-records.ts'
+
+export interface TruncatorOptions {
+  readonly logger: Logger
+  readonly kept: Pick<TruncatedRecords, 'keep'>
+  /** The partitions that had an unclean leader election since this broker was last in their ISR. */
+  readonly uncleanElections: { has(topicId: Uuid, partition: number): boolean }
+}
+
+/**
+ * Truncates followers' logs to match their leaders'. After a clean failover that removes only records that no
+ * acks=all producer was promised. Otherwise acknowledged records may go, so they are copied first and the
+ * truncation is an error. The high watermark alone cannot tell: after a crash it is seconds old.
+ */
+export class Truncator {
+  /** Truncations that may have removed acknowledged records, since the node started. */
+  lossyCount: number
+  readonly #options: TruncatorOptions
+
+  constructor(options: TruncatorOptions) {
+    this.lossyCount = 0
+    this.#options = options
+  }
+
+  /** Leaves the log as it is if `isCancelled` becomes true during the copy. Rejects as `truncateTo`. */
+  async truncate(
+    { log, topicId, partition, highWatermark }: FollowedPartition,
+    at: Offset,
+    leader: NodeId,
+    isCancelled: () => boolean,
+  ): Promise<void> {
+    const { kept, logger, uncleanElections } = this.#options
+    const { logStartOffset, logEndOffset: from } = log
+    const removesRecords = Math.max(at, logStartOffset) < from
+    const mayBeLossy =
+      removesRecords && (at < highWatermark || uncleanElections.has(topicId, partition))
+    const copy = mayBeLossy ? await kept.keep(log, at, isCancelled) : undefined
+    if (mayBeLossy && copy === undefined && isCancelled()) return
+    await log.truncateTo(at)
+    const fields = { partition: log.name, leader, from, to: log.logEndOffset, highWatermark }
+    if (mayBeLossy) {
+      this.lossyCount++
+      const message = `truncated log to match leader, which may have removed acknowledged records. ${describeCopy(copy, from)}`
+      logger.log('error', message, fields)
+    } else if (fields.to !== from) logger.log('info', 'truncated log to match leader', fields)
+  }
+}
+
+function describeCopy(copy: KeptRecords | undefined, logEndOffset: Offset): string {
+  if (copy === undefined) return 'No copy of them could be kept'
+  const which = copy.endOffset < logEndOffset ? `Those before offset ${copy.endOffset}` : 'They'
+  return `${which} are kept; read them with: samsa dump --records ${copy.path}`
+}
