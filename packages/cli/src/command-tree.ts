@@ -56,6 +56,12 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/topic-delete.ts')).topicDeleteCommand,
   },
   {
+    words: ['partition', 'elect'],
+    summary: 'elect preferred leaders, or unclean leaders for offline partitions',
+    elsewhere: ['leader-election', 'kafka-leader-election'],
+    load: async () => (await import('./commands/partition-elect.ts')).partitionElectCommand,
+  },
+  {
     words: ['group', 'list'],
     summary: 'list consumer groups with their lag',
     elsewhere: ['get group'],

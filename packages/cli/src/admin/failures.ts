@@ -14,6 +14,9 @@ const remedies: Readonly<Record<string, string>> = {
   INVALID_REPLICATION_FACTOR: 'samsa cluster info shows the brokers that there are.',
   INVALID_REPLICA_ASSIGNMENT: 'samsa cluster info shows the brokers that there are.',
   BROKER_NOT_AVAILABLE: 'samsa cluster info shows the brokers that there are.',
+  PREFERRED_LEADER_NOT_AVAILABLE: 'Its first replica must be online and in the ISR.',
+  ELIGIBLE_LEADERS_NOT_AVAILABLE:
+    'No replica is online: start a broker that has one, or see its log for a missing log directory.',
   GROUP_ID_NOT_FOUND: 'samsa group list shows what there is.',
   NON_EMPTY_GROUP: 'Stop its members first; samsa group describe GROUP shows them.',
   GROUP_SUBSCRIBED_TO_TOPIC: 'Stop its members first; samsa group describe GROUP shows them.',

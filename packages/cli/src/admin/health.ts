@@ -39,6 +39,19 @@ export interface DirectoryUse {
   readonly isFailed: boolean
 }
 
+/** A truncation that may have removed acknowledged records. */
+export interface Truncation {
+  readonly nodeId: number
+  /** `orders-0`. */
+  readonly partition: string
+  readonly firstOffset: number
+  /** The log end offset before the truncation. */
+  readonly endOffset: number
+  readonly timeMs: number
+  /** The file on that broker which has the removed records. */
+  readonly path: string
+}
+
 export interface Health {
   readonly clusterId: string
   /** Null where no controller answers. */
@@ -54,12 +67,15 @@ export interface Health {
   readonly withoutLeader: readonly string[]
   readonly underReplicated: readonly string[]
   readonly directories: readonly DirectoryUse[]
+  readonly truncations: readonly Truncation[]
   readonly groups: readonly GroupLagSum[]
   /** What somebody should look at, a sentence each; empty where all is well. */
   readonly problems: readonly string[]
 }
 
 const CLUSTER_AUTHORIZATION_FAILED = 31
+const OVERRIDE =
+  '"samsa partition elect --all --unclean" elects leaders now and can lose records; try it with --dry-run first'
 
 /** Everything that says how a cluster is, asked for at once. What cannot be told is a problem itself. */
 export async function healthOf(admin: Admin): Promise<Health> {
@@ -108,8 +124,10 @@ export async function healthOf(admin: Admin): Promise<Health> {
     withoutLeader: withoutLeader.map(({ name }) => name),
     underReplicated: underReplicated.map(({ name }) => name),
     directories: directories.found,
+    truncations: directories.truncations,
     groups: groups ?? [],
     problems: [
+      ...truncationProblems(directories.truncations),
       ...awayFrom(topics, alive),
       ...voters
         .filter(({ isAway }) => isAway)
@@ -156,13 +174,45 @@ function partitionProblems(
   const led = underReplicated.filter(({ leaderId }) => leaderId >= 0)
   const behind = Map.groupBy(led, (partition) => missingReplicas(partition).join(', '))
   return [
-    ...(withoutLeader.length === 0
-      ? []
-      : [`${named(withoutLeader)} without a leader can be neither read nor written`]),
+    ...offlineProblems(withoutLeader),
     ...[...behind].map(
       ([nodeIds, partitions]) => `${named(partitions)} not up to date on broker ${nodeIds}`,
     ),
   ]
+}
+
+/** Grouped by the brokers that they wait for; the command is named only if it would have a replica to elect. */
+function offlineProblems(withoutLeader: readonly NamedPartition[]): readonly string[] {
+  const byCause = Map.groupBy(withoutLeader, ({ offlineReplicas, replicas }) => {
+    const ids = offlineReplicas.toSorted((one, other) => one - other).join(', ')
+    const canElect = offlineReplicas.length < replicas.length
+    const wait =
+      ids === ''
+        ? 'the controller is comparing the logs'
+        : `waiting for the replicas on ${offlineReplicas.length === 1 ? 'broker' : 'brokers'} ${ids}`
+    return canElect ? `${wait}. ${OVERRIDE}` : wait
+  })
+  return [...byCause].map(
+    ([cause, partitions]) =>
+      `${named(partitions)} without a leader can be neither read nor written: ${cause}`,
+  )
+}
+
+/** One problem for each broker, with its latest truncation in full. */
+function truncationProblems(truncations: readonly Truncation[]): readonly string[] {
+  return [...Map.groupBy(truncations, ({ nodeId }) => nodeId)].map(([nodeId, ofBroker]) => {
+    const latest = ofBroker.reduce((one, other) => (other.timeMs > one.timeMs ? other : one))
+    const { partition, firstOffset, endOffset, timeMs, path } = latest
+    const others =
+      ofBroker.length > 1
+        ? ` (and ${counted(ofBroker.length - 1, 'earlier truncation')}: --output json lists all)`
+        : ''
+    return (
+      `broker ${nodeId} truncated offsets ${firstOffset} to ${endOffset - 1} of ${partition} at ` +
+      `${new Date(timeMs).toISOString()}, which may have been acknowledged${others}. On that broker, read them ` +
+      `with "samsa dump --records ${path}"; deleting the file clears this problem`
+    )
+  })
 }
 
 /** `2 partitions (orders-0, orders-1)`. */
@@ -194,16 +244,21 @@ async function lagsOf(admin: Admin): Promise<readonly GroupLagSum[]> {
     .sort((one, other) => other.lag - one.lag)
 }
 
-async function directoriesOf(
-  admin: Admin,
-): Promise<{ readonly found: readonly DirectoryUse[]; readonly problems: readonly string[] }> {
+async function directoriesOf(admin: Admin): Promise<{
+  readonly found: readonly DirectoryUse[]
+  readonly truncations: readonly Truncation[]
+  readonly problems: readonly string[]
+}> {
   const found: DirectoryUse[] = []
+  const truncations: Truncation[] = []
   const problems: string[] = []
-  for (const [nodeId, outcome] of await admin.describeLogDirs()) {
+  for (const [nodeId, outcome] of await admin.describeLogDirs({ includesTruncations: true })) {
+    const kept = outcome.ok ? outcome.value.flatMap((directory) => directory.truncations ?? []) : []
+    truncations.push(...kept.map((truncation) => ({ nodeId, ...truncation })))
     if (outcome.ok) found.push(...outcome.value.map((directory) => useOf(nodeId, directory)))
     else problems.push(`broker ${nodeId} does not tell its disks: ${reasonOf(outcome.failure)}`)
   }
-  return { found, problems }
+  return { found, truncations, problems }
 }
 
 function useOf(

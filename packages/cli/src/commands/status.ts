@@ -49,6 +49,20 @@ const json = object('', {
       isFailed: boolean('', false),
     }),
   ),
+  truncations: list(
+    'those that may have removed acknowledged records, as long as the broker keeps a copy',
+    object('', {
+      nodeId: number('', 3),
+      partition: string('', 'orders-0'),
+      firstOffset: number('the first offset that was removed', 100),
+      endOffset: number('the log end offset before the truncation', 200),
+      timeMs: number('milliseconds since 1970', 1_777_627_800_000),
+      path: string(
+        'the copy on that broker',
+        '/var/lib/samsa/orders-0.100-200.1777627800000.truncated',
+      ),
+    }),
+  ),
   groups: list(
     'those that lag most first',
     object('', {

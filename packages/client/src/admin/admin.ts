@@ -1,4 +1,5 @@
 import type { TopicPartition } from '@samsa/base'
+import type { ReplicaLogEnd } from '@samsa/protocol'
 import type { KnownTopic } from '../cluster/cluster-metadata.ts'
 import { Cluster } from '../cluster/cluster.ts'
 import type { ClusterOptions } from '../cluster/options.ts'
@@ -9,7 +10,7 @@ import { ClientError } from '../errors.ts'
 import type { OffsetToCommit } from '../group/group-offsets.ts'
 import { type Acl, type AclFilter, createAcls, deleteAcls, describeAcls } from './acls.ts'
 import {
-  electPreferredLeaders,
+  electLeaders,
   type FeatureUpdate,
   unregisterBroker,
   updateFeatures,
@@ -46,7 +47,13 @@ import {
   type LogDirsQuery,
   type ReplicaMove,
 } from './log-dirs.ts'
-import { type FoundOffset, listOffsets, type OffsetQuery } from './offsets.ts'
+import {
+  describeReplicaLogs,
+  type FoundOffset,
+  listOffsets,
+  type OffsetQuery,
+  type Replica,
+} from './offsets.ts'
 import { type Outcome, type Outcomes, valueOf } from './outcome.ts'
 import {
   alterClientQuotas,
@@ -282,7 +289,17 @@ export class Admin {
 
   /** In the order given. A partition that its first replica leads already is a success. */
   electPreferredLeaders(partitions: readonly TopicPartition[]): Promise<readonly Outcome<void>[]> {
-    return electPreferredLeaders(this.#cluster, partitions)
+    return electLeaders(this.#cluster, 'preferred', partitions)
+  }
+
+  /** In the order given. Can lose records. A partition that has a leader already is a success. */
+  electUncleanLeaders(partitions: readonly TopicPartition[]): Promise<readonly Outcome<void>[]> {
+    return electLeaders(this.#cluster, 'unclean', partitions)
+  }
+
+  /** In the order given, from followers too. */
+  describeReplicaLogs(replicas: readonly Replica[]): Promise<readonly Outcome<ReplicaLogEnd>[]> {
+    return describeReplicaLogs(this.#cluster, replicas)
   }
 
   /** Begins or cancels moves, and does not wait for their end. In the order given. */

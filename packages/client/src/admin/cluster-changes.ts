@@ -24,7 +24,9 @@ export interface FeatureUpdate {
 
 const UPGRADE = 1
 const SAFE_DOWNGRADE = 2
-const PREFERRED = 0
+
+const electionTypes = { preferred: 0, unclean: 1 } as const
+export type ElectionType = keyof typeof electionTypes
 
 export function updateFeatures(
   cluster: Cluster,
@@ -60,8 +62,9 @@ export function unregisterBroker(cluster: Cluster, brokerId: number): Promise<vo
   })
 }
 
-export function electPreferredLeaders(
+export function electLeaders(
   cluster: Cluster,
+  type: ElectionType,
   partitions: readonly TopicPartition[],
 ): Promise<readonly Outcome<void>[]> {
   const topicPartitions = byTopic(partitions, (topic, ofTopic) => ({
@@ -72,7 +75,7 @@ export function electPreferredLeaders(
   return withRetries('ElectLeaders', cluster.settings, async () => {
     const connection = await cluster.anyBroker()
     const version = connection.versionOf(electLeadersApi)
-    const request = electLeadersRequest({ electionType: PREFERRED, topicPartitions })
+    const request = electLeadersRequest({ electionType: electionTypes[type], topicPartitions })
     const response = await connection.send(electLeadersApi, version, request)
     ensureAccepted('ElectLeaders', response.errorCode)
     const told = response.replicaElectionResults.map(({ topic, partitionResult }) => ({

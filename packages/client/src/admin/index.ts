@@ -1,3 +1,4 @@
+export { mostCompleteReplicas, type ReplicaLogEnd } from '@samsa/protocol'
 export type { Acl, AclFilter } from './acls.ts'
 export { Admin } from './admin.ts'
 export type { PlacedBroker } from './broker-loads.ts'
@@ -22,7 +23,7 @@ export type { GroupDescription, GroupMember } from './group-descriptions.ts'
 export type { GroupFilter, GroupListing } from './groups.ts'
 export type { PartitionLag } from './lag.ts'
 export type { LogDirectory, LogDirsQuery, ReplicaMove, ReplicaSize } from './log-dirs.ts'
-export type { FoundOffset, OffsetAt, OffsetQuery } from './offsets.ts'
+export type { FoundOffset, OffsetAt, OffsetQuery, Replica } from './offsets.ts'
 export { allOf, type Outcome, type Outcomes, valueOf } from './outcome.ts'
 export {
   type Assignment,

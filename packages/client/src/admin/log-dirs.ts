@@ -5,6 +5,10 @@ import {
   describeLogDirsApi,
   describeLogDirsRequest,
   describeLogDirsRequestTopic,
+  type DescribeLogDirsResponseResult,
+  detailsRequestTag,
+  type KeptTruncation,
+  truncationsTag,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { withRetries } from '../cluster/retry.ts'
@@ -30,6 +34,8 @@ export interface LogDirectory {
   readonly totalBytes: number
   readonly usableBytes: number
   readonly replicas: readonly ReplicaSize[]
+  /** Truncations that may have removed acknowledged records; only with `includesTruncations`, and from Samsa. */
+  readonly truncations?: readonly KeptTruncation[]
 }
 
 export interface LogDirsQuery {
@@ -37,12 +43,13 @@ export interface LogDirsQuery {
   readonly brokerIds?: readonly number[]
   /** The replicas that are told; all where absent. */
   readonly partitions?: readonly TopicPartition[]
+  readonly includesTruncations?: boolean
 }
 
 /** By the brokers' ids. */
 export async function describeLogDirs(
   cluster: Cluster,
-  { brokerIds, partitions }: LogDirsQuery = {},
+  { brokerIds, partitions, includesTruncations = false }: LogDirsQuery = {},
 ): Promise<ReadonlyMap<number, Outcome<readonly LogDirectory[]>>> {
   if (brokerIds === undefined) {
     await withRetries('Metadata', cluster.settings, () => fetchMetadata(cluster, []))
@@ -57,6 +64,7 @@ export async function describeLogDirs(
             partitions: ofTopic.map(({ partition }) => partition),
           }),
         )
+  const unknownTaggedFields = includesTruncations ? detailsRequestTag.encode(true) : null
   const outcomes = await askEach<number, readonly LogDirectory[]>(
     cluster,
     {
@@ -64,30 +72,29 @@ export async function describeLogDirs(
       locate: atBrokers(cluster, (nodeId) => nodeId),
       ask: async (connection) => {
         const version = connection.versionOf(describeLogDirsApi)
-        const request = describeLogDirsRequest({ topics })
+        const request = describeLogDirsRequest({ topics, unknownTaggedFields })
         const response = await connection.send(describeLogDirsApi, version, request)
-        const directories = (): readonly LogDirectory[] =>
-          response.results.map(({ errorCode, logDir, topics: held, totalBytes, usableBytes }) => ({
-            path: logDir,
-            errorCode,
-            totalBytes,
-            usableBytes,
-            replicas: held.flatMap(({ name, partitions }) =>
-              partitions.map((told) => ({
-                topic: name,
-                partition: told.partitionIndex,
-                sizeBytes: told.partitionSize,
-                offsetLag: told.offsetLag,
-                isFuture: told.isFutureKey,
-              })),
-            ),
-          }))
-        return [answered('DescribeLogDirs', response, directories)]
+        return [answered('DescribeLogDirs', response, () => response.results.map(directoryOf))]
       },
     },
     brokers,
   )
   return new Map(brokers.map((nodeId, index) => [nodeId, outcomes[index]!]))
+}
+
+function directoryOf(result: DescribeLogDirsResponseResult): LogDirectory {
+  const { errorCode, logDir: path, topics, totalBytes, usableBytes } = result
+  const replicas = topics.flatMap(({ name, partitions }) =>
+    partitions.map((replica) => ({
+      topic: name,
+      partition: replica.partitionIndex,
+      sizeBytes: replica.partitionSize,
+      offsetLag: replica.offsetLag,
+      isFuture: replica.isFutureKey,
+    })),
+  )
+  const truncations = truncationsTag.decode(result.unknownTaggedFields)
+  return { path, errorCode, totalBytes, usableBytes, replicas, ...(truncations && { truncations }) }
 }
 
 /** Where on its broker a replica is to lie (KIP-113). */

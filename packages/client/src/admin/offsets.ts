@@ -1,17 +1,28 @@
-import { partitionName, partitionNameOf, type TopicPartition } from '@samsa/base'
 import {
+  NO_LEADER_EPOCH,
+  offset,
+  partitionName,
+  partitionNameOf,
+  type TopicPartition,
+} from '@samsa/base'
+import {
+  detailsRequestTag,
+  ErrorCode,
   type Int64,
   listOffsetsApi,
   listOffsetsRequest,
+  type ListOffsetsRequestTopic,
   listOffsetsRequestTopic,
   listOffsetsRequestTopicPartition,
+  type ReplicaLogEnd,
+  replicaLogEndTag,
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 import { type IsolationLevel, isolationCode } from '../consumer/options.ts'
 import { answersByPartition, byTopic } from './answers.ts'
 import { askEach, type Question } from './ask-each.ts'
 import type { Outcome } from './outcome.ts'
-import { atLeaders } from './places.ts'
+import { atBrokers, atLeaders } from './places.ts'
 
 /**
  * `earliest` is where the partition begins, `latest` where the next record goes, `newest` the record with the
@@ -45,17 +56,7 @@ export async function listOffsets(
     nameOf: partitionNameOf,
     locate: atLeaders(cluster),
     ask: async (connection, asked) => {
-      const topics = byTopic(asked, (name, ofTopic) =>
-        listOffsetsRequestTopic({
-          name,
-          partitions: ofTopic.map(({ partition, at }) =>
-            listOffsetsRequestTopicPartition({
-              partitionIndex: partition,
-              timestamp: typeof at === 'string' ? timestamps[at] : wideOf(at),
-            }),
-          ),
-        }),
-      )
+      const topics = requestTopics(asked)
       const isolation = { isolationLevel: isolationCode(isolationLevel) }
       const request = listOffsetsRequest({ replicaId: -1, ...isolation, topics })
       const version = connection.versionOf(listOffsetsApi, 7)
@@ -75,6 +76,56 @@ export async function listOffsets(
     }),
   )
   return queries.map((query) => outcomes.get(query)!)
+}
+
+/** A partition on one broker. */
+export interface Replica extends TopicPartition {
+  readonly brokerId: number
+}
+
+/** The replica id with which ListOffsets returns the log end offset of any replica, leader or not. */
+const DEBUGGING_REPLICA_ID = -2
+
+/** Apache Kafka returns only the offset: its replicas have last epoch −1 and count as intact. */
+export function describeReplicaLogs(
+  cluster: Cluster,
+  replicas: readonly Replica[],
+): Promise<readonly Outcome<ReplicaLogEnd>[]> {
+  const question: Question<Replica, ReplicaLogEnd> = {
+    what: 'ListOffsets',
+    locate: atBrokers(cluster, ({ brokerId }) => brokerId),
+    finalCodes: [ErrorCode.KAFKA_STORAGE_ERROR],
+    ask: async (connection, asked) => {
+      const request = listOffsetsRequest({
+        replicaId: DEBUGGING_REPLICA_ID,
+        topics: requestTopics(asked.map((replica) => ({ ...replica, at: 'latest' }))),
+        unknownTaggedFields: detailsRequestTag.encode(true),
+      })
+      const version = connection.versionOf(listOffsetsApi, 7)
+      const response = await connection.send(listOffsetsApi, version, request)
+      return answersByPartition('ListOffsets', asked, response.topics, (found) => ({
+        lastEpoch: NO_LEADER_EPOCH,
+        logEndOffset: offset(found.offset),
+        isIntact: true,
+        ...replicaLogEndTag.decode(found.unknownTaggedFields),
+      }))
+    },
+  }
+  return askEach(cluster, question, replicas)
+}
+
+function requestTopics(queries: readonly OffsetQuery[]): ListOffsetsRequestTopic[] {
+  return byTopic(queries, (name, ofTopic) =>
+    listOffsetsRequestTopic({
+      name,
+      partitions: ofTopic.map(({ partition, at }) =>
+        listOffsetsRequestTopicPartition({
+          partitionIndex: partition,
+          timestamp: typeof at === 'string' ? timestamps[at] : wideOf(at),
+        }),
+      ),
+    }),
+  )
 }
 
 function wideOf(time: Int64): bigint {

@@ -1,0 +1,247 @@
+import { partitionNameOf, type TopicPartition } from '@samsa/base'
+import {
+  type Admin,
+  mostCompleteReplicas,
+  type PartitionDescription,
+  type ReplicaLogEnd,
+  type TopicDescription,
+} from '@samsa/client'
+import { chosenTopics, regexOption } from '../admin/choose-topics.ts'
+import { careOptions, ensureMeant } from '../admin/confirm.ts'
+import { Failures } from '../admin/failures.ts'
+import { lookUntil } from '../admin/look-until.ts'
+import { withAdmin } from '../admin/with-admin.ts'
+import { brokerOptions } from '../broker-options.ts'
+import { command, ExitCode, type Command } from '../frame/command.ts'
+import { flag, optionalWords } from '../frame/option.ts'
+import { outputOption } from '../frame/output.ts'
+import { boolean, list, nullable, number, object, string } from '../frame/shape.ts'
+import { show } from '../frame/show.ts'
+import { table } from '../frame/table.ts'
+import { counted } from '../frame/text.ts'
+import { UsageError } from '../frame/usage-error.ts'
+import { partitionList } from '../records/partition-list.ts'
+
+/** Well below the 10,000 metadata records that a controller writes for one request. */
+const PARTITIONS_PER_REQUEST_MAX = 1000
+/** How long a broker may take to apply the new leaders. */
+const VISIBLE_MS_MAX = 10_000
+
+const json = list(
+  'the partitions of the named topics; with --all, those that need an election',
+  object('', {
+    topic: string('', 'orders'),
+    partition: number('', 0),
+    needsElection: boolean('', true),
+    previousLeader: nullable(number('null if it had none', 3)),
+    leader: nullable(number('after the election, or expected with --dry-run; null for none', 1)),
+    replicas: list(
+      'before the election',
+      object('', {
+        nodeId: number('', 1),
+        isInSync: boolean('', false),
+        lastEpoch: nullable(number('the last leader epoch in its log; null if unknown', 4)),
+        logEndOffset: nullable(number('null if the replica is offline', 200)),
+        hasLostRecords: boolean('its broker found records missing, or has a new disk', false),
+      }),
+    ),
+  }),
+)
+
+type Election = (typeof json)['example'][number]
+type ChosenPartition = PartitionDescription & TopicPartition
+
+export const partitionElectCommand: Command = command({
+  words: {
+    topics: optionalWords('TOPIC', 'topics by name', {
+      option: { name: 'topic', short: 't' },
+      completes: 'topic',
+    }),
+  },
+  options: {
+    all: flag({ about: 'the partitions of all topics, internal ones included' }),
+    regex: regexOption,
+    partition: partitionList({ short: 'p', value: 'N', about: 'only these, such as 0 or 0,2' }),
+    preferred: flag({ about: 'make the first replica the leader if it is in the ISR (default)' }),
+    unclean: flag({ about: 'give offline partitions a leader without waiting; can lose records' }),
+    ...careOptions,
+    ...outputOption,
+    ...brokerOptions,
+  },
+  notes: `An unclean election picks the online replica with the most complete log: the highest last leader epoch, then the
+highest log end offset. Records that only offline replicas have are lost. On a terminal you are asked first.
+If the partition's brokers or the controllers include Apache Kafka, or ELR is off, the first online replica is picked.`,
+  examples: [
+    { line: 'samsa partition elect --all' },
+    { line: 'samsa partition elect --all --unclean --dry-run' },
+    { line: 'samsa partition elect orders --partition 0 --unclean' },
+  ],
+  json,
+
+  async run({ words, options, terminal }) {
+    const { all, unclean: isUnclean, 'dry-run': isDryRun } = options
+    if (all === words.topics.length > 0) throw new UsageError('name topics, or give --all.')
+    if (isUnclean && options.preferred) throw new UsageError('give --preferred or --unclean.')
+    const failures = new Failures()
+    const elections = await withAdmin(terminal, options, async (admin) => {
+      const topics = all
+        ? await admin.listTopics()
+        : await chosenTopics(admin, words.topics, options.regex, failures)
+      const chosen = choosePartitions(topics, options.partition, all ? new Failures() : failures)
+      const shown = chosen.filter((partition) => !all || needsElection(partition, isUnclean))
+      const planned = await planElections(admin, shown, isUnclean)
+      const needed = planned.filter((election) => election.needsElection)
+      if (isDryRun || needed.length === 0) return planned
+      const question = `Elect unclean leaders for ${counted(needed.length, 'partition')}? Records that only offline replicas have will be lost.`
+      await ensureMeant(terminal, question, options.yes || !isUnclean)
+      const leaders = await elect(admin, needed, isUnclean, failures)
+      return planned.map((election) => ({
+        ...election,
+        leader: leaders.get(partitionNameOf(election)) ?? election.previousLeader,
+      }))
+    })
+    await show(terminal, options.output, json, elections, isDryRun ? planText : resultText)
+    failures.throwAny()
+    return ExitCode.done
+  },
+})
+
+function choosePartitions(
+  topics: readonly TopicDescription[],
+  numbers: readonly number[],
+  failures: Failures,
+): readonly ChosenPartition[] {
+  return topics.flatMap(({ name: topic, partitions }) => {
+    for (const missing of numbers.filter((wanted) => wanted >= partitions.length)) {
+      failures.add(`${topic} has no partition ${missing}: it has 0 to ${partitions.length - 1}`)
+    }
+    return partitions
+      .filter(({ partition }) => numbers.length === 0 || numbers.includes(partition))
+      .map((partition) => ({ ...partition, topic }))
+  })
+}
+
+function needsElection({ leaderId, replicas }: PartitionDescription, isUnclean: boolean): boolean {
+  return isUnclean ? leaderId < 0 : leaderId !== replicas[0]
+}
+
+async function planElections(
+  admin: Admin,
+  partitions: readonly ChosenPartition[],
+  isUnclean: boolean,
+): Promise<readonly Election[]> {
+  const online = partitions.flatMap(({ topic, partition, replicas, offlineReplicas }) =>
+    replicas
+      .filter((brokerId) => !offlineReplicas.includes(brokerId))
+      .map((brokerId) => ({ topic, partition, brokerId })),
+  )
+  const outcomes = await admin.describeReplicaLogs(online)
+  const logs = new Map<string, ReplicaLogEnd>()
+  for (const [index, replica] of online.entries()) {
+    const outcome = outcomes[index]!
+    if (outcome.ok) logs.set(`${partitionNameOf(replica)} ${replica.brokerId}`, outcome.value)
+  }
+  return partitions.map((partition) =>
+    planElection(partition, isUnclean, (id) => logs.get(`${partitionNameOf(partition)} ${id}`)),
+  )
+}
+
+function planElection(
+  chosen: ChosenPartition,
+  isUnclean: boolean,
+  logOf: (nodeId: number) => ReplicaLogEnd | undefined,
+): Election {
+  const { topic, partition, leaderId, inSyncReplicas } = chosen
+  const replicas = chosen.replicas.map((nodeId) => ({ nodeId, log: logOf(nodeId) }))
+  const previousLeader = leaderId < 0 ? null : leaderId
+  const candidate = isUnclean
+    ? mostCompleteReplicas(replicas)[0]
+    : replicas.slice(0, 1).find(({ nodeId }) => inSyncReplicas.includes(nodeId))
+  const isNeeded = needsElection(chosen, isUnclean)
+  return {
+    topic,
+    partition,
+    needsElection: isNeeded,
+    previousLeader,
+    leader: isNeeded ? (candidate?.nodeId ?? previousLeader) : previousLeader,
+    replicas: replicas.map(({ nodeId, log }) => ({
+      nodeId,
+      isInSync: inSyncReplicas.includes(nodeId),
+      lastEpoch: log === undefined || log.lastEpoch < 0 ? null : log.lastEpoch,
+      logEndOffset: log?.logEndOffset ?? null,
+      hasLostRecords: log?.isIntact === false,
+    })),
+  }
+}
+
+/** Returns the new leaders by partition name, as the metadata has them. */
+async function elect(
+  admin: Admin,
+  needed: readonly Election[],
+  isUnclean: boolean,
+  failures: Failures,
+): Promise<ReadonlyMap<string, number>> {
+  const elected: Election[] = []
+  for (let first = 0; first < needed.length; first += PARTITIONS_PER_REQUEST_MAX) {
+    const batch = needed.slice(first, first + PARTITIONS_PER_REQUEST_MAX)
+    const outcomes = await (isUnclean
+      ? admin.electUncleanLeaders(batch)
+      : admin.electPreferredLeaders(batch))
+    for (const [index, election] of batch.entries()) {
+      const what = `cannot elect a leader for ${partitionNameOf(election)}`
+      if (failures.take(what, outcomes[index]!) !== undefined) elected.push(election)
+    }
+  }
+  let leaders = new Map<string, number>()
+  await lookUntil(VISIBLE_MS_MAX, async () => {
+    const partitions = choosePartitions(await admin.listTopics(), [], failures)
+    const led = partitions.filter((partition) => !needsElection(partition, isUnclean))
+    leaders = new Map(led.map((partition) => [partitionNameOf(partition), partition.leaderId]))
+    const late = elected.map(partitionNameOf).find((name) => !leaders.has(name))
+    return (
+      late &&
+      `the controller elected a leader for ${late}, but the metadata does not show it: see samsa status.`
+    )
+  })
+  return leaders
+}
+
+const NOTHING_TO_DO = 'No partition needs an election.\n'
+
+function planText(elections: readonly Election[]): string {
+  if (elections.length === 0) return NOTHING_TO_DO
+  const rows = elections.flatMap((election) =>
+    election.replicas.map((replica) => [
+      partitionNameOf(election),
+      replica.nodeId,
+      replica.lastEpoch,
+      replica.logEndOffset,
+      replicaState(election, replica),
+    ]),
+  )
+  const changes = elections.filter(({ leader, previousLeader }) => leader !== previousLeader)
+  const summary = elections.some((election) => election.needsElection)
+    ? `Would elect a leader for ${counted(changes.length, 'partition')}.\n`
+    : NOTHING_TO_DO
+  return `${table(['PARTITION', 'BROKER', '>LAST EPOCH', '>LOG END', 'STATE'], rows)}${summary}`
+}
+
+function replicaState(
+  { leader, previousLeader }: Election,
+  { nodeId, isInSync, logEndOffset, hasLostRecords }: Election['replicas'][number],
+): string {
+  const role = nodeId === previousLeader ? 'leader' : isInSync ? 'in ISR' : 'online'
+  return [
+    logEndOffset === null ? 'offline' : role,
+    ...(hasLostRecords ? ['has lost records'] : []),
+    ...(nodeId === leader && leader !== previousLeader ? ['would be elected'] : []),
+  ].join(', ')
+}
+
+function resultText(elections: readonly Election[]): string {
+  if (!elections.some((election) => election.needsElection)) return NOTHING_TO_DO
+  return elections
+    .filter(({ leader, previousLeader }) => leader !== previousLeader)
+    .map((election) => `Elected broker ${election.leader} for ${partitionNameOf(election)}.\n`)
+    .join('')
+}
