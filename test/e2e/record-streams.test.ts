@@ -120,7 +120,7 @@ test('without its broker a producer says what it tries and where, then what was 
   expect(command.stderr).toMatch(new RegExp(`^samsa produce: .*:${port}: .* Tried for \\d+ s`))
   expect(await command.ended()).toBe(1)
   expect(command.stderr).toMatch(
-    /line 3 and 1 more were not written: Produce to gone-0: not within 4000 ms.*\nsamsa produce: 2 records were written, 2 were not\.\n$/,
+    /line 3 and 1 more (were not|may have been) written: Produce to gone-0: not within 4000 ms.*\nsamsa produce: 2 records were written, 2 (were not|may have been)\.\n/,
   )
   // Who waits for something that has an end does not wait for ever.
   if (reader.child.exitCode === null) await reader.ended()

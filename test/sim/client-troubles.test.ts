@@ -44,9 +44,11 @@ test.each([
       const error = (await sending) as DeliveryError
       expect(error).toBeInstanceOf(DeliveryError)
       expect(error.message).toMatch(
-        /^3 of 3 records were not written\. Produce to story-0: not within 20000 ms/,
+        /^3 of 3 records were not (written|acknowledged, and may have been written)\. Produce to story-0: not within 20000 ms/,
       )
       expect(error.failed.map(({ index }) => index)).toEqual([0, 1, 2])
+      // A dead process closes the connection before the send; after a power cut the request is sent.
+      expect(error.failed[0]!.mayBeWritten).toBe(mode !== 'process')
       expect(troubles.length).toBeGreaterThan(15)
       producer.abort()
     })

@@ -14,20 +14,28 @@ export async function throwUnwritten(
   isWithoutTopic: boolean,
   admin: Admin,
 ): Promise<void> {
-  const { firstUnwritten, writtenCount, unwrittenCount, inputError } = writing
+  const { inputError, unconfirmed, unwritten, writtenCount } = writing
+  const were = (count: number): string => (count === 1 ? 'was' : 'were')
   const lines: string[] = []
-  if (firstUnwritten !== undefined) {
-    const others = unwrittenCount === 1 ? 'was' : `and ${unwrittenCount - 1} more were`
+  const outcomes = [
+    [unconfirmed, 'may have been written'],
+    [unwritten, `${were(unwritten.count)} not written`],
+  ] as const
+  for (const [{ count, first }, outcome] of outcomes) {
+    if (first === undefined) continue
     const reason = isWithoutTopic
-      ? `${await missingTopicText(admin, firstUnwritten.topic)} samsa topic create makes one.`
-      : await reasonOf(firstUnwritten, admin)
-    lines.push(`${firstUnwritten.name} ${others} not written: ${reason}`)
+      ? `${await missingTopicText(admin, first.topic)} samsa topic create makes one.`
+      : await reasonOf(first, admin)
+    lines.push(`${first.name}${count === 1 ? '' : ` and ${count - 1} more`} ${outcome}: ${reason}`)
   }
   if (inputError !== undefined) lines.push(inputError.message)
   if (lines.length === 0) return
-  const were = (count: number): string => (count === 1 ? 'was' : 'were')
-  const rest = unwrittenCount === 0 ? '' : `, ${unwrittenCount} ${were(unwrittenCount)} not`
-  lines.push(`${counted(writtenCount, 'record')} ${were(writtenCount)} written${rest}.`)
+  const totals = [`${counted(writtenCount, 'record')} ${were(writtenCount)} written`]
+  if (unconfirmed.count > 0) totals.push(`${unconfirmed.count} may have been`)
+  if (unwritten.count > 0) totals.push(`${unwritten.count} ${were(unwritten.count)} not`)
+  lines.push(`${totals.join(', ')}.`)
+  if (unconfirmed.count > 0)
+    lines.push('Check the topic before you send them again: they could be written twice.')
   throw new CommandError(lines.join('\n'))
 }
 

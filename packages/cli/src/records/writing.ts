@@ -6,7 +6,7 @@ import type { Stop } from './stop.ts'
 /** Batches of the input under way before more is read. */
 const UNDER_WAY_MAX = 8
 
-/** A record that was read and not written. */
+/** A record that was read and not acknowledged. */
 export interface Unwritten {
   /** `line 3`. */
   readonly name: string
@@ -15,6 +15,11 @@ export interface Unwritten {
   /** Of all that were sent with it. */
   readonly hasKeys: boolean
   readonly error: ClientError
+}
+
+export interface FailedRecords {
+  count: number
+  first: Unwritten | undefined
 }
 
 export interface WritingOptions {
@@ -30,8 +35,9 @@ export class Writing {
   readonly #options: WritingOptions
   #readCount: number
   writtenCount: number
-  unwrittenCount: number
-  firstUnwritten: Unwritten | undefined
+  readonly unwritten: FailedRecords
+  /** The leader may have appended these before the failure. */
+  readonly unconfirmed: FailedRecords
   /** What was no record. */
   inputError: CommandError | undefined
 
@@ -39,8 +45,8 @@ export class Writing {
     this.#options = options
     this.#readCount = 0
     this.writtenCount = 0
-    this.unwrittenCount = 0
-    this.firstUnwritten = undefined
+    this.unwritten = { count: 0, first: undefined }
+    this.unconfirmed = { count: 0, first: undefined }
     this.inputError = undefined
   }
 
@@ -49,7 +55,7 @@ export class Writing {
     const { producer, countMax, stop } = this.#options
     const underWay: Promise<void>[] = []
     let last = Promise.resolve()
-    while (stop.reason === undefined && this.firstUnwritten === undefined) {
+    while (stop.reason === undefined && this.unwritten.count + this.unconfirmed.count === 0) {
       const next = await stop.before(batches.next())
       if (next === undefined || next.done === true) break
       const batch = this.#cut(next.value, countMax - this.#readCount)
@@ -78,11 +84,13 @@ export class Writing {
       await this.#options.onWritten(positions)
     } catch (error) {
       if (!isDeliveryError(error)) throw error
-      const { failed } = error
       const written = error.positions.filter((position) => position !== undefined)
-      this.unwrittenCount += failed.length
       this.writtenCount += written.length
-      this.firstUnwritten ??= unwrittenOf(batch, failed[0]!)
+      for (const failed of error.failed) {
+        const records = failed.mayBeWritten ? this.unconfirmed : this.unwritten
+        records.count++
+        records.first ??= unwrittenOf(batch, failed)
+      }
       // Nobody waits for more of the input.
       this.#options.stop.endWait()
       await this.#options.onWritten(written)

@@ -6,6 +6,7 @@ import {
   PRODUCER_ID_OFFSET,
 } from '@samsa/protocol'
 import type { ClientError } from '../errors.ts'
+import { UnconfirmedWriteError } from './delivery-error.ts'
 import type { Delivery } from './delivery.ts'
 
 /** Under which a producer's batches are counted; sequences begin at 0 with each new one. */
@@ -50,6 +51,10 @@ export class ProducerBatch {
   }
 
   fail(error: ClientError): void {
-    this.delivery.fail(this.firstIndex, this.recordsCount, error)
+    this.delivery.fail(
+      this.firstIndex,
+      this.recordsCount,
+      this.isUncertain ? new UnconfirmedWriteError(error) : error,
+    )
   }
 }

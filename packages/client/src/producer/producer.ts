@@ -3,7 +3,7 @@ import { ErrorCode } from '@samsa/protocol'
 import { Cluster } from '../cluster/cluster.ts'
 import { ClientError } from '../errors.ts'
 import type { Delivery, RecordPosition } from './delivery.ts'
-import { DeliveryError, type FailedRecord } from './delivery-error.ts'
+import { DeliveryError, type FailedRecord, UnconfirmedWriteError } from './delivery-error.ts'
 import { Partitioner } from './partitioner.ts'
 import { type ProducerOptions, type ProducerSettings, producerSettings } from './options.ts'
 import { PartitionQueue, upperBoundOf } from './partition-queue.ts'
@@ -93,7 +93,8 @@ export class Producer {
         if (!receipt.delivery.isSettled) await receipt.delivery.settled
         positions.push(positionOf(records[index]!.topic, receipt))
       } catch (error) {
-        failed.push({ index, error: error as ClientError })
+        const mayBeWritten = error instanceof UnconfirmedWriteError
+        failed.push({ index, error: error as ClientError, mayBeWritten })
         positions.push(undefined)
       }
     }

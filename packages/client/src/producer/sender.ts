@@ -96,7 +96,10 @@ export class Sender {
     this.#expiry?.cancel()
     const error = new ClientError('CLIENT_CLOSED', 'the producer was closed before an answer came.')
     for (const queue of this.#active) {
-      if (queue.inFlight !== undefined) this.#fail(queue.dropFirst()!, error)
+      if (queue.inFlight !== undefined) {
+        queue.inFlight.isUncertain = true
+        this.#fail(queue.dropFirst()!, error)
+      }
       for (const batch of queue.drain()) this.#fail(batch, error)
       queue.effort?.end()
     }
