@@ -19,9 +19,14 @@ export * from './metrics.ts'
 export * from './microtask.ts'
 export { LogLinearHistogram } from './histogram.ts'
 export * from './metrics-registry.ts'
-export { parseProperties, propertiesTextOf, propertyText } from './properties.ts'
+export {
+  keysWithTrailingComment,
+  parseProperties,
+  propertiesTextOf,
+  propertyText,
+} from './properties.ts'
 export { labelText, numberText } from './prometheus-text.ts'
-export { escapeUnprintable } from './log-text.ts'
+export { escapeControls, escapeUnprintable } from './log-text.ts'
 export { nearestName } from './nearest-name.ts'
 export { isoTime } from './time-text.ts'
 export { uniformInteger, v4UuidText } from './doors/random-shape.ts'

@@ -2,19 +2,28 @@ import type { LogFields } from './logger.ts'
 
 /** Control characters, line separators and what reorders text: none of them reaches a terminal raw. */
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu
+/** Control characters but tab and line feed, and overrides of the writing direction. */
+const CONTROLS = /[^\P{Cc}\t\n]|[\u2028-\u202e\u2066-\u2069]/gu
 const NEEDS_QUOTES = /[\s"=\\]/
 const TEXT_LENGTH_MAX = 4096
 const DEPTH_MAX = 4
 
 /** Unprintable characters as `\uXXXX`; the rest as it is. Inside a JSON string it means the same. */
 export function escapeUnprintable(text: string): string {
-  return text.replace(UNPRINTABLE, (character) => {
-    let escaped = ''
-    for (let index = 0; index < character.length; index++) {
-      escaped += `\\u${character.charCodeAt(index).toString(16).padStart(4, '0')}`
-    }
-    return escaped
-  })
+  return text.replace(UNPRINTABLE, escapeCharacter)
+}
+
+/** `escapeUnprintable` for text of several lines: tabs, line feeds and the joiners of emoji and scripts stay. */
+export function escapeControls(text: string): string {
+  return text.replace(CONTROLS, escapeCharacter)
+}
+
+function escapeCharacter(character: string): string {
+  let escaped = ''
+  for (let index = 0; index < character.length; index++) {
+    escaped += `\\u${character.charCodeAt(index).toString(16).padStart(4, '0')}`
+  }
+  return escaped
 }
 
 /** Fields as plain data for JSON: errors with their code and causes, bytes by length, bigints in full. */

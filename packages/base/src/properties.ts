@@ -92,11 +92,26 @@ export function parseProperties(text: string): Result<ReadonlyMap<string, string
     const key = unescape(line.text.slice(0, keyEnd))
     const value = unescape(line.text.slice(valueStart))
     if (key === undefined || value === undefined) {
-      return failure(`line ${line.number}: \\u must be followed by four hexadecimal digits`)
+      return failure(
+        `line ${line.number}: \\u must be followed by four hexadecimal digits; in a Windows path write / for each backslash`,
+      )
     }
     properties.set(key, value)
   }
   return success(properties)
+}
+
+/** Keys whose value has an unescaped `#` after a space: the format has no comments at the end of a line. */
+export function keysWithTrailingComment(text: string): string[] {
+  const commented = new Map<string, boolean>()
+  for (const line of logicalLines(text)) {
+    const { keyEnd } = splitAt(line.text)
+    commented.set(
+      unescape(line.text.slice(0, keyEnd)) ?? '',
+      /[ \t]#/.test(line.text.slice(keyEnd)),
+    )
+  }
+  return [...commented.keys()].filter((key) => commented.get(key) === true)
 }
 
 /**

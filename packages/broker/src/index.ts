@@ -6,6 +6,7 @@ export {
   type ConfigReport,
   type ConfigSources,
   describedKeys,
+  findBrokerKey,
   type KeyDescription,
   type KeyScope,
   listenerOnlyKeys,

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs'
 import { access, constants, mkdir } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import type { StaticConfig } from '@samsa/broker'
 import {
   ensurePortsFree,
@@ -20,8 +20,24 @@ export async function makeDataDirectory(path: string, option: string): Promise<v
     await makeFolder(path)
     await access(path, constants.R_OK | constants.W_OK | constants.X_OK)
   } catch (error) {
-    throw systemError(error, `cannot keep data in ${path}`, `Choose another folder with ${option}.`)
+    throw unusableDirectory(error, path, option)
   }
+}
+
+/** Rejects if `makeDataDirectory` would, as far as that can be seen without writing. */
+export async function checkDataDirectory(path: string, option: string): Promise<void> {
+  let existing = resolve(path)
+  while (!existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing)
+  try {
+    // The slash makes it fail for a file.
+    await access(`${existing}/`, constants.W_OK | constants.X_OK)
+  } catch (error) {
+    throw unusableDirectory(error, path, option)
+  }
+}
+
+function unusableDirectory(error: unknown, path: string, option: string): Error {
+  return systemError(error, `cannot keep data in ${path}`, `Choose another folder with ${option}.`)
 }
 
 /**

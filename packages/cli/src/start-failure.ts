@@ -52,7 +52,10 @@ export function startFailure(
 }
 
 /** Most often the address under which clients reach the node, which only a router or a proxy has. */
-function foreignHost(error: NetError, { host, name, port }: StaticConfig['listeners'][number]) {
+export function foreignHost(
+  error: NetError,
+  { host, name, port }: StaticConfig['listeners'][number],
+): Error {
   const isUnknown = error.message.includes('getaddrinfo')
   if (!isUnknown && error.code !== 'NET_ADDRESS_NOT_AVAILABLE') return error
   const what = isUnknown ? 'is no name that this machine knows' : 'is no address of this machine'

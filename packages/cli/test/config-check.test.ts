@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
@@ -95,4 +95,33 @@ test('a keystore that would stop the start is found, also behind a placeholder',
   expect(told).toMatchObject({
     errors: [{ key: 'ssl.keystore.location', message: expect.stringContaining('gone.jks') }],
   })
+})
+
+test.each([
+  ['log.dirs=~/samsa', 'would be a folder whose name begins with ~'],
+  ['log.dirs=FOLDER/data  # the big disk', 'A comment needs a line of its own'],
+  ['log.dirs=FOLDER/server.properties/data', 'a part of the path is a file'],
+  ['num.partitions=3 # three', 'A comment needs a line of its own'],
+])('%s is rejected by config check and by broker start alike', async (line, reason) => {
+  const free = 'listeners=PLAINTEXT://localhost:0,CONTROLLER://localhost:0'
+  writeFileSync(file, [...lone, free, line.replace('FOLDER', folder)].join('\n'))
+  for (const argv of [
+    ['config', 'check', file],
+    ['broker', 'start', file, '--format', '--log-level', 'error'],
+  ]) {
+    expect(await run(argv)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(reason) as string,
+    })
+  }
+})
+
+test('a # after a value gets a warning unless it is escaped, and the check creates no folder', async () => {
+  writeFileSync(
+    file,
+    [...lone, 'broker.rack=north # hall', `log.dirs=${folder}/disk \\#2`].join('\n'),
+  )
+  const { code, stderr } = await run(['config', 'check', file])
+  expect([code, stderr.match(/The value of \S+/g)]).toEqual([0, ['The value of broker.rack']])
+  expect(readdirSync(folder)).not.toContain('disk #2')
 })

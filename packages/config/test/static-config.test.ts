@@ -393,7 +393,7 @@ test('a file that cannot be read as properties is told with its line', () => {
   const loaded = loadStaticConfig({ propertiesText: `${propertiesWith()}\nfoo=\\u12` })
   const [error] = loaded.ok ? [] : loaded.failure
   expect(error?.message).toMatch(
-    /^server\.properties, line \d+: \\u must be followed by four hexadecimal digits\.$/,
+    /^server\.properties, line \d+: \\u must be followed by four hexadecimal digits; in a Windows path /,
   )
 })
 

@@ -1,6 +1,6 @@
 import { createNodeDoors } from '@samsa/base/node'
 import { uuid, type Disk } from '@samsa/base'
-import type { StaticConfig } from '@samsa/config'
+import { ConfigError, type StaticConfig } from '@samsa/config'
 import {
   checkMetadataPlace,
   type FormatResult,
@@ -43,9 +43,26 @@ export async function formatStorage(options: FormatStorageOptions): Promise<Form
     tools: createBatchTools(loadNodeAccelerators()),
     clusterId,
     ignoresFormatted: options.ignoreFormatted ?? false,
-    prepare: options.prepare,
+    async prepare(paths) {
+      rejectCommentInPath(config, paths)
+      await options.prepare?.(paths)
+    },
   })
   return { ...result, clusterId }
+}
+
+/** Only for new directories: one that already has such a name keeps working. */
+function rejectCommentInPath({ warnings }: StaticConfig, paths: readonly string[]): void {
+  const path = paths.find((it) => /(^|\s)#/.test(it))
+  const warning = warnings.find(
+    ({ isTrailingComment, key }) => isTrailingComment === true && /log\.dirs?$/.test(key),
+  )
+  if (path === undefined || warning === undefined) return
+  throw new ConfigError(
+    'CONFIG_SYNTAX',
+    warning.key,
+    `"${path}" would be the name of a new folder. ${warning.message}`,
+  )
 }
 
 /**

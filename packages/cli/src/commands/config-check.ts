@@ -51,16 +51,22 @@ export const configCheckCommand: Command = command({
     }),
     ...outputOption,
   },
-  notes: `Starts nothing. As for a node, variables of the environment (KAFKA_LOG_RETENTION_MS) count more than the
-file. Exit code 1 when no node would start with it.`,
+  notes: `Starts and writes nothing. As for a node, environment variables (KAFKA_LOG_RETENTION_MS) override the file.
+Exit code 1 if samsa broker start --format would reject it. Run it on the node's machine and as its user: it
+checks log directories, keystores and the hosts of listeners too.`,
   examples: [{ line: 'samsa config check server.properties' }],
   json,
 
   async run({ words, options, terminal }) {
     // The tables of keys come with the broker.
-    const [{ checkSecurityFiles, reportConfig }, { noStartText, toldKeys }] = await Promise.all([
+    const [
+      { checkSecurityFiles, loadStaticConfig, reportConfig },
+      { noStartText, toldKeys },
+      { findStartProblems },
+    ] = await Promise.all([
       import('@samsa/broker'),
       import('../config-of.ts'),
+      import('../start-checks.ts'),
     ])
     const { path, text: propertiesText } = await propertiesFileOf(words.file)
     const { environment } = terminal
@@ -68,8 +74,13 @@ file. Exit code 1 when no node would start with it.`,
     const sources = { secrets, propertiesText, environment, overrides: options.override }
     const report = reportConfig(sources)
     const doors = { clock: new NodeClock(), disk: new NodeDisk(), net: new NodeNet() }
-    const errors = [...report.errors, ...(await checkSecurityFiles(sources, doors))]
-    const checked = checkedOf({ ...report, errors }, path)
+    const loaded = loadStaticConfig(sources)
+    const errors = [
+      ...report.errors,
+      ...(await checkSecurityFiles(sources, doors)),
+      ...(loaded.ok ? await findStartProblems(loaded.value) : []),
+    ]
+    const checked = checkedOf(report, errors, path)
     await show(terminal, options.output, json, checked, (all) => valuesText(all, options.all))
     for (const { message } of [...report.warnings, ...report.valueWarnings])
       terminal.tell(message.replace('server.properties', path))
@@ -85,7 +96,11 @@ file. Exit code 1 when no node would start with it.`,
   },
 })
 
-function checkedOf({ values, errors, warnings, unusedKeys }: ConfigReport, path: string): Checked {
+function checkedOf(
+  { values, warnings, unusedKeys }: ConfigReport,
+  errors: Checked['errors'],
+  path: string,
+): Checked {
   const named = (source: string): string =>
     source.replace(/^server\.properties$/, path).replace(/^-o$/, '--override')
   return {

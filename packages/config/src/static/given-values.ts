@@ -1,4 +1,4 @@
-import { parseProperties } from '@samsa/base'
+import { keysWithTrailingComment, parseProperties } from '@samsa/base'
 import { resolvePlaceholders, type SecretSources, SecurityConfigError } from '@samsa/security'
 import { ConfigError } from './config-error.ts'
 import { readEnvironment } from './environment.ts'
@@ -59,6 +59,17 @@ function forgetAddresses(values: Map<string, GivenValue>): void {
   if (!isMeant) values.delete('advertised.listeners')
 }
 
+function commentWarnings(text: string, values: ReadonlyMap<string, GivenValue>): ConfigWarning[] {
+  return keysWithTrailingComment(text)
+    .filter((key) => values.get(key)?.source === FILE)
+    .map((key) => ({
+      key,
+      source: FILE,
+      isTrailingComment: true,
+      message: `The value of ${key} (${FILE}) includes the # and the text after it. A comment needs a line of its own; if the # is part of the value, write \\#.`,
+    }))
+}
+
 const noSecrets: SecretSources = {
   environment: {},
   readFile() {
@@ -110,11 +121,14 @@ export function gatherValues(sources: ConfigSources): GivenValues {
     if (equals > 0 && key !== '')
       values.set(key, { value: override.slice(equals + 1), source: '-o' })
     else {
-      const message = `-o ${override}: expected key=value, for example -o num.partitions=3.`
+      // After a mistyped separator a password may follow.
+      const shown = override.replace(/[^\w.-].*/s, '…')
+      const message = `-o ${shown}: expected key=value, for example -o num.partitions=3.`
       errors.push(new ConfigError('CONFIG_SYNTAX', '', message))
     }
   }
 
+  warnings.push(...commentWarnings(sources.propertiesText ?? '', values))
   const written = new Map([...values].map(([key, { value }]) => [key, value]))
   for (const [key, { source }] of values) {
     setSecret(key, source, () => resolvePlaceholders(key, written, secrets))

@@ -2,7 +2,7 @@ import { assert, failure, nodeId, success, type Result } from '@samsa/base'
 import { parseBootstrapServer, parseHttpAddress, parseQuorumVoter } from '../values/addresses.ts'
 import type { ConfigValue } from '../values/config-value.ts'
 import { checkAuthorizer } from './authorizer-settings.ts'
-import type { ConfigError } from './config-error.ts'
+import { ConfigError } from './config-error.ts'
 import { crossCheck } from './cross-checks.ts'
 import {
   gatherValues,
@@ -69,8 +69,14 @@ export function loadStaticConfig(
   const gathered = gatherValues(sources)
   const loaded = check(gathered, sources)
   const { unresolved, values } = gathered
+  if (!loaded.ok) {
+    // Warnings are not shown after a failure, and such a comment is its likely cause.
+    const hints = gathered.warnings
+      .filter(({ isTrailingComment }) => isTrailingComment === true)
+      .map(({ key, message }) => new ConfigError('CONFIG_SYNTAX', key, message))
+    return failure([...unresolved, ...loaded.failure, ...hints])
+  }
   if (unresolved.length === 0) return loaded
-  if (!loaded.ok) return failure([...unresolved, ...loaded.failure])
   if (isSecured(loaded.value)) return failure(unresolved)
   // No placeholder can become a password here: the file may be a secured cluster's, with other listeners.
   const warnings = unresolved.map(({ key, message }) => ({

@@ -52,8 +52,9 @@ export function reportConfig(sources: ConfigSources): ConfigReport {
   return {
     values: reported.sort((one, other) => (one.key < other.key ? -1 : 1)),
     errors: loaded.ok ? [] : loaded.failure,
-    warnings: [...ofSources, ...warnings],
+    warnings: [...ofSources.filter((it) => it.isTrailingComment !== true), ...warnings],
     valueWarnings: [
+      ...ofSources.filter((it) => it.isTrailingComment === true && loaded.ok),
       ...selectorWarnings(given),
       ...(loaded.ok ? weakProtocolWarnings(loaded.value, given) : []),
     ],

@@ -18,6 +18,8 @@ export interface ConfigWarning {
   /** `server.properties`, `environment variable KAFKA_X` or `-o`. */
   readonly source: string
   readonly message: string
+  /** The value contains what looks like a comment. */
+  readonly isTrailingComment?: boolean
 }
 
 /** What a node was started with: checked, and the same until it stops. */

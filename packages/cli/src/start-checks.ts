@@ -1,0 +1,49 @@
+import { BrokerError, NetError } from '@samsa/base'
+import type { StaticConfig } from '@samsa/broker'
+import { formatStorage, freePorts } from '@samsa/broker/server'
+import { checkDataDirectory } from './data-directory.ts'
+import { foreignHost, startFailure } from './start-failure.ts'
+
+export interface StartProblem {
+  readonly key: string
+  readonly message: string
+}
+
+/**
+ * What `samsa broker start --format` would reject on this machine. Writes nothing, and leaves the configured ports
+ * alone: the node may be running.
+ */
+export async function findStartProblems(config: StaticConfig): Promise<StartProblem[]> {
+  return [...(await findDirectoryProblems(config)), ...(await findListenerProblems(config))]
+}
+
+/** Formats up to the step before the first write. */
+async function findDirectoryProblems(config: StaticConfig): Promise<StartProblem[]> {
+  const dryRunEnd = new Error('the dry run has ended')
+  const prepare = async (paths: readonly string[]): Promise<void> => {
+    for (const path of paths) await checkDataDirectory(path, 'log.dirs')
+    throw dryRunEnd
+  }
+  try {
+    await formatStorage({ config, ignoreFormatted: true, initialQuorum: 'found', prepare })
+    return []
+  } catch (error) {
+    if (error === dryRunEnd) return []
+    const failure = startFailure(error, config, undefined)
+    if (!(failure instanceof BrokerError)) throw error
+    return [{ key: 'log.dirs', message: failure.message }]
+  }
+}
+
+async function findListenerProblems({ listeners }: StaticConfig): Promise<StartProblem[]> {
+  const problems: StartProblem[] = []
+  for (const listener of listeners) {
+    try {
+      await freePorts(listener.host, 1)
+    } catch (error) {
+      if (!(error instanceof NetError)) throw error
+      problems.push({ key: 'listeners', message: foreignHost(error, listener).message })
+    }
+  }
+  return problems
+}
