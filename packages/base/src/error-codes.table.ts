@@ -291,7 +291,7 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   NODE_REGISTRATION_REFUSED: {
     meaning: 'The controllers do not let this broker into the cluster.',
     remedy:
-      'Do what the message says: it is about the cluster id, the node id, a listener or the release.',
+      'Do what the message says: it is about the cluster id, the node id, a directory id, a listener or the release.',
   },
 
   OPERATOR_KUBERNETES: {

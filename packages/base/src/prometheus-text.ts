@@ -1,3 +1,5 @@
+import { escapeControls } from './log-text.ts'
+
 /** `{topic="orders",partition="0"}`, or nothing. */
 export function labelText(names: readonly string[], values: readonly string[]): string {
   let text = ''
@@ -8,7 +10,9 @@ export function labelText(names: readonly string[], values: readonly string[]): 
   return text === '' ? '' : `${text}}`
 }
 
-function escapeLabel(value: string): string {
+/** The format allows control characters, but clients choose group ids and people read /metrics with curl. */
+function escapeLabel(raw: string): string {
+  const value = escapeControls(raw)
   if (!/[\\"\n]/.test(value)) return value
   return value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
 }

@@ -1,3 +1,4 @@
+import { escapeControls } from '@samsa/base'
 import { type Fact, jsonText } from '@samsa/log/inspect'
 
 type Value = Fact['fields'][string]
@@ -20,7 +21,9 @@ function valueText(value: Value): string {
 
 /** What a record holds must not steer the terminal, nor look like a line of its own. */
 function printable(text: string): string {
-  return text.replaceAll(/\p{Cc}/gu, (control) => JSON.stringify(control).slice(1, -1))
+  return escapeControls(
+    text.replaceAll(/\p{Cc}/gu, (control) => JSON.stringify(control).slice(1, -1)),
+  )
 }
 
 export function jsonLine(value: Value): string {

@@ -3,6 +3,7 @@ import { commandGroup, commands, findCommand } from './command-tree.ts'
 import { ExitCode, type CommandEntry } from './frame/command.ts'
 import { overview } from './frame/help.ts'
 import { runEntry } from './frame/run-entry.ts'
+import { mayContainSecret } from './frame/secrets.ts'
 import type { Terminal } from './frame/terminal.ts'
 
 function isHelp(word: string | undefined): boolean {
@@ -48,7 +49,10 @@ function withoutCommand(argv: readonly string[], terminal: Terminal): number {
     terminal.tell('samsa: the command comes first, its options behind it. See samsa --help.')
     return ExitCode.usage
   }
-  const asked = escapeUnprintable(argv.filter((word) => !isHelp(word)).join(' '))
+  const shown = mayContainSecret(argv)
+    ? argv.slice(0, 2).filter((word) => /^[a-z-]+$/.test(word))
+    : argv
+  const asked = escapeUnprintable(shown.filter((word) => !isHelp(word)).join(' '))
   const near = isGroup
     ? (commandElsewhere(`${first} ${second}`) ?? nearestCommand(`${first} ${second}`, group))
     : (nearestCommand(`${first} ${second}`, commands) ??

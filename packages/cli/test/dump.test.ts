@@ -89,6 +89,12 @@ test('a dump of small text files names what is in them', async ({ skip }) => {
   expect(await first('__cluster_metadata-0/quorum-state')).toMatchObject({ leaderId: 1 })
 })
 
+test('DEL and the C1 controls of a record are escaped too', () => {
+  expect(factText({ kind: 'record', fields: { key: '\u007f\u009b' } })).toBe(
+    '| key: \\u007f\\u009b\n',
+  )
+})
+
 test('what a record holds cannot steer the terminal nor make a line of its own', () => {
   const fields = { payload: '\u001b[2J\nbaseOffset: 0', offset: 2n ** 60n }
   expect(factText({ kind: 'record', fields })).toBe(

@@ -180,10 +180,10 @@ test('what cannot be written is named, with why, and what was is counted', async
       'samsa produce: line 2 was not written: its 2000 bytes are more than the 1000 that small takes ' +
       '(max.message.bytes).\nsamsa produce: 2 records were written, 1 was not.\n',
   })
-  expect(await samsa('produce small -f json', '{"value":"c"}\n\n{"value":1}\n')).toMatchObject({
+  expect(await samsa('produce small -f json', '{"value":"c"}\n\n{"key":"d"}\n')).toMatchObject({
     code: 1,
     stderr:
-      'samsa produce: line 3 is no record: "value" is neither text, nor null, nor {"base64": "…"}.\n' +
+      'samsa produce: line 3 is no record: the field "value" is missing; null is a tombstone.\n' +
       'samsa produce: 1 record was written.\n',
   })
   expect(await samsa('produce small -p 4', 'd')).toMatchObject({
@@ -217,4 +217,87 @@ test.each([
 ])('samsa %s is refused before anything is asked of a broker', async (line, reason) => {
   const { code, stderr } = await run(line.split(' '), { SAMSA_BOOTSTRAP_SERVERS: 'localhost:1' })
   expect([code, stderr]).toEqual([2, expect.stringContaining(reason)])
+})
+
+test('a JSON key, value or header that is no string is serialized, with all digits of its numbers', async () => {
+  const lines = [
+    '\u00ef\u00bb\u00bf{"key":7,"value":{"id": 9007199254740993, "price": 1.10}}\r',
+    '{"key":"k","value":{"base64":"YQ==","name":"a"},"headers":[{"key":"h","value":[true]}]}',
+  ]
+  await printed('produce serialized -f json', lines.join('\n'))
+  expect(await printed('consume serialized --from-beginning -e -f %k␣%v␣%h\\n')).toBe(
+    '7 {"id":9007199254740993,"price":1.10} \nk {"base64":"YQ==","name":"a"} h=[true]\n',
+  )
+})
+
+test('CRLF line endings get one warning, whose advice gives a tombstone', async () => {
+  const input = 'anna:5\r\nanna:\r\n'
+  const { code, stderr } = await samsa('produce crlf -K : -Z', input)
+  expect([code, stderr]).toEqual([
+    0,
+    expect.stringMatching(/^samsa produce: line 1 ends with CRLF.+ -D "\\r\\n"\.\n$/),
+  ])
+  await printed('produce crlf -K : -Z -D \\r\\n', input)
+  expect(await printed('consume crlf -e')).toBe('5\r\n\r\n5\nnull\n')
+})
+
+test('control characters in records are escaped on a terminal, and byte-exact in a pipe', async () => {
+  const text = 'a\u001b[2J\u009b\u202e👨‍👩‍👧'
+  const record = { key: text, value: text, headers: [{ key: text, value: text }] }
+  await printed('produce controls -f json', Buffer.from(JSON.stringify(record)))
+  expect(await printed('consume controls -e')).toBe(`${text}\n`)
+  const onTerminal = async (...options: string[]): Promise<string> =>
+    (await run(['consume', 'controls', '-e', ...options], { ...environment, COLUMNS: '80' })).stdout
+  const shown = 'a\\u001b[2J\\u009b\\u202e👨‍👩‍👧'
+  expect(await onTerminal('-K', ' ')).toBe(`${shown} ${shown}\n`)
+  expect(await onTerminal('-f', '\\x1b[1m%k %h %h{%v} %S %v{hex}')).toBe(
+    `\u001b[1m${shown} ${shown}=${shown} ${shown} ${Buffer.byteLength(text)} ${Buffer.from(text).toString('hex')}`,
+  )
+  expect(await onTerminal('-o', 'json')).toContain(`"value":"${shown}"`)
+})
+
+test('no command prints the control characters of a name', async () => {
+  const name = 'x\u001b[2J\u009b\r\nforged'
+  await printed('produce named', 'a\n')
+  const commands = [
+    'consume named -e -g NAME',
+    'group list',
+    'group list -o json',
+    'group describe NAME',
+    'group describe NAME2',
+    'group reset NAME --to-earliest',
+    'group reset NAME2 --to-earliest',
+    'config describe --group NAME',
+    'user set NAME',
+    'user list',
+    'user delete NAME',
+    'user delete NAME',
+    'status',
+    'group delete NAME',
+  ]
+  for (const command of commands) {
+    const argv = command.split(' ').map((word) => word.replace('NAME', name))
+    const { code, stdout, stderr } = await run(argv, environment, ['y'], [Buffer.from('password')])
+    expect([command, code === 2, stdout + stderr]).toEqual([
+      command,
+      false,
+      expect.not.stringMatching(/[^\P{Cc}\n]|^forged/mu),
+    ])
+  }
+})
+
+test.each(['text', 'json'])('config alter hides secrets in its %s output', async (output) => {
+  const jaas =
+    'org.apache.kafka.common.security.plain.PlainLoginModule required user_a="x,hunter2=y";'
+  const changes = [
+    'listener.name.other.ssl.key.password=[x,hunter2=y],log.retention.ms=77000',
+    `listener.name.other.plain.sasl.jaas.config=${jaas}`,
+    'plugin.token=hunter2',
+  ]
+  const argv = ['config', 'alter', '--broker', '1', '--dry-run', '-o', output, ...changes]
+  const { code, stdout, stderr } = await run(argv, environment)
+  expect([code, stderr]).toEqual([0, 'Nothing was changed.\n'])
+  expect(stdout).not.toContain('hunter2')
+  expect(stdout).toContain('77000')
+  expect(stdout.match(/\[hidden\]/g)).toHaveLength(3)
 })

@@ -158,7 +158,6 @@ describe('JSON', () => {
     ['{', 'it is the first of several of one JSON; jq -c prints each on one line'],
     ['[]', 'it is no JSON object such as {"key":"k","value":"v"}'],
     ['{"key":"a"}', 'the field "value" is missing; null is a tombstone'],
-    ['{"value":5}', '"value" is neither text, nor null, nor {"base64": "…"}'],
     ['{"value":"\\ud800"}', '"value" holds half a character; bytes go as {"base64": "…"}'],
     ['{"value":{"base64":"a!"}}', 'the base64 of "value" is damaged'],
     ['{"value":"a","payload":"b"}', 'there is no field "payload" in a record'],

@@ -222,9 +222,24 @@ samsa broker start: two.properties starts no node as it is; samsa broker start -
     'samsa: the command comes first, its options behind it. See samsa --help.',
   ],
   [
-    'consume a --from-beginning',
+    'consume a --from-beginning --from end',
     2,
-    "samsa consume: Unknown option '--from-beginning'. Did you mean --from? See samsa consume --help.",
+    'samsa consume: --from-beginning and --from exclude each other. See samsa consume --help.',
+  ],
+  [
+    'config altr --broker 1 ssl.key.password=hunter2',
+    2,
+    'samsa: there is no command "config altr". Did you mean samsa config alter? See samsa config --help.',
+  ],
+  [
+    'config alter --broker 1 ssl.key.password= hunter2',
+    2,
+    'samsa config alter: a change wants KEY=VALUE, in one argument: put it in quotes. See samsa config alter --help.',
+  ],
+  [
+    'dev -o ssl.key.password hunter2',
+    2,
+    'samsa dev: Unexpected argument, not shown because it may be a secret. Put a value with spaces in quotes. See samsa dev --help.',
   ],
   [
     'consume a -n 5',

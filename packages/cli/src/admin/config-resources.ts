@@ -1,3 +1,4 @@
+import { escapeUnprintable } from '@samsa/base'
 import type { ConfigResource } from '@samsa/client'
 import { flag, type Option, texts } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
@@ -66,5 +67,5 @@ export function resourceName({
   readonly type: string
   readonly name: string
 }): string {
-  return name === '' ? `all ${type}s` : `${type} ${name}`
+  return name === '' ? `all ${type}s` : `${type} ${escapeUnprintable(name)}`
 }

@@ -1,3 +1,4 @@
+import { mayContainSecret } from '../frame/secrets.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 /**
@@ -9,12 +10,24 @@ export function configsOf(
   label: string,
 ): Readonly<Record<string, string>> {
   const configs: Record<string, string> = {}
-  for (const text of texts.flatMap((it) => it.split(/,(?=\s*[\w.-]+=)/))) {
+  for (const text of texts.flatMap(splitSettings)) {
     const [, key, value = ''] = /^\s*([\w.-]+)\s*=(.*)$/s.exec(text) ?? []
-    if (key === undefined) throw new UsageError(`${label} wants KEY=VALUE, got "${text}".`)
+    if (key === undefined) {
+      const got = mayContainSecret(texts) ? 'in one argument: put it in quotes' : `got "${text}"`
+      throw new UsageError(`${label} wants KEY=VALUE, ${got}.`)
+    }
     configs[key] = value.replace(/^\[(.*)\]$/s, '$1')
   }
   return configs
+}
+
+/** Not within brackets or double quotes, where a password may contain anything. */
+function splitSettings(text: string): string[] {
+  const tokens = /"(?:[^"\\]|\\.)*"|=\[.*?\](?=,|$)|,(?=\s*[\w.-]+=)/gs
+  const commas = [...text.matchAll(tokens)]
+    .filter(([token]) => token === ',')
+    .map(({ index }) => index)
+  return [-1, ...commas].map((comma, at) => text.slice(comma + 1, commas[at]))
 }
 
 /** `1:2,2:3`: brokers of the first partition, of the second, …, as in Kafka's tools. */

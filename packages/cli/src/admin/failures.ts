@@ -1,3 +1,4 @@
+import { escapeUnprintable } from '@samsa/base'
 import type { ClientError, Outcome, RefusedError } from '@samsa/client'
 import { CommandError } from '../command-error.ts'
 
@@ -69,7 +70,7 @@ export class Failures {
   }
 
   add(line: string): void {
-    this.#lines.push(line)
+    this.#lines.push(escapeUnprintable(line))
   }
 
   /** The value, or undefined for an item that failed, which is told at the end. */

@@ -1,3 +1,4 @@
+import { escapeUnprintable } from '@samsa/base'
 import type { Acl } from '@samsa/client'
 import { aclOptions, aclsOf, ensureMatchable, principalOf } from '../admin/acl-options.ts'
 import { Failures } from '../admin/failures.ts'
@@ -105,7 +106,9 @@ function aclText(acl: Acl): string {
   const may = acl.permission === 'allow' ? 'may' : 'may not'
   const name = acl.patternType === 'prefixed' ? `${acl.resourceName}…` : acl.resourceName
   const from = acl.host === '*' ? '' : ` from ${acl.host}`
-  return `${acl.principal} ${may} ${acl.operation} ${acl.resourceType} ${name}${from}`
+  return escapeUnprintable(
+    `${acl.principal} ${may} ${acl.operation} ${acl.resourceType} ${name}${from}`,
+  )
 }
 
 function linesOf(done: string, acls: readonly Acl[]): string {

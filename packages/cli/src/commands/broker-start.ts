@@ -33,6 +33,9 @@ export const brokerStartCommand: Command = command({
   },
   notes: `Environment variables KAFKA_LOG_RETENTION_MS and the like count more than the file, less than -o.
 
+SIGTERM, Ctrl-C and closing the terminal stop the node cleanly. It ignores SIGUSR1, and SIGHUP if it has no
+terminal, as under nohup.
+
 A file that is enough for a node by itself, with --format:
 
   process.roles=broker,controller

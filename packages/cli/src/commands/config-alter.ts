@@ -16,7 +16,7 @@ const json = list(
   object('', {
     type: string('topic, broker, broker-logger, group or client-metrics', 'topic'),
     name: string('empty for what counts for all brokers', 'orders'),
-    set: map('configs that were set', 'retention.ms', string('', '3600000')),
+    set: map('configs that were set; [hidden] for secrets', 'retention.ms', string('', '3600000')),
     deleted: list('configs that were taken back', string('', 'cleanup.policy')),
   }),
 )
@@ -43,7 +43,7 @@ export const configAlterCommand: Command = command({
 
   async run({ words, options, terminal }) {
     const resources = resourcesOf(options)
-    const set = configsOf(words.changes, 'KEY=VALUE')
+    const set = configsOf(words.changes, 'a change')
     const remove = options['delete-config'].flatMap((keys) => keys.split(','))
     if (changesText(set, remove) === '') {
       throw new UsageError('say what to change: KEY=VALUE or --delete-config.')
@@ -53,18 +53,30 @@ export const configAlterCommand: Command = command({
     const outcomes = await withAdmin(terminal, options, (admin) =>
       alterConfigs(admin, changes, validateOnly),
     )
+    const shown = resources.some(({ type }) => type === 'broker') ? await hideSecrets(set) : set
     const failures = new Failures()
     const altered = resources
       .filter((resource, index) => {
         const what = `cannot configure ${resourceName(resource)}`
         return failures.take(what, outcomes[index]!) !== undefined
       })
-      .map(({ type, name }) => ({ type, name, set, deleted: remove }))
+      .map(({ type, name }) => ({ type, name, set: shown, deleted: remove }))
     await show(terminal, options.output, json, altered, (all) =>
-      all.map((one) => `${resourceName(one)}: ${changesText(set, remove)}.\n`).join(''),
+      all.map((one) => `${resourceName(one)}: ${changesText(shown, remove)}.\n`).join(''),
     )
     if (validateOnly) terminal.tell('Nothing was changed.')
     failures.throwAny()
     return ExitCode.done
   },
 })
+
+/** As in DescribeConfigs, an unknown key counts as a secret: it may belong to a plugin. */
+async function hideSecrets(set: Readonly<Record<string, string>>): Promise<Record<string, string>> {
+  const { findBrokerKey } = await import('@samsa/broker')
+  return Object.fromEntries(
+    Object.entries(set).map(([key, value]) => [
+      key,
+      findBrokerKey(key)?.isSensitive === false ? value : '[hidden]',
+    ]),
+  )
+}

@@ -11,7 +11,7 @@ import { UsageError } from '../frame/usage-error.ts'
 import { unescaped } from '../records/escapes.ts'
 import { findTopics } from '../records/find-topics.ts'
 import { parseFormat, TOKENS } from '../records/format.ts'
-import { recordShape, writeJson } from '../records/json-record.ts'
+import { recordShape, writeJson, writeJsonEscaped } from '../records/json-record.ts'
 import { ensureAllRead, type LedPartitions, ledPartitions } from '../records/led-partitions.ts'
 import { outputChoice } from '../records/output-choice.ts'
 import { partitionList } from '../records/partition-list.ts'
@@ -36,8 +36,9 @@ const readingOptions = {
     about: `where to begin: ${PLACES}`,
     without: 'beginning',
     section: where,
-    elsewhere: ['from-beginning', 'offset'],
+    elsewhere: ['offset'],
   }),
+  'from-beginning': flag({ about: 'the same as --from beginning', section: where }),
   until: place({
     value: 'PLACE',
     about: 'where to end, without the record that is there',
@@ -132,7 +133,7 @@ export const consumeCommand: Command = command({
   json: recordShape,
 
   async run({ words: { topics }, options, terminal }) {
-    const write = writerOf(options)
+    const write = writerOf(options, terminal.columns !== undefined)
     const bounds = boundsOf(options)
     const stop = new Stop(terminal)
     try {
@@ -144,14 +145,15 @@ export const consumeCommand: Command = command({
   },
 })
 
-function writerOf(given: Given): RecordWriter {
+function writerOf(given: Given, isTerminal: boolean): RecordWriter {
   const { output, format } = given
   const marker = given['print-null'] ? 'NULL' : given['null-marker']
-  if (output.format === 'json' || format === 'json') return writeJson
+  if (output.format === 'json' || format === 'json')
+    return isTerminal ? writeJsonEscaped : writeJson
   const nullBytes = marker === undefined ? undefined : Buffer.from(marker)
   const nothing = Buffer.alloc(0)
   if (format !== undefined) {
-    return formatWriter(parseFormat(format, '--format'), nullBytes ?? nothing)
+    return formatWriter(parseFormat(format, '--format'), nullBytes ?? nothing, isTerminal)
   }
   const keyDelimiter = given['key-delimiter']
   return lineWriter({
@@ -160,11 +162,16 @@ function writerOf(given: Given): RecordWriter {
       keyDelimiter === undefined ? undefined : unescaped(keyDelimiter, '--key-delimiter'),
     nullValue: nullBytes ?? Buffer.from('null'),
     nullKey: nullBytes ?? nothing,
+    isTerminal,
   })
 }
 
-function boundsOf({ from, until, output, exit, group, partition }: Given): Bounds {
+function boundsOf(given: Given): Bounds {
+  const { from, until, output, exit, group, partition } = given
   const begin = from ?? output.from ?? { kind: 'beginning' }
+  if (given['from-beginning'] && begin.kind !== 'beginning') {
+    throw new UsageError('--from-beginning and --from exclude each other.')
+  }
   if (group !== undefined && partition.length > 0) {
     throw new UsageError(
       '--partition and --group exclude each other: a group shares out partitions.',

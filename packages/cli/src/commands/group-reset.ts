@@ -1,3 +1,4 @@
+import { escapeUnprintable } from '@samsa/base'
 import type { Admin, OffsetMove, ResetTarget } from '@samsa/client'
 import { Failures } from '../admin/failures.ts'
 import { groupWord } from '../admin/group-words.ts'
@@ -96,7 +97,7 @@ changed without --execute. Offsets are moved into what a partition holds.`,
       failures.throwAny()
       const isMeant = options.execute || options.yes
       if (moves.length === 0) {
-        terminal.tell(`${group} has no offsets to move; --topic gives it some.`)
+        terminal.tell(`${escapeUnprintable(group)} has no offsets to move; --topic gives it some.`)
       } else if (await isWanted(terminal, moves, isMeant, options['dry-run'])) {
         await move(admin, group, moves, failures)
       }

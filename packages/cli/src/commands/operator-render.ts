@@ -36,7 +36,9 @@ reading, not for applying. Warnings and refusals go to stderr. Exit code 1 when 
       sources.push({ name: file === '-' ? 'stdin' : file, text: await textOf(file, terminal) })
     }
     const { objects, remarks, refusals } = install.render(sources, options)
-    await terminal.print(install.manifestsText(objects))
+    const manifests = install.manifestsText(objects)
+    // As bytes for kubectl: an escape would change a plain YAML value.
+    await terminal.print(terminal.columns === undefined ? Buffer.from(manifests) : manifests)
     for (const remark of remarks) terminal.tell(escapeUnprintable(remark))
     if (refusals.length > 0) throw new CommandError(refusals.map(escapeUnprintable).join('\n'))
     return ExitCode.done

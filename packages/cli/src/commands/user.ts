@@ -1,3 +1,4 @@
+import { escapeUnprintable } from '@samsa/base'
 import type { Admin, ScramChange } from '@samsa/client'
 import { careOptions, ensureMeant } from '../admin/confirm.ts'
 import { Failures } from '../admin/failures.ts'
@@ -75,7 +76,7 @@ export const userSetCommand: Command = command({
       options.output,
       json,
       credentials,
-      () => `${user} can log in with ${chosen.join(' and ')}.\n`,
+      () => `${escapeUnprintable(user)} can log in with ${chosen.join(' and ')}.\n`,
     )
     return ExitCode.done
   },
@@ -92,7 +93,9 @@ export const userDeleteCommand: Command = command({
     const deleted = await withAdmin(terminal, options, async (admin) => {
       const credentials = (await admin.describeScramCredentials()).filter((it) => it.user === user)
       if (credentials.length === 0) {
-        throw new CommandError(`there is no user ${user}. samsa user list shows who there is.`)
+        throw new CommandError(
+          `there is no user ${escapeUnprintable(user)}. samsa user list shows who there is.`,
+        )
       }
       if (isDryRun) return credentials
       await ensureMeant(terminal, `Delete user ${user}?`, options.yes)
@@ -108,7 +111,7 @@ export const userDeleteCommand: Command = command({
       options.output,
       json,
       deleted,
-      () => `${isDryRun ? 'Would delete' : 'Deleted'} user ${user}.\n`,
+      () => `${isDryRun ? 'Would delete' : 'Deleted'} user ${escapeUnprintable(user)}.\n`,
     )
     return ExitCode.done
   },

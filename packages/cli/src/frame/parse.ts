@@ -2,6 +2,7 @@ import { parseArgs, type ParseArgsOptionsConfig } from 'node:util'
 import { nearestName } from '@samsa/base'
 import type { Command, Given } from './command.ts'
 import type { Option, OptionMap, WordMap } from './option.ts'
+import { mayContainSecret } from './secrets.ts'
 import type { Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
 
@@ -35,7 +36,7 @@ export function parseCommandLine(
     } else if (token.kind === 'positional') words.push(token.value)
   }
   return {
-    words: readWords(command.words, words, given),
+    words: readWords(command.words, words, given, mayContainSecret(argv)),
     options: readOptions(command.options, given, environment),
   }
 }
@@ -125,6 +126,7 @@ function readWords(
   declared: WordMap,
   words: readonly string[],
   given: ReadonlyMap<string, readonly string[]>,
+  hidesArguments: boolean,
 ): Record<string, unknown> {
   const values: Record<string, unknown> = {}
   let left = words
@@ -136,8 +138,12 @@ function readWords(
     if (texts.length === 0 && word.isRequired) throw new UsageError(`${word.name} is missing.`)
     values[key] = word.read(texts)
   }
-  if (left[0] !== undefined) throw new UsageError(`Unexpected argument '${left[0]}'.`)
-  return values
+  if (left[0] === undefined) return values
+  throw new UsageError(
+    hidesArguments
+      ? 'Unexpected argument, not shown because it may be a secret. Put a value with spaces in quotes.'
+      : `Unexpected argument '${left[0]}'.`,
+  )
 }
 
 /** `-c FILE`, as short as it can be typed. */

@@ -1,4 +1,4 @@
-import { BrokerError, escapeUnprintable } from '@samsa/base'
+import { BrokerError, escapeControls, escapeUnprintable } from '@samsa/base'
 import { type CommandEntry, ExitCode } from './command.ts'
 import { commandHelp } from './help.ts'
 import { parseCommandLine } from './parse.ts'
@@ -9,8 +9,9 @@ import { UsageError } from './usage-error.ts'
 export async function runEntry(
   entry: CommandEntry,
   argv: readonly string[],
-  terminal: Terminal,
+  unescaped: Terminal,
 ): Promise<number> {
+  const terminal = escapingControls(unescaped)
   const command = await entry.load()
   const name = entry.words.join(' ')
   const end = argv.indexOf('--')
@@ -24,6 +25,25 @@ export async function runEntry(
     return await command.run({ ...given, terminal })
   } catch (error) {
     return report(error, name, terminal)
+  }
+}
+
+/**
+ * Text can contain names and messages that others chose, so no command can send control characters with it. Bytes
+ * are data and pass unchanged.
+ */
+function escapingControls(terminal: Terminal): Terminal {
+  return {
+    environment: terminal.environment,
+    isTyped: terminal.isTyped,
+    get columns() {
+      return terminal.columns
+    },
+    input: () => terminal.input(),
+    onStop: (stop) => terminal.onStop(stop),
+    print: (data) => terminal.print(typeof data === 'string' ? escapeControls(data) : data),
+    tell: (text) => terminal.tell(escapeControls(text)),
+    ask: (question) => terminal.ask(escapeUnprintable(question)),
   }
 }
 

@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer'
+import { escapeControls } from '@samsa/base'
 import type { ConsumedRecord, ProducerHeader, ProducerRecord } from '@samsa/client'
 import { list, nullable, number, object, type Shape, string } from '../frame/shape.ts'
 import type { OutputBuffer } from './output-buffer.ts'
@@ -23,7 +24,7 @@ export const recordShape: Shape<unknown> = object('One record; each is a line of
   ),
 })
 
-export function writeJson(record: ConsumedRecord, output: OutputBuffer): void {
+export function writeJson(record: ConsumedRecord, output: Pick<OutputBuffer, 'text'>): void {
   const { topic, partition, offset, exactTimestamp, key, value, headers } = record
   const place = `{"topic":${JSON.stringify(topic)},"partition":${partition},"offset":${offset}`
   const told = headers.map((header) => {
@@ -31,6 +32,11 @@ export function writeJson(record: ConsumedRecord, output: OutputBuffer): void {
   })
   output.text(`${place},"timestamp":${exactTimestamp},"key":${bytesText(key)},"value":`)
   output.text(`${bytesText(value)},"headers":[${told.join(',')}]}\n`)
+}
+
+/** For a terminal: JSON itself leaves DEL and the C1 controls as they are. */
+export function writeJsonEscaped(record: ConsumedRecord, output: OutputBuffer): void {
+  writeJson(record, { text: (text) => output.text(escapeControls(text)) })
 }
 
 function bytesText(bytes: Uint8Array | null): string {
@@ -50,11 +56,19 @@ const longTimestamp = /"timestamp"\s*:\s*-?\d{16}/
 export function parseJsonRecord(line: Uint8Array): Partial<ProducerRecord> {
   const buffer = Buffer.from(line.buffer, line.byteOffset, line.byteLength)
   if (!isUtf8(buffer)) throw new RecordError('it is no UTF-8, which JSON is')
-  const fields = objectOf(buffer.toString())
+  // Editors on Windows begin a file with a byte order mark.
+  const text = buffer.toString().replace(/^\uFEFF/, '')
+  const fields = objectOf(text)
   for (const name of Object.keys(fields)) {
     if (!knownFields.has(name)) throw new RecordError(`there is no field "${name}" in a record`)
   }
-  const { topic, partition, timestamp, key, value, headers } = fields
+  const { topic, partition, timestamp } = fields
+  const isSerializing =
+    [fields['key'], fields['value']].some(needsSerializing) ||
+    hasHeaderToSerialize(fields['headers'])
+  const { key, value, headers } = isSerializing
+    ? (JSON.parse(text, keepDigits) as typeof fields)
+    : fields
   if (value === undefined)
     throw new RecordError('the field "value" is missing; null is a tombstone')
   return {
@@ -100,6 +114,33 @@ function exactly(name: string, value: unknown, context?: { readonly source?: str
   return isInexact && /^-?\d+$/.test(context?.source ?? '') ? BigInt(context!.source!) : value
 }
 
+/** A key or value that is JSON other than text, null and `{"base64": "…"}` is written as compact JSON. */
+function needsSerializing(value: unknown): boolean {
+  return value !== undefined && value !== null && typeof value !== 'string' && !isBase64(value)
+}
+
+function hasHeaderToSerialize(headers: unknown): boolean {
+  return (
+    Array.isArray(headers) &&
+    headers.some((header: { value?: unknown } | null) => needsSerializing(header?.value))
+  )
+}
+
+function isBase64(value: unknown): value is { readonly base64: string } {
+  if (typeof value !== 'object' || value === null || !('base64' in value)) return false
+  return typeof value.base64 === 'string' && Object.keys(value).length === 1
+}
+
+/** Numbers keep their digits: a double would round a 64-bit id. */
+function keepDigits(
+  _name: string,
+  value: unknown,
+  context?: { readonly source?: string },
+): unknown {
+  if (typeof value !== 'number') return value
+  return (JSON as JSON & { rawJSON(text?: string): unknown }).rawJSON(context?.source)
+}
+
 function textOf(value: unknown, name: string): string {
   if (typeof value === 'string') return value
   throw new RecordError(`"${name}" is no text`)
@@ -120,11 +161,8 @@ function bytesOf(value: unknown, name: string): Uint8Array | null {
     if (value.isWellFormed()) return Buffer.from(value)
     throw new RecordError(`"${name}" holds half a character; bytes go as {"base64": "…"}`)
   }
-  const base64 =
-    typeof value === 'object' && 'base64' in value ? (value.base64 as unknown) : undefined
-  if (typeof base64 !== 'string') {
-    throw new RecordError(`"${name}" is neither text, nor null, nor {"base64": "…"}`)
-  }
+  if (!isBase64(value)) return Buffer.from(JSON.stringify(value))
+  const { base64 } = value
   const bytes = Buffer.from(base64, 'base64')
   if (bytes.toString('base64').replace(/=+$/, '') === base64.replace(/=+$/, '')) return bytes
   throw new RecordError(`the base64 of "${name}" is damaged`)

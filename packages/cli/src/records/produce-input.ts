@@ -16,6 +16,8 @@ import {
   type RecordReader,
 } from './readers.ts'
 
+const CARRIAGE_RETURN = 13
+
 /** Options of `samsa produce` that say what its records are. */
 export interface GivenInput {
   readonly partition: number | 'any' | undefined
@@ -56,12 +58,47 @@ export function batchesOf(
     const remedy = `Values are piped in: echo ${missing} | samsa produce ${topic ?? 'TOPIC'}`
     throw new CommandError(`there is no file ${missing}. ${remedy}`)
   }
-  if (files.length > 0) {
-    return given.lines ? recordsInFiles(files, newReader) : filesAsValues(files, common)
+  if (files.length > 0 && !given.lines) return filesAsValues(files, common)
+  if (files.length === 0 && given.lines) throw new UsageError('--lines needs a FILE.')
+  if (files.length === 0 && terminal.isTyped) {
+    terminal.tell(
+      `Each line is a record; ${process.platform === 'win32' ? 'Ctrl-Z, Enter' : 'Ctrl-D'} ends.`,
+    )
   }
-  if (given.lines) throw new UsageError('--lines needs a FILE.')
-  if (terminal.isTyped) terminal.tell('Each line is a record; Ctrl-D ends.')
-  return recordsOf(terminal.input(), newReader())
+  const batches = given.lines
+    ? recordsInFiles(files, newReader)
+    : recordsOf(terminal.input(), newReader())
+  const remedy = crlfRemedy(given)
+  return remedy === undefined ? batches : warnOfCrlf(batches, remedy, terminal)
+}
+
+/** Undefined unless a bare line feed ends the records. */
+function crlfRemedy({ delimiter, format }: GivenInput): string | undefined {
+  if (format === undefined) return /^(\\n|\n)$/.test(delimiter) ? 'add -D "\\r\\n"' : undefined
+  return /%[kvs](\\n|\n)$/.test(format) ? 'end --format with \\r\\n' : undefined
+}
+
+/** Bytes are written as they come, but a stray carriage return is invisible, and turns a tombstone into a value. */
+async function* warnOfCrlf(
+  batches: AsyncGenerator<RecordBatch, void>,
+  remedy: string,
+  terminal: Terminal,
+): AsyncGenerator<RecordBatch, void> {
+  let hasWarned = false
+  for await (const batch of batches) {
+    const index: number = hasWarned
+      ? -1
+      : batch.records.findIndex(
+          ({ key, value }) => value?.at(-1) === CARRIAGE_RETURN || key?.at(-1) === CARRIAGE_RETURN,
+        )
+    if (index >= 0) {
+      hasWarned = true
+      terminal.tell(
+        `samsa produce: ${batch.nameOf(index)} ends with CRLF, and its \\r is written as part of the record. For Windows line endings ${remedy}.`,
+      )
+    }
+    yield batch
+  }
 }
 
 function readerMaker(common: CommonFields, given: GivenInput, isAny: boolean): () => RecordReader {

@@ -1,3 +1,4 @@
+import { escapeControls } from '@samsa/base'
 import type { ConsumedRecord } from '@samsa/client'
 import type { Encoding, Field, FormatPart } from './format.ts'
 import type { OutputBuffer } from './output-buffer.ts'
@@ -13,12 +14,28 @@ export interface LineStyle {
   /** Stands for a value that is null. */
   readonly nullValue: Uint8Array
   readonly nullKey: Uint8Array
+  /** Control characters in records are escaped. Output to a pipe or a file is byte-exact. */
+  readonly isTerminal?: boolean
+}
+
+/** Only a record's own bytes are escaped: a format may contain colours, and lengths are those in the log. */
+function escaping(write: RecordWriter): RecordWriter {
+  const escape = (bytes: Uint8Array): Uint8Array =>
+    Buffer.from(escapeControls(Buffer.from(bytes).toString()))
+  return (record, output) => {
+    const headers = record.headers.map(({ key, value }) => ({
+      key: escape(key),
+      value: value && escape(value),
+    }))
+    const { key, value } = record
+    write({ ...record, key: key && escape(key), value: value && escape(value), headers }, output)
+  }
 }
 
 /** The value, or key and value. */
 export function lineWriter(style: LineStyle): RecordWriter {
   const { delimiter, keyDelimiter, nullValue, nullKey } = style
-  return ({ key, value }, output) => {
+  const write: RecordWriter = ({ key, value }, output) => {
     if (keyDelimiter !== undefined) {
       output.bytes(key ?? nullKey)
       output.bytes(keyDelimiter)
@@ -26,24 +43,32 @@ export function lineWriter(style: LineStyle): RecordWriter {
     output.bytes(value ?? nullValue)
     output.bytes(delimiter)
   }
+  return style.isTerminal === true ? escaping(write) : write
 }
 
 /** `nullBytes` stands for keys and values that are null. */
-export function formatWriter(parts: readonly FormatPart[], nullBytes: Uint8Array): RecordWriter {
-  const writers = parts.map((part) => partWriter(part, nullBytes))
+export function formatWriter(
+  parts: readonly FormatPart[],
+  nullBytes: Uint8Array,
+  isTerminal: boolean = false,
+): RecordWriter {
+  const writers = parts.map((part) => partWriter(part, nullBytes, isTerminal))
   return (record, output) => {
     for (const write of writers) write(record, output)
   }
 }
 
-function partWriter(part: FormatPart, nullBytes: Uint8Array): RecordWriter {
+function partWriter(part: FormatPart, nullBytes: Uint8Array, isTerminal: boolean): RecordWriter {
   switch (part.kind) {
     case 'literal':
       return (_, output) => output.bytes(part.bytes)
-    case 'field':
-      return fieldWriter(part.field, part.encoding, nullBytes)
+    case 'field': {
+      const write = fieldWriter(part.field, part.encoding, nullBytes)
+      const isRaw = part.encoding === 'plain' && ['key', 'value', 'headers'].includes(part.field)
+      return isTerminal && isRaw ? escaping(write) : write
+    }
     case 'eachHeader': {
-      const write = formatWriter(part.parts, nullBytes)
+      const write = formatWriter(part.parts, nullBytes, isTerminal)
       return (record, output) => {
         for (const { key, value } of record.headers) write({ ...record, key, value }, output)
       }

@@ -10,7 +10,8 @@ export interface Ended {
 
 /**
  * Runs `samsa` in this process; `answers` is what somebody at the terminal types, without which nobody is there,
- * `input` what is piped in, in these chunks, and `ctrlC` when Ctrl-C is pressed.
+ * `input` what is piped in, in these chunks, and `ctrlC` when Ctrl-C is pressed. With `COLUMNS` in the
+ * environment, stdout is a terminal.
  */
 export async function run(
   argv: readonly string[],
@@ -23,6 +24,7 @@ export async function run(
   const left = answers === undefined ? undefined : [...answers]
   const code = await runCommand(argv, {
     environment,
+    columns: environment['COLUMNS'] === undefined ? undefined : Number(environment['COLUMNS']),
     isTyped: false,
     input: () => Readable.from(input),
     onStop: (stop) => {
