@@ -152,6 +152,12 @@ export class BrokerServing {
         const endpoints = cluster.brokers.get(id)?.endpoints ?? []
         return describeSharedAddress(cluster, interBrokerListenerName, endpoints)
       },
+      isElectable: ({ topicId, partition }) => {
+        const image = metadata.reader.image().topics.byId(topicId)?.partitions[partition]
+        return (
+          image !== undefined && [...image.isr, ...image.eligibleLeaderReplicas].includes(nodeId)
+        )
+      },
       addressOf: (id) =>
         metadata.reader
           .image()

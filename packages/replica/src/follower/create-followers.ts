@@ -7,19 +7,19 @@ import {
   type Wheel,
 } from '@samsa/base'
 import type { NodeConfig } from '@samsa/config'
-import type { PartitionLog } from '@samsa/log'
 import { type Checksum, javaHash } from '@samsa/protocol'
 import type { ClientSecurity } from '@samsa/security'
 import type { Truncator } from '../recovery/truncator.ts'
 import { Pace } from '../throttle/pace.ts'
+import { TombstoneWindow } from './core/tombstone-window.ts'
 import { Fetcher, type FetcherOptions } from './fetcher.ts'
 import type { FollowedPartition, Followers } from './followers.ts'
 import { LogUse } from './log-use.ts'
 import { Mender } from './mender.ts'
-import { Replication, type ReplicationTools } from './replication.ts'
+import { type FollowerState, Replication, type ReplicationTools } from './replication.ts'
 import { fetchSettingsOf } from './settings.ts'
 
-export interface FollowersOptions {
+export interface FollowersOptions extends Pick<ReplicationTools, 'isElectable' | 'markIncomplete'> {
   readonly clock: Clock
   readonly net: Net
   readonly security?: ClientSecurity | undefined
@@ -29,8 +29,6 @@ export interface FollowersOptions {
   readonly config: Pick<NodeConfig, 'number' | 'onChange'>
   readonly nodeId: NodeId
   readonly truncator: Truncator
-  /** Resolves once it is stored that the replica may lack records it has acknowledged. */
-  markIncomplete(log: PartitionLog): Promise<void>
   /** That of the node's registration, −1 before it has one. */
   brokerEpoch(): number
   /** Where other brokers reach a node; undefined while that is not known. Asked anew at each dial. */
@@ -62,8 +60,7 @@ export function createFollowers(options: FollowersOptions): RunningFollowers {
 }
 
 /** A partition that is followed, or was until now. */
-interface Place {
-  readonly use: LogUse
+interface Place extends FollowerState {
   replication: Replication | undefined
 }
 
@@ -105,6 +102,8 @@ class NodeFollowers implements RunningFollowers {
       logger,
       truncator,
       traffic: { bytesIn: 0 },
+      isElectable: (partition) => options.isElectable(partition),
+      markIncomplete: (log) => options.markIncomplete(log),
     }
     this.#places = new Map()
     this.#fetchers = new Map()
@@ -171,14 +170,14 @@ class NodeFollowers implements RunningFollowers {
   #placeOf(partition: FollowedPartition): Place {
     const known = this.#places.get(partition)
     if (known !== undefined) return known
-    const place = { use: new LogUse(), replication: undefined }
+    const place = { use: new LogUse(), tombstones: new TombstoneWindow(), replication: undefined }
     this.#places.set(partition, place)
     return place
   }
 
   /** In place of the present one, once that has let go of the log. */
   #begin(place: Place, partition: FollowedPartition, leader: NodeId): void {
-    const replication = new Replication(partition, leader, place.use, this.#tools)
+    const replication = new Replication(partition, leader, place, this.#tools)
     place.replication?.end()
     place.replication = replication
     this.#mender.onChange()

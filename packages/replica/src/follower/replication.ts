@@ -33,8 +33,10 @@ import {
   onLeaderRange,
   onMoved,
   onPauseOver,
+  onRecopyBlocked,
 } from './core/fetch-state.ts'
 import type { FetchPosition, SessionMember } from './core/follower-session.ts'
+import type { TombstoneWindow } from './core/tombstone-window.ts'
 import type { LeaderRange } from './core/truncation.ts'
 import type { FollowedPartition } from './followers.ts'
 import type { LogUse } from './log-use.ts'
@@ -50,6 +52,16 @@ export interface ReplicationTools {
   readonly truncator: Truncator
   /** Of all batches that they have appended. */
   readonly traffic: { bytesIn: number }
+  /** Whether the metadata has this node in the partition's ISR or ELR. */
+  isElectable(partition: FollowedPartition): boolean
+  /** Records on disk that the replica may lack acknowledged records, until it is in the ISR again. */
+  markIncomplete(log: PartitionLog): Promise<void>
+}
+
+/** The state of a followed replica that outlasts a change of leader. */
+export interface FollowerState {
+  readonly use: LogUse
+  readonly tombstones: TombstoneWindow
 }
 
 /** Who asks the leader on behalf of a replication. */
@@ -79,12 +91,18 @@ export class Replication implements SessionMember {
   turnBytes: number | undefined
   readonly #log: PartitionLog
   readonly #use: LogUse
+  readonly #tombstones: TombstoneWindow
   readonly #tools: ReplicationTools
   readonly #terms: FetchTerms
   #owner: ReplicationOwner | undefined
   #state: FetchState
 
-  constructor(partition: FollowedPartition, leader: NodeId, use: LogUse, tools: ReplicationTools) {
+  constructor(
+    partition: FollowedPartition,
+    leader: NodeId,
+    { tombstones, use }: FollowerState,
+    tools: ReplicationTools,
+  ) {
     const { leaderEpoch, log, topic, topicId, partition: index } = partition
     this.partition = partition
     this.leader = leader
@@ -99,6 +117,7 @@ export class Replication implements SessionMember {
     this.turnBytes = undefined
     this.#log = log
     this.#use = use
+    this.#tombstones = tombstones
     this.#tools = tools
     this.#terms = { leaderEpoch, backOffMs: tools.backOffMs, checksum: tools.checksum }
     this.#owner = undefined
@@ -124,6 +143,7 @@ export class Replication implements SessionMember {
   begin(owner: ReplicationOwner): void {
     const { isOffline, latestLeaderEpoch, logEndOffset, logStartOffset } = this.#log
     this.#owner = owner
+    this.#tombstones.onStart(this.#tools.clock.wallMs())
     if (isOffline) return this.end()
     if (latestLeaderEpoch < 0 && logEndOffset > logStartOffset) void this.#findLastEpoch()
   }
@@ -190,12 +210,18 @@ export class Replication implements SessionMember {
   }
 
   async #append(
-    { bytes, restartOffset }: Extract<FetchEffect, { kind: 'append' }>,
+    { bytes, hasGap, restartOffset }: Extract<FetchEffect, { kind: 'append' }>,
     answer: FetchResponseTopicPartition,
   ): Promise<void> {
     const { leaderEpoch } = this
     await this.#work(async () => {
       if (restartOffset >= 0) await this.#startAt(restartOffset)
+      const { config, logEndOffset, logStartOffset } = this.#log
+      const isEmpty = logEndOffset <= Math.max(logStartOffset, answer.logStartOffset)
+      this.#tombstones.onRecords(this.leader, isEmpty)
+      if (hasGap && config.isCompacted && !isEmpty && (await this.#mayHaveMissedTombstones())) {
+        return this.#recopy(offset(answer.logStartOffset))
+      }
       if (this.isOver) return
       const errorCode = await appended(this.#log, { origin: 'replication', leaderEpoch, bytes })
       if (errorCode === ErrorCode.NONE) this.#tools.traffic.bytesIn += bytes.length
@@ -205,6 +231,37 @@ export class Replication implements SessionMember {
       // On a full disk too: what the leader has deleted makes room.
       if (!this.isOver) this.#keepUp(answer)
     })
+  }
+
+  async #mayHaveMissedTombstones(): Promise<boolean> {
+    const { clock, logger } = this.#tools
+    const { maxTimestamp: lastTimestampMs } = await lastBatchOf(this.#log)
+    const { deleteRetentionMs } = this.#log.config
+    const nowMs = clock.wallMs()
+    const decision = this.#tombstones.decide({ nowMs, deleteRetentionMs, lastTimestampMs })
+    if (decision === 'append and warn') {
+      const message =
+        'copying a compacted partition takes too long for delete.retention.ms: this replica may keep deleted keys. ' +
+        'Raise delete.retention.ms, then reassign the partition away from this broker and back'
+      logger.log('warn', message, { partition: this.name, leader: this.leader, deleteRetentionMs })
+    }
+    return decision === 'recopy'
+  }
+
+  /** Drops the log, so that the next fetch starts at the leader's log start offset. */
+  async #recopy(leaderStartOffset: Offset): Promise<void> {
+    const tools = this.#tools
+    const mayDrop = (): boolean => !this.isOver && !tools.isElectable(this.partition)
+    if (mayDrop()) await tools.markIncomplete(this.#log)
+    if (mayDrop()) {
+      const message =
+        'copying a compacted partition again: the leader may have removed tombstones that this replica has not fetched'
+      const { logEndOffset } = this.#log
+      tools.logger.log('warn', message, { partition: this.name, leader: this.leader, logEndOffset })
+      await this.#log.truncateFullyAndStartAt(leaderStartOffset)
+      this.#onTruncated()
+      if (!this.isOver) this.#enter(onCut(this.#state, true, this.#terms))
+    } else if (!this.isOver) this.#enter(onRecopyBlocked(this.#state, this.#terms))
   }
 
   #truncate(to: Offset): Promise<void> {
@@ -241,6 +298,7 @@ export class Replication implements SessionMember {
   #onTruncated(): void {
     const { logEndOffset, logStartOffset } = this.#log
     const { partition } = this
+    this.#tombstones.onTruncated()
     partition.followed(offset(Math.min(partition.highWatermark, logEndOffset)), logStartOffset)
   }
 
@@ -290,6 +348,9 @@ export class Replication implements SessionMember {
     const { logEndOffset } = log
     const highWatermark = offset(Math.max(0, Math.min(answer.highWatermark, logEndOffset)))
     this.lag = Math.max(0, answer.highWatermark - logEndOffset)
+    if (log.config.isCompacted) {
+      this.#tombstones.onResponse(this.#tools.clock.wallMs(), this.lag === 0)
+    }
     const startOffset = offset(Math.min(answer.logStartOffset, highWatermark))
     if (startOffset > log.logStartOffset) void this.#deleteBefore(startOffset)
     this.partition.followed(highWatermark, log.logStartOffset)
@@ -314,19 +375,23 @@ function appended(log: PartitionLog, entry: AppendEntry): Promise<number> {
   })
 }
 
-/** Where the last batch begins, and its epoch; −1 where it cannot be read. */
+/** Header fields of the log's last batch; −1 if it cannot be read. */
 function lastBatchOf(
   log: PartitionLog,
-): Promise<{ readonly baseOffset: Offset; readonly leaderEpoch: LeaderEpoch }> {
+): Promise<Pick<BatchView, 'baseOffset' | 'leaderEpoch' | 'maxTimestamp'>> {
   const { logEndOffset } = log
   const options = { maxBytes: 1, upTo: logEndOffset, minOneBatch: true }
   return new Promise((resolve) => {
     log.read(offset(logEndOffset - 1), options, (read) => {
       const [bytes] = read.pieces
       const batch = bytes === undefined ? undefined : new BatchView(bytes)
-      const { baseOffset = NO_OFFSET, leaderEpoch = NO_LEADER_EPOCH } = batch ?? {}
+      const {
+        baseOffset = NO_OFFSET,
+        leaderEpoch = NO_LEADER_EPOCH,
+        maxTimestamp = -1,
+      } = batch ?? {}
       read.release()
-      resolve({ baseOffset, leaderEpoch })
+      resolve({ baseOffset, leaderEpoch, maxTimestamp })
     })
   })
 }

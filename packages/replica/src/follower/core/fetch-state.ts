@@ -7,7 +7,7 @@ import {
   type Records,
 } from '@samsa/protocol'
 import { retryPauseMs } from './back-off.ts'
-import { checkFetched } from './fetched-batches.ts'
+import { checkFetched, type FetchedBatches } from './fetched-batches.ts'
 import { type FollowerLog, type LeaderRange, realignment, truncationOffset } from './truncation.ts'
 
 /**
@@ -37,8 +37,7 @@ export interface FetchState {
 export type FetchEffect =
   /** The log has all that the leader has sent; what else it says counts. */
   | { readonly kind: 'keepUp' }
-  /** `restartOffset` as in `FetchedBatches`. */
-  | { readonly kind: 'append'; readonly bytes: Uint8Array; readonly restartOffset: Offset }
+  | ({ readonly kind: 'append' } & Omit<FetchedBatches, 'fault'>)
   | { readonly kind: 'truncate'; readonly to: Offset }
   /** Drops all that the log has. */
   | { readonly kind: 'restart'; readonly at: Offset }
@@ -124,13 +123,13 @@ function onRecords(
 ): FetchStep {
   // A log with nothing but what its leader has deleted counts as empty.
   const logStartOffset = offset(Math.max(log.logStartOffset, leaderStartOffset))
-  const { bytes, fault, restartOffset } = checkFetched(
+  const { bytes, fault, hasGap, restartOffset } = checkFetched(
     records,
     { logStartOffset, logEndOffset: log.logEndOffset },
     terms.leaderEpoch,
     terms.checksum,
   )
-  if (bytes.length > 0) return written(state, { kind: 'append', bytes, restartOffset })
+  if (bytes.length > 0) return written(state, { kind: 'append', bytes, restartOffset, hasGap })
   // Only the beginning of a batch: other partitions had used up the answer.
   return fault === '' ? KEPT_UP : failed(state, fault, terms)
 }
@@ -159,6 +158,14 @@ export function onError(state: FetchState, errorCode: number, terms: FetchTerms)
     return failed(state, NOT_AUTHORIZED, terms)
   const isPassing = passing.has(errorCode) && state.failures < LASTING_FAILURES
   return failed(state, isPassing ? '' : errorName(errorCode), terms)
+}
+
+const STILL_ELECTABLE =
+  'The log has to be copied again, and waits for this broker to leave the ISR and the ELR.'
+
+/** A log that has to be dropped is one that the controller may elect, unless the metadata here is out of date. */
+export function onRecopyBlocked(state: FetchState, terms: FetchTerms): FetchStep {
+  return failed(state, state.failures < LASTING_FAILURES ? '' : STILL_ELECTABLE, terms)
 }
 
 /** What was fetched is in the log. */

@@ -14,6 +14,8 @@ export interface FetchedBatches {
    * of a batch, which comes whole, or those of many offsets were compacted away. −1 where they simply follow.
    */
   readonly restartOffset: Offset
+  /** Compaction has removed records before or inside one of the batches. */
+  readonly hasGap: boolean
   /** Why the next batch cannot be used; '' where there is none, or it is only cut short. */
   readonly fault: string
 }
@@ -34,6 +36,7 @@ export function checkFetched(
   let nextOffset = log.logEndOffset
   let offsetMax = log.logEndOffset + SEGMENT_OFFSETS_MAX
   let sizeBytes = 0
+  let hasGap = false
   let fault = ''
   const walker = new BatchWalker(bytes)
   try {
@@ -50,6 +53,7 @@ export function checkFetched(
       if (batch.lastOffset > offsetMax && sizeBytes > 0) break
       fault = faultOf(batch, nextOffset, offsetMax, leaderEpoch)
       if (fault !== '') break
+      hasGap ||= batch.nextOffset - nextOffset > batch.recordsCount
       nextOffset = batch.nextOffset
       sizeBytes += batch.sizeBytes
     }
@@ -57,7 +61,7 @@ export function checkFetched(
     if (!(error instanceof BrokerError)) throw error
     fault = error.message
   }
-  return { bytes: bytes.subarray(0, sizeBytes), restartOffset, fault }
+  return { bytes: bytes.subarray(0, sizeBytes), restartOffset, hasGap, fault }
 }
 
 function faultOf(

@@ -34,7 +34,7 @@ test('records that continue the log are appended, and nothing else happens meanw
     { key: null, value: null, timestamp: 1 },
   ])
   const { effect, state } = answered({ records: recordsOf(batch) })
-  expect(effect).toEqual({ kind: 'append', bytes: batch, restartOffset: NO_OFFSET })
+  expect(effect).toEqual({ kind: 'append', bytes: batch, restartOffset: NO_OFFSET, hasGap: false })
   expect(state.phase).toBe('writing')
 })
 

@@ -134,6 +134,10 @@ export class TestBroker {
   service!: FetchService
   /** Of its followers alone. */
   wheel!: Wheel
+  /** Whether the metadata has it in the ISR or the ELR. */
+  isElectable = false
+  /** The log end offset each time that its replica was marked incomplete. */
+  readonly markedAt: number[] = []
   #recordsCount: number
 
   constructor(simulation: Simulation, id: number, options: TestBrokerOptions = {}) {
@@ -212,9 +216,10 @@ export class TestBroker {
         kept: { keep: () => Promise.resolve(undefined) },
         uncleanElections: { has: () => false },
       }),
-      markIncomplete: () => Promise.resolve(),
       brokerEpoch: () => 7,
       isInSync: () => true,
+      isElectable: () => this.isElectable,
+      markIncomplete: (log) => Promise.resolve(void this.markedAt.push(log.logEndOffset)),
       addressOf: (id) => ({ host: `broker-${id}`, port: PORT }),
     })
   }
@@ -250,8 +255,8 @@ export class TestBroker {
   }
 
   /** Appends a record where it lies in other logs. */
-  async replicate(epoch: number, baseOffset: number): Promise<void> {
-    const record = { key: null, value: Buffer.from(`${epoch}/${baseOffset}`), timestamp: 1000 }
+  async replicate(epoch: number, baseOffset: number, timestamp = 1000): Promise<void> {
+    const record = { key: null, value: Buffer.from(`${epoch}/${baseOffset}`), timestamp }
     const bytes = buildBatch(tools, { baseOffset, leaderEpoch: epoch }, [record])
     const entry = { origin: 'replication', leaderEpoch: leaderEpoch(epoch), bytes } as const
     await new Promise((resolve) => void this.log.append(entry, resolve))
