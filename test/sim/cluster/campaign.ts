@@ -1,6 +1,8 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
+import { DisasterWorld } from './disasters/disaster-world.ts'
+import { surviveDisasters } from './disasters/survive-disasters.ts'
 import { survive, worldOf } from './survive.ts'
 
 /** What a run came to, as one process tells another. */
@@ -20,17 +22,21 @@ export interface Order {
   readonly nodes: number
   /** Partitions and voters move all the while. */
   readonly hasMoves?: boolean
+  /** Nodes fail together and their disks are changed; `nodes` counts the brokers. */
+  readonly hasDisasters?: boolean
 }
 
 export async function carryOut(
-  { hasMoves, nodes, seed }: Order,
+  { hasDisasters = false, hasMoves, nodes, seed }: Order,
   say?: (line: string) => void,
 ): Promise<Outcome> {
-  const world = worldOf(seed, { nodes, hasMoves, ...(say && { say }) })
+  const world = hasDisasters
+    ? new DisasterWorld(seed, nodes, say)
+    : worldOf(seed, { nodes, hasMoves, ...(say && { say }) })
   let failure: string | undefined
   try {
-    const { figures } = await survive(world)
-    world.seen.set('records are kept', figures.keptRecords)
+    if (world instanceof DisasterWorld) await surviveDisasters(world)
+    else world.seen.set('records are kept', (await survive(world)).figures.keptRecords)
   } catch (error) {
     failure = (error as Error).message
   }
@@ -38,8 +44,9 @@ export async function carryOut(
   return { seed, failure, simulatedMs, hash: trace.hash, seen: [...world.seen] }
 }
 
-export function replayOf({ hasMoves, nodes, seed }: Order): string {
-  return `pnpm sim:cluster --nodes ${nodes} --seed ${seed}${hasMoves === true ? ' --moves' : ''} --trace`
+export function replayOf({ hasDisasters, hasMoves, nodes, seed }: Order): string {
+  const kind = hasDisasters === true ? ' --disasters' : hasMoves === true ? ' --moves' : ''
+  return `pnpm sim:cluster --nodes ${nodes} --seed ${seed}${kind} --trace`
 }
 
 /** Each run makes a world and throws it away, and errors that somebody handles by the thousand. */

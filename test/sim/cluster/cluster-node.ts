@@ -17,7 +17,7 @@ import {
 } from './operated-node.ts'
 
 export const CLIENT_PORT = 9092
-const CONTROLLER_PORT = 9093
+export const CONTROLLER_PORT = 9093
 /** For partitions; metadata are in the first directory. */
 export const SECOND_DIRECTORY = '/more'
 const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
@@ -72,7 +72,6 @@ export class ClusterNode implements OperatedNode {
   /** While its disk is full: a node stops that finds no room for metadata. */
   mayFail: boolean
   readonly #configOf: (id: number) => StaticConfig
-  #config: StaticConfig
   readonly #logger: Logger
   readonly #onFailure: (node: ClusterNode, error: Error) => void
   /** Gives the start up that is under way. */
@@ -93,7 +92,6 @@ export class ClusterNode implements OperatedNode {
     this.controllerAddress = { host: host.name, port: CONTROLLER_PORT }
     this.mayFail = false
     this.#configOf = configOfId
-    this.#config = configOfId(id)
     this.#logger = logger
     this.#onFailure = onFailure
     this.#starting = undefined
@@ -121,7 +119,7 @@ export class ClusterNode implements OperatedNode {
       directoryId: firstDirectoryId(id),
     }))
     await formatNode({
-      config: this.#config,
+      config: this.#configOf(this.id),
       doors,
       tools: simulatedTools(),
       clusterId: CLUSTER_ID,
@@ -135,12 +133,11 @@ export class ClusterNode implements OperatedNode {
     const { disk } = this.host.restart()
     for (const directory of this.directories) await empty(disk, directory)
     this.id = id
-    this.#config = this.#configOf(id)
     await this.format([])
   }
 
-  /** Starts it, on a machine that is turned on first where it is down. What goes wrong is told. */
-  start(): void {
+  /** Turns the machine on if it is down, and starts the node; `formats` is `--format`. Failures go to `onFailure`. */
+  start(formats = false): void {
     if (this.host.state !== 'running') this.host.restart()
     const { doors, process } = this.host
     const tell = (error: Error): void => {
@@ -151,8 +148,12 @@ export class ClusterNode implements OperatedNode {
     const abort = new AbortController()
     const { signal } = abort
     const tools = simulatedTools()
-    const config = this.#config
-    const done = startNode({ config, doors, logger: this.#logger, tools, signal }).then(
+    const options = { config: this.#configOf(this.id), doors, tools }
+    const start = async (): Promise<RunningNode> => {
+      if (formats) await formatNode({ ...options, clusterId: CLUSTER_ID, ignoresFormatted: true })
+      return startNode({ ...options, logger: this.#logger, signal })
+    }
+    const done = start().then(
       (running) => {
         // Killed in this very moment.
         if (!process.isAlive) return

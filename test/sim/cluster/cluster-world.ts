@@ -1,4 +1,4 @@
-import { type LogFields, type Logger, type LogLevel, silentLogger } from '@samsa/base'
+import { type LogFields, type Logger, type LogLevel } from '@samsa/base'
 import { type Prng, Simulation, type SimulationSettings } from '@samsa/testkit'
 import type { Operation } from '@samsa/testkit/history'
 import { ClientLife, type ClientPlace, ClusterClient, type Work } from './cluster-client.ts'
@@ -15,7 +15,7 @@ export interface ClusterWorldOptions {
   readonly settings?: Partial<SimulationSettings>
   /** Further lines of each node's configuration. */
   readonly properties?: readonly string[]
-  /** Those of one node. */
+  /** Those of one node, read at each start. */
   readonly ownProperties?: (id: number) => readonly string[]
   /** Told what happens, for whoever looks into a seed. */
   readonly say?: ((line: string) => void) | undefined
@@ -31,6 +31,10 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
   readonly hasMoves: boolean
   /** Called with each operation as it is recorded. */
   onOperation: ((operation: Operation) => void) | undefined
+  /** Called with each warning and error that a node logs. */
+  onWarning: ((node: ClusterNode, message: string) => void) | undefined
+  /** Called if a node does not start, or fails. By default that ends the run. */
+  onNodeFailure: (node: ClusterNode, error: Error) => void
   readonly #say: ((line: string) => void) | undefined
 
   constructor({
@@ -58,13 +62,16 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
     this.isCalm = isCalm
     this.hasMoves = hasMoves
     this.onOperation = undefined
+    this.onWarning = undefined
+    this.onNodeFailure = (node, error) =>
+      this.fail(new Error(`${node.name}: ${error.message}`, { cause: error }))
     this.#say = say
     this.nodes = hosts.map((host, index) => {
-      const own = [...properties, ...ownProperties(index + 1)]
+      const own = () => [...properties, ...ownProperties(index + 1)]
       const config = (id: number) =>
-        configOf(index + 1, nodes, [...own, `node.id=${id}`], hasMoves ? 'dynamic' : 'static')
-      return new ClusterNode(index + 1, host, config, this.#loggerOf(host.name), (node, error) =>
-        this.fail(new Error(`${node.name}: ${error.message}`, { cause: error })),
+        configOf(index + 1, nodes, [...own(), `node.id=${id}`], hasMoves ? 'dynamic' : 'static')
+      return new ClusterNode(index + 1, host, config, this.#loggerOf(index), (node, error) =>
+        this.onNodeFailure(node, error),
       )
     })
   }
@@ -99,11 +106,13 @@ export class ClusterWorld extends OperatedCluster<ClusterNode> {
     }
   }
 
-  #loggerOf(node: string): Logger {
-    if (this.#say === undefined) return silentLogger
-    return toldBy((level, message, fields) =>
-      this.tell(`${node} ${level}: ${message} ${JSON.stringify(fields ?? {})}`),
-    )
+  #loggerOf(index: number): Logger {
+    return toldBy((level, message, fields) => {
+      const node = this.nodes[index]!
+      if (level !== 'info') this.onWarning?.(node, message)
+      if (this.#say === undefined) return
+      this.tell(`${node.name} ${level}: ${message} ${JSON.stringify(fields ?? {})}`)
+    })
   }
 }
 

@@ -1,14 +1,17 @@
 /**
- * `pnpm sim:cluster [--seed S] [--seeds N] [--nodes N] [--moves] [--trace] [--bail]`: lets clusters of whole nodes live
+ * `pnpm sim:cluster [--seed S] [--seeds N] [--nodes N] [--moves | --disasters] [--trace] [--bail]`: lets clusters of whole nodes live
  * through faults in simulation, with clients around them, and holds them to what they told those. 100 seeds
  * from 1 on, or the one that is named, and that one twice, to see that it is the same again. Prints what was
  * broken with the command that does it again, what was met and how often, and `N passed, N failed`; exits 1
  * unless all passed. `--trace` prints what happens, `--bail` ends with the first failure. With `--moves`
- * partitions and voters move all the while, among four nodes. `--processes N` runs so many seeds side by side.
+ * partitions and voters move all the while, among four nodes. With `--disasters` nodes fail together and an
+ * administrator changes their disks; 100 seeds or more also fail if they never reach one of the actions or kinds of
+ * recovery. `--processes N` runs so many seeds side by side.
  */
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { campaign, carryOut, type Order, type Outcome, replayOf } from './campaign.ts'
+import { expectedEvents } from './disasters/survive-disasters.ts'
 
 const SEEDS = 100
 const PROGRESS_SEEDS = 25
@@ -21,6 +24,7 @@ const { values } = parseArgs({
     nodes: { type: 'string' },
     processes: { type: 'string', default: `${availableParallelism()}` },
     moves: { type: 'boolean', default: false },
+    disasters: { type: 'boolean', default: false },
     trace: { type: 'boolean', default: false },
     bail: { type: 'boolean', default: false },
   },
@@ -33,12 +37,20 @@ function say(line: string): void {
 const first = Number(values.seed ?? 1)
 const seeds = Number(values.seeds ?? (values.seed === undefined ? SEEDS : 1))
 const hasMoves = values.moves
+const hasDisasters = values.disasters
 const nodes = Number(values.nodes ?? (hasMoves ? 4 : 3))
-if (!Number.isSafeInteger(first) || !(seeds >= 1) || !(nodes >= (hasMoves ? 4 : 1) && nodes <= 9)) {
+const nodesMin = hasMoves ? 4 : hasDisasters ? 3 : 1
+if (!Number.isSafeInteger(first) || !(seeds >= 1) || !(nodes >= nodesMin && nodes <= 9)) {
   process.stderr.write(
-    'Seeds are whole numbers, and a cluster has 1 to 9 nodes, 4 or more for moves.\n',
+    'Seeds are whole numbers, and a cluster has 1 to 9 nodes, 3 or more for disasters, 4 or more for moves.\n',
   )
   process.exit(2)
+}
+
+/** Without `--nodes`, every third seed of the disasters has a fourth broker. */
+function orderOf(seed: number): Order {
+  const isLarger = hasDisasters && values.nodes === undefined && seed % 3 === 0
+  return { seed, nodes: isLarger ? nodes + 1 : nodes, hasMoves, hasDisasters }
 }
 
 const startMs = performance.now()
@@ -55,9 +67,7 @@ function take(outcome: Outcome): void {
     failed++
     failedSeeds.push(seed)
     const seconds = (outcome.simulatedMs / 1000).toFixed(3)
-    say(
-      `FAIL seed ${seed}, after ${seconds} s: ${failure}\n     ${replayOf({ seed, nodes, hasMoves })}`,
-    )
+    say(`FAIL seed ${seed}, after ${seconds} s: ${failure}\n     ${replayOf(orderOf(seed))}`)
   }
   if ((passed + failed) % PROGRESS_SEEDS === 0) say(`${passed + failed} of ${seeds} seeds`)
   if (values.bail && failed > 0) finish()
@@ -70,6 +80,9 @@ function finish(): never {
   const seconds = (performance.now() - startMs) / 1000
   say(`${(simulatedMs / 1000).toFixed(0)} simulated seconds in ${seconds.toFixed(0)} s`)
   if (failedSeeds.length > 0) say(`Failed seeds: ${failedSeeds.join(', ')}`)
+  const missed = hasDisasters && passed >= SEEDS ? expectedEvents.filter((it) => !seen.has(it)) : []
+  for (const event of missed) say(`FAIL never reached: ${event}`)
+  failed += missed.length
   say(`\n${passed} passed, ${failed} failed`)
   process.exit(failed === 0 && passed === seeds ? 0 : 1)
 }
@@ -78,11 +91,7 @@ function finish(): never {
 process.once('SIGINT', finish)
 process.once('SIGTERM', finish)
 
-const orders: Order[] = Array.from({ length: seeds }, (_, index) => ({
-  seed: first + index,
-  nodes,
-  hasMoves,
-}))
+const orders = Array.from({ length: seeds }, (_, index) => orderOf(first + index))
 if (seeds === 1) {
   const outcome = await carryOut(orders[0]!, values.trace ? say : undefined)
   take(outcome)

@@ -30,7 +30,7 @@ const RUN_MS_MAX = 1_800_000
 const SHOWN_MAX = 2
 
 /** Much happens while something is on its way to one of these. */
-const slowDisks: Partial<SimulationSettings> = {
+export const slowDisks: Partial<SimulationSettings> = {
   diskReadUs: { low: 200, high: 5000 },
   diskWriteUs: { low: 100, high: 10_000 },
   diskSyncUs: { low: 1000, high: 100_000 },

@@ -108,6 +108,14 @@ export class SimVolume {
     this.unlinked(node)
   }
 
+  /** Takes a directory away with all that is in it, durably; fine when there is none. No node may be running. */
+  removeTree(path: string): void {
+    const { directory, name } = this.find('removeDirectory', path)
+    this.journal.change([{ directory, name, node: undefined }])
+    this.journal.syncAll()
+    this.onProcessDied()
+  }
+
   /** Makes the directories of `path`, durably: the scene of a test. */
   makeDirectories(path: string): void {
     let directory = this.#root

@@ -1,0 +1,134 @@
+import { ClientError } from '@samsa/client'
+import { electLeadersApi, electLeadersRequest } from '@samsa/protocol'
+import { crashModes } from '@samsa/testkit'
+import type { ClusterNode } from '../cluster-node.ts'
+import type { DisasterWorld } from './disaster-world.ts'
+import type { Disks } from './disks.ts'
+
+export const adminActions = {
+  kill: 'kill a node',
+  cutPower: 'cut the power of a node, which loses unsynced pages',
+  stop: 'stop a node cleanly',
+  setMetadataLogDir: 'follow the advice to set metadata.log.dir',
+  giveUp: 'follow the advice to set samsa.lost.log.dirs',
+  elect: 'follow the advice to elect leaders uncleanly',
+} as const
+
+export type Shutdown = 'kill' | 'cutPower' | 'stop'
+
+const UNCLEAN_ELECTION = 1
+const START_CHECK_MS = 100
+/** A request that got no response may still be carried out for this long. */
+const LATE_REQUEST_MS = 1000
+
+/** Starts and stops nodes, and follows the advice in their logs. */
+export class Administrator {
+  readonly #world: DisasterWorld
+  readonly #disks: Disks
+  /** The nodes that should be running; some still wait for their start. */
+  readonly #wanted = new Set<ClusterNode>()
+  /** The directory ids that a node has advised to give up since it started. */
+  readonly #missingIds = new Map<ClusterNode, Set<string>>()
+  #isElectionAdvised = false
+
+  constructor(world: DisasterWorld, disks: Disks) {
+    this.#world = world
+    this.#disks = disks
+    world.onWarning = (node, message) => this.#read(node, message)
+    const fail = world.onNodeFailure
+    world.onNodeFailure = (node, error) => {
+      if (!this.#followStartAdvice(node, error.message)) fail(node, error)
+    }
+  }
+
+  isUp(node: ClusterNode): boolean {
+    return this.#wanted.has(node)
+  }
+
+  /** Always with `--format`, as a container does. */
+  start(node: ClusterNode): void {
+    if (this.#wanted.has(node)) return
+    this.#wanted.add(node)
+    this.#startWhenAllowed(node)
+  }
+
+  async shutDown(node: ClusterNode, how: Shutdown): Promise<void> {
+    const world = this.#world
+    if (!this.#wanted.delete(node) || node.host.state !== 'running') return
+    world.act(adminActions[how], node.name)
+    if (how === 'stop') await node.stop()
+    node.kill(how === 'cutPower' ? world.random.pick(crashModes) : 'process')
+    this.#missingIds.delete(node)
+    // The advice is to start with the key once.
+    if (world.brokers.includes(node)) world.settingsOf(node).lostDirectoryIds = []
+  }
+
+  /** Restarts the node without the directories that it misses, if it has advised that. */
+  async giveUpDirectories(node: ClusterNode): Promise<void> {
+    const ids = this.#missingIds.get(node)
+    if (ids === undefined || !node.isServing) return
+    const settings = this.#world.settingsOf(node)
+    const all = [...ids.union(new Set(settings.lostDirectoryIds))]
+    if (all.length === settings.lostDirectoryIds.length) return
+    await this.shutDown(node, 'stop')
+    this.#world.act(adminActions.giveUp, `${node.name} ${all.join()}`)
+    settings.lostDirectoryIds = all
+    this.start(node)
+  }
+
+  /** Does what `samsa partition elect --all --unclean` does, if a controller has advised that. */
+  async electUncleanly(): Promise<void> {
+    const world = this.#world
+    if (!this.#isElectionAdvised) return
+    this.#isElectionAdvised = false
+    world.act(adminActions.elect, 'all partitions')
+    const period = { fromMs: world.nowMs, toMs: Infinity }
+    world.forcedElections.push(period)
+    const request = electLeadersRequest({ electionType: UNCLEAN_ELECTION, topicPartitions: null })
+    for (const { controllerAddress } of world.voters.filter((voter) => this.isUp(voter))) {
+      // The second request gets a new connection, if the first was sent on one from before a restart.
+      const send = () => world.view.ask(controllerAddress, electLeadersApi, request)
+      if ((await send()) === undefined && (await send()) === undefined)
+        await world.operator.pass(LATE_REQUEST_MS)
+    }
+    period.toMs = world.nowMs
+  }
+
+  /** Sends a request that may well time out during an outage, and does not wait for it. */
+  request(sending: Promise<unknown>): Promise<void> {
+    return sending.then(
+      () => undefined,
+      (error: unknown) => {
+        if (!(error instanceof ClientError)) this.#world.fail(error as Error)
+      },
+    )
+  }
+
+  #startWhenAllowed(node: ClusterNode): void {
+    if (!this.#wanted.has(node) || node.host.state === 'running') return
+    if (!this.#disks.mayStart(node)) {
+      return this.#world.after(START_CHECK_MS, () => this.#startWhenAllowed(node))
+    }
+    this.#world.tell(`ADMIN start ${node.name}`)
+    node.start(true)
+  }
+
+  #read(node: ClusterNode, message: string): void {
+    const id = /given up with samsa\.lost\.log\.dirs=([\w-]{22})/.exec(message)?.[1]
+    if (id !== undefined) this.#missingIds.set(node, new Set(this.#missingIds.get(node)).add(id))
+    if (message.includes('samsa partition elect')) this.#isElectionAdvised = true
+  }
+
+  /** Returns false if the message has no advice that is new. */
+  #followStartAdvice(node: ClusterNode, message: string): boolean {
+    const world = this.#world
+    const path = /metadata\.log\.dir=(\/\w+)/.exec(message)?.[1]
+    if (path === undefined || world.settingsOf(node).metadataLogDir === path) return false
+    world.act(adminActions.setMetadataLogDir, `${node.name} ${path}`)
+    world.settingsOf(node).metadataLogDir = path
+    if (!this.isUp(node)) return true
+    node.kill('process')
+    this.#startWhenAllowed(node)
+    return true
+  }
+}

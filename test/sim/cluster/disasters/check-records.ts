@@ -1,0 +1,97 @@
+import type { BatchTools } from '@samsa/protocol'
+import type { DisasterWorld } from './disaster-world.ts'
+import type { Recovery } from './recoveries.ts'
+import {
+  decodeLog,
+  readBatches,
+  segmentsIn,
+  type StoredLog,
+  type StoredRecord,
+} from './stored-logs.ts'
+import type { AcknowledgedRecord, Ledger } from './writers.ts'
+
+export const LOST_EVERYWHERE = 'an acknowledged record is lost with every replica that took part'
+
+/** What is left of a partition at the end of a run. */
+export interface Remains {
+  readonly ledger: Ledger
+  readonly recoveries: readonly Recovery[]
+  /** The log that a consumer has read. */
+  readonly consumed: StoredLog
+  readonly replicas: readonly number[]
+}
+
+/** Throws if a record is lost that a recovery could have kept, if a deleted key is back, or if replicas differ. */
+export function checkRecords(world: DisasterWorld, remains: Remains, tools: BatchTools): void {
+  const { consumed, ledger, replicas } = remains
+  const { isCompacted, name } = ledger.partition
+  const expected = contentOf(consumed, isCompacted)
+  checkLog(world, remains, consumed, 'for a consumer')
+  for (const node of world.brokers.filter(({ id }) => replicas.includes(id))) {
+    const folders = world
+      .settingsOf(node)
+      .logDirs.map((path) => `${path}/${name}`)
+      .filter((folder) => segmentsIn(node.files, folder).length > 0)
+    if (folders.length !== 1)
+      throw new Error(`${name} has ${folders.length} folders on ${node.name}`)
+    const log = decodeLog(readBatches(node.files, folders[0]!, tools), tools)
+    checkLog(world, remains, log, `on ${node.name}`)
+    const content = contentOf(log, isCompacted)
+    const [difference] = content.symmetricDifference(expected)
+    if (difference === undefined) continue
+    const who = content.has(difference)
+      ? `${node.name} and not the leader`
+      : `the leader and not ${node.name}`
+    throw new Error(`${name}: ${who} has ${difference}`)
+  }
+}
+
+function checkLog(
+  world: DisasterWorld,
+  { consumed, ledger, recoveries }: Remains,
+  log: StoredLog,
+  where: string,
+): void {
+  const { isCompacted, name } = ledger.partition
+  const latest = latestByKey(log)
+  const isKept = ({ key, offset, value }: AcknowledgedRecord): boolean => {
+    if (!isCompacted) return log.records.get(offset)?.value === value
+    const found = latest.get(key)
+    if (value !== null) return ledger.deletedKeys.has(key) || found?.value === value
+    // A produce request that timed out may arrive after the tombstone.
+    return found === undefined || found.value === null || found.offset > offset
+  }
+  for (const record of ledger.acknowledged.filter((it) => !isKept(it))) {
+    const isLostEverywhere = recoveries.some(
+      ({ atMs, logs }) =>
+        atMs > record.sentAtMs && !logs.some((it) => has(it, record, isCompacted)),
+    )
+    if (!isLostEverywhere) {
+      const { key, offset, sentAtMs, value } = record
+      const what = value === null ? `deleted key ${key} is back` : `acknowledged key ${key} is lost`
+      throw new Error(
+        `${name}: ${what} ${where} (offset ${offset}, sent at ${(sentAtMs / 1000).toFixed(3)} s)`,
+      )
+    }
+    if (log === consumed) world.saw(LOST_EVERYWHERE)
+  }
+}
+
+/** A compacted log has had the records in its gaps. */
+function has(log: StoredLog, { key, offset, value }: StoredRecord, isCompacted: boolean): boolean {
+  const found = log.records.get(offset)
+  if (found === undefined) return isCompacted && offset < log.endOffset
+  return found.key === key && found.value === value
+}
+
+function latestByKey({ records }: StoredLog): ReadonlyMap<string, StoredRecord> {
+  return new Map(records.values().map((record) => [record.key, record]))
+}
+
+/** Replicas compact at their own pace, so only the latest values of a compacted log are compared. */
+function contentOf(log: StoredLog, isCompacted: boolean): Set<string> {
+  const values = (isCompacted ? latestByKey(log) : log.records)
+    .values()
+    .filter(({ value }) => value !== null)
+  return new Set(values.map(({ offset, value }) => `"${value}" at offset ${offset}`))
+}

@@ -1,0 +1,146 @@
+import type { TopicPartition, Uuid } from '@samsa/base'
+import type { Prng } from '@samsa/testkit'
+import { DATA } from '../../support/simulated-node.ts'
+import {
+  CLIENT_PORT,
+  type ClusterNode,
+  CONTROLLER_PORT,
+  nameOf,
+  SECOND_DIRECTORY,
+} from '../cluster-node.ts'
+import { ClusterWorld } from '../cluster-world.ts'
+import { slowDisks } from '../survive.ts'
+
+export const RECOVERY_TIMEOUT_MS = 2000
+export const DELETE_RETENTION_MS = 1000
+const COMBINED_VOTERS = 3
+
+const properties = [
+  'broker.heartbeat.interval.ms=500',
+  'broker.session.timeout.ms=1500',
+  'replica.lag.time.max.ms=1500',
+  'replica.high.watermark.checkpoint.interval.ms=1000',
+  'replica.fetch.wait.max.ms=1000',
+  'replica.fetch.max.bytes=1000',
+  'replica.alter.log.dirs.io.max.bytes.per.second=4000',
+  'log.initial.task.delay.ms=0',
+  'log.cleaner.backoff.ms=700',
+  'log.cleaner.io.buffer.size=16384',
+  'metadata.max.idle.interval.ms=0',
+  // The checks read the whole metadata log, which a voter that fetches a snapshot would not have.
+  'metadata.log.max.record.bytes.between.snapshots=100000000',
+  `samsa.unclean.recovery.timeout.ms=${RECOVERY_TIMEOUT_MS}`,
+]
+
+export interface DisasterPartition extends TopicPartition {
+  /** `topic-0` */
+  readonly name: string
+  readonly topicId: Uuid
+  readonly isCompacted: boolean
+  readonly minInsyncReplicas: number
+}
+
+/** What the administrator has written into a broker's configuration. */
+export interface BrokerSettings {
+  logDirs: string[]
+  metadataLogDir: string | undefined
+  /** `samsa.lost.log.dirs` of the present or next start. */
+  lostDirectoryIds: string[]
+}
+
+/** A replica has lost records in a way that its broker can notice. */
+export interface Loss {
+  readonly nodeId: number
+  readonly partition: DisasterPartition
+  readonly atMs: number
+}
+
+/**
+ * Brokers with two log directories each. In odd seeds the first three are also the voters; in even seeds one more
+ * node is the only controller.
+ */
+export class DisasterWorld extends ClusterWorld {
+  readonly brokers: readonly ClusterNode[]
+  readonly voters: readonly ClusterNode[]
+  readonly partitions: DisasterPartition[] = []
+  losses: Loss[] = []
+  /** From when to when an unclean election was requested by hand. */
+  readonly forcedElections: { readonly fromMs: number; toMs: number }[] = []
+  readonly #settings: readonly BrokerSettings[]
+
+  constructor(seed: number, brokers: number, say?: (line: string) => void) {
+    const ids = Array.from({ length: brokers }, (_, index) => index + 1)
+    const isCombined = seed % 2 === 1
+    const voterIds = isCombined ? ids.slice(0, COMBINED_VOTERS) : [brokers + 1]
+    const settings = ids.map((): BrokerSettings => ({
+      logDirs: [DATA, SECOND_DIRECTORY],
+      metadataLogDir: undefined,
+      lostDirectoryIds: [],
+    }))
+    super({
+      seed,
+      nodes: isCombined ? brokers : brokers + 1,
+      properties,
+      ownProperties: (id) => nodeProperties(id, voterIds, settings[id - 1]),
+      settings: { tinyDeliveryChance: 0, ...(seed % 7 === 1 && slowDisks) },
+      say,
+    })
+    this.brokers = this.nodes.slice(0, brokers)
+    this.voters = this.nodes.filter(({ id }) => voterIds.includes(id))
+    this.#settings = settings
+  }
+
+  get nowMs(): number {
+    return this.simulation.nowMs
+  }
+
+  settingsOf({ id }: ClusterNode): BrokerSettings {
+    return this.#settings[id - 1]!
+  }
+
+  /** Counts an action, and traces it with its details. */
+  act(action: string, details: string): void {
+    this.saw(action)
+    this.tell(`ADMIN ${action}: ${details}`)
+  }
+
+  /** Waits for a random time up to `msMax`. */
+  pause(msMax: number): Promise<void> {
+    return this.operator.pass(this.random.integer(msMax))
+  }
+
+  /** The controller that is no broker serves no metadata. */
+  override async whatIsMissing(): Promise<string | undefined> {
+    const down = this.nodes.find(({ isServing }) => !isServing)
+    if (down !== undefined) return `${down.name} does not serve`
+    for (const broker of this.brokers) {
+      const missing = await this.view.whatIsMissing(broker)
+      if (missing !== undefined) return missing
+    }
+    return undefined
+  }
+}
+
+export function shuffled<Item>(random: Prng, items: readonly Item[]): Item[] {
+  const left = [...items]
+  return items.map(() => left.splice(random.integer(left.length), 1)[0]!)
+}
+
+function nodeProperties(
+  id: number,
+  voterIds: readonly number[],
+  settings: BrokerSettings | undefined,
+): string[] {
+  const voters = voterIds.map((voter) => `${voter}@${nameOf(voter)}:${CONTROLLER_PORT}`)
+  const lines = [`controller.quorum.voters=${voters.join()}`]
+  if (settings === undefined) {
+    const listener = `CONTROLLER://${nameOf(id)}:${CONTROLLER_PORT}`
+    lines.push('process.roles=controller', `log.dirs=${DATA}`)
+    return [...lines, `listeners=${listener}`, `advertised.listeners=${listener}`]
+  }
+  const { logDirs, lostDirectoryIds, metadataLogDir } = settings
+  if (!voterIds.includes(id))
+    lines.push('process.roles=broker', `listeners=PLAINTEXT://:${CLIENT_PORT}`)
+  if (metadataLogDir !== undefined) lines.push(`metadata.log.dir=${metadataLogDir}`)
+  return [...lines, `log.dirs=${logDirs.join()}`, `samsa.lost.log.dirs=${lostDirectoryIds.join()}`]
+}

@@ -1,0 +1,221 @@
+import type { BatchTools } from '@samsa/protocol'
+import { DATA } from '../../support/simulated-node.ts'
+import { type ClusterNode, SECOND_DIRECTORY } from '../cluster-node.ts'
+import type { DisasterPartition, DisasterWorld } from './disaster-world.ts'
+import { METADATA_FOLDER, readBatches, segmentsIn, textOf } from './stored-logs.ts'
+
+export const diskActions = {
+  restoreNode: 'restore a snapshot of all disks of a node',
+  restoreDisk: 'restore a snapshot of one disk',
+  wipeNode: 'wipe all disks of a node',
+  wipeDisk: 'wipe one disk',
+  replaceDisk: 'replace a disk with a formatted one',
+  deleteFolder: 'delete a partition folder',
+  damageSegment: 'damage a last segment',
+  dropDirectory: 'drop a log directory',
+  reorderDirectories: 'reorder the log directories',
+} as const
+
+export const DURING_MOVE = 'change log.dirs in the middle of a move'
+
+/** Files by path. */
+type Snapshot = ReadonlyMap<string, Uint8Array>
+
+/** How far a voter has come in the metadata log. */
+interface QuorumPosition {
+  readonly epoch: number
+  readonly endOffset: number
+}
+
+/** What an administrator does to the disks of brokers that are down. */
+export class Disks {
+  readonly #world: DisasterWorld
+  readonly #tools: BatchTools
+  readonly #snapshots = new Map<ClusterNode, Snapshot[]>()
+  /** The voter that has lost metadata since the cluster was last whole, and what it had. */
+  #forgetful: { readonly voter: ClusterNode; readonly had: QuorumPosition[] } | undefined
+
+  constructor(world: DisasterWorld, tools: BatchTools) {
+    this.#world = world
+    this.#tools = tools
+  }
+
+  /** The node may be running: the snapshot is atomic, like one of a block device. */
+  takeSnapshot(node: ClusterNode): void {
+    const { files } = node
+    const snapshot = new Map(files.filePaths().map((path) => [path, files.bytesOf(path)!.slice()]))
+    this.#snapshots.set(node, [...(this.#snapshots.get(node) ?? []), snapshot])
+  }
+
+  /** Raft counts on what a voter has acknowledged or voted for. One that forgot it starts once all others have it. */
+  mayStart(node: ClusterNode): boolean {
+    if (this.#forgetful?.voter !== node) return true
+    const { had } = this.#forgetful
+    const others = this.#world.voters.filter((voter) => voter !== node)
+    return others
+      .map((voter) => this.#logEndOf(voter))
+      .every(({ endOffset, epoch }) =>
+        had.every((it) => epoch > it.epoch || (epoch === it.epoch && endOffset >= it.endOffset)),
+      )
+  }
+
+  /** All voters have the whole metadata log again. */
+  onWhole(): void {
+    this.#forgetful = undefined
+  }
+
+  /** Does one of `diskActions`, or nothing if the chosen one is not possible. */
+  async change(node: ClusterNode): Promise<void> {
+    const { random } = this.#world
+    const isMoving = node.files.filePaths().some((path) => path.includes('-future/'))
+    const one = [random.pick(node.directories)]
+    const actions: (() => Promise<void> | void)[] = [
+      () => this.#restore(node, diskActions.restoreNode, node.directories),
+      () => this.#restore(node, diskActions.restoreDisk, one),
+      () => this.#wipe(node, diskActions.wipeNode, node.directories),
+      () => this.#wipe(node, diskActions.wipeDisk, one),
+      () => this.#replaceDisk(node),
+      () => this.#deleteFolder(node),
+      () => this.#damageSegment(node),
+      () => this.#editLogDirs(node, isMoving),
+    ]
+    await (isMoving && random.chance(0.5) ? actions.at(-1)! : random.pick(actions))()
+  }
+
+  #restore(node: ClusterNode, action: string, directories: readonly string[]): void {
+    const world = this.#world
+    const snapshots = this.#snapshots.get(node)
+    if (snapshots === undefined || !this.#mayLose(node, directories)) return
+    const index = world.random.integer(snapshots.length)
+    world.act(action, `${node.name} ${directories.join()}, snapshot ${index}`)
+    // No broker can tell a consistent older state from one that has only missed some writes.
+    world.losses = world.losses.filter(({ nodeId }) => nodeId !== node.id)
+    for (const directory of directories) this.#empty(node, directory)
+    for (const [path, bytes] of snapshots[index]!) {
+      if (!directories.some((directory) => path.startsWith(`${directory}/`))) continue
+      node.host.volume.makeDirectories(path.slice(0, path.lastIndexOf('/')))
+      node.host.volume.placeFile(path, bytes.slice())
+    }
+  }
+
+  #wipe(node: ClusterNode, action: string, directories: readonly string[]): void {
+    if (!this.#mayLose(node, directories)) return
+    this.#world.act(action, `${node.name} ${directories.join()}`)
+    this.#recordLosses(node, directories)
+    for (const directory of directories) this.#empty(node, directory)
+  }
+
+  async #replaceDisk(node: ClusterNode): Promise<void> {
+    this.#world.act(diskActions.replaceDisk, node.name)
+    this.#recordLosses(node, [SECOND_DIRECTORY])
+    await node.replaceDisk()
+    node.kill('process')
+  }
+
+  #deleteFolder(node: ClusterNode): void {
+    const chosen = this.#pickFolder(node)
+    if (chosen === undefined) return
+    const { directory, folder, partition } = chosen
+    this.#world.act(diskActions.deleteFolder, `${node.name} ${folder}`)
+    this.#recordLosses(node, [directory], [partition])
+    node.host.volume.removeTree(folder)
+  }
+
+  /** Cuts the end off the last segment that has records, or overwrites it with zeros. */
+  #damageSegment(node: ClusterNode): void {
+    const { random } = this.#world
+    const { volume } = node.host
+    const chosen = this.#pickFolder(node)
+    if (chosen === undefined) return
+    const path = segmentsIn(volume, chosen.folder).findLast((it) => volume.bytesOf(it)!.length > 0)!
+    const bytes = volume.bytesOf(path)!.slice()
+    const from = random.integer(bytes.length - 1)
+    const isCut = random.chance(0.5)
+    this.#world.act(
+      diskActions.damageSegment,
+      `${node.name} ${path} ${isCut ? 'cut at' : 'zeroed from'} ${from} of ${bytes.length}`,
+    )
+    // After a crash the damage may look like pages that were never synced.
+    if (volume.bytesOf(`${chosen.directory}/.kafka_cleanshutdown`) !== undefined) {
+      this.#recordLosses(node, [chosen.directory], [chosen.partition])
+    }
+    volume.placeFile(path, isCut ? bytes.subarray(0, from) : bytes.fill(0, from))
+  }
+
+  #editLogDirs(node: ClusterNode, isMoving: boolean): void {
+    const world = this.#world
+    const settings = world.settingsOf(node)
+    if (settings.logDirs.length < 2) return
+    const isDrop = world.random.chance(0.7)
+    settings.logDirs = isDrop
+      ? [world.random.pick(settings.logDirs)]
+      : settings.logDirs.toReversed()
+    // If the metadata disk is empty, only the configuration says which one it is.
+    if (segmentsIn(node.files, METADATA_FOLDER).length === 0) settings.metadataLogDir = DATA
+    const action = isDrop ? diskActions.dropDirectory : diskActions.reorderDirectories
+    world.act(action, `${node.name} log.dirs=${settings.logDirs.join()}`)
+    if (isMoving) world.saw(DURING_MOVE)
+  }
+
+  #pickFolder(
+    node: ClusterNode,
+  ): { directory: string; folder: string; partition: DisasterPartition } | undefined {
+    const { partitions, random } = this.#world
+    const folders = node.directories
+      .flatMap((directory) =>
+        partitions.map((partition) => ({
+          directory,
+          folder: `${directory}/${partition.name}`,
+          partition,
+        })),
+      )
+      .filter(({ folder }) => this.#hasRecords(node, folder))
+    return folders.length === 0 ? undefined : random.pick(folders)
+  }
+
+  #hasRecords({ files }: ClusterNode, folder: string): boolean {
+    return segmentsIn(files, folder).some((path) => files.bytesOf(path)!.length > 1)
+  }
+
+  /** A folder in the other directory may be the replica, so only the loss of the last one counts. */
+  #recordLosses(
+    node: ClusterNode,
+    directories: readonly string[],
+    partitions: readonly DisasterPartition[] = this.#world.partitions,
+  ): void {
+    const world = this.#world
+    for (const partition of partitions) {
+      const holders = node.directories.filter((it) =>
+        this.#hasRecords(node, `${it}/${partition.name}`),
+      )
+      if (holders.length === 0 || holders.some((it) => !directories.includes(it))) continue
+      world.losses.push({ nodeId: node.id, partition, atMs: world.nowMs })
+    }
+  }
+
+  #empty(node: ClusterNode, directory: string): void {
+    const settings = this.#world.settingsOf(node)
+    if (directory === DATA && settings.logDirs[0] !== DATA) settings.metadataLogDir = DATA
+    node.host.volume.removeTree(directory)
+    node.host.volume.makeDirectories(directory)
+  }
+
+  /** Only one voter may lose metadata until the cluster is whole again. */
+  #mayLose(node: ClusterNode, directories: readonly string[]): boolean {
+    if (!directories.includes(DATA) || !this.#world.voters.includes(node)) return true
+    this.#forgetful ??= { voter: node, had: [] }
+    if (this.#forgetful.voter !== node) return false
+    const statePath = `${METADATA_FOLDER}/quorum-state`
+    const state = node.files.filePaths().includes(statePath)
+      ? textOf(node.files.bytesOf(statePath))
+      : ''
+    const epoch = Number(/"leaderEpoch":\s*(\d+)/.exec(state)?.[1] ?? -1)
+    this.#forgetful.had.push(this.#logEndOf(node), { epoch, endOffset: 0 })
+    return true
+  }
+
+  #logEndOf({ files }: ClusterNode): QuorumPosition {
+    const last = readBatches(files, METADATA_FOLDER, this.#tools).at(-1)
+    return { epoch: last?.leaderEpoch ?? -1, endOffset: last?.nextOffset ?? 0 }
+  }
+}

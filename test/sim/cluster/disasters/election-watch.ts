@@ -1,0 +1,147 @@
+import {
+  emptyImage,
+  ListInterner,
+  type MetadataImage,
+  MetadataReplay,
+  type PartitionImage,
+} from '@samsa/metadata'
+import {
+  type BatchTools,
+  type BatchView,
+  BatchWalker,
+  type PartitionChangeRecord,
+  partitionChangeRecordSchema,
+} from '@samsa/protocol'
+import { decodeBatch, type MetadataRecord } from '@samsa/raft'
+import type { ClusterNode } from '../cluster-node.ts'
+import type { DisasterPartition, DisasterWorld } from './disaster-world.ts'
+import { directoryIdAt, METADATA_FOLDER, readBatches } from './stored-logs.ts'
+
+/** One log directory of a running broker, at the time of an election. */
+export interface DirectoryState {
+  readonly id: string | undefined
+  /** It is in `log.dirs`. */
+  readonly isConfigured: boolean
+  /** Of the partition's folder. */
+  readonly batches: readonly BatchView[]
+}
+
+export interface BrokerState {
+  readonly directories: readonly DirectoryState[]
+  readonly lostDirectoryIds: readonly string[]
+}
+
+/** A committed change of a partition. */
+export interface PartitionChange {
+  readonly partition: DisasterPartition
+  readonly atMs: number
+  /** The metadata right before the change. */
+  readonly image: MetadataImage
+  readonly before: PartitionImage
+  readonly after: PartitionImage
+  /** If the change elects a leader: the brokers that were serving, by node id. */
+  readonly brokers: ReadonlyMap<number, BrokerState> | undefined
+}
+
+interface Sighting {
+  readonly atMs: number
+  readonly elections: ReadonlyMap<DisasterPartition, ReadonlyMap<number, BrokerState>>
+}
+
+const idOf = ({ baseOffset, leaderEpoch }: BatchView): string => `${leaderEpoch}/${baseOffset}`
+
+/**
+ * Copies what is on the brokers' disks whenever a controller writes an election to its metadata log. The log at the
+ * end of the run shows which of those elections were committed.
+ */
+export class ElectionWatch {
+  readonly #world: DisasterWorld
+  readonly #tools: BatchTools
+  /** By epoch and offset of a metadata batch. */
+  readonly #sightings = new Map<string, Sighting>()
+
+  constructor(world: DisasterWorld, tools: BatchTools) {
+    this.#world = world
+    this.#tools = tools
+    for (const { host } of world.voters) {
+      host.volume.watch((operation, path) => {
+        if (operation !== 'write' || !path.startsWith(METADATA_FOLDER) || !path.endsWith('.log'))
+          return
+        world.after(0, () =>
+          this.#scan(host.state === 'running' ? host.volume.bytesOf(path) : undefined),
+        )
+      })
+    }
+  }
+
+  /** Call when the cluster is at rest. */
+  committedChanges(): PartitionChange[] {
+    const logs = this.#world.voters.map(({ files }) =>
+      readBatches(files, METADATA_FOLDER, this.#tools),
+    )
+    const longest = logs.reduce((one, other) => (other.length > one.length ? other : one))
+    const replay = new MetadataReplay(emptyImage, new ListInterner())
+    const changes: PartitionChange[] = []
+    for (const batch of longest) {
+      const sighting = this.#sightings.get(idOf(batch))
+      for (const [index, record] of this.#recordsOf(batch).entries()) {
+        const { image } = replay
+        replay.record(record, batch.baseOffset + index, batch.leaderEpoch)
+        replay.steps()
+        const partition = this.#partitionOf(record)
+        if (partition === undefined) continue
+        const [before, after] = [image, replay.image].map(
+          ({ topics }) => topics.byId(partition.topicId)!.partitions[partition.partition]!,
+        )
+        const { atMs, elections } = sighting!
+        const brokers = isElection(record) ? elections.get(partition) : undefined
+        changes.push({ partition, atMs, image, before: before!, after: after!, brokers })
+      }
+    }
+    return changes
+  }
+
+  #scan(segment: Uint8Array | undefined): void {
+    const walker = new BatchWalker(segment ?? new Uint8Array(0))
+    while (walker.next()) {
+      const id = idOf(walker.batch)
+      if (this.#sightings.has(id)) continue
+      const elected = this.#recordsOf(walker.batch)
+        .filter(isElection)
+        .flatMap((record) => this.#partitionOf(record) ?? [])
+      const elections = new Map(elected.map((partition) => [partition, this.#brokers(partition)]))
+      this.#sightings.set(id, { atMs: this.#world.nowMs, elections })
+    }
+  }
+
+  #brokers(partition: DisasterPartition): ReadonlyMap<number, BrokerState> {
+    const serving = this.#world.brokers.filter(({ isServing }) => isServing)
+    return new Map(serving.map((node) => [node.id, this.#stateOf(node, partition)]))
+  }
+
+  #stateOf(node: ClusterNode, { name }: DisasterPartition): BrokerState {
+    const { logDirs, lostDirectoryIds } = this.#world.settingsOf(node)
+    const directories = node.directories.map((path) => ({
+      id: directoryIdAt(node.files, path),
+      isConfigured: logDirs.includes(path),
+      batches: readBatches(node.files, `${path}/${name}`, this.#tools),
+    }))
+    return { directories, lostDirectoryIds: [...lostDirectoryIds] }
+  }
+
+  #recordsOf(batch: BatchView): readonly MetadataRecord[] {
+    return decodeBatch(batch, METADATA_FOLDER, this.#tools).records
+  }
+
+  #partitionOf({ message, type }: MetadataRecord): DisasterPartition | undefined {
+    if (type !== partitionChangeRecordSchema.type) return undefined
+    const { partitionId, topicId } = message as PartitionChangeRecord
+    return this.#world.partitions.find(
+      (it) => it.topicId === topicId && it.partition === partitionId,
+    )
+  }
+}
+
+function isElection({ message, type }: MetadataRecord): boolean {
+  return type === partitionChangeRecordSchema.type && (message as PartitionChangeRecord).leader >= 0
+}

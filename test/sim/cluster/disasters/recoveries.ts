@@ -1,0 +1,123 @@
+import type { NodeId } from '@samsa/base'
+import type { BatchTools, BatchView } from '@samsa/protocol'
+import { type DisasterWorld, RECOVERY_TIMEOUT_MS } from './disaster-world.ts'
+import type { PartitionChange } from './election-watch.ts'
+import { decodeLog, type StoredLog } from './stored-logs.ts'
+
+export const recoveryKinds = {
+  eligible: 'election from the ELR',
+  all: 'recovery with all replicas',
+  timeout: 'recovery after the timeout',
+  forced: 'recovery by hand',
+  unequal: 'recovery among logs of different lengths',
+  harmed: 'recovery with a replica that is not intact',
+} as const
+
+/** An election of a replica that was in neither the ISR nor the ELR. */
+export interface Recovery {
+  readonly atMs: number
+  /** Of the replicas that took part. */
+  readonly logs: readonly StoredLog[]
+}
+
+/** Returns the recoveries among one partition's changes. Throws if one of them should have waited. */
+export function checkRecoveries(
+  world: DisasterWorld,
+  changes: readonly PartitionChange[],
+  tools: BatchTools,
+): Recovery[] {
+  const recoveries: Recovery[] = []
+  for (const [index, change] of changes.entries()) {
+    const { after, atMs, before, brokers } = change
+    if (brokers === undefined || before.isr.includes(after.leader)) continue
+    if (before.eligibleLeaderReplicas.includes(after.leader)) {
+      world.saw(recoveryKinds.eligible)
+      continue
+    }
+    const earlier = changes.slice(0, index)
+    const present = new Map<NodeId, StoredLog>()
+    for (const id of before.replicas) {
+      const batches = batchesTakingPart(change, id)
+      if (batches !== undefined) present.set(id, decodeLog(batches, tools))
+    }
+    const intact = [...present.keys()].filter((id) => isIntact(world, change, earlier, id))
+    const logs = [...present.values()]
+    if (intact.length < present.size) world.saw(recoveryKinds.harmed)
+    if (new Set(logs.map(({ endOffset }) => endOffset)).size > 1) world.saw(recoveryKinds.unequal)
+    const ends = [...present].map(([id, { endOffset }]) => `${id} at ${endOffset}`)
+    world.tell(`CHECK ${describe(change)}: present ${ends.join(', ')}; intact ${intact.join()}`)
+    if (world.forcedElections.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs)) {
+      world.saw(recoveryKinds.forced)
+    } else if (present.size === before.replicas.length) world.saw(recoveryKinds.all)
+    else {
+      ensureWaited(change, earlier, intact)
+      world.saw(recoveryKinds.timeout)
+    }
+    recoveries.push({ atMs, logs })
+  }
+  return recoveries
+}
+
+function describe({ after, atMs, before, partition }: PartitionChange): string {
+  const seconds = (atMs / 1000).toFixed(3)
+  return `${partition.name} on ${before.replicas.join()} got leader ${after.leader} at ${seconds} s`
+}
+
+/** Undefined if the replica is absent: its broker is fenced, or its folder is in a dropped log directory. */
+function batchesTakingPart(
+  { before, brokers, image }: PartitionChange,
+  id: NodeId,
+): readonly BatchView[] | undefined {
+  if (image.cluster.brokers.get(id)?.isFenced !== false) return undefined
+  const broker = brokers!.get(id)
+  // It has just stopped, and the controller may still have its report.
+  if (broker === undefined) return []
+  const assignedId = before.directories[before.replicas.indexOf(id)]!
+  const assigned = broker.directories.find((directory) => directory.id === assignedId)
+  const found = [assigned ?? [], broker.directories]
+    .flat()
+    .find(({ batches, isConfigured }) => isConfigured && batches.length > 0)
+  if (found !== undefined) return found.batches
+  const isDropped = assigned?.isConfigured === false && assigned.batches.length > 0
+  return isDropped && !broker.lostDirectoryIds.includes(assignedId) ? undefined : []
+}
+
+/** A replica that has lost records is intact again once it has joined the ISR, or was assigned again. */
+function isIntact(
+  { losses }: DisasterWorld,
+  { atMs, partition }: PartitionChange,
+  earlier: readonly PartitionChange[],
+  id: NodeId,
+): boolean {
+  const renewed = earlier.findLast(
+    ({ after, before }) =>
+      (after.isr.includes(id) && !before.isr.includes(id)) || !before.replicas.includes(id),
+  )
+  return !losses.some(
+    (loss) =>
+      loss.nodeId === id &&
+      loss.partition === partition &&
+      loss.atMs > (renewed?.atMs ?? 0) &&
+      loss.atMs < atMs,
+  )
+}
+
+function ensureWaited(
+  change: PartitionChange,
+  earlier: readonly PartitionChange[],
+  intact: readonly NodeId[],
+): void {
+  const { atMs, before, partition } = change
+  const waitedMs = atMs - earlier.findLast((it) => it.before.leader >= 0)!.atMs
+  if (waitedMs < RECOVERY_TIMEOUT_MS) {
+    throw new Error(
+      `${describe(change)}, without all replicas after only ${waitedMs.toFixed(0)} ms`,
+    )
+  }
+  const needed = before.replicas.length - partition.minInsyncReplicas + 1
+  if (intact.length < needed) {
+    throw new Error(
+      `${describe(change)}, with ${intact.length} intact replicas instead of ${needed}`,
+    )
+  }
+}

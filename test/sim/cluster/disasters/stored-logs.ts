@@ -1,0 +1,64 @@
+import { BrokerError } from '@samsa/base'
+import { type BatchTools, BatchView, BatchWalker, records } from '@samsa/protocol'
+import { DATA } from '../../support/simulated-node.ts'
+import type { NodeFiles } from '../operated-node.ts'
+
+export const METADATA_FOLDER: string = `${DATA}/__cluster_metadata-0`
+
+export interface StoredRecord {
+  readonly offset: number
+  readonly key: string
+  /** Null in a tombstone. */
+  readonly value: string | null
+}
+
+/** A partition's folder, read without the product's log code. */
+export interface StoredLog {
+  /** By offset, ascending. */
+  readonly records: ReadonlyMap<number, StoredRecord>
+  readonly endOffset: number
+}
+
+export function textOf(bytes: Uint8Array | null | undefined): string {
+  return Buffer.from(bytes ?? []).toString()
+}
+
+export function segmentsIn(files: NodeFiles, folder: string): string[] {
+  return files.filePaths().filter((path) => path.startsWith(`${folder}/`) && path.endsWith('.log'))
+}
+
+/** The batches of a folder up to the first damaged one. */
+export function readBatches(
+  files: NodeFiles,
+  folder: string,
+  { checksum }: BatchTools,
+): BatchView[] {
+  const batches: BatchView[] = []
+  try {
+    for (const path of segmentsIn(files, folder)) {
+      const walker = new BatchWalker(files.bytesOf(path)!)
+      while (walker.next()) {
+        if (!walker.batch.isValid(checksum)) return batches
+        batches.push(new BatchView(walker.batch.bytes, walker.batch.position))
+      }
+    }
+  } catch (error) {
+    if (!(error instanceof BrokerError)) throw error
+  }
+  return batches
+}
+
+export function decodeLog(batches: readonly BatchView[], { compression }: BatchTools): StoredLog {
+  const found = new Map<number, StoredRecord>()
+  for (const batch of batches) {
+    for (const { key, offset, value } of records(batch, compression)) {
+      found.set(offset, { offset, key: textOf(key), value: value && textOf(value) })
+    }
+  }
+  return { records: found, endOffset: batches.at(-1)?.nextOffset ?? 0 }
+}
+
+/** Undefined if the directory is not formatted. */
+export function directoryIdAt(files: NodeFiles, directory: string): string | undefined {
+  return /^directory\.id=(.{22})$/m.exec(textOf(files.bytesOf(`${directory}/meta.properties`)))?.[1]
+}

@@ -1,0 +1,125 @@
+import { partitionName } from '@samsa/base'
+import { Consumer } from '@samsa/client'
+import { simulatedTools } from '../../support/simulated-node.ts'
+import { adminActions, Administrator } from './administrator.ts'
+import { checkRecords, LOST_EVERYWHERE } from './check-records.ts'
+import {
+  DELETE_RETENTION_MS,
+  type DisasterPartition,
+  type DisasterWorld,
+  shuffled,
+} from './disaster-world.ts'
+import { diskActions, Disks, DURING_MOVE } from './disks.ts'
+import { ElectionWatch } from './election-watch.ts'
+import { checkRecoveries, recoveryKinds } from './recoveries.ts'
+import { Round, roundActions } from './round.ts'
+import { type StoredLog, type StoredRecord, textOf } from './stored-logs.ts'
+import { Ledger, writing } from './writers.ts'
+
+/** Each further round meets older snapshots, and what earlier rounds have left on the disks. */
+const NEXT_ROUND_CHANCE = 0.3
+const WHOLE_MS_MAX = 60_000
+const RUN_MS_MAX = 600_000
+const COPIED_AGAIN = 'a follower copies a compacted log again'
+
+/** A campaign that never reaches one of these has not tested it. */
+export const expectedEvents: readonly string[] = [
+  ...[adminActions, diskActions, roundActions, recoveryKinds].flatMap((it) => Object.values(it)),
+  DURING_MOVE,
+  LOST_EVERYWHERE,
+  COPIED_AGAIN,
+]
+
+/** Runs the rounds of one seed under load, then the checks. Throws the first violation. */
+export async function surviveDisasters(world: DisasterWorld): Promise<void> {
+  const tools = simulatedTools()
+  const watch = new ElectionWatch(world, tools)
+  const disks = new Disks(world, tools)
+  const admin = new Administrator(world, disks)
+  const { onWarning } = world
+  world.onWarning = (node, message) => {
+    if (message.startsWith('copying a compacted partition again')) world.saw(COPIED_AGAIN)
+    onWarning?.(node, message)
+  }
+  const results = await world.simulation.complete(() => live(world, admin, disks), RUN_MS_MAX)
+  const allChanges = watch.committedChanges()
+  for (const result of results) {
+    const changes = allChanges.filter(({ partition }) => partition === result.ledger.partition)
+    const recoveries = checkRecoveries(world, changes, tools)
+    checkRecords(world, { ...result, recoveries }, tools)
+  }
+}
+
+interface Result {
+  readonly ledger: Ledger
+  readonly consumed: StoredLog
+  readonly replicas: readonly number[]
+}
+
+async function live(world: DisasterWorld, admin: Administrator, disks: Disks): Promise<Result[]> {
+  // A simulated host is created running.
+  for (const node of world.nodes) node.kill('process')
+  for (const node of world.nodes) admin.start(node)
+  await world.whole('after its start', WHOLE_MS_MAX)
+  await createTopics(world)
+  const ledgers = world.partitions.map((partition) => new Ledger(partition))
+  const writers = ledgers.map((ledger) => world.client(ledger.partition.name, writing(ledger)))
+  do await new Round(world, admin, disks).run()
+  while (world.random.chance(NEXT_ROUND_CHANCE))
+  // Long enough for tombstones to expire, which shows a value that a cleaner has overlooked.
+  await world.pause(3 * DELETE_RETENTION_MS)
+  await Promise.all(writers.map((writer) => writer.finish()))
+  await world.whole('at the end', WHOLE_MS_MAX)
+  const results = await Promise.all(ledgers.map((ledger) => readResult(world, ledger)))
+  world.close()
+  await Promise.all(world.brokers.map((node) => node.stop()))
+  return results
+}
+
+async function createTopics(world: DisasterWorld): Promise<void> {
+  const { admin, brokers, random } = world
+  const topics = [
+    { name: 'plain', isCompacted: false, minInsyncReplicas: 2 },
+    { name: 'single', isCompacted: false, minInsyncReplicas: 1 },
+    { name: 'compacted', isCompacted: true, minInsyncReplicas: random.between(1, 2) },
+  ]
+  for (const { isCompacted, minInsyncReplicas, name: topic } of topics) {
+    const replicas = shuffled(random, brokers).slice(0, random.chance(0.2) ? 2 : 3)
+    const configs = {
+      'min.insync.replicas': `${minInsyncReplicas}`,
+      'segment.ms': isCompacted ? '800' : '8000',
+      ...(isCompacted && {
+        'cleanup.policy': 'compact',
+        'delete.retention.ms': `${DELETE_RETENTION_MS}`,
+        'min.cleanable.dirty.ratio': random.pick(['0', '0.2']),
+      }),
+    }
+    const assignment = [replicas.map(({ id }) => id)]
+    const { topicId } = await admin.createTopic({ name: topic, assignment, configs })
+    const name = partitionName(topic, 0)
+    world.partitions.push({ topic, partition: 0, name, topicId, isCompacted, minInsyncReplicas })
+  }
+}
+
+async function readResult(world: DisasterWorld, ledger: Ledger): Promise<Result> {
+  const { partitions } = await world.admin.describeTopic(ledger.partition.topic)
+  const consumed = await consume(world, ledger.partition)
+  return { ledger, consumed, replicas: partitions[0]!.replicas }
+}
+
+async function consume(
+  { operator }: DisasterWorld,
+  { partition, topic }: DisasterPartition,
+): Promise<StoredLog> {
+  const consumer = new Consumer({ ...operator.options, offsetReset: 'earliest' })
+  await consumer.assign([{ topic, partition }])
+  const records = new Map<number, StoredRecord>()
+  for await (const polled of consumer.readToEnd()) {
+    for (const { key, offset, value } of polled) {
+      records.set(offset, { offset, key: textOf(key), value: value && textOf(value) })
+    }
+  }
+  const endOffset = consumer.position({ topic, partition })
+  await consumer.close()
+  return { records, endOffset }
+}

@@ -1,0 +1,56 @@
+import { ClientError, Producer } from '@samsa/client'
+import type { Work } from '../cluster-client.ts'
+import type { DisasterPartition } from './disaster-world.ts'
+import type { StoredRecord } from './stored-logs.ts'
+
+/** Requests are much of what a seed costs. A compacted topic needs more of them, to fill segments. */
+const PAUSE_MS_MAX = { plain: 1000, compacted: 600 }
+const BURST_MAX = 3
+const DELETE_CHANCE = 0.4
+
+export interface AcknowledgedRecord extends StoredRecord {
+  readonly sentAtMs: number
+}
+
+/** What was written to one partition. Each key gets one value, and in a compacted topic perhaps a tombstone. */
+export class Ledger {
+  readonly partition: DisasterPartition
+  readonly acknowledged: AcknowledgedRecord[] = []
+  /** The keys for which a tombstone was sent, whether it was acknowledged or not. */
+  readonly deletedKeys: Set<string> = new Set()
+
+  constructor(partition: DisasterPartition) {
+    this.partition = partition
+  }
+}
+
+/** Writes with acks=all, one burst at a time. */
+export function writing(ledger: Ledger): Work {
+  const { isCompacted, partition, topic } = ledger.partition
+  return async (life) => {
+    const { random } = life
+    const times = { connectMsMax: 1000, requestMsMax: 1500, deliveryMsMax: 3000, lingerMs: 0 }
+    const producer = new Producer({ ...life.options, ...times, isIdempotent: false })
+    const liveKeys: string[] = []
+    let count = 0
+    const send = async (): Promise<void> => {
+      const isDelete = isCompacted && liveKeys.length > 0 && random.chance(DELETE_CHANCE)
+      const key = isDelete ? liveKeys.splice(random.integer(liveKeys.length), 1)[0]! : `k${count++}`
+      const value = isDelete ? null : `value of ${key}`
+      if (isDelete) ledger.deletedKeys.add(key)
+      const sentAtMs = life.nowMs()
+      try {
+        const { offset } = await producer.send({ topic, partition, key, value })
+        ledger.acknowledged.push({ offset, key, value, sentAtMs })
+        if (!isDelete) liveKeys.push(key)
+      } catch (error) {
+        if (!(error instanceof ClientError)) throw error
+      }
+    }
+    while (!life.isOver) {
+      await Promise.all(Array.from({ length: random.between(1, BURST_MAX) }, send))
+      await life.pass(random.integer(PAUSE_MS_MAX[isCompacted ? 'compacted' : 'plain']))
+    }
+    await producer.close()
+  }
+}
