@@ -92,7 +92,7 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
   const loader = new MetadataLoader({
     clock: doors.clock,
     onFailure,
-    onRecord: (record) => uncleanElections.replay(record),
+    observer: uncleanElections,
   })
   const leaders = new LeaderWatch()
   const storedVoters = await readStoredVoters(doors.disk, options.log.path)

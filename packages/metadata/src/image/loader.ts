@@ -48,8 +48,11 @@ export interface LoaderOptions {
   readonly clock: Clock
   /** A record cannot be applied, or a publisher threw: the image stays where it is for good. */
   onFailure(error: Error): void
-  /** Called for each record of the log, but not of a snapshot, before the image has it. */
-  onRecord?(record: MetadataRecord): void
+  /** Sees the single records and the snapshots before the publishers do. */
+  readonly observer?: {
+    replay(record: MetadataRecord): void
+    loadSnapshot(image: MetadataImage): void
+  }
 }
 
 /**
@@ -189,7 +192,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
     let index = this.#replayedOfFirst
     while (index < records.length && !budget.isSpent) {
       this.#replay.record(records[index]!, baseOffset + index, leaderEpoch)
-      this.#options.onRecord?.(records[index]!)
+      this.#options.observer?.replay(records[index]!)
       index += 1
       budget.use()
     }
@@ -217,6 +220,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
     this.#queue.shift()
     release()
     this.#replayedTimestampMs = timestampMs
+    this.#options.observer?.loadSnapshot(value.image)
     this.#publish(value)
   }
 

@@ -6,15 +6,16 @@ import {
   removeTopicRecordSchema,
 } from '@samsa/protocol'
 import type { MetadataRecord } from '@samsa/raft'
+import type { MetadataImage } from './image.ts'
 
 /** `leaderRecoveryState`: whether the leader may have lost records by its election. */
 export const RECOVERED = 0
 export const RECOVERING = 1
 
 /**
- * The partitions that had an unclean leader election since this node was last in their ISR. The image cannot
+ * The partitions that may have had an unclean leader election since this node was last in their ISR. The image cannot
  * answer that, because a leader reports within moments that it has recovered. So this follows the records,
- * including those that a node replays after it was down; an election inside a snapshot is not seen.
+ * including those that a node replays after it was down.
  */
 export class UncleanElections {
   readonly #nodeId: NodeId
@@ -35,9 +36,23 @@ export class UncleanElections {
     }
     if (type !== partitionChangeRecordSchema.type) return
     const { topicId, partitionId, isr, leaderRecoveryState } = message as PartitionChangeRecord
-    const partitions = this.#byTopic.get(topicId)
-    if (leaderRecoveryState === RECOVERING) {
-      this.#byTopic.set(topicId, (partitions ?? new Set<number>()).add(partitionId))
-    } else if (isr?.includes(this.#nodeId) === true) partitions?.delete(partitionId)
+    if (leaderRecoveryState === RECOVERING) this.#add(topicId, partitionId)
+    else if (isr?.includes(this.#nodeId) === true) this.#byTopic.get(topicId)?.delete(partitionId)
+  }
+
+  /** A snapshot hides the elections before it, so any replica outside the ISR may have missed one. */
+  loadSnapshot({ topics }: MetadataImage): void {
+    this.#byTopic.clear()
+    for (const { id, partitions } of topics.values()) {
+      for (const [index, { replicas, isr, eligibleLeaderReplicas }] of partitions.entries()) {
+        const isTrusted =
+          isr.includes(this.#nodeId) || eligibleLeaderReplicas.includes(this.#nodeId)
+        if (replicas.includes(this.#nodeId) && !isTrusted) this.#add(id, index)
+      }
+    }
+  }
+
+  #add(topicId: Uuid, partition: number): void {
+    this.#byTopic.set(topicId, (this.#byTopic.get(topicId) ?? new Set<number>()).add(partition))
   }
 }
