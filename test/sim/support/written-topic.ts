@@ -8,10 +8,19 @@ export const T0 = { topic: 't', partition: 0 } as const
 export class WrittenTopic {
   readonly world: ClusterWorld
   readonly acknowledged: string[]
+  /** What the nodes have logged, as `TIME NODE LEVEL: MESSAGE FIELDS`. */
+  readonly logged: string[]
   readonly #producer: Producer
 
   constructor(properties: readonly string[]) {
-    this.world = new ClusterWorld({ seed: 1, nodes: 3, properties })
+    const logged: string[] = []
+    this.logged = logged
+    this.world = new ClusterWorld({
+      seed: 1,
+      nodes: 3,
+      properties,
+      say: (line) => logged.push(line),
+    })
     this.acknowledged = []
     this.#producer = new Producer({ ...this.world.operator.options, lingerMs: 0 })
   }

@@ -1,0 +1,254 @@
+/** All three nodes go down, and come back with what an administrator has done to their disks. */
+import type { Disk } from '@samsa/base'
+import { valueOf } from '@samsa/client'
+import { writeFully } from '@samsa/log'
+import { describe, expect, test } from 'vitest'
+import { type ClusterNode, remove } from './cluster/cluster-node.ts'
+import { DATA } from './support/simulated-node.ts'
+import { T0, WHOLE_MS_MAX, WrittenTopic } from './support/written-topic.ts'
+
+const TIMEOUT_MS = 5000
+const PROPERTIES = [
+  `log.dirs=${DATA}`,
+  `samsa.unclean.recovery.timeout.ms=${TIMEOUT_MS}`,
+  'auto.leader.rebalance.enable=false',
+]
+const FOLDER = `${DATA}/t-0`
+const SEGMENT = `${FOLDER}/00000000000000000000.log`
+const BYTES_MAX = 10_000_000
+
+class Outage extends WrittenTopic {
+  node(id: number): ClusterNode {
+    return this.world.nodeOf(id)!
+  }
+
+  /** The disk of a node that is down. */
+  disk(id: number): Disk {
+    const { host } = this.node(id)
+    return host.state === 'running' ? host.doors.disk : host.restart().disk
+  }
+
+  kill(...ids: number[]): void {
+    for (const id of ids) this.node(id).kill('process')
+  }
+
+  async wipe(id: number): Promise<void> {
+    await remove(this.disk(id), DATA)
+    await this.node(id).format()
+  }
+
+  /** With controlled shutdowns, so that the last node is the last leader. */
+  async stop(...ids: number[]): Promise<void> {
+    for (const id of ids) await this.node(id).stop()
+  }
+
+  async start(...ids: number[]): Promise<void> {
+    for (const id of ids) this.node(id).start()
+    await this.world.eventually('the nodes serve', WHOLE_MS_MAX, () =>
+      ids.every((id) => this.node(id).isServing) ? undefined : 'not all do',
+    )
+  }
+
+  async leader(): Promise<number> {
+    return valueOf((await this.world.admin.describeTopics(['t'])).get('t')!).partitions[0]!.leaderId
+  }
+
+  /** Longer than the controller takes to fence a dead broker and then to give up waiting for it. */
+  waitOutTimeout(): Promise<void> {
+    return this.world.operator.pass(3 * TIMEOUT_MS)
+  }
+
+  async expectAllRecords(): Promise<void> {
+    await this.world.whole('after the outage', WHOLE_MS_MAX)
+    expect(await this.read()).toEqual(this.acknowledged)
+    expect(this.linesWith('may have removed acknowledged')).toEqual([])
+  }
+
+  linesWith(text: string): string[] {
+    return this.logged.filter((line) => line.includes(text))
+  }
+
+  async truncations(brokerId: number): Promise<unknown[]> {
+    const query = { brokerIds: [brokerId], includesTruncations: true }
+    const directories = valueOf((await this.world.admin.describeLogDirs(query)).get(brokerId)!)
+    return directories.flatMap(({ truncations = [] }) => truncations)
+  }
+}
+
+function outage(play: (it: Outage) => Promise<void>, ...more: string[]): () => Promise<void> {
+  return () => {
+    const it = new Outage([...PROPERTIES, ...more])
+    return it.play(async () => {
+      await it.write(10)
+      await play(it)
+    })
+  }
+}
+
+async function copy(disk: Disk, from: string, to: string): Promise<void> {
+  if ((await disk.status(from))!.isDirectory) {
+    await disk.makeDirectory(to)
+    for (const name of await disk.list(from)) await copy(disk, `${from}/${name}`, `${to}/${name}`)
+    return
+  }
+  const file = await disk.open(to, 'create')
+  await writeFully(disk, file, await disk.readFile(from, BYTES_MAX), 0)
+  await disk.close(file)
+}
+
+async function cutInHalf(disk: Disk, path: string): Promise<void> {
+  const file = await disk.open(path, 'write')
+  await disk.truncate(file, Math.floor((await disk.sizeOf(file)) / 2))
+  await disk.close(file)
+}
+
+describe('after all nodes were killed', () => {
+  test(
+    'the last node to return does not lead with an older disk',
+    outage(async (it) => {
+      await copy(it.disk(3), DATA, '/snapshot')
+      await it.write(10)
+      it.kill(1, 2, 3)
+      await remove(it.disk(3), DATA)
+      await it.disk(3).rename('/snapshot', DATA)
+      await it.start(1, 2)
+      await it.start(3)
+      await it.expectAllRecords()
+      expect(it.linesWith('elected the most complete log of all replicas')).toMatchObject([
+        expect.stringMatching(/broker 2 at epoch 0, offset 20; broker 3 at epoch 0, offset 10\)/),
+      ])
+    }),
+  )
+
+  test(
+    'a new disk counts as having reported, so the others lead without the timeout',
+    outage(async (it) => {
+      it.kill(1, 2, 3)
+      await it.wipe(3)
+      await it.start(1, 2, 3)
+      await it.expectAllRecords()
+      expect(await it.disk(3).list(DATA)).not.toContain('incomplete-replicas')
+    }, 'samsa.unclean.recovery.timeout.ms=3600000'),
+  )
+
+  test(
+    'two nodes lead after the timeout if the third never returns',
+    outage(async (it) => {
+      it.kill(1, 2, 3)
+      await it.start(1, 2)
+      await it.waitOutTimeout()
+      await it.write(1)
+      expect(await it.read()).toEqual(it.acknowledged)
+      const [waiting] = it.linesWith('unclean recovery waits for the replicas on broker 3')
+      expect(waiting).toContain('samsa partition elect --all --unclean')
+      expect(it.linesWith('elected the most complete log without broker 3')).toHaveLength(1)
+    }),
+  )
+
+  test(
+    'a replica that lost its folder is not intact, even after another restart',
+    outage(async (it) => {
+      // Only nodes 1 and 3 have the last records.
+      await it.stop(2)
+      await it.write(10)
+      it.kill(1, 3)
+      await remove(it.disk(3), FOLDER)
+      await it.start(2, 3)
+      await it.waitOutTimeout()
+      await it.stop(3)
+      await it.start(3)
+      await it.waitOutTimeout()
+      expect(await it.leader()).toBe(-1)
+      expect(it.linesWith('error: partitions stay offline').at(-1)).toContain('on broker 1')
+      await it.start(1)
+      await it.expectAllRecords()
+    }),
+  )
+})
+
+describe('after a clean stop, the last leader does not lead', () => {
+  const damages: Record<string, (it: Outage) => Promise<void>> = {
+    'on a new disk': (it) => it.wipe(3),
+    'without its folder': (it) => remove(it.disk(3), FOLDER),
+    'with a damaged last segment': (it) => cutInHalf(it.disk(3), SEGMENT),
+  }
+  for (const [name, damage] of Object.entries(damages)) {
+    test(
+      name,
+      outage(async (it) => {
+        // Node 3 ends up as the only member of the ELR, which the controller would elect at once.
+        await it.stop(1, 2, 3)
+        await damage(it)
+        await it.start(1, 2)
+        await it.start(3)
+        await it.expectAllRecords()
+      }, 'min.insync.replicas=1'),
+    )
+  }
+
+  test(
+    'after its disk was given up with samsa.lost.log.dirs',
+    outage(
+      async (it) => {
+        await it.stop(1, 2, 3)
+        await it.wipe(3)
+        await it.start(1, 2, 3)
+        await it.expectAllRecords()
+      },
+      'min.insync.replicas=1',
+      'samsa.lost.log.dirs=*',
+    ),
+  )
+})
+
+describe('a truncation', () => {
+  /** Only node 1 still has the last ten acknowledged records, and it is down during an unclean election. */
+  async function loseRecordsOfNode1(it: Outage): Promise<void> {
+    await it.write(10)
+    it.kill(1, 2, 3)
+    for (const id of [2, 3]) await cutInHalf(it.disk(id), SEGMENT)
+    // As after a crash within seconds of the writes: the high watermark does not show the loss.
+    await remove(it.disk(1), `${DATA}/replication-offset-checkpoint`).catch(() => undefined)
+    await it.start(2, 3)
+    await it.waitOutTimeout()
+    valueOf((await it.world.admin.electUncleanLeaders([T0]))[0]!)
+    await it.start(1)
+    await it.world.whole('after the election', WHOLE_MS_MAX)
+  }
+
+  test(
+    'after an unclean election is an error, and its records are kept until they expire',
+    outage(async (it) => {
+      await loseRecordsOfNode1(it)
+      const [kept] = (await it.truncations(1)) as { path: string }[]
+      expect(kept).toMatchObject({ partition: 't-0', firstOffset: 10, endOffset: 20 })
+      expect(it.linesWith('n1 error: truncated log')).toMatchObject([
+        expect.stringContaining(
+          `They are kept; read them with: samsa dump --records ${kept!.path}`,
+        ),
+      ])
+      const text = Buffer.from(await it.disk(1).readFile(kept!.path, BYTES_MAX)).toString()
+      expect(it.acknowledged.filter((value) => text.includes(value))).toEqual(
+        expect.arrayContaining(it.acknowledged.slice(10)),
+      )
+
+      await it.stop(1)
+      await it.start(1)
+      expect(await it.truncations(1)).toEqual([kept])
+      await it.world.operator.pass(61_000)
+      expect(await it.disk(1).status(kept!.path)).toBeUndefined()
+    }, 'samsa.truncated.retention.ms=30000'),
+  )
+
+  test(
+    'keeps only its first batches beyond samsa.truncated.retention.bytes',
+    outage(async (it) => {
+      await loseRecordsOfNode1(it)
+      const [kept] = (await it.truncations(1)) as { path: string }[]
+      expect(it.linesWith('Those before offset 13 are kept')).toHaveLength(1)
+      expect((await it.disk(1).status(kept!.path))!.sizeBytes).toBeLessThanOrEqual(1000)
+      await it.disk(1).unlink(kept!.path)
+      expect(await it.truncations(1)).toEqual([])
+    }, 'samsa.truncated.retention.bytes=1000'),
+  )
+})
