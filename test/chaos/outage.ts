@@ -1,0 +1,183 @@
+/**
+ * `pnpm chaos:outage [--rounds N] [--partitions N] [--seed S]`: three nodes, each a process of its own, get
+ * SIGKILL at the same moment while kafkajs writes with acks=all and a group reads. They restart in random
+ * order, one of them with its disk wiped or rolled back to the outage before. Prints a row for each round,
+ * checks the clients' history as `pnpm check:history` does, and ends with `N passed, N failed`.
+ */
+import { execFile } from 'node:child_process'
+import { rename, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
+import { parseArgs, promisify } from 'node:util'
+import { createNodeDoors } from '@samsa/base/node'
+import { Admin, ClientError, type PartitionDescription } from '@samsa/client'
+import { Prng } from '@samsa/testkit'
+import { ClusterProcesses } from '../support/cluster-processes.ts'
+import { eventually } from '../support/eventually.ts'
+import { RecordedConsumer } from './cluster/kafkajs-clients.ts'
+import { RecordedLoad } from './cluster/recorded-load.ts'
+import { type Columns, tableHead, tableRow } from './support/table-row.ts'
+
+const TOPIC = 'loaded'
+const LOADED_PARTITIONS = 6
+/** The other partitions are in topics of this size, and stay empty. */
+const TOPIC_PARTITIONS = 1000
+const START_GAP_MS_MAX = 2000
+const RECOVERY_MS_MAX = 600_000
+
+const columns: Columns = [
+  ['round', 5],
+  ['start order', 11],
+  ['disk', 13],
+  ['acknowledged', 12],
+  ['nodes ready ms', 14],
+  ['all leaders ms', 14],
+  ['in sync ms', 10],
+]
+
+function say(line: string): void {
+  process.stdout.write(`${line}\n`)
+}
+
+class Campaign {
+  /** From the launch of the last node until all partitions have leaders, for each round. */
+  readonly leaderTimesMs: number[] = []
+  readonly #cluster: ClusterProcesses
+  readonly #random: Prng
+  readonly #admin: Admin
+  /** The node whose disk the next round damages; `#snapshot` has its disk as of the last outage. */
+  #victim: number | undefined
+
+  constructor(cluster: ClusterProcesses, seed: number) {
+    this.#cluster = cluster
+    this.#random = new Prng(seed)
+    const bootstrap = cluster.nodes.map(({ host, port }) => ({ host, port }))
+    this.#admin = new Admin({ ...createNodeDoors(), bootstrap, clientId: 'outage' })
+  }
+
+  /** Resolves with the history checker's summary; rejects if it finds an anomaly. */
+  async run(rounds: number, partitions: number): Promise<string> {
+    await this.#createTopics(partitions)
+    const { bootstrap, folder } = this.#cluster
+    const load = await RecordedLoad.start({
+      folder,
+      bootstrap,
+      topic: TOPIC,
+      partitions: LOADED_PARTITIONS,
+    })
+    const consumer = new RecordedConsumer(load.kafka, load.recorder('consumer'), TOPIC, TOPIC)
+    await consumer.start()
+    say(tableHead(columns))
+    for (let round = 1; round <= rounds; round++) {
+      await load.progress()
+      await Promise.all(this.#cluster.ids.map((id) => this.#cluster.kill(id)))
+      const { acknowledged } = load
+      const damage = await this.#damageDisk()
+      const [order, ...timesMs] = await this.#restart()
+      say(tableRow(columns, [round, order, damage, acknowledged, ...timesMs]))
+    }
+    await load.progress()
+    await Promise.all([load.stop(), consumer.stop()])
+    return load.judge()
+  }
+
+  async #createTopics(partitions: number): Promise<void> {
+    const create = async (name: string, count: number): Promise<void> => {
+      await this.#admin.createTopic({ name, partitions: count, replicationFactor: 3 })
+    }
+    await create(TOPIC, LOADED_PARTITIONS)
+    for (let made = LOADED_PARTITIONS; made < partitions; made += TOPIC_PARTITIONS) {
+      await create(`idle-${made}`, Math.min(TOPIC_PARTITIONS, partitions - made))
+    }
+    await this.#whenAll('are in sync', isInSync)
+  }
+
+  async #damageDisk(): Promise<string> {
+    const { folder, ids, nodes } = this.#cluster
+    const diskOf = (id: number): string => nodes.find((node) => node.id === id)!.logDir
+    const snapshot = join(folder, 'snapshot')
+    const isRollback = this.#victim !== undefined && this.#random.integer(2) === 0
+    const victim = this.#victim ?? this.#random.pick(ids)
+    await rm(diskOf(victim), { recursive: true })
+    if (isRollback) await rename(snapshot, diskOf(victim))
+    else await rm(snapshot, { recursive: true, force: true })
+    this.#victim = this.#random.pick(ids.filter((id) => isRollback || id !== victim))
+    await promisify(execFile)('cp', ['-a', diskOf(this.#victim), snapshot])
+    return `${victim} ${isRollback ? 'rolled back' : 'wiped'}`
+  }
+
+  async #restart(): Promise<[order: string, ready: number, leaders: number, inSync: number]> {
+    const waiting = [...this.#cluster.ids]
+    const order = this.#cluster.ids.flatMap(() =>
+      waiting.splice(this.#random.integer(waiting.length), 1),
+    )
+    const starts: Promise<void>[] = []
+    for (const id of order) {
+      await setTimeout(this.#random.integer(START_GAP_MS_MAX))
+      starts.push(this.#cluster.start(id))
+    }
+    const launchedMs = performance.now()
+    const elapsedMs = (): number => Math.round(performance.now() - launchedMs)
+    // Until all have registered again, the metadata may name a killed process as leader.
+    await Promise.all(starts)
+    const readyMs = elapsedMs()
+    await this.#whenAll('have a leader', ({ leaderId }) => leaderId >= 0)
+    const leadersMs = elapsedMs()
+    this.leaderTimesMs.push(leadersMs)
+    await this.#whenAll('are in sync', isInSync)
+    return [order.join(' '), readyMs, leadersMs, elapsedMs()]
+  }
+
+  /** Asks every node, since the one that started first may not have applied the last registration yet. */
+  async #whenAll(what: string, holds: (partition: PartitionDescription) => boolean): Promise<void> {
+    for (const { host, port } of this.#cluster.nodes) {
+      const admin = new Admin({ ...createNodeDoors(), bootstrap: [{ host, port }], clientId: what })
+      const check = async (): Promise<true | undefined> => {
+        const topics = await admin.listTopics().catch((error: unknown) => {
+          if (!(error instanceof ClientError)) throw error
+        })
+        return topics?.every(({ partitions }) => partitions.every(holds)) === true || undefined
+      }
+      await eventually(`all partitions ${what}`, check, RECOVERY_MS_MAX)
+      admin.close()
+    }
+  }
+}
+
+function isInSync({ inSyncReplicas, replicas }: PartitionDescription): boolean {
+  return inSyncReplicas.length === replicas.length
+}
+
+async function main(rounds: number, partitions: number, seed: number): Promise<void> {
+  const cluster = await ClusterProcesses.start(['min.insync.replicas=2'])
+  const campaign = new Campaign(cluster, seed)
+  let failure: string | undefined
+  try {
+    say(`\n${await campaign.run(rounds, partitions)}`)
+    const times = campaign.leaderTimesMs.toSorted((one, other) => one - other)
+    const median = times[Math.floor(times.length / 2)]
+    say(`all leaders after the last launch: median ${median} ms, longest ${times.at(-1)} ms`)
+  } catch (error) {
+    failure = String(error)
+  }
+  await cluster.stop()
+  if (failure === undefined) await cluster.remove()
+  else say(`\n${failure}\nHistories, logs and data are left in ${cluster.folder}`)
+  say(failure === undefined ? `\n${rounds} passed, 0 failed` : '\n0 passed, 1 failed')
+  process.exit(failure === undefined ? 0 : 1)
+}
+
+const { values } = parseArgs({
+  args: process.argv.slice(2).filter((word) => word !== '--'),
+  options: {
+    rounds: { type: 'string', default: '30' },
+    partitions: { type: 'string', default: String(LOADED_PARTITIONS) },
+    seed: { type: 'string', default: '1' },
+  },
+})
+const numbers = [values.rounds, values.partitions, values.seed].map(Number)
+if (!numbers.every((number) => Number.isSafeInteger(number) && number > 0)) {
+  process.stderr.write('--rounds, --partitions and --seed take whole numbers above 0\n')
+  process.exit(2)
+}
+await main(numbers[0]!, numbers[1]!, numbers[2]!)
