@@ -128,7 +128,9 @@ export class BrokerProcess {
     const readyFile = join(this.#folder, 'ready.json')
     await rm(readyFile, { force: true })
     // Monitors are for who asks for them.
-    const overrides = ['samsa.http.address=', ...this.#overrides].flatMap((one) => ['-o', one])
+    // Auto-created topics behave as with `samsa broker start`, which the tests compare with Apache Kafka.
+    const defaults = ['samsa.http.address=', 'samsa.auto.create.topics.wait.ms=0']
+    const overrides = [...defaults, ...this.#overrides].flatMap((one) => ['-o', one])
     const words = [process.execPath, this.#entry, 'dev', '--port', String(this.#port)]
     words.push('--data', this.data, '--ready-file', readyFile, ...overrides)
     if (this.#descriptorsMax !== undefined) {
