@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readdir, readFile, rename, rm, rmdir } from 'node:fs/promises'
+import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, rmdir } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { silentLogger } from '@samsa/base'
@@ -253,25 +253,24 @@ test('a partition with two logs has no leader before one of them is chosen', asy
   const [first, second] = [join(node.folder, 'a', 't-0'), join(node.folder, 'b', 't-0')]
   expect(await node.write(topic, 0, 0)).toEqual([0, 0])
   await node.stop()
-  await rename(first, second)
-  node.reconfigure(['a', 'c'])
+  await cp(first, second, { recursive: true })
   await node.start()
-  await eventually('it began anew', async () => (await node.write(topic, 0))[0] === 0 || undefined)
+  expect(await node.write(topic, 0)).toEqual([0])
   await node.stop()
-  node.reconfigure(['a', 'b', 'c'])
+  // The metadata names the first directory, which gets the older copy.
+  const [stray] = (await readdir(join(node.folder, 'b'))).filter((name) => name.endsWith('-stray'))
+  await rename(first, second)
+  await rename(join(node.folder, 'b', stray!), first)
   await node.start()
   await eventually('it is offline', async () => {
     const [[leader]] = (await node.metadata('t')) as [[number, unknown]]
     return leader === -1 || undefined
   })
   await node.stop()
-  await rm(
-    (await readdir(join(node.folder, 'a'))).includes('t-0') ? first : join(node.folder, 'c', 't-0'),
-    { recursive: true },
-  )
+  await rm(first, { recursive: true })
   await node.start()
   await eventually('it is led', async () => (await node.write(topic, 0))[0] === 0 || undefined)
-  expect((await node.client.produce(topic, 0, -1, batch())).baseOffset).toBe(3)
+  expect((await node.client.produce(topic, 0, -1, batch())).baseOffset).toBe(4)
 })
 
 test('a folder whose name Apache Kafka has misread is found by the name that was meant', async () => {

@@ -153,8 +153,8 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'move-ends-before-the-copy-has-its-name',
-    file: `${log}/manager/swap-names.ts`,
-    find: 'await disk.rename(path, place)\n    await disk.syncDirectory(directory.path)',
+    file: `${log}/manager/log-folders.ts`,
+    find: 'await disk.rename(path, place)\n      await disk.syncDirectory(directory.path)',
     replace: 'await disk.rename(path, place)',
   },
 ]

@@ -190,6 +190,11 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     meaning: 'A small file of a log directory is not what its format says.',
     remedy: 'Restore it from a copy, or remove it to start without it.',
   },
+  LOG_FOLDER_MISSING: {
+    meaning:
+      'A partition has no folder, and its records may be in a stray, a future log or an absent directory.',
+    remedy: 'Start the other replicas, or restore the directory or folder that the message names.',
+  },
   LOG_META_PROPERTIES: {
     meaning: 'meta.properties is not what its format says.',
     remedy:
@@ -204,12 +209,13 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     remedy: 'Copy the topic with a Kafka broker first.',
   },
   LOG_PLACE_TAKEN: {
-    meaning: 'Where the folder of a partition should be lies something that is none.',
-    remedy: 'Move it away; the partition is then made by itself.',
+    meaning: 'Something else has the name of the folder of a partition, perhaps in another case.',
+    remedy: 'Move it away, or use a topic name that differs in more than case.',
   },
   LOG_RIVALS: {
-    meaning: 'Several log directories have a log of one partition, each with records of its own.',
-    remedy: 'The message tells them apart: move the folders that are not to count away.',
+    meaning:
+      'Several log directories have a folder of one partition, and the metadata does not decide.',
+    remedy: 'Start the other replicas, or stop the node and move all folders but one away.',
   },
   LOG_TOO_MANY_FILES: {
     meaning: 'The process or the machine has as many files open as it may; nothing was lost.',

@@ -129,24 +129,55 @@ export interface LogExtent {
   readonly sizeBytes: number
 }
 
-export function extentText({ path, logStartOffset, logEndOffset, sizeBytes }: LogExtent): string {
+function extentText({ path, logStartOffset, logEndOffset, sizeBytes }: LogExtent): string {
   return `${path} (offsets ${logStartOffset} to ${logEndOffset - 1}, ${sizeBytes} bytes)`
 }
 
-/** Two log directories have a log of one partition, each with records that the other lacks. */
-export class LogRivalsError extends BrokerError {
+/** A replica stays offline because no folder is known to be it. The log manager has logged that at start. */
+export abstract class LogWithheldError extends BrokerError {}
+
+/** Several log directories have a folder of one partition, and the metadata does not decide between them. */
+export class LogRivalsError extends LogWithheldError {
   override readonly name = 'LogRivalsError'
   readonly code = 'LOG_RIVALS'
-  readonly paths: readonly string[]
 
   constructor(partition: string, logs: readonly LogExtent[]) {
     super(
-      `${partition} has several logs, each with records that the others lack: ` +
-        `${logs.map(extentText).join(' and ')}. It ` +
-        'stays offline. Choose: stop the node, move the folders that are not to count out of the log ' +
-        'directories, and start it again.',
+      `${partition} is offline: it has several folders, ${logs.map(extentText).join(' and ')}. If other ` +
+        'brokers have replicas of it, start them, and it is copied from their leader. Otherwise stop the node, ' +
+        'move all folders but one out of the log directories, and start it again.',
     )
-    this.paths = logs.map(({ path }) => path)
+  }
+}
+
+/** A partition's folder is not here, and its records may be somewhere else. */
+export class LogFolderMissingError extends LogWithheldError {
+  override readonly name = 'LogFolderMissingError'
+  readonly code = 'LOG_FOLDER_MISSING'
+
+  /** `paths` are strays and future logs. */
+  static leftover(partition: string, paths: readonly string[]): LogFolderMissingError {
+    return new LogFolderMissingError(
+      `${partition} is offline: it has no folder, but records of it are in ${paths.join(' and ')}, which may ` +
+        'be outdated or incomplete. If other brokers have the partition, start them, and it is copied from ' +
+        `their leader. Otherwise stop the node and rename the folder to ${partition} to serve those records, ` +
+        'or move it out of the log directories to start empty.',
+    )
+  }
+
+  /** `paths` are folders of the partition in other directories. */
+  static away(
+    partition: string,
+    directory: string,
+    directoryId: string,
+    paths: readonly string[],
+  ): LogFolderMissingError {
+    const others = paths.length === 0 ? '' : ` ${paths.join(' and ')} may lack records.`
+    return new LogFolderMissingError(
+      `${partition} is offline: it may be in ${directory}, which is away.${others} Put that directory back ` +
+        'into log.dirs and start the node again. If it is permanently lost, start the node once with ' +
+        `samsa.lost.log.dirs=${directoryId}`,
+    )
   }
 }
 
@@ -200,10 +231,14 @@ export class LogPlaceTakenError extends LogPostponedError {
   readonly code = 'LOG_PLACE_TAKEN'
   readonly path: string
 
-  constructor(path: string) {
+  /** `twin` is the name that the file system takes for the same. */
+  constructor(path: string, twin?: string) {
     super(
-      `${path} is no partition's folder, and stands where one should be. Move it away; the partition is ` +
-        'then made by itself.',
+      twin === undefined
+        ? `${path} is no partition's folder, and stands where one should be. Move it away; the partition is ` +
+            'then made by itself.'
+        : `${path} cannot be created: the file system ignores case, and ${twin} exists. Delete the topic and ` +
+            'use a name that differs in more than case, or put log.dirs on a case-sensitive file system.',
     )
     this.path = path
   }

@@ -22,6 +22,7 @@ export type {
   ReadOptions,
   SoundCopy,
   TimestampOffset,
+  WithheldReplica,
 } from './types.ts'
 export type { AbortedTransaction } from './index/aborted-transaction.ts'
 export { type CheckConfig, defaultCheckConfig } from './check/check-config.ts'
@@ -55,9 +56,9 @@ export {
   LogOldFormatError,
   LogPlaceTakenError,
   LogPostponedError,
-  LogRivalsError,
   LogTooManyFilesError,
   LogTopicIdMismatchError,
+  LogWithheldError,
   MetadataLogDamagedError,
   MetaPropertiesError,
 } from './errors.ts'

@@ -293,25 +293,38 @@ export interface LogPlacement {
   readonly directoryId?: Uuid
 }
 
-/** Where the metadata places a partition of this node. */
+/** A partition that the metadata assigns to this broker. */
 export interface PlacedPartition {
   readonly topic: string
   readonly topicId: Uuid
+  readonly partition: number
   /** `directory.id` of a log directory, or one of the ids that Kafka reserves (KIP-858). */
   readonly directoryId: Uuid
-  /** Other nodes are in sync, and this one will fetch from them before it leads. */
-  readonly isHeldElsewhere?: boolean
+  /** Other brokers are in the ISR, and this one is in neither ISR nor ELR. */
+  readonly isHeldElsewhere: boolean
+  /** No other broker has a replica, except those that a reassignment is still adding. */
+  readonly isOnlyReplica: boolean
 }
 
-/** What the metadata says of this node's partitions and directories when their logs are loaded. */
+/** What the metadata says of this broker's partitions and directories when their logs are loaded. */
 export interface PartitionPlaces {
-  /** Undefined where this node has no such partition. */
+  all(): Iterable<PlacedPartition>
+  /** Undefined if this broker has no such partition. */
   byName(topic: string, partition: number): PlacedPartition | undefined
-  byId(topicId: Uuid, partition: number): PlacedPartition | undefined
-  /** Whether it has heard of a log directory: what lies in another is not its to judge. */
+  /** False for a log directory that this broker has not registered: its folders are not renamed. */
   knows(directoryId: Uuid): boolean
-  /** Directories that partitions lie in and that are not here, with what people call them. */
+  /** Directories of partitions that are neither here nor given up, with their last known path. */
   readonly missing: ReadonlyMap<Uuid, string>
+  /** The same for the directories of the broker's last registration. */
+  readonly dropped: ReadonlyMap<Uuid, string>
+}
+
+/** A replica that is offline although the metadata does not show it. */
+export interface WithheldReplica {
+  readonly topicId: Uuid
+  readonly partition: number
+  /** The absent directory that may have it, if one is known. */
+  readonly directoryId: Uuid | undefined
 }
 
 /** A replica of this node that has fewer records than its checkpoints say it had. */
@@ -330,8 +343,13 @@ export interface LogSources {
   brokerEpoch(): number
   /** For `replication-offset-checkpoint`; undefined leaves the partition out. */
   highWatermark(log: PartitionLog): Offset | undefined
-  /** A partition lies in another directory from now on. */
-  onMoved?(log: PartitionLog): void
+  /**
+   * A future log has caught up: asks the controller to assign the replica to its directory (KIP-858). Called
+   * again and again until it returns true for a committed assignment; only then are the folders swapped.
+   */
+  assignMove?(log: PartitionLog, directoryId: Uuid): boolean
+  /** A move has completed, failed or been cancelled: the replica is in the log's directory. */
+  onMoveEnded?(log: PartitionLog): void
 }
 
 /**
@@ -358,7 +376,7 @@ export interface LogManager {
   /**
    * Loads every partition found on disk, recovering those that need it, all directories at a time; copies
    * that a stop has interrupted go on. With `places` only what the metadata knows is loaded: the rest is
-   * renamed to `…-stray` and kept, until the metadata knows it again. Rejects with `LogDirectoriesLostError`
+   * renamed to `…-stray` and kept. `decideReplica` chooses among the folders of a partition. Rejects with `LogDirectoriesLostError`
    * or `LogOldFormatError`.
    */
   load(configOf: (topic: string) => LogConfig, places?: PartitionPlaces): Promise<void>
@@ -371,8 +389,8 @@ export interface LogManager {
   get(topic: string, partition: number): PartitionLog | undefined
   /**
    * Rejects with `LogTopicIdMismatchError` when a directory of that name belongs to another topic id,
-   * with `LogOfflineError` when its log may be in a directory that is lost, with `LogRivalsError` when two
-   * logs claim to be it, and with `LogPostponedError` where there is no room for it now.
+   * with `LogOfflineError` when its log may be in a directory that is lost, with `LogWithheldError` when
+   * its records may be in another folder, and with `LogPostponedError` where there is no room for it now.
    */
   getOrCreate(
     topic: string,
@@ -384,8 +402,8 @@ export interface LogManager {
   all(): Iterable<PartitionLog>
   /** Copies of partitions on their way to another directory, as far as they are. */
   futures(): Iterable<PartitionLog>
-  /** Logs of partitions that have several, each with records of its own: none of them is in use. */
-  rivals(): Iterable<PartitionLog>
+  /** Replicas that `load` left offline, to be reported to the controller. */
+  withheld(): Iterable<WithheldReplica>
   /**
    * A partition that is there is to lie in this directory: it is copied in the background and serves on,
    * until the copy takes its place. A later order changes an earlier one; an order for where it lies ends

@@ -1,14 +1,19 @@
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { offset } from '@samsa/base'
-import { defaultCleanerConfig, type LogManager, type PartitionLog } from '@samsa/log'
+import {
+  defaultCleanerConfig,
+  type LogManager,
+  type PartitionLog,
+  type PartitionPlaces,
+} from '@samsa/log'
 import { expect, test } from 'vitest'
 import { commonEnd } from '../src/move/common-end.ts'
 import { LogCopier } from '../src/move/log-copier.ts'
 import type { Log } from '../src/partition/log.ts'
 import { batchOf, sequenced } from './support/batches.ts'
 import { compactedConfig, contentOf, write } from './support/compacted.ts'
-import { config, Directories } from './support/directories.ts'
+import { config, Directories, placesOf } from './support/directories.ts'
 import { append, batchRanges, readAll } from './support/log-calls.ts'
 
 /** So slow that a copy of more than some bytes does not end. */
@@ -28,7 +33,7 @@ async function moved(manager: LogManager, to: string): Promise<void> {
 test('a partition moves to another directory while it is written to and read, and loses nothing', async () => {
   await using directories = await Directories.make()
   const told: string[] = []
-  const manager = await directories.open({}, { onMoved: (log) => told.push(directoryOf(log)) })
+  const manager = await directories.open({}, { onMoveEnded: (log) => told.push(directoryOf(log)) })
   const log = await directories.make(manager)
   await fill(log, 60)
   const before = await readAll(log, 0)
@@ -42,7 +47,7 @@ test('a partition moves to another directory while it is written to and read, an
   const after = await readAll(log, 0)
   expect(batchRanges(after)).toEqual(Array.from({ length: count + 1 }, (_, at) => [at, at]))
   expect(Buffer.compare(before, after.subarray(0, before.length))).toBe(0)
-  expect(told).toEqual(['b'])
+  await expect.poll(() => told).toEqual(['b'])
   await expect.poll(() => directories.folders()).toEqual(['b t-0'])
 
   await manager.close()
@@ -85,6 +90,54 @@ test('a copy that a stop or a kill has interrupted goes on at the next start', a
   await moved(last, 'b')
   expect(batchRanges(await readAll(last.get('t', 0)!, 0)).length).toBe(65)
   await expect.poll(() => directories.folders()).toEqual(['b t-0'])
+})
+
+test('folders are swapped only after the controller has committed the new directory', async () => {
+  await using directories = await Directories.make()
+  const requests: string[] = []
+  let isCommitted = false
+  const assignMove = (_log: PartitionLog, directoryId: string): boolean =>
+    requests.push(directoryId) > 0 && isCommitted
+  const manager = await directories.open({}, { assignMove })
+  const log = await directories.make(manager)
+  await fill(log, 20)
+  await manager.move('t', 0, manager.directories[1]!)
+  await expect.poll(() => requests.length).toBeGreaterThan(2)
+  await fill(log, 5, 20)
+  expect([requests[0], directories.folders()]).toEqual([
+    directories.idOf(1),
+    ['a t-0', 'b t-0.*-future'],
+  ])
+  isCommitted = true
+  await moved(manager, 'b')
+  expect(batchRanges(await readAll(log, 0)).length).toBe(25)
+})
+
+test('a future log is promoted only if the metadata names its directory and no directory is away', async () => {
+  await using directories = await Directories.make()
+  const first = await directories.open({}, { assignMove: () => false })
+  await fill(await directories.make(first), 20)
+  await first.move('t', 0, first.directories[1]!)
+  await expect.poll(() => [...first.futures()][0]!.logEndOffset).toBe(20)
+  await first.close()
+  const [source, target] = [directories.idOf(0), directories.idOf(1)]
+  const endWith = async (paths: readonly string[], places: PartitionPlaces) => {
+    const manager = await directories.open({ directories: paths }, {}, places)
+    await manager.close()
+    return manager.get('t', 0)?.logEndOffset
+  }
+  const others = directories.paths.slice(1)
+  expect(
+    await endWith(others, placesOf({ directoryId: source, missing: [source] })),
+  ).toBeUndefined()
+  expect(
+    await endWith(others, placesOf({ directoryId: target, dropped: [source] })),
+  ).toBeUndefined()
+  rmSync(join(directories.paths[0]!, 't-0'), { recursive: true })
+  expect(await endWith(directories.paths, placesOf({ directoryId: source }))).toBeUndefined()
+  expect(directories.folders()).toEqual(['b t-0.*-future'])
+  expect(await endWith(directories.paths, placesOf({ directoryId: target }))).toBe(20)
+  expect(directories.folders()).toEqual(['b t-0'])
 })
 
 test('a partition that is deleted takes its copy with it', async () => {
@@ -192,7 +245,7 @@ test('where the old directory fails in the last step the partition is in the new
   await fill(log, 5, 60)
   await manager.abandon()
   mend()
-  const again = await directories.open()
+  const again = await directories.open({}, {}, placesOf({ directoryId: directories.idOf(1) }))
   expect(again.get('t', 0)!.logEndOffset).toBe(65)
   expect(directories.folders()).toEqual(['a t-0.*-stray', 'b t-0'])
 })

@@ -8,42 +8,19 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { offset, type Uuid, uuid, ZERO_UUID } from '@samsa/base'
-import type { LogManager, PartitionPlaces, PlacedPartition } from '@samsa/log'
+import { offset, uuid, ZERO_UUID } from '@samsa/base'
+import type { LogManager, PartitionLog } from '@samsa/log'
 import { expect, test } from 'vitest'
 import { batchOf } from './support/batches.ts'
-import { config, Directories } from './support/directories.ts'
+import { config, Directories, placesOf } from './support/directories.ts'
 import { append } from './support/log-calls.ts'
 import { TOPIC_ID } from './support/workshop.ts'
 
 const HIGH_WATERMARKS = 'replication-offset-checkpoint'
 const OTHER_ID = uuid('vZkpshDwT8WYDQSkk0Bg5A')
 
-interface Told {
-  /** Topic ids by topic; all partitions of each lie in the first directory. */
-  readonly topics?: Readonly<Record<string, Uuid>>
-  readonly directoryId?: Uuid
-  readonly known?: boolean
-  readonly missing?: readonly (readonly [Uuid, string])[]
-}
-
-/** What a metadata image would say. */
-function told({ topics = {}, directoryId = ZERO_UUID, known = true, missing = [] }: Told = {}) {
-  const placed = (topic: string): PlacedPartition | undefined => {
-    const topicId = topics[topic]
-    return topicId === undefined ? undefined : { topic, topicId, directoryId }
-  }
-  const places: PartitionPlaces = {
-    byName: placed,
-    byId: (topicId) => placed(Object.keys(topics).find((name) => topics[name] === topicId) ?? ''),
-    knows: () => known,
-    missing: new Map(missing),
-  }
-  return places
-}
-
-const known = told({ topics: { t: TOPIC_ID } })
-const unknown = told()
+const known = placesOf()
+const unknown = placesOf({ isAssigned: false })
 
 /** `t-0` with so many records, in the first directory, by a node that has stopped. */
 async function written(directories: Directories, count: number): Promise<void> {
@@ -63,65 +40,213 @@ function put(directories: Directories, how: 'copy' | 'move', from: number, to: n
   else renameSync(source!, target!)
 }
 
-test('what the metadata does not know is kept aside, and back in its place once it is known', async () => {
-  await using directories = await Directories.make()
+/** As the replica manager asks for a partition that the metadata had at start. */
+const reopen = (manager: LogManager, isHeldElsewhere: boolean = false): Promise<PartitionLog> =>
+  manager.getOrCreate('t', TOPIC_ID, 0, config, { isNew: false, isHeldElsewhere })
+
+/** Five records, of which `a` has a stray. Returns its path. */
+async function strayed(directories: Directories): Promise<string> {
   await written(directories, 5)
-  const without = await directories.open({}, {}, unknown)
-  expect([ends(without), directories.folders()]).toEqual([[], ['a t-0.*-stray']])
-  await without.close()
-  const still = await directories.open({}, {}, told({ topics: { t: OTHER_ID } }))
+  await (await directories.open({}, {}, unknown)).close()
   expect(directories.folders()).toEqual(['a t-0.*-stray'])
-  await still.close()
-  const again = await directories.open({}, {}, known)
-  expect([ends(again), directories.folders()]).toEqual([[['t-0', 5]], ['a t-0']])
-  expect((await append(again.get('t', 0)!, batchOf())).baseOffset).toBe(5)
-})
-
-test('a stray takes the place of a log that never had a record, and of no other', async () => {
-  await using directories = await Directories.make()
-  await written(directories, 5)
-  await (await directories.open({}, {}, unknown)).close()
-  await written(directories, 0)
-  const again = await directories.open({}, {}, known)
-  expect(ends(again)).toEqual([['t-0', 5]])
-  await again.close()
-
-  await (await directories.open({}, {}, unknown)).close()
-  await written(directories, 1)
-  const newer = await directories.open({}, {}, known)
-  expect(ends(newer)).toEqual([['t-0', 1]])
-  expect(directories.folders()).toContain('a t-0.*-stray')
-})
-
-test('a folder that somebody has renamed is the partition that is in it, unless that is here', async () => {
-  await using directories = await Directories.make()
-  await written(directories, 5)
-  const [a, b] = directories.paths as [string, string]
-  cpSync(join(a, 't-0'), join(a, 't-backup-0'), { recursive: true })
-  const withCopy = await directories.open({}, {}, known)
-  expect([ends(withCopy), directories.folders()]).toEqual([[['t-0', 5]], ['a t-0', 'a t-backup-0']])
-  await withCopy.close()
-  rmSync(join(a, 't-backup-0'), { recursive: true })
-  renameSync(join(a, 't-0'), join(b, 'tt-0'))
-  const manager = await directories.open({}, {}, known)
-  expect([ends(manager), directories.folders()]).toEqual([[['t-0', 5]], ['b t-0']])
-})
-
-test('records that were set aside, and that the partition lacks, are told of', async () => {
-  await using directories = await Directories.make()
-  await written(directories, 5)
   const [path] = directories.paths as [string]
-  const stray = join(path, `t-0.${'0'.repeat(32)}-stray`)
-  renameSync(join(path, 't-0'), stray)
-  await written(directories, 1)
-  const told = (): unknown[] =>
-    directories.workshop.logger.lines.filter((line) => line.includes('lacks records'))
-  await (await directories.open({}, {}, known)).close()
-  expect(told()).toEqual([expect.stringMatching(/offsets 0 to 0, .*-stray \(offsets 0 to 4, /)])
-  rmSync(stray, { recursive: true })
-  cpSync(join(path, 't-0'), stray, { recursive: true })
-  expect(ends(await directories.open({}, {}, known))).toEqual([['t-0', 1]])
-  expect(told().length).toBe(1)
+  return join(
+    path,
+    readdirSync(path).find((name) => name.endsWith('-stray'))!,
+  )
+}
+
+/** `a` has ten records, and `b` one other, written while the folder in `a` was gone. */
+async function diverged(directories: Directories): Promise<void> {
+  const [place, away] = [directories.paths[0]!, directories.workshop.directory].map((path) =>
+    join(path, 't-0'),
+  )
+  await written(directories, 10)
+  renameSync(place!, away!)
+  const meanwhile = await directories.open()
+  await append(await directories.make(meanwhile), batchOf(), { leaderEpoch: 7 })
+  await meanwhile.close()
+  put(directories, 'move', 0, 1)
+  renameSync(away!, place!)
+}
+
+test('a partition that has only a stray is offline until the stray is renamed as the error advises', async () => {
+  await using directories = await Directories.make()
+  const stray = await strayed(directories)
+  const manager = await directories.open({}, {}, known)
+  expect([...manager.withheld()]).toEqual([
+    { topicId: TOPIC_ID, partition: 0, directoryId: undefined },
+  ])
+  await expect(reopen(manager)).rejects.toMatchObject({ code: 'LOG_FOLDER_MISSING' })
+  await manager.close()
+  const advice = /records of it are in (\S+), .* rename the folder to (\S+) /
+  const [, from, name] = advice.exec(directories.workshop.logger.lines.join())!
+  expect(from).toBe(stray)
+  renameSync(from!, join(directories.paths[0]!, name!))
+  const restored = await directories.open({}, {}, known)
+  expect([ends(restored), [...restored.withheld()]]).toEqual([[['t-0', 5]], []])
+})
+
+test('a partition starts empty once its stray is moved away, or if the stray is of another topic', async () => {
+  await using directories = await Directories.make()
+  const stray = await strayed(directories)
+  const other = await directories.open({}, {}, placesOf({ topicId: OTHER_ID }))
+  expect([...other.withheld()]).toEqual([])
+  await other.close()
+  renameSync(stray, join(directories.workshop.directory, 'kept'))
+  expect((await reopen(await directories.open({}, {}, known))).logEndOffset).toBe(0)
+})
+
+test('a replica that other brokers hold starts empty beside its stray, at start or later', async () => {
+  await using directories = await Directories.make()
+  await strayed(directories)
+  const held = await directories.open({}, {}, placesOf({ isHeldElsewhere: true }))
+  expect([ends(held), [...held.withheld()]]).toEqual([[], []])
+  await held.close()
+  const manager = await directories.open({}, {}, known)
+  expect((await reopen(manager, true)).logEndOffset).toBe(0)
+  expect(directories.folders()).toEqual(['a t-0', 'a t-0.*-stray'])
+})
+
+test('a stray beside the only replica is logged and not used', async () => {
+  await using directories = await Directories.make()
+  const stray = await strayed(directories)
+  await written(directories, 0)
+  expect(ends(await directories.open({}, {}, known))).toEqual([['t-0', 0]])
+  expect(directories.workshop.logger.lines.join()).toContain(`which is not used: ${stray}`)
+})
+
+test('a renamed folder becomes a stray, and its partition does not start empty', async () => {
+  await using directories = await Directories.make()
+  await written(directories, 5)
+  renameSync(join(directories.paths[0]!, 't-0'), join(directories.paths[1]!, 't-old-0'))
+  const manager = await directories.open({}, {}, known)
+  await expect(reopen(manager)).rejects.toThrow(/b\/t-old-0\.\w+-stray/)
+  expect(directories.folders()).toEqual(['b t-old-0.*-stray'])
+})
+
+test('a new replica never adopts a folder that was not loaded, even one of its own topic', async () => {
+  await using directories = await Directories.make()
+  await written(directories, 5)
+  const foreign = await directories.open(
+    {},
+    {},
+    placesOf({ isAssigned: false, knowsDirectories: false }),
+  )
+  expect([ends(foreign), directories.folders()]).toEqual([[], ['a t-0']])
+  const made = await directories.make(foreign)
+  expect([made.logEndOffset, directories.folders()]).toEqual([0, ['a t-0', 'a t-0.*-stray']])
+})
+
+test('of two folders the one in the named directory is used, with its own high watermark', async () => {
+  await using directories = await Directories.make()
+  await written(directories, 5)
+  put(directories, 'copy', 0, 1)
+  writeFileSync(join(directories.paths[1]!, HIGH_WATERMARKS), '0\n1\nt 0 2\n')
+  const manager = await directories.open({}, {}, placesOf({ directoryId: directories.idOf(1) }))
+  expect(directories.folders()).toEqual(['a t-0.*-stray', 'b t-0'])
+  expect(manager.checkpointedHighWatermark('t', 0)).toBe(2)
+})
+
+test('the only replica is offline while another folder has records that the named one lacks', async () => {
+  await using directories = await Directories.make()
+  await diverged(directories)
+  const manager = await directories.open({}, {}, placesOf({ directoryId: directories.idOf(1) }))
+  expect([ends(manager), directories.folders()]).toEqual([[], ['a t-0', 'b t-0']])
+  await expect(reopen(manager)).rejects.toMatchObject({
+    code: 'LOG_RIVALS',
+    message: expect.stringContaining(`${directories.paths[0]}/t-0 (offsets 0 to 9, `),
+  })
+  await manager.close()
+  rmSync(join(directories.paths[1]!, 't-0'), { recursive: true })
+  const chosen = await directories.open({}, {}, known)
+  expect(ends(chosen)).toEqual([['t-0', 10]])
+})
+
+test('with other replicas the named directory decides, whatever the other folder has', async () => {
+  await using directories = await Directories.make()
+  await diverged(directories)
+  const places = placesOf({ directoryId: directories.idOf(1), isOnlyReplica: false })
+  const manager = await directories.open({}, {}, places)
+  expect([ends(manager), manager.lossesAtLoad]).toEqual([[['t-0', 1]], []])
+})
+
+test('two folders of which none is named are offline until other brokers hold the partition', async () => {
+  await using directories = await Directories.make()
+  await diverged(directories)
+  const manager = await directories.open({}, {}, placesOf({ isOnlyReplica: false }))
+  await expect(reopen(manager)).rejects.toMatchObject({ code: 'LOG_RIVALS' })
+  expect((await reopen(manager, true)).logEndOffset).toBe(0)
+  expect(directories.folders()).toEqual(['a t-0', 'a t-0.*-stray', 'b t-0.*-stray'])
+})
+
+test('deleting an offline partition deletes all of its folders', async () => {
+  await using directories = await Directories.make()
+  await diverged(directories)
+  const manager = await directories.open({}, {}, known)
+  await manager.delete('t', 0)
+  expect((await manager.getOrCreate('t', OTHER_ID, 0, config)).logEndOffset).toBe(0)
+  await expect.poll(() => directories.folders()).toEqual(['a t-0'])
+})
+
+test('an old folder does not stand in for a directory that is away, unless that is given up', async () => {
+  await using directories = await Directories.make()
+  await written(directories, 5)
+  for (let start = 0; start < 2; start += 1) {
+    const manager = await directories.open(
+      {},
+      {},
+      placesOf({ directoryId: OTHER_ID, missing: [OTHER_ID] }),
+    )
+    await expect(reopen(manager)).rejects.toThrow(`samsa.lost.log.dirs=${OTHER_ID}`)
+    await manager.close()
+  }
+  const givenUp = await directories.open({}, {}, placesOf({ directoryId: OTHER_ID }))
+  expect(ends(givenUp)).toEqual([['t-0', 5]])
+})
+
+test('a folder that was moved by hand off a directory that is now gone is used', async () => {
+  await using directories = await Directories.make()
+  await written(directories, 5)
+  put(directories, 'move', 0, 1)
+  const directoryId = directories.idOf(0)
+  const places = placesOf({ directoryId, missing: [directoryId] })
+  const manager = await directories.open({ directories: directories.paths.slice(1) }, {}, places)
+  expect(ends(manager)).toEqual([['t-0', 5]])
+})
+
+test('a metadata directory whose meta.properties was rewritten with a new id keeps its partitions', async () => {
+  await using directories = await Directories.make()
+  await written(directories, 5)
+  const places = placesOf({ directoryId: OTHER_ID, missing: [OTHER_ID], knowsDirectories: false })
+  expect(ends(await directories.open({}, {}, places))).toEqual([['t-0', 5]])
+})
+
+test('after a swap that the controller never learned of, the partition is whole or offline, never empty', async () => {
+  await using directories = await Directories.make()
+  const first = await directories.open()
+  const log = await directories.make(first)
+  await append(log, batchOf())
+  await first.move('t', 0, first.directories[1]!)
+  await expect.poll(() => directories.folders()).toEqual(['b t-0'])
+  await first.close()
+  const [directoryId, target] = [directories.idOf(0), directories.idOf(1)]
+  const only = { directories: directories.paths.slice(0, 1) }
+  const without = await directories.open(only, {}, placesOf({ directoryId, dropped: [target] }))
+  await expect(reopen(without)).rejects.toThrow(/it may be in \/mnt\/away/)
+  expect([...without.withheld()]).toMatchObject([{ directoryId: target }])
+  await without.close()
+  expect(ends(await directories.open({}, {}, placesOf({ directoryId })))).toEqual([['t-0', 1]])
+})
+
+test('a partition whose directory is missing is not created, but a new one is', async () => {
+  await using directories = await Directories.make()
+  for (const directoryId of [OTHER_ID, ZERO_UUID]) {
+    const manager = await directories.open({}, {}, placesOf({ directoryId, missing: [OTHER_ID] }))
+    await expect(reopen(manager)).rejects.toThrow(/t-0 is offline: it may be in \/mnt\/away/)
+    expect((await manager.getOrCreate('new', OTHER_ID, 0, config)).logEndOffset).toBe(0)
+    await manager.close()
+  }
 })
 
 test('a partition whose folder was removed is reported as a loss, once', async () => {
@@ -162,7 +287,7 @@ test('a crash in the middle of a truncation is no loss', async () => {
 test('a topic that was deleted and created again has lost nothing', async () => {
   await using directories = await Directories.make()
   await written(directories, 5)
-  const recreated = told({ topics: { t: OTHER_ID } })
+  const recreated = placesOf({ topicId: OTHER_ID })
   const manager = await directories.open({}, {}, known)
   await manager.delete('t', 0)
   await manager.getOrCreate('t', OTHER_ID, 0, config)
@@ -193,19 +318,6 @@ test('a folder that comes from a node that has crashed is checked, wherever it i
   expect(end).toBeLessThan(60)
 })
 
-test('what lies in a directory that the metadata has never heard of is left as it is', async () => {
-  await using directories = await Directories.make()
-  await written(directories, 5)
-  const foreign = await directories.open({}, {}, told({ known: false }))
-  expect([ends(foreign), directories.folders()]).toEqual([[], ['a t-0']])
-  // Its place is needed, and the directory is this node's by now.
-  const made = await foreign.getOrCreate('t', OTHER_ID, 0, config, {
-    isNew: true,
-    directoryId: foreign.directories[0]!.meta.directoryId,
-  })
-  expect([made.logEndOffset, directories.folders()]).toEqual([0, ['a t-0', 'a t-0.*-stray']])
-})
-
 test('a folder that is the topic of an earlier day is not taken for that of today', async () => {
   await using directories = await Directories.make()
   await written(directories, 5)
@@ -214,98 +326,13 @@ test('a folder that is the topic of an earlier day is not taken for that of toda
   const log = await manager.getOrCreate('t', OTHER_ID, 0, config)
   await append(log, batchOf())
   await manager.close()
-  const again = await directories.open({}, {}, told({ topics: { t: OTHER_ID } }))
+  const again = await directories.open({}, {}, placesOf({ topicId: OTHER_ID }))
   expect([ends(again), directories.folders()]).toEqual([[['t-0', 1]], ['a t-0', 'b t-0.*-stray']])
-})
-
-test('of two logs the one that has all the other has is kept, however they came about', async () => {
-  await using directories = await Directories.make()
-  await written(directories, 5)
-  put(directories, 'copy', 0, 1)
-  const same = await directories.open({}, {}, known)
-  expect(directories.folders()).toEqual(['a t-0', 'b t-0.*-stray'])
-  await append(same.get('t', 0)!, batchOf())
-  await same.close()
-  const [stray] = readdirSync(directories.paths[1]!).filter((name) => name.endsWith('-stray'))
-  renameSync(join(directories.paths[1]!, stray!), join(directories.paths[1]!, 't-0'))
-  const manager = await directories.open({}, {}, known)
-  expect([ends(manager), directories.folders()]).toEqual([[['t-0', 6]], ['a t-0', 'b t-0.*-stray']])
-})
-
-test('the log that is kept does not get the high watermark of the one that is set aside', async () => {
-  await using directories = await Directories.make()
-  await written(directories, 5)
-  put(directories, 'copy', 0, 1)
-  const checkpoint = (index: number, at: number): void =>
-    writeFileSync(join(directories.paths[index]!, HIGH_WATERMARKS), `0\n1\nt 0 ${at}\n`)
-  checkpoint(0, 2)
-  checkpoint(1, 5)
-  const manager = await directories.open({}, {}, known)
-  expect(directories.folders()).toEqual(['a t-0', 'b t-0.*-stray'])
-  expect(manager.checkpointedHighWatermark('t', 0)).toBe(2)
-})
-
-test('a log that began anew while a disk was away does not push out what is on the disk', async () => {
-  await using directories = await Directories.make()
-  await written(directories, 10)
-  renameSync(join(directories.paths[0]!, 't-0'), join(directories.workshop.directory, 'away'))
-  const meanwhile = await directories.open()
-  const anew = await directories.make(meanwhile)
-  await append(anew, batchOf(), { leaderEpoch: 7 })
-  await meanwhile.close()
-  put(directories, 'move', 0, 1)
-  renameSync(join(directories.workshop.directory, 'away'), join(directories.paths[0]!, 't-0'))
-
-  const manager = await directories.open({}, {}, known)
-  expect([ends(manager), directories.folders()]).toEqual([[], ['a t-0', 'b t-0']])
-  const asked = manager.getOrCreate('t', TOPIC_ID, 0, config, { isNew: false })
-  const [a, b] = directories.paths.map((path) => join(path, 't-0'))
-  await expect(asked).rejects.toMatchObject({
-    code: 'LOG_RIVALS',
-    message: expect.stringMatching(
-      new RegExp(`${a} \\(offsets 0 to 9, \\d+ bytes\\) and ${b} \\(offsets 0 to 0, \\d+ bytes\\)`),
-    ),
-  })
-  await manager.close()
-  rmSync(b!, { recursive: true })
-  expect(ends(await directories.open({}, {}, known))).toEqual([['t-0', 10]])
-})
-
-test('a deleted partition takes with it all of the logs that claimed to be it', async () => {
-  await using directories = await Directories.make()
-  await written(directories, 3)
-  put(directories, 'move', 0, 1)
-  const meanwhile = await directories.open({ directories: [directories.paths[0]!] })
-  await append(await directories.make(meanwhile), batchOf(), { leaderEpoch: 7 })
-  await meanwhile.close()
-  const manager = await directories.open({}, {}, known)
-  await manager.delete('t', 0)
-  expect((await manager.getOrCreate('t', OTHER_ID, 0, config)).logEndOffset).toBe(0)
-  await expect.poll(() => directories.folders()).toEqual(['a t-0'])
-})
-
-test('a partition whose directory is not here is not made anew, and no stray stands in for it', async () => {
-  await using directories = await Directories.make()
-  await written(directories, 5)
-  await (await directories.open({}, {}, unknown)).close()
-  const away = told({
-    topics: { t: TOPIC_ID },
-    directoryId: OTHER_ID,
-    missing: [[OTHER_ID, '/mnt/away']],
-  })
-  const manager = await directories.open({}, {}, away)
-  for (const directoryId of [OTHER_ID, ZERO_UUID]) {
-    const asked = manager.getOrCreate('t', TOPIC_ID, 0, config, { isNew: false, directoryId })
-    await expect(asked).rejects.toThrow(/t-0 is offline: it lies in \/mnt\/away, which is away/)
-  }
-  expect(directories.folders()).toEqual(['a t-0.*-stray'])
-  expect((await manager.getOrCreate('new', TOPIC_ID, 0, config)).logEndOffset).toBe(0)
 })
 
 test('a partition that other nodes have begins anew where its directory was replaced, not where it failed', async () => {
   await using directories = await Directories.make()
-  const missing = [[OTHER_ID, '/mnt/away']] as const
-  const away = told({ topics: { t: TOPIC_ID }, directoryId: OTHER_ID, missing })
+  const away = placesOf({ directoryId: OTHER_ID, missing: [OTHER_ID] })
   const manager = await directories.open({}, {}, away)
   const placement = { isNew: false, isHeldElsewhere: true, directoryId: OTHER_ID }
   expect((await manager.getOrCreate('t', TOPIC_ID, 0, config, placement)).logEndOffset).toBe(0)

@@ -174,9 +174,9 @@ test('a stray partition is kept aside, its name is free, and starts leave it alo
   ])
   expect(strays()).toEqual(kept)
   expect(readdirSync(join(workshop.directory, kept[0]!))).toContain(`${'0'.repeat(20)}.log`)
-  const said = workshop.logger.lines.filter((line) => /stray partition|not in use/.test(line))
+  const said = workshop.logger.lines.filter((line) => /stray/.test(line))
   expect(said).toEqual([
     'warn a stray partition was moved aside and is kept',
-    'info folders of partitions that are not in use are here, and are kept',
+    'info stray folders are kept and not used',
   ])
 })

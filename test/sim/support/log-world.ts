@@ -4,6 +4,7 @@ import {
   leaderEpoch,
   offset,
   silentLogger,
+  type Uuid,
   uuid,
   ZERO_UUID,
 } from '@samsa/base'
@@ -13,7 +14,7 @@ import {
   openLogManager,
   writeMetaProperties,
 } from '@samsa/log'
-import type { AppendOutcome, LogManager, LogRead, PartitionLog } from '@samsa/log'
+import type { AppendOutcome, LogManager, LogRead, PartitionLog, PartitionPlaces } from '@samsa/log'
 import { BatchView, buildBatch, createChecksum, createCompression } from '@samsa/protocol'
 import { type CrashMode, Prng, type SimHost, Simulation } from '@samsa/testkit'
 import { LogPromises } from './log-promises.ts'
@@ -68,6 +69,8 @@ export class LogWorld {
   #strays: number
   /** The last crash was a power cut. */
   #hasLostPower: boolean
+  /** The log directory that the controller has last committed for a move. */
+  #assignedId: Uuid
   isFinished: boolean
 
   constructor(options: LogWorldOptions) {
@@ -81,6 +84,7 @@ export class LogWorld {
     this.#promises = this.#nextTopic()
     this.#strays = 0
     this.#hasLostPower = false
+    this.#assignedId = ZERO_UUID
     this.isFinished = false
   }
 
@@ -114,9 +118,37 @@ export class LogWorld {
       clusterId: CLUSTER_ID,
       nodeId: 1,
     })
-    await manager.load(() => config)
-    manager.start({ brokerEpoch: () => 5, highWatermark: (log) => log.logEndOffset })
+    await manager.load(() => config, this.#options.moves === true ? this.#places() : undefined)
+    manager.start({
+      brokerEpoch: () => 5,
+      highWatermark: (log) => log.logEndOffset,
+      assignMove: (_log, directoryId) => {
+        this.#assignedId = directoryId
+        return true
+      },
+    })
     return manager
+  }
+
+  #places(): PartitionPlaces {
+    // The metadata deletes a topic before the log manager does.
+    if (this.#promises.isLeaving) this.#promises = this.#nextTopic()
+    const placed = {
+      topic: 't',
+      topicId: this.#promises.topicId,
+      partition: 0,
+      directoryId: this.#assignedId,
+      isHeldElsewhere: false,
+      isOnlyReplica: true,
+    }
+    const none = new Map<Uuid, string>()
+    return {
+      all: () => [placed],
+      byName: () => placed,
+      knows: () => true,
+      missing: none,
+      dropped: none,
+    }
   }
 
   #nextTopic(): LogPromises {

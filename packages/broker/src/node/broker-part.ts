@@ -97,7 +97,8 @@ export class BrokerPart {
     logs.start({
       brokerEpoch: () => this.#lifecycle.brokerEpoch,
       highWatermark: (log) => serving.highWatermark(log),
-      onMoved: (log) => this.#reports.placed(log),
+      assignMove: (log, directoryId) => this.#reports.assignMove(log, directoryId),
+      onMoveEnded: (log) => this.#reports.moveEnded(log),
     })
     watched.stage = 'registering'
     const bindsLate = this.#bindsLate()
@@ -108,7 +109,7 @@ export class BrokerPart {
     )
     // Those that went while the node registered.
     for (const directory of logs.directories) if (directory.isOffline) this.#reports.lost(directory)
-    for (const log of logs.rivals()) this.#reports.withheld(log)
+    for (const replica of logs.withheld()) this.#reports.withheld(replica)
     followCordoned(nodeConfig, logs, () => this.#lifecycle.tell())
     // A new controller learns at once who is there.
     metadata.leaders.onChange(() => this.#lifecycle.tell())

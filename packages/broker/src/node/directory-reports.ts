@@ -1,5 +1,5 @@
 import { type Clock, type NodeId, type Uuid, ZERO_UUID } from '@samsa/base'
-import type { LogDirectory, PartitionLog } from '@samsa/log'
+import type { LogDirectory, PartitionLog, WithheldReplica } from '@samsa/log'
 import {
   type ControllerChannel,
   type DirectoryAssignment,
@@ -37,9 +37,12 @@ export class DirectoryReports {
   readonly #lost: Set<Uuid>
   /** Not yet told: what was moved off a disk in time is not lost with it. */
   #lostNow: Uuid[]
-  /** The latest of each partition. */
+  /** The latest of each partition, until the controller has acknowledged it. */
   readonly #assignments: Map<string, DirectoryAssignment>
-  #isDue: boolean
+  /** Target directories of the moves that have asked for their assignment, by partition. */
+  readonly #moves: Map<string, Uuid>
+  /** One request is in flight at a time, so that the controller gets the assignments in order. */
+  #isSending: boolean
   #isClosed: boolean
 
   constructor(options: DirectoryReportsOptions) {
@@ -47,7 +50,8 @@ export class DirectoryReports {
     this.#lost = new Set()
     this.#lostNow = []
     this.#assignments = new Map()
-    this.#isDue = false
+    this.#moves = new Map()
+    this.#isSending = false
     this.#isClosed = false
   }
 
@@ -64,25 +68,41 @@ export class DirectoryReports {
     // One whose id could not be read was never registered.
     if (meta.directoryId === ZERO_UUID) return
     this.#lostNow.push(meta.directoryId)
-    this.#tellSoon()
+    this.#sendSoon()
   }
 
-  /** There are several of the partition, and none is in use: its replica is offline. */
-  withheld(log: PartitionLog): void {
-    this.#place(log, LOST_DIRECTORY)
+  /** The controller takes a replica in an absent or the lost directory for offline. */
+  withheld({ directoryId = LOST_DIRECTORY, partition, topicId }: WithheldReplica): void {
+    this.#enqueue({ topicId, partition }, directoryId)
   }
 
-  /** The log was opened, or moved. */
+  /** The log was opened. */
   placed(log: PartitionLog): void {
-    this.#place(log, log.directoryId)
+    const key = keyOf(log)
+    if (this.#moves.has(key) || (this.#isKnown(log) && !this.#assignments.has(key))) return
+    this.#enqueue(log, log.directoryId)
   }
 
-  #place({ topicId, partition }: PartitionLog, directoryId: Uuid): void {
-    const assignment = { topicId, partition, directoryId }
-    const key = keyOf(assignment)
-    if (this.#isKnown(assignment) && !this.#assignments.has(key)) return
-    this.#assignments.set(key, assignment)
-    this.#tellSoon()
+  /** True once the controller has committed the new directory. The metadata image may lag, so it is not asked. */
+  assignMove(log: PartitionLog, directoryId: Uuid): boolean {
+    const key = keyOf(log)
+    if (this.#moves.get(key) !== directoryId) {
+      this.#moves.set(key, directoryId)
+      this.#enqueue(log, directoryId)
+    }
+    return !this.#assignments.has(key)
+  }
+
+  /** Takes back the assignment of a move that did not complete. */
+  moveEnded(log: PartitionLog): void {
+    const target = this.#moves.get(keyOf(log))
+    this.#moves.delete(keyOf(log))
+    if (target !== undefined && target !== log.directoryId) this.#enqueue(log, log.directoryId)
+  }
+
+  #enqueue({ topicId, partition }: Replica, directoryId: Uuid): void {
+    this.#assignments.set(keyOf({ topicId, partition }), { topicId, partition, directoryId })
+    this.#sendSoon()
   }
 
   #isKnown({ directoryId, partition, topicId }: DirectoryAssignment): boolean {
@@ -91,24 +111,23 @@ export class DirectoryReports {
     return image?.directories[image.replicas.indexOf(nodeId)] === directoryId
   }
 
-  #tellSoon(): void {
-    if (this.#isDue) return
-    this.#isDue = true
-    this.#options.clock.afterIo(() => void this.#tell())
+  #sendSoon(): void {
+    if (this.#isSending) return
+    this.#isSending = true
+    this.#options.clock.afterIo(() => void this.#send())
   }
 
-  async #tell(): Promise<void> {
-    const assignments = [...this.#assignments.values()].filter((one) => !this.#isKnown(one))
-    this.#assignments.clear()
-    this.#isDue = false
+  async #send(): Promise<void> {
     if (this.#isClosed) return
-    if (assignments.length > 0 && !(await this.#assign(assignments))) {
-      for (const assignment of assignments) {
-        const key = keyOf(assignment)
-        if (!this.#assignments.has(key)) this.#assignments.set(key, assignment)
+    const sent = [...this.#assignments]
+    const isAcknowledged = sent.length === 0 || (await this.#assign(sent.map(([, one]) => one)))
+    this.#isSending = false
+    if (isAcknowledged) {
+      for (const [key, one] of sent) {
+        if (this.#assignments.get(key) === one) this.#assignments.delete(key)
       }
-      this.#options.clock.setTimer(AGAIN_MS, () => this.#tellSoon())
-    }
+      if (this.#assignments.size > 0) this.#sendSoon()
+    } else this.#options.clock.setTimer(AGAIN_MS, () => this.#sendSoon())
     const lost = this.#lostNow
     this.#lostNow = []
     if (lost.length === 0) return
@@ -129,7 +148,9 @@ export class DirectoryReports {
   }
 }
 
-const keyOf = ({ partition, topicId }: DirectoryAssignment): string => `${topicId} ${partition}`
+type Replica = Omit<DirectoryAssignment, 'directoryId'>
+
+const keyOf = ({ partition, topicId }: Replica): string => `${topicId} ${partition}`
 
 function requestOf(
   brokerId: NodeId,

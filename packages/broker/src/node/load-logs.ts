@@ -40,15 +40,19 @@ export async function loadLogs(
   const { config, image, logs, nodeId, survey } = options
   const byDirectory = partitionsByDirectory(image, nodeId)
   const here = new Set<Uuid>(logs.directories.map(({ meta }) => meta.directoryId))
-  const absent = [...byDirectory.keys()].filter((id) => !here.has(id) && !isReservedDirectory(id))
-  const givenUp = givenUpDirectories(config, absent)
-  const missing = new Map<Uuid, string>()
-  for (const id of byDirectory.keys()) {
-    const isHere = here.has(id) || isReservedDirectory(id) || givenUp.includes(id)
-    if (!isHere) missing.set(id, survey.lastPaths.get(id) ?? `log directory ${id}`)
-  }
+  const isAbsent = (id: Uuid): boolean => !here.has(id) && !isReservedDirectory(id)
+  const named = [...byDirectory.keys()].filter(isAbsent)
+  const registered = image.cluster.brokers.get(nodeId)?.directories.filter(isAbsent) ?? []
+  const givenUp = givenUpDirectories(config, [...new Set([...named, ...registered])])
+  const awaited = (ids: readonly Uuid[]): ReadonlyMap<Uuid, string> =>
+    new Map(
+      ids
+        .filter((id) => !givenUp.includes(id))
+        .map((id) => [id, survey.lastPaths.get(id) ?? `log directory ${id}`]),
+    )
+  const [missing, dropped] = [awaited(named), awaited(registered)]
   await noteDirectories(options, missing)
-  const places = new PlacedPartitions(image, nodeId, byDirectory.keys(), missing)
+  const places = new PlacedPartitions(image, nodeId, byDirectory.keys(), { missing, dropped })
   await logs.load(configOf, places)
   const away = [...missing.keys(), ...survey.away.values()]
   tellMissing(options, byDirectory, away)

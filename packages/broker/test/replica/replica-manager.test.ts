@@ -76,7 +76,13 @@ test('a coordinator hears of partitions led already, of new ones, new epochs and
 
 test('a partition whose disk was replaced is replicated anew once another node has what it held', async () => {
   const missing = new Map([[UNKNOWN_ID, '/mnt/replaced']])
-  const places = { byName: () => undefined, byId: () => undefined, knows: () => true, missing }
+  const places = {
+    all: () => [],
+    byName: () => undefined,
+    knows: () => true,
+    missing,
+    dropped: missing,
+  }
   await using node = await TestNode.start({ places })
   await node.createTopics({ alone: { replicas: [1, 2] }, behind: { isr: [2], replicas: [1, 2] } })
   const isOpen = (): boolean[] => ['alone', 'behind'].map((topic) => node.partition(topic).isOpen)

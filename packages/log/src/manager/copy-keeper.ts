@@ -6,6 +6,7 @@ import {
 } from '../files/names.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { Log, LogOwner } from '../partition/log.ts'
+import type { LogSources } from '../types.ts'
 import { failDirectory } from './fail-directory.ts'
 import type { LogFolders } from './log-folders.ts'
 import { openNewLog } from './open-new-log.ts'
@@ -16,23 +17,28 @@ export class CopyKeeper {
   readonly #environment: LogEnvironment
   readonly #folders: LogFolders
   readonly #owner: LogOwner
-  readonly #onMoved: (log: Log) => void
+  /** Undefined until the manager is started. */
+  readonly #sources: () => LogSources | undefined
 
   constructor(
     environment: LogEnvironment,
     folders: LogFolders,
     owner: LogOwner,
-    onMoved: (log: Log) => void,
+    sources: () => LogSources | undefined,
   ) {
     this.#environment = environment
     this.#folders = folders
     this.#owner = owner
-    this.#onMoved = onMoved
+    this.#sources = sources
   }
 
-  /** An empty log for the same partition in another directory. Rejects as `openNewLog`. */
+  /** An empty log for the same partition in another directory. Rejects as `LogFolders.withFreeName`. */
   async open(log: Log, directory: DirectoryState): Promise<Log> {
     await this.#folders.forgetGone(directory)
+    // A move that could never end is rejected at once.
+    await this.#folders.withFreeName(directory, log, () => Promise.resolve())
+    // A power cut must not leave the future log without its source.
+    await this.#environment.disk.syncDirectory(log.core.identity.directory.path)
     const { topic, partition, topicId, config, logStartOffset } = log
     const id = this.#environment.random.uuid()
     const folder = folderNameAside(topic, partition, id, FUTURE_DIRECTORY_SUFFIX)
@@ -46,6 +52,16 @@ export class CopyKeeper {
     this.#folders.removeLater(path, copy.config.fileDeleteDelayMs)
   }
 
+  /** Asks the controller to assign the replica to the copy's directory; true once it has (KIP-858). */
+  isAssigned(log: Log, copy: Log): boolean {
+    const sources = this.#sources()
+    return sources !== undefined && (sources.assignMove?.(log, copy.directoryId) ?? true)
+  }
+
+  onMoveEnded(log: Log): void {
+    this.#sources()?.onMoveEnded?.(log)
+  }
+
   /**
    * Puts a copy in the place of its log, once `finish` has made it complete with appends standing still.
    * False where that has not come to an end: all is as before then. Rejects with the failure that took the
@@ -57,9 +73,10 @@ export class CopyKeeper {
     const retired = await log.takeOver(copy, async () => {
       if (!(await finish())) return false
       if (copy.topicId !== log.topicId) await copy.claim(log.topicId)
-      // Should a crash leave both, this tells which of them is known to be whole.
+      // A crash may leave both folders: each has to be in the checkpoints of its directory.
+      await this.#writeHints(from)
       await this.#folders.writeHints(copy.core.identity.directory)
-      left = await swapNames(this.#environment, log, copy)
+      left = await swapNames(this.#environment, this.#folders, log, copy)
       return true
     })
     if (retired === undefined || left === undefined) return false
@@ -70,7 +87,6 @@ export class CopyKeeper {
       for (const segment of retired) segment.moveTo(left.path)
       this.#folders.removeLater(left.path, log.config.fileDeleteDelayMs, retired)
     } else failDirectory(from, `${name} cannot leave it`, left.failure)
-    this.#onMoved(log)
     await this.#writeHints(from)
     await this.#writeHints(log.core.identity.directory)
     return true

@@ -1,6 +1,6 @@
 import type { BrokerError } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
-import { isDiskFault, offlineError } from '../files/disk-faults.ts'
+import { isDiskFault, offlineError, postponementOf } from '../files/disk-faults.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 
 /**
@@ -31,4 +31,11 @@ export function failDirectory(directory: DirectoryState, why: string, cause: unk
   const { path } = directory
   directory.fail(offlineError(path, path, why, cause))
   return directory.failure!
+}
+
+/** The error to throw if the folder `name` cannot be created. A fault of the disk takes the directory offline. */
+export function asFailureOf(directory: DirectoryState, name: string, error: unknown): unknown {
+  const postponement = postponementOf(`the log of ${name}`, error)
+  if (postponement !== undefined || !isDiskFault(error)) return postponement ?? error
+  return failDirectory(directory, `${name} cannot be made in it`, error)
 }

@@ -2,16 +2,10 @@ import { CLUSTER_METADATA } from '@samsa/protocol'
 import { NO_OFFSET, offset, partitionName, type Uuid, ZERO_UUID } from '@samsa/base'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
-import {
-  DELETE_DIRECTORY_SUFFIX,
-  isAside,
-  type LogFolder,
-  logFolderOf,
-  STRAY_DIRECTORY_SUFFIX,
-} from '../files/names.ts'
+import { DELETE_DIRECTORY_SUFFIX, isAside, type LogFolder, logFolderOf } from '../files/names.ts'
 import { partitionFiles } from '../files/partition-folder.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
-import type { LogOwner } from '../partition/log.ts'
+import type { Log, LogOwner } from '../partition/log.ts'
 import type { PartitionPlaces } from '../types.ts'
 import {
   checkpointedEnd,
@@ -20,26 +14,39 @@ import {
 } from './directory-checkpoints.ts'
 import type { DirectoryFiles } from './directory-files.ts'
 import { orLose } from './fail-directory.ts'
-import type { FoundLogs } from './found-logs.ts'
 import type { LoadProgress } from './load-progress.ts'
 import type { OpenDirectory } from './open-directory.ts'
 import { openInDirectory, readTopicId } from './open-partition-log.ts'
 import { sideBySide } from './side-by-side.ts'
+import { collectStrays, type Stray } from './strays.ts'
 
 /** Who gets the logs of the directories. */
 export interface LoadTarget {
   readonly owner: LogOwner
   /** Without, all that is there is loaded. */
   readonly places: PartitionPlaces | undefined
-  readonly found: FoundLogs
+  readonly metadataDirectory: OpenDirectory
   readonly progress: LoadProgress
   readonly configOf: (topic: string) => LogConfig
+}
+
+/** A folder with the name and topic id of a partition that is assigned to this broker. */
+export interface LoadedFolder {
+  readonly log: Log
+  readonly isFuture: boolean
+  /** The node has not had it under this `directory.id` before: an administrator put it there. */
+  readonly isImported: boolean
 }
 
 export interface LoadedDirectory {
   readonly state: DirectoryState
   readonly checkpoints: DirectoryCheckpoints
-  readonly spare: SpareFolders
+  readonly folders: readonly LoadedFolder[]
+  /** Names of the folders that were not loaded, since they belong to another topic or broker. */
+  readonly unassigned: readonly string[]
+  readonly strays: readonly Stray[]
+  /** Paths of `-delete` folders. */
+  readonly doomed: readonly string[]
 }
 
 /**
@@ -55,9 +62,7 @@ export async function loadDirectories(
   const loading = files.map(({ directory }) =>
     orLose(directory.state, async () => {
       if (directory.isOffline) return
-      const checkpoints = await readCheckpoints(environment, directory.path)
-      const spare = await loadDirectory(environment, directory, checkpoints, target)
-      loaded.push({ state: directory.state, checkpoints, spare })
+      loaded.push(await loadDirectory(environment, directory, target))
     }),
   )
   for (const end of await Promise.allSettled(loading)) {
@@ -66,37 +71,22 @@ export async function loadDirectories(
   return loaded
 }
 
-/** A partition's folder that is not in use, by what the metadata says or a name that it was given. */
-export interface SpareFolder {
-  readonly directory: OpenDirectory
-  readonly name: string
-  readonly topic: string
-  readonly partition: number
-  readonly topicId: Uuid
-}
-
-/** What a directory has besides the logs that are in use. */
-export interface SpareFolders {
-  /** Wait for their removal. */
-  readonly doomed: readonly string[]
-  /** Of partitions that the metadata does not know, or has elsewhere. */
-  readonly unknown: readonly SpareFolder[]
-  /** Moved aside some day as unknown. */
-  readonly strays: readonly SpareFolder[]
-}
-
 async function loadDirectory(
   environment: LogEnvironment,
   directory: OpenDirectory,
-  checkpoints: DirectoryCheckpoints,
   target: LoadTarget,
-): Promise<SpareFolders> {
+): Promise<LoadedDirectory> {
   const { loadConcurrencyMax } = environment.limits
-  const { found: logs, places, progress } = target
+  const { places, progress } = target
+  const checkpoints = await readCheckpoints(environment, directory.path)
   const names = await environment.disk.list(directory.path)
   const found = await foldersOf(environment, directory, names, places !== undefined)
   const toLoad = found.filter((it) => places === undefined || isPlaced(it, places))
   progress.find(toLoad.length)
+  // A node cannot have run without its metadata directory: if the id is new, meta.properties was rewritten.
+  const hasNewId =
+    directory === target.metadataDirectory && places?.knows(directory.state.id) === false
+  const folders: LoadedFolder[] = []
   await sideBySide(toLoad, loadConcurrencyMax, async ({ folder, files, foundId }) => {
     const { topic, partition } = folder
     const name = partitionName(topic, partition)
@@ -117,19 +107,25 @@ async function loadDirectory(
     log.core.firstDirtyOffset = checkpoints.firstDirtyOffsets.get(name) ?? NO_OFFSET
     log.core.loadedHighWatermark = checkpoints.highWatermarks.get(name) ?? NO_OFFSET
     log.core.checkpointedEndMax = checkpointedEnd(checkpoints, name)
-    logs.add(log, folder)
+    const isListed = wasHere || checkpoints.highWatermarks.has(name)
+    folders.push({ log, isFuture: folder.isFuture, isImported: hasNewId || !isListed })
     progress.load()
   })
   directory.isWhole = true
+  const loaded = new Set(toLoad)
+  // Folders without a file are nobody's loss.
+  const unassigned = found
+    .filter((it) => !loaded.has(it) && it.files.length > 0)
+    .map(({ folder, foundId = ZERO_UUID }) => ({ ...folder, topicId: foundId }))
   return {
+    state: directory.state,
+    checkpoints,
+    folders,
+    unassigned: unassigned.map(({ name }) => name),
+    strays: await collectStrays(environment, directory, names, unassigned, places),
     doomed: names
       .filter((name) => isAside(name, DELETE_DIRECTORY_SUFFIX))
       .map((name) => `${directory.path}/${name}`),
-    // Folders without a file are nobody's loss.
-    unknown: found
-      .filter((it) => !toLoad.includes(it) && it.files.length > 0)
-      .map(({ folder, foundId = ZERO_UUID }) => ({ directory, ...folder, topicId: foundId })),
-    strays: await straysIn(environment, directory, names),
   }
 }
 
@@ -164,20 +160,4 @@ async function foldersOf(
 function isPlaced({ folder, foundId }: FoundFolder, places: PartitionPlaces): boolean {
   const placed = places.byName(folder.topic, folder.partition)
   return placed !== undefined && (foundId === ZERO_UUID || foundId === placed.topicId)
-}
-
-async function straysIn(
-  environment: LogEnvironment,
-  directory: OpenDirectory,
-  names: readonly string[],
-): Promise<readonly SpareFolder[]> {
-  const strays: SpareFolder[] = []
-  for (const name of names) {
-    if (!isAside(name, STRAY_DIRECTORY_SUFFIX)) continue
-    // The topic may have been cut off: the id tells.
-    const [, topic = '', partition = ''] = /^(.+)-(\d+)\./.exec(name) ?? []
-    const topicId = await readTopicId(environment, `${directory.path}/${name}`)
-    strays.push({ directory, name, topic, partition: Number(partition), topicId })
-  }
-  return strays
 }

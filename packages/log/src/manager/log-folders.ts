@@ -1,14 +1,18 @@
 import { partitionName } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
-import { LogPostponedError } from '../errors.ts'
+import { LogPlaceTakenError, LogPostponedError } from '../errors.ts'
 import { type FolderSuffix, folderNameAside, STRAY_DIRECTORY_SUFFIX } from '../files/names.ts'
+import { partitionFiles } from '../files/partition-folder.ts'
 import { relocate } from '../partition/adopt-files.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { Log } from '../partition/log.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { DirectoryCheckpoints } from './directory-checkpoints.ts'
 import type { DirectoryFiles } from './directory-files.ts'
+import { asFailureOf } from './fail-directory.ts'
 import { removeDirectoryTree } from './remove-directory.ts'
+
+type NamedPartition = Pick<Log, 'topic' | 'partition'>
 
 /** Names of partitions' directories, and what checkpoints say of them. */
 export class LogFolders {
@@ -20,12 +24,15 @@ export class LogFolders {
    */
   readonly #stale: Map<DirectoryState, number>
   #goneCount: number
+  /** Folder names that are being given out, in lower case. */
+  readonly #naming: Map<string, Promise<void>>
 
   constructor(environment: LogEnvironment, files: readonly DirectoryFiles[]) {
     this.#environment = environment
     this.#files = files
     this.#stale = new Map()
     this.#goneCount = 0
+    this.#naming = new Map()
   }
 
   /** Undefined for a directory that holds no partitions. */
@@ -100,27 +107,61 @@ export class LogFolders {
     return aside
   }
 
-  /** The folder of a partition that no log is open in becomes a stray. Rejects with `DiskError`. */
-  async moveFolderAside(
-    { path }: DirectoryState,
-    { topic, partition }: Pick<Log, 'topic' | 'partition'>,
-  ): Promise<void> {
+  /**
+   * Runs `work`, which gives a folder of `directory` the name of a partition that has no log there. Rejects with
+   * `LogPlaceTakenError`, another `LogPostponedError` or the failure of the directory.
+   */
+  async withFreeName<Value>(
+    directory: DirectoryState,
+    named: NamedPartition,
+    work: () => Promise<Value>,
+  ): Promise<Value> {
+    // A file system may ignore case: topics that differ only in case must not both find the name free.
+    const key = partitionName(named.topic, named.partition).toLowerCase()
+    while (this.#naming.has(key)) await this.#naming.get(key)
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.#naming.set(key, promise)
+    try {
+      await this.#freeName(directory, named).catch((error: unknown) => {
+        throw asFailureOf(directory, partitionName(named.topic, named.partition), error)
+      })
+      return await work()
+    } finally {
+      this.#naming.delete(key)
+      resolve()
+    }
+  }
+
+  /** A folder that was not loaded is never adopted: it becomes a stray. */
+  async #freeName({ path }: DirectoryState, { topic, partition }: NamedPartition): Promise<void> {
     const { disk, logger, random } = this.#environment
-    const aside = folderNameAside(topic, partition, random.uuid(), STRAY_DIRECTORY_SUFFIX)
-    const [from, to] = [`${path}/${partitionName(topic, partition)}`, `${path}/${aside}`]
+    const name = partitionName(topic, partition)
+    const from = `${path}/${name}`
+    if ((await disk.status(from)) === undefined) return
+    const names = await disk.list(path)
+    if (!names.includes(name)) {
+      const twin = names.find((other) => other.toLowerCase() === name.toLowerCase())
+      throw new LogPlaceTakenError(from, twin)
+    }
+    const files = await partitionFiles(disk, from)
+    if (files === undefined) throw new LogPlaceTakenError(from)
+    if (files.length === 0) return disk.removeDirectory(from)
+    const to = `${path}/${folderNameAside(topic, partition, random.uuid(), STRAY_DIRECTORY_SUFFIX)}`
     await disk.rename(from, to)
     await disk.syncDirectory(path)
     logger.log('warn', 'a stray partition was moved aside and is kept', { path: from, to })
   }
 
-  /** A log takes the name of its partition, where that has no other log. */
-  async promote(copy: Log): Promise<void> {
+  /** A future log takes the name of its partition. Rejects as `withFreeName`, or with `DiskError`. */
+  promote(copy: Log): Promise<void> {
     const { disk } = this.#environment
     const { directory, path } = copy.core.identity
     const place = `${directory.path}/${copy.name}`
-    await disk.rename(path, place)
-    await disk.syncDirectory(directory.path)
-    relocate(copy.core, place)
+    return this.withFreeName(directory, copy, async () => {
+      await disk.rename(path, place)
+      await disk.syncDirectory(directory.path)
+      relocate(copy.core, place)
+    })
   }
 
   /** With the segments that readers may still have open. */

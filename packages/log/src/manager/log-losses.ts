@@ -1,44 +1,34 @@
-import { type Logger, offset } from '@samsa/base'
-import { partitionOfDirectoryName } from '../files/names.ts'
-import type { LogLoss, PartitionPlaces } from '../types.ts'
+import { type Logger, offset, partitionName } from '@samsa/base'
+import type { LogLoss, PlacedPartition } from '../types.ts'
 import { checkpointedEnd } from './directory-checkpoints.ts'
 import type { LoadedDirectory } from './load-directory.ts'
 import type { PartitionMap } from './partition-map.ts'
 
 const NAMES_LOGGED_MAX = 20
 
-/** Compares the loaded logs with the checkpoints that the last run left. */
+/** Compares the replicas of `partitions` with the checkpoints that the last run left. */
 export function findLosses(
   loaded: readonly LoadedDirectory[],
   logs: PartitionMap,
-  places: PartitionPlaces,
-  isDirectoryMissing: boolean,
+  partitions: Iterable<PlacedPartition>,
 ): readonly LogLoss[] {
-  const expected = new Map(loaded.map((it) => [it.state, expectedEnds(it)]))
-  const all = [...expected.values()]
+  const directories = loaded.map(({ checkpoints, folders, state, unassigned }) => {
+    const names = new Set([...unassigned, ...folders.map(({ log }) => log.name)])
+    return { checkpoints, names, state }
+  })
   const losses: LogLoss[] = []
-  for (const name of new Set(all.flatMap((ends) => [...ends.keys()]))) {
-    const named = partitionOfDirectoryName(name)
-    const placed = named && places.byName(named.topic, named.partition)
-    if (named === undefined || placed === undefined || logs.rivalsOf(name).length > 0) continue
-    const log = logs.get(named.topic, named.partition)
-    const isDirectoryHere = loaded.some(({ state }) => state.id === placed.directoryId)
-    if (log === undefined && isDirectoryMissing && !isDirectoryHere) continue
-    // Other directories only count for a folder that was removed or moved by hand.
-    const own = log && expected.get(log.core.identity.directory)?.get(name)
-    const end = own ?? Math.max(...all.map((ends) => ends.get(name) ?? 0))
-    if (end <= (log?.logEndOffset ?? 0)) continue
-    losses.push({ ...named, expectedEndOffset: offset(end), logEndOffset: log?.logEndOffset })
+  for (const { topic, partition } of partitions) {
+    const name = partitionName(topic, partition)
+    const log = logs.get(topic, partition)
+    // An entry beside another folder of that name describes that folder.
+    const ends = directories
+      .filter(({ names, state }) => state === log?.core.identity.directory || !names.has(name))
+      .map(({ checkpoints }) => checkpointedEnd(checkpoints, name))
+    const expectedEndOffset = offset(Math.max(0, ...ends))
+    if (expectedEndOffset <= (log?.logEndOffset ?? 0)) continue
+    losses.push({ topic, partition, expectedEndOffset, logEndOffset: log?.logEndOffset })
   }
   return losses
-}
-
-function expectedEnds({ checkpoints, spare }: LoadedDirectory): ReadonlyMap<string, number> {
-  const names = [...checkpoints.recoveryPoints.keys(), ...checkpoints.highWatermarks.keys()]
-  const ends = new Map(names.map((name) => [name, checkpointedEnd(checkpoints, name)]))
-  // These entries describe a deleted topic of the same name.
-  for (const { name } of spare.unknown) ends.delete(name)
-  return ends
 }
 
 export function logLosses(logger: Logger, losses: readonly LogLoss[]): void {

@@ -16,7 +16,7 @@ import { LogChecker } from '../check/log-checker.ts'
 import type { OffsetCheckpointEntry } from '../checkpoint/offset-checkpoint.ts'
 import type { LogConfig } from '../config.ts'
 import { createLogEnvironment, type LogEnvironment } from '../environment.ts'
-import { LogDirectoriesLostError, LogRivalsError, LogTopicIdMismatchError } from '../errors.ts'
+import { LogDirectoriesLostError, LogTopicIdMismatchError } from '../errors.ts'
 import {
   DELETE_DIRECTORY_SUFFIX,
   type FolderSuffix,
@@ -38,12 +38,12 @@ import type {
   LogSources,
   PartitionLog,
   PartitionPlaces,
+  WithheldReplica,
 } from '../types.ts'
 import { CopyKeeper } from './copy-keeper.ts'
 import { DirectoryFiles } from './directory-files.ts'
 import { orLose, tellLost } from './fail-directory.ts'
-import { FoundLogs } from './found-logs.ts'
-import { loadDirectories, type LoadedDirectory, type LoadTarget } from './load-directory.ts'
+import { loadDirectories, type LoadedDirectory } from './load-directory.ts'
 import { LoadProgress } from './load-progress.ts'
 import { LogFolders } from './log-folders.ts'
 import { findLosses, logLosses } from './log-losses.ts'
@@ -52,10 +52,10 @@ import { NewLogs } from './new-logs.ts'
 import { openInDirectory, type PartitionPlace } from './open-partition-log.ts'
 import { PartitionMap } from './partition-map.ts'
 import { PeriodicWork } from './periodic-work.ts'
+import { ReplicaFolders } from './replica-folders.ts'
 import { ReplicaMoves } from './replica-moves.ts'
 import { runRetentionRounds } from './retention-rounds.ts'
 import { sideBySide } from './side-by-side.ts'
-import { settleSpare } from './spare-logs.ts'
 import { Volumes } from './volumes.ts'
 
 /** The search for expired producers lets other work in after so many. */
@@ -108,6 +108,7 @@ class Manager implements LogManager, LogOwner {
   readonly #newLogs: NewLogs
   readonly #keeper: CopyKeeper
   readonly #moves: ReplicaMoves
+  readonly #replicas: ReplicaFolders
   readonly #volumes: Volumes
   readonly #work: PeriodicWork
   readonly #cleaner: LogCleaner
@@ -157,23 +158,25 @@ class Manager implements LogManager, LogOwner {
     )
     this.#folders = new LogFolders(environment, this.#files)
     this.#newLogs = new NewLogs(environment, directories, this.#folders, this)
-    this.#keeper = new CopyKeeper(environment, this.#folders, this, (log) =>
-      this.#sources?.onMoved?.(log),
-    )
+    this.#keeper = new CopyKeeper(environment, this.#folders, this, () => this.#sources)
     this.#moves = new ReplicaMoves(environment, this.#keeper, {
       movesMax: options.movesMax ?? directories.length,
       ...defaultLiveLogLimits,
       ...options.liveLimits,
     })
-    for (const directory of new Set([...directories, metadata])) {
-      directory.state.join({
-        onDirectoryFailed: (error) => {
-          // A node that cannot go on says that itself.
-          if (this.unusable === undefined) tellLost(environment, directory.state, error)
-          options.onDirectoryLost?.(directory, error)
-        },
-      })
-    }
+    const parts = { folders: this.#folders, keeper: this.#keeper, moves: this.#moves }
+    this.#replicas = new ReplicaFolders({ environment, directories, logs: this.#logs, ...parts })
+    for (const directory of new Set([...directories, metadata])) this.#watch(directory, options)
+  }
+
+  #watch(directory: OpenDirectory, { onDirectoryLost }: LogManagerOptions): void {
+    directory.state.join({
+      onDirectoryFailed: (error) => {
+        // A node that cannot go on says that itself.
+        if (this.unusable === undefined) tellLost(this.#environment, directory.state, error)
+        onDirectoryLost?.(directory, error)
+      },
+    })
   }
 
   get unusable(): LogDirectoriesLostError | undefined {
@@ -220,17 +223,19 @@ class Manager implements LogManager, LogOwner {
   }
 
   async load(configOf: (topic: string) => LogConfig, places?: PartitionPlaces): Promise<void> {
-    this.#newLogs.missing = places?.missing ?? new Map<Uuid, string>()
     const progress = new LoadProgress(this.#environment)
-    const found = new FoundLogs(this.#logs)
-    const target = { owner: this, places, configOf, found, progress }
+    const target = { owner: this, places, configOf, progress, metadataDirectory: this.#metadata }
     const { shortage } = this.#environment
     const loading = shortage.insist('', () =>
       loadDirectories(this.#environment, this.#files, target),
     )
     const loaded = await loading.finally(() => progress.end())
     if (this.unusable !== undefined) throw this.unusable
-    await shortage.insist('', () => this.#settle(loaded, target))
+    await shortage.insist('', () => this.#settle(loaded, places))
+    const { fileDeleteDelayMs } = configOf('')
+    for (const { doomed } of loaded) {
+      for (const path of doomed) this.#folders.removeLater(path, fileDeleteDelayMs)
+    }
     this.#environment.logger.log('info', 'logs loaded', {
       partitions: progress.loaded,
       tookMs: progress.tookMs,
@@ -238,26 +243,13 @@ class Manager implements LogManager, LogOwner {
     })
   }
 
-  async #settle(loaded: readonly LoadedDirectory[], target: LoadTarget): Promise<void> {
-    const { configOf, found, places = noPlaces } = target
-    const tools = {
-      environment: this.#environment,
-      folders: this.#folders,
-      keeper: this.#keeper,
-      moves: this.#moves,
-      hasLostDirectory: this.#open.some(({ isOffline }) => isOffline),
-      places,
-    }
-    await found.settle(tools)
-    const spare = loaded.map((directory) => directory.spare)
-    await settleSpare(spare, { ...target, ...tools, logs: this.#logs })
-    const isDirectoryMissing = tools.hasLostDirectory || places.missing.size > 0
-    this.lossesAtLoad = findLosses(loaded, this.#logs, places, isDirectoryMissing)
+  async #settle(loaded: readonly LoadedDirectory[], places?: PartitionPlaces): Promise<void> {
+    await this.#replicas.settle(loaded, places)
+    const partitions = [...(places?.all() ?? [])].filter(
+      ({ topic, partition }) => !this.#replicas.mayBeIntact(partitionName(topic, partition)),
+    )
+    this.lossesAtLoad = findLosses(loaded, this.#logs, partitions)
     logLosses(this.#environment.logger, this.lossesAtLoad)
-    const { fileDeleteDelayMs } = configOf('')
-    for (const { doomed } of spare) {
-      for (const path of doomed) this.#folders.removeLater(path, fileDeleteDelayMs)
-    }
     for (const { state, checkpoints } of loaded) {
       await orLose(state, () => this.#folders.forgetAbsent(state, checkpoints, this.#all()))
     }
@@ -275,15 +267,15 @@ class Manager implements LogManager, LogOwner {
     return this.#moves.copies()
   }
 
-  rivals(): Iterable<PartitionLog> {
-    return this.#logs.allRivals()
+  withheld(): Iterable<WithheldReplica> {
+    return this.#replicas.withheld()
   }
 
-  /** Copies and rivals too, which have files and places in checkpoints as others do. */
+  /** Future logs and those of offline replicas too, which have files and places in checkpoints as others do. */
   *#all(): Generator<Log> {
     yield* this.#logs.all()
     yield* this.#moves.copies()
-    yield* this.#logs.allRivals()
+    yield* this.#replicas.withheldLogs()
   }
 
   async move(topic: string, partition: number, to: LogDirectory): Promise<void> {
@@ -304,9 +296,6 @@ class Manager implements LogManager, LogOwner {
     while (this.#leaving.has(name)) await this.#leaving.get(name)
     const existing = this.#logs.get(topic, partition) ?? this.#creating.get(name)
     if (existing !== undefined) return this.#claim(await existing, topicId)
-    const rivals = this.#logs.rivalsOf(name)
-    if (rivals.length > 0) throw new LogRivalsError(name, rivals)
-    this.#newLogs.ensureNotElsewhere(name, placement)
     const creating = this.#create({ topic, partition, topicId, config }, placement)
     this.#creating.set(name, creating)
     try {
@@ -326,14 +315,16 @@ class Manager implements LogManager, LogOwner {
   }
 
   async #create(place: PartitionPlace, placement: LogPlacement): Promise<Log> {
+    const found = await this.#replicas.resolve(place, placement)
+    if (found !== undefined) return this.#claim(found, place.topicId)
     const log = await this.#newLogs.make(place, placement, () => this.#all())
     this.#logs.set(log)
     return log
   }
 
   async delete(topic: string, partition: number): Promise<void> {
-    const rivals = this.#logs.dropRivals(partitionName(topic, partition))
-    for (const rival of rivals) await this.#keeper.drop(rival)
+    const withheld = this.#replicas.release(partitionName(topic, partition))
+    for (const other of withheld) await this.#keeper.drop(other)
     const log = this.#logs.get(topic, partition)
     if (log === undefined) return
     const path = await this.#giveUp(log, DELETE_DIRECTORY_SUFFIX)
@@ -543,14 +534,6 @@ class Manager implements LogManager, LogOwner {
     for (const directory of new Set([...this.#open, this.#metadata])) await directory.unlock()
     this.#closeWheel()
   }
-}
-
-/** Nobody has asked the metadata. */
-const noPlaces: PartitionPlaces = {
-  byName: () => undefined,
-  byId: () => undefined,
-  knows: () => false,
-  missing: new Map(),
 }
 
 /**

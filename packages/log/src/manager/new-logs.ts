@@ -1,24 +1,20 @@
-import { type Uuid, ZERO_UUID } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
-import { LogOfflineError, LogPlaceTakenError, LogTopicIdMismatchError } from '../errors.ts'
-import { isReservedDirectory } from '../meta/meta-properties.ts'
+import { LogPlaceTakenError } from '../errors.ts'
 import type { Log, LogOwner } from '../partition/log.ts'
-import type { LogPlacement, PartitionPlaces } from '../types.ts'
+import type { LogPlacement } from '../types.ts'
 import { DirectoryChoice } from './directory-choice.ts'
 import type { LogFolders } from './log-folders.ts'
 import type { OpenDirectory } from './open-directory.ts'
 import { openNewLog } from './open-new-log.ts'
 import type { PartitionPlace } from './open-partition-log.ts'
 
-/** Makes logs that are not there, where none can be that is only away. */
+/** Creates empty logs, each in a new folder. */
 export class NewLogs {
   readonly #environment: LogEnvironment
   readonly #directories: readonly OpenDirectory[]
   readonly #folders: LogFolders
   readonly #owner: LogOwner
   readonly #choice: DirectoryChoice
-  /** Directories that partitions lie in and that are not here. */
-  missing: PartitionPlaces['missing']
 
   constructor(
     environment: LogEnvironment,
@@ -31,7 +27,6 @@ export class NewLogs {
     this.#folders = folders
     this.#owner = owner
     this.#choice = new DirectoryChoice(directories)
-    this.missing = new Map()
   }
 
   get cordoned(): ReadonlySet<string> {
@@ -40,27 +35,6 @@ export class NewLogs {
 
   cordon(paths: ReadonlySet<string>): void {
     this.#choice.cordoned = paths
-  }
-
-  /**
-   * An empty log must not take the place of one that may be on a disk that is lost, or not mounted. Throws
-   * `LogOfflineError`.
-   */
-  ensureNotElsewhere(name: string, placement: LogPlacement): void {
-    const { isNew, isHeldElsewhere = false, directoryId = ZERO_UUID } = placement
-    if (isNew) return
-    const lost = this.#directories.find(({ isOffline }) => isOffline)
-    if (lost !== undefined) {
-      throw new LogOfflineError(name, `it may lie in ${lost.path}, which is lost`)
-    }
-    if (isHeldElsewhere) return
-    const where = this.missing.get(directoryId) ?? this.#anyMissing(directoryId)
-    if (where !== undefined) throw new LogOfflineError(name, `it lies in ${where}, which is away`)
-  }
-
-  /** Where the metadata does not know in which directory a partition lies. */
-  #anyMissing(directoryId: Uuid): string | undefined {
-    return isReservedDirectory(directoryId) ? this.missing.values().next().value : undefined
   }
 
   /**
@@ -77,7 +51,9 @@ export class NewLogs {
       const directory = this.#choice.take(logs(), directoryId, taken)
       try {
         await this.#folders.forgetGone(directory.state)
-        return await this.#open(directory, place, logs)
+        return await this.#folders.withFreeName(directory.state, place, () =>
+          openNewLog(this.#environment, directory.state, place, this.#owner),
+        )
       } catch (error) {
         taken.add(directory)
         const isLast = this.#directories.every((it) => it.isOffline || taken.has(it))
@@ -85,22 +61,6 @@ export class NewLogs {
       } finally {
         this.#choice.done(directory)
       }
-    }
-  }
-
-  async #open(
-    { state }: OpenDirectory,
-    place: PartitionPlace,
-    logs: () => Iterable<Log>,
-  ): Promise<Log> {
-    try {
-      return await openNewLog(this.#environment, state, place, this.#owner)
-    } catch (error) {
-      if (!(error instanceof LogTopicIdMismatchError)) throw error
-      for (const { path } of logs()) if (path === error.path) throw error
-      // Of another topic of that name, and not in use.
-      await this.#folders.moveFolderAside(state, place)
-      return openNewLog(this.#environment, state, place, this.#owner)
     }
   }
 }

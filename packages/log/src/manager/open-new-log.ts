@@ -1,9 +1,8 @@
 import { offset, type Offset } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
-import { isDiskFault, postponementOf } from '../files/disk-faults.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { Log, LogOwner } from '../partition/log.ts'
-import { failDirectory } from './fail-directory.ts'
+import { asFailureOf } from './fail-directory.ts'
 import { openInDirectory, type PartitionPlace } from './open-partition-log.ts'
 
 /**
@@ -24,12 +23,8 @@ export async function openNewLog(
     logStartOffset: startOffset,
   }
   try {
-    return await openInDirectory(environment, directory, place, hints, owner)
+    return await openInDirectory(environment, directory, { ...place, isAbsent: true }, hints, owner)
   } catch (error) {
-    const name = place.folder ?? `${place.topic}-${place.partition}`
-    const postponement = postponementOf(`the log of ${name}`, error)
-    if (postponement !== undefined) throw postponement
-    if (!isDiskFault(error)) throw error
-    throw failDirectory(directory, `${name} cannot be made in it`, error)
+    throw asFailureOf(directory, place.folder ?? `${place.topic}-${place.partition}`, error)
   }
 }

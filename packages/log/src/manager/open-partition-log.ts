@@ -30,6 +30,8 @@ export interface PartitionPlace {
   readonly folder?: string
   /** What `partition.metadata` says, where that was read before; zero where it says nothing. */
   readonly foundId?: Uuid
+  /** The caller knows that the folder does not exist. */
+  readonly isAbsent?: boolean
 }
 
 /**
@@ -49,7 +51,7 @@ export async function openInDirectory(
   // A quorum asks its log once, and ends the node where it is refused.
   if (place.topicId === METADATA_TOPIC_ID) environment.shortage.insistAlways(`${path}/`)
   const isNew =
-    hints.files === undefined && (await ensureDirectory(environment.disk, path, directory))
+    hints.files === undefined && (await ensureDirectory(environment.disk, path, directory, place))
   try {
     // A new directory is not searched: each look is a trip through the disk's pool, for thousands of partitions.
     const topicId = await claimTopicId(
@@ -70,13 +72,14 @@ export async function openInDirectory(
   }
 }
 
-/** True where it had to be made. */
+/** True if the folder had to be created. */
 async function ensureDirectory(
   disk: Disk,
   path: string,
   directory: DirectoryState,
+  { isAbsent }: PartitionPlace,
 ): Promise<boolean> {
-  if ((await disk.status(path)) !== undefined) {
+  if (isAbsent !== true && (await disk.status(path)) !== undefined) {
     if ((await partitionFiles(disk, path)) === undefined) throw new LogPlaceTakenError(path)
     return false
   }

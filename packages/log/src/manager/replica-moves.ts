@@ -94,7 +94,9 @@ export class ReplicaMoves {
 
   #forget(move: ReplicaMove): void {
     const { name } = move.log
-    if (this.#moves.get(name) === move) this.#moves.delete(name)
+    if (this.#moves.get(name) !== move) return
+    this.#moves.delete(name)
+    this.#keeper.onMoveEnded(move.log)
   }
 
   /** Copies stay as they are, for the next start to go on with. */

@@ -1,8 +1,9 @@
 import type { LogEnvironment } from '../environment.ts'
+import { LogPostponedError } from '../errors.ts'
 import { DELETE_DIRECTORY_SUFFIX, folderNameAside } from '../files/names.ts'
-import { relocate } from '../partition/adopt-files.ts'
 import type { Log } from '../partition/log.ts'
 import { failDirectory } from './fail-directory.ts'
+import type { LogFolders } from './log-folders.ts'
 
 /** What became of the directory that a partition has left. */
 export interface LeftDirectory {
@@ -12,25 +13,23 @@ export interface LeftDirectory {
 }
 
 /**
- * Gives a complete copy the name of its partition, then takes it from the log: a crash in between
- * leaves two whole ones, and the next start keeps the one that is ahead. Rejects with the failure that
+ * Gives a complete copy the name of its partition, then takes the name from the log. A crash in between leaves
+ * two whole folders, of which the metadata names the new one. Rejects with `LogPostponedError` or the failure that
  * took the copy's directory offline; the log is untouched then.
  */
 export async function swapNames(
-  environment: LogEnvironment,
+  { disk, random }: LogEnvironment,
+  folders: LogFolders,
   log: Log,
   copy: Log,
 ): Promise<LeftDirectory> {
-  const { disk, random } = environment
-  const { directory, path } = copy.core.identity
-  const place = `${directory.path}/${log.name}`
   try {
-    await disk.rename(path, place)
-    await disk.syncDirectory(directory.path)
+    await folders.promote(copy)
   } catch (error) {
+    if (error instanceof LogPostponedError) throw error
+    const { directory } = copy.core.identity
     throw failDirectory(directory, `${log.name} cannot be put in its place`, error)
   }
-  relocate(copy.core, place)
   const left = log.core.identity
   const name = folderNameAside(log.topic, log.partition, random.uuid(), DELETE_DIRECTORY_SUFFIX)
   const aside = `${left.directory.path}/${name}`

@@ -5,6 +5,8 @@ import { LogCopier } from './log-copier.ts'
 
 /** After a failure that may pass (a full disk) it is tried again so much later. */
 const RETRY_MS = 5000
+/** While the controller has not committed the new directory. */
+const ASSIGNMENT_POLL_MS = 10
 
 /**
  * How a move ended: `swapped`, the log lies in the new directory; `stopped`, as was asked for, with the
@@ -12,8 +14,10 @@ const RETRY_MS = 5000
  */
 export type MoveEnd = 'swapped' | 'stopped' | 'lost'
 
-/** Puts a copy in the place of its log, once `finish` has made it complete; false where that failed. */
 export interface CopySwap {
+  /** Asks the controller to assign the replica to the copy's directory; true once it has. */
+  isAssigned(log: Log, copy: Log): boolean
+  /** Puts a copy in the place of its log, once `finish` has made it complete; false if that failed. */
   swapIn(log: Log, copy: Log, finish: () => Promise<boolean>): Promise<boolean>
 }
 
@@ -24,7 +28,8 @@ export interface CopySwap {
  * | --- | --- | --- |
  * | copying | a piece is copied | copying, as fast as the throttle allows |
  * | copying | it fails | waits, then copying |
- * | copying | no batch is missing | synced, then swapping |
+ * | copying | no batch is missing | synced; the controller is asked to assign the new directory; copying |
+ * | copying | no batch is missing, and the assignment is committed | synced, then swapping |
  * | swapping | appends stand still, the rest is copied | swapped: the copy's files are the log's |
  * | swapping | the rest has to be looked up | copying |
  * | any but swapping | `stop` | stopped |
@@ -44,6 +49,7 @@ export class ReplicaMove implements Pausable {
   #isCalledOff: boolean
   /** The copy can be gone on with: see `#followCleaning`. */
   #isAsClean: boolean
+  #hasRequestedAssignment: boolean
 
   constructor(
     environment: LogEnvironment,
@@ -64,6 +70,7 @@ export class ReplicaMove implements Pausable {
     this.#hasBegun = false
     this.#isCalledOff = false
     this.#isAsClean = false
+    this.#hasRequestedAssignment = false
   }
 
   /** Copies until the move has ended. */
@@ -123,12 +130,18 @@ export class ReplicaMove implements Pausable {
     const copiedBytes = await this.#copier.step()
     await this.#throttle.spend(copiedBytes, this)
     if (!this.#copier.isComplete) return false
+    if (this.#hasRequestedAssignment && !this.#swap.isAssigned(this.log, this.copy)) {
+      await this.pause(ASSIGNMENT_POLL_MS)
+      return false
+    }
     await this.#copier.followStart()
     // Most of it is on the platter then, before anybody has to wait for the rest; where it is empty, its
     // files say where it starts.
     this.copy.core.isDirectoryDirty = true
     await this.copy.flush('flush')
     if (this.isStopped) return false
+    this.#hasRequestedAssignment = true
+    if (!this.#swap.isAssigned(this.log, this.copy)) return false
     return this.#swap.swapIn(this.log, this.copy, () => this.#finish())
   }
 

@@ -1,8 +1,15 @@
-import { mkdirSync, readdirSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { BrokerError, Disk, Offset } from '@samsa/base'
+import { type BrokerError, type Disk, type Offset, type Uuid, uuid, ZERO_UUID } from '@samsa/base'
 import { defaultLogConfig, openLogManager, writeMetaProperties } from '@samsa/log'
-import type { LogConfig, LogManager, LogSources, PartitionLog, PartitionPlaces } from '@samsa/log'
+import type {
+  LogConfig,
+  LogManager,
+  LogSources,
+  PartitionLog,
+  PartitionPlaces,
+  PlacedPartition,
+} from '@samsa/log'
 import { FailingDisk } from '@samsa/testkit/failing-disk'
 import { countingDisk } from './counting-disk.ts'
 import { CLUSTER_ID, TOPIC_ID, Workshop } from './workshop.ts'
@@ -14,6 +21,30 @@ export const config: LogConfig = {
 }
 
 type ManagerOptions = Partial<Parameters<typeof openLogManager>[0]>
+
+interface Metadata extends Partial<PlacedPartition> {
+  /** False: `t-0` is not assigned to this broker. */
+  readonly isAssigned?: boolean
+  readonly knowsDirectories?: boolean
+  readonly missing?: readonly Uuid[]
+  readonly dropped?: readonly Uuid[]
+}
+
+/** Metadata with the one partition `t-0`; by default its only replica is here, in no named directory. */
+export function placesOf(metadata: Metadata = {}): PartitionPlaces {
+  const { isAssigned = true, knowsDirectories = true, missing = [], dropped = [] } = metadata
+  const placed = { topic: 't', topicId: TOPIC_ID, partition: 0, directoryId: ZERO_UUID }
+  const all = isAssigned
+    ? [{ ...placed, isHeldElsewhere: false, isOnlyReplica: true, ...metadata }]
+    : []
+  return {
+    all: () => all,
+    byName: (topic, index) => all.find((it) => it.topic === topic && it.partition === index),
+    knows: () => knowsDirectories,
+    missing: new Map(missing.map((id) => [id, '/mnt/away'])),
+    dropped: new Map(dropped.map((id) => [id, '/mnt/away'])),
+  }
+}
 
 /** Three formatted log directories, on a disk that fails where it is told to. */
 export class Directories implements AsyncDisposable {
@@ -43,6 +74,11 @@ export class Directories implements AsyncDisposable {
       await writeMetaProperties(disk, path, { clusterId: CLUSTER_ID, nodeId: 1, directoryId })
     }
     return made
+  }
+
+  idOf(index: number): Uuid {
+    const text = readFileSync(join(this.paths[index]!, 'meta.properties'), 'utf8')
+    return uuid(/^directory.id=(.*)$/m.exec(text)![1]!)
   }
 
   get failing(): FailingDisk {

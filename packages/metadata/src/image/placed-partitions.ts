@@ -8,27 +8,23 @@ export type PartitionsByDirectory = ReadonlyMap<
   readonly { readonly topic: string; readonly partition: number }[]
 >
 
-export function partitionsByDirectory(
-  { topics }: MetadataImage,
-  nodeId: NodeId,
-): PartitionsByDirectory {
-  const found = new Map<Uuid, { topic: string; partition: number }[]>()
+export function partitionsByDirectory(image: MetadataImage, nodeId: NodeId): PartitionsByDirectory {
+  return Map.groupBy(placedOn(image, nodeId), ({ directoryId }) => directoryId)
+}
+
+function* placedOn({ topics }: MetadataImage, nodeId: NodeId): Generator<PlacedPartition> {
   for (const topic of topics.ascending('')) {
     for (const partition of topic.partitions.keys()) {
       const placed = placeOf(topic, partition, nodeId)
-      if (placed === undefined) continue
-      const others = found.get(placed.directoryId)
-      const name = { topic: topic.name, partition }
-      if (others === undefined) found.set(placed.directoryId, [name])
-      else others.push(name)
+      if (placed !== undefined) yield placed
     }
   }
-  return found
 }
 
 /** What one image says of a node's partitions. */
 export class PlacedPartitions implements PartitionPlaces {
   readonly missing: ReadonlyMap<Uuid, string>
+  readonly dropped: ReadonlyMap<Uuid, string>
   readonly #image: MetadataImage
   readonly #nodeId: NodeId
   readonly #known: ReadonlySet<Uuid>
@@ -38,20 +34,21 @@ export class PlacedPartitions implements PartitionPlaces {
     image: MetadataImage,
     nodeId: NodeId,
     known: Iterable<Uuid>,
-    missing: ReadonlyMap<Uuid, string>,
+    { missing, dropped }: Pick<PartitionPlaces, 'missing' | 'dropped'>,
   ) {
     this.#image = image
     this.#nodeId = nodeId
     this.#known = new Set([...known, ...(image.cluster.brokers.get(nodeId)?.directories ?? [])])
     this.missing = missing
+    this.dropped = dropped
+  }
+
+  all(): Iterable<PlacedPartition> {
+    return placedOn(this.#image, this.#nodeId)
   }
 
   byName(name: string, partition: number): PlacedPartition | undefined {
     return placeOf(this.#image.topics.byName(name), partition, this.#nodeId)
-  }
-
-  byId(topicId: Uuid, partition: number): PlacedPartition | undefined {
-    return placeOf(this.#image.topics.byId(topicId), partition, this.#nodeId)
   }
 
   /** Before `metadata.version` 3.7 brokers told of no directories: those of one that is known are known. */
@@ -75,6 +72,13 @@ function placeOf(
   const partition = topic?.partitions[index]
   const directoryId = partition?.directories[partition.replicas.indexOf(nodeId)]
   if (topic === undefined || directoryId === undefined) return undefined
-  const isHeldElsewhere = isHeldByOthers(partition!, nodeId)
-  return { topic: topic.name, topicId: topic.id, directoryId, isHeldElsewhere }
+  const { addingReplicas, replicas } = partition!
+  return {
+    topic: topic.name,
+    topicId: topic.id,
+    partition: index,
+    directoryId,
+    isHeldElsewhere: isHeldByOthers(partition!, nodeId),
+    isOnlyReplica: replicas.every((id) => id === nodeId || addingReplicas.includes(id)),
+  }
 }

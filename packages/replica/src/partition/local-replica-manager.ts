@@ -5,8 +5,8 @@ import {
   LogOfflineError,
   type LogPlacement,
   LogPostponedError,
-  LogRivalsError,
   LogTopicIdMismatchError,
+  LogWithheldError,
   type PartitionLog,
 } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
@@ -110,7 +110,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     })
     this.#work = new KeyedWork(LOGS_SIDE_BY_SIDE_MAX, (partition, error) => {
       // That of its log directory, or of its several logs, is told once for all of them.
-      if (error instanceof LogOfflineError || error instanceof LogRivalsError) return
+      if (error instanceof LogOfflineError || error instanceof LogWithheldError) return
       options.logger.log('error', 'a partition cannot be opened or deleted', { partition, error })
     })
     this.#awaited = new Set()
@@ -370,8 +370,8 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   }
 
   #failed(partition: LocalPartition, placement: LogPlacement, error: unknown): void {
-    const isAwaited = error instanceof LogOfflineError && placement.isHeldElsewhere !== true
-    if (isAwaited) this.#awaited.add(partition)
+    const isAbsent = error instanceof LogOfflineError || error instanceof LogWithheldError
+    if (isAbsent && placement.isHeldElsewhere !== true) this.#awaited.add(partition)
     partition.failed()
   }
 

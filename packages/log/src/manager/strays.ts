@@ -1,0 +1,64 @@
+import type { Uuid } from '@samsa/base'
+import type { LogEnvironment } from '../environment.ts'
+import { folderNameAside, isAside, STRAY_DIRECTORY_SUFFIX } from '../files/names.ts'
+import type { PartitionPlaces } from '../types.ts'
+import type { OpenDirectory } from './open-directory.ts'
+import { readTopicId } from './open-partition-log.ts'
+
+const NAMES_LOGGED_MAX = 20
+
+/** A folder with a partition's files that is not a replica. It is never opened or removed. */
+export interface Stray {
+  readonly path: string
+  readonly partition: number
+  readonly topicId: Uuid
+}
+
+/** A folder whose name or topic id the metadata does not assign to this broker. */
+export interface UnassignedFolder extends Omit<Stray, 'path'> {
+  readonly name: string
+  readonly topic: string
+}
+
+/**
+ * Renames the unassigned folders of a log directory to `…-stray`, and returns them with the strays among `names`.
+ * They are kept because the metadata may be what is wrong. Rejects with `DiskError`.
+ */
+export async function collectStrays(
+  environment: LogEnvironment,
+  { path, meta }: OpenDirectory,
+  names: readonly string[],
+  unassigned: readonly UnassignedFolder[],
+  places: PartitionPlaces | undefined,
+): Promise<readonly Stray[]> {
+  const { disk, logger, random } = environment
+  const strays: Stray[] = []
+  const earlier = names.filter((name) => isAside(name, STRAY_DIRECTORY_SUFFIX))
+  for (const name of earlier) {
+    const partition = Number(/-(\d+)\.[^.]+$/.exec(name)![1])
+    const topicId = await readTopicId(environment, `${path}/${name}`)
+    strays.push({ path: `${path}/${name}`, partition, topicId })
+  }
+  if (earlier.length > 0) {
+    const message = 'stray folders are kept and not used'
+    logger.log('info', message, { path, count: earlier.length, folders: listed(earlier) })
+  }
+  if (unassigned.length === 0) return strays
+  const isKnown = places?.knows(meta.directoryId) === true
+  for (const { name, topic, partition, topicId } of unassigned) {
+    const aside = folderNameAside(topic, partition, random.uuid(), STRAY_DIRECTORY_SUFFIX)
+    if (isKnown) await disk.rename(`${path}/${name}`, `${path}/${aside}`)
+    strays.push({ path: `${path}/${isKnown ? aside : name}`, partition, topicId })
+  }
+  if (isKnown) await disk.syncDirectory(path)
+  const message = isKnown
+    ? 'partitions that the metadata does not know were moved aside as strays'
+    : 'these partitions are left as they are: the metadata knows neither them nor their log directory'
+  logger.log('warn', message, { path, partitions: listed(unassigned.map(({ name }) => name)) })
+  return strays
+}
+
+function listed(names: readonly string[]): string {
+  const more = names.length - NAMES_LOGGED_MAX
+  return names.slice(0, NAMES_LOGGED_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '')
+}
