@@ -51,7 +51,7 @@ const copy: SoundCopy = (from) => Promise.resolve(others[from]!)
 function open({ doors }: SimHost): Promise<PartitionLog> {
   const shared = { memory: createMemoryPool(), logger: silentLogger, metrics: createMetrics() }
   const place = { directory: '/', topic: 't', partition: 0, topicId: ZERO_UUID }
-  const config = { ...defaultLogConfig, isCompacted: true }
+  const config = { ...defaultLogConfig, isCompacted: true, deleteRetentionMs: 1000 }
   return openPartitionLog({
     doors,
     ...tools,
@@ -122,6 +122,35 @@ test('a mending that finds no descriptor leaves no file behind', async () => {
   await expect(simulation.complete(() => log.mend(copy))).rejects.toThrow(DiskError)
   expect(host.volume.filePaths()).toEqual(before)
 })
+
+test.for([
+  { isCompactedMeanwhile: false, outcome: 'repaired' },
+  { isCompactedMeanwhile: true, outcome: expect.stringContaining('may lack a tombstone') },
+])(
+  'a repair slower than delete.retention.ms is kept only if the leader removed nothing (compacted: $isCompactedMeanwhile)',
+  async ({ isCompactedMeanwhile, outcome }) => {
+    const simulation = new Simulation({ seed: 1 })
+    const host = simulation.host('node')
+    const log = await damagedLog(simulation, host)
+    let isFirst = true
+    // The value at offset 0 is copied; then the leader drops it, and later its tombstone at offset 1.
+    const slowCopy: SoundCopy = async (from) => {
+      if (from === 1 && isFirst) {
+        isFirst = false
+        const { deleteRetentionMs } = log.config
+        await new Promise<void>((resolve) => host.doors.clock.setTimer(deleteRetentionMs, resolve))
+      }
+      return others[isCompactedMeanwhile && !isFirst ? 2 : from]!
+    }
+    const ended = log.mend(slowCopy).then(
+      () => 'repaired',
+      (error: Error) => error.message,
+    )
+    expect(await simulation.complete(() => ended)).toEqual(outcome)
+    const second = await simulation.complete(() => batchAt(log, 1))
+    expect(second).toEqual((isCompactedMeanwhile ? own : others)[1])
+  },
+)
 
 test('a follower keeps its copy while its leader is damaged too, and is mended by the next leader within its quota', async () => {
   const lines: string[] = []

@@ -11,6 +11,9 @@ import { AbortsSeen } from './aborts-seen.ts'
 /** An index holds positions in 31 bits. */
 const SEGMENT_BYTES_MAX = 0x7fffffff
 
+/** A delete horizon counts from the start of a cleaning, which may have been running for this long. */
+const CLEANING_MS_MAX = 3_600_000
+
 /** What a mending asks of its log. */
 export interface MendedLog {
   readonly core: LogCore
@@ -22,6 +25,9 @@ export interface MendedLog {
  * Replaces all closed segments of a compacted log with the batches of another replica. The corrupt batch alone
  * would not do, as replicas compact at their own pace: the other's may hold a value whose tombstone is gone
  * here, or have lost a tombstone whose value is still here. So all segments change at once, or none.
+ *
+ * The other replica goes on compacting. If the copy takes longer than `delete.retention.ms`, it may get a value
+ * and miss the tombstone that follows. A copy that slow is used only if a second read finds nothing removed.
  */
 export class LogMending {
   readonly #log: MendedLog
@@ -31,6 +37,9 @@ export class LogMending {
   /** One for each of `#old`, as far as the copy has come. */
   readonly #new: CleanedSegment[]
   readonly #aborts: AbortsSeen
+  #recordCount: number
+  /** The lowest `delete.retention.ms` since the copy began. */
+  #deleteRetentionMs: number
 
   constructor(log: MendedLog, signal: StopSignal) {
     const { segments } = log.core
@@ -40,12 +49,20 @@ export class LogMending {
     this.#endOffset = segments.active.baseOffset
     this.#new = []
     this.#aborts = new AbortsSeen()
+    this.#recordCount = 0
+    this.#deleteRetentionMs = log.core.config.deleteRetentionMs
   }
 
   /** Rejects as `copy` does, with `LogMendError`, `CleaningStopped` or `DiskError`. */
   async run(copy: SoundCopy): Promise<void> {
     try {
-      await this.#fetchAll(copy)
+      const { clock } = this.#log.core.environment
+      const startMs = clock.monotonicMs()
+      await this.#readAll(copy, (bytes) => this.#take(bytes))
+      const elapsedMs = clock.monotonicMs() - startMs
+      if (elapsedMs + CLEANING_MS_MAX >= this.#deleteRetentionMs) await this.#verify(copy)
+      await this.#segmentOf(this.#old.length - 1)
+      await this.#new.at(-1)!.finish()
       this.#signal.check()
       // The other replica may have compacted less.
       this.#log.core.cleanedAroundTo = NO_OFFSET
@@ -60,19 +77,40 @@ export class LogMending {
     }
   }
 
-  async #fetchAll(copy: SoundCopy): Promise<void> {
+  /** `take` returns the offset after the batches that it was given. */
+  async #readAll(
+    copy: SoundCopy,
+    take: (bytes: Uint8Array) => Promise<Offset> | Offset,
+  ): Promise<void> {
     const { core } = this.#log
     let next = core.logStartOffset
     while (next < this.#endOffset) {
       this.#signal.check()
       const bytes = await copy(next)
+      this.#deleteRetentionMs = Math.min(this.#deleteRetentionMs, core.config.deleteRetentionMs)
       if (bytes === undefined) continue
-      const reached = await this.#take(bytes)
+      const reached = await take(bytes)
       if (reached <= next) throw this.#failed(`the other replica gives nothing at offset ${next}`)
       next = offset(Math.max(reached, core.logStartOffset))
     }
-    await this.#segmentOf(this.#old.length - 1)
-    await this.#new.at(-1)!.finish()
+  }
+
+  /** Compaction only removes records: with the same count, the copy is the other log at one moment. */
+  async #verify(copy: SoundCopy): Promise<void> {
+    let recordCount = 0
+    await this.#readAll(copy, (bytes) => {
+      let reached = NO_OFFSET
+      for (const walker = new BatchWalker(bytes); walker.next();) {
+        const { batch } = walker
+        if (batch.baseOffset < this.#endOffset) recordCount += batch.recordsCount
+        reached = batch.nextOffset
+      }
+      return reached
+    })
+    if (recordCount === this.#recordCount) return
+    throw this.#failed(
+      'the other replica was compacted during the copy, which may lack a tombstone',
+    )
   }
 
   /** Answers the offset behind the batches; −1 where there are none. */
@@ -95,6 +133,7 @@ export class LogMending {
       const { segment } = await this.#segmentOf(index)
       const aborted = this.#aborts.see(batch)
       if (aborted !== undefined) segment.transactionIndex.append(aborted)
+      this.#recordCount += batch.recordsCount
       reached = batch.nextOffset
     }
     await this.#append(bytes.subarray(written))
