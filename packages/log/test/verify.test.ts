@@ -1,4 +1,13 @@
-import { openSync, closeSync, readFileSync, readSync, truncateSync, writeSync } from 'node:fs'
+import {
+  openSync,
+  closeSync,
+  existsSync,
+  readFileSync,
+  readSync,
+  truncateSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs'
 import { leaderEpoch, offset } from '@samsa/base'
 import type { PartitionLog } from '@samsa/log'
 import { type Finding, repairPartition, segmentParts, verifyDirectory } from '@samsa/log/inspect'
@@ -99,7 +108,11 @@ test.each<[what: string, file: string, position: number, lost: number]>([
     'repair',
   ])
 
+  const marker = `${shop.directory}/.kafka_cleanshutdown`
+  writeFileSync(marker, '')
   await repairPartition(shop.dependencies, shop.directory, 't-0')
+  // A replica that has lost records is not cleanly stopped.
+  expect(existsSync(marker)).toBe(lost === 0)
   expect(await verify(shop)).toEqual([])
   const after = await batchesOf(shop)
   expect(after.filter((base) => !before.includes(base))).toEqual([])

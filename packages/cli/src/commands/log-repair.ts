@@ -44,8 +44,12 @@ export const logRepairCommand: Command = command({
   },
   json,
   notes: `Batches that cannot be read are taken out of the log, which keeps its other batches with their offsets;
-consumers step over the hole. Indexes, leader epochs and producer state are made again. Where another
-replica is whole, delete the partition's folder instead and let it be fetched. Keep a copy first.`,
+consumers step over the hole. Indexes, leader epochs and producer state are rebuilt. If records are lost,
+the next start counts as unclean. Keep a copy first.
+
+Repair only a partition that no other broker has intact: a repaired replica keeps its hole, also as leader.
+If another broker leads the partition, move the damaged folder out of the log directory instead and start
+the node, which then copies the partition from the leader.`,
 
   async run({ words, options, terminal }) {
     const doors = createNodeDoors()

@@ -14,6 +14,7 @@ import {
 } from '../files/names.ts'
 import { segmentBases } from '../files/segment-bases.ts'
 import { openPartitionLog } from '../manager/open-partition-log.ts'
+import { takeCleanShutdown } from '../meta/clean-shutdown.ts'
 import type { LogDependencies } from '../options.ts'
 import { segmentParts } from './segment-parts.ts'
 
@@ -55,6 +56,8 @@ export async function repairPartition(
     if (found.lostBytes === 0) continue
     faults += found.faults
     lostBytes += found.lostBytes
+    // A replica that has lost records must not register as cleanly stopped: it could be elected as complete.
+    await takeCleanShutdown(disk, directory)
     // An index of the old bytes must not meet the new ones.
     for (const suffix of SEGMENT_SUFFIXES.slice(1)) {
       await unlinkIfThere(disk, `${path}/${offsetFileName(baseOffset, suffix)}`)
