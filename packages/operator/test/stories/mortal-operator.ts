@@ -28,10 +28,10 @@ export class MortalOperator {
   #controllers: readonly Controller[] = []
   #restart: Promise<void> = Promise.resolve()
 
-  constructor(context: OperatorContext, namespace: string, connect: Connect) {
+  constructor(context: OperatorContext, namespace: string | readonly string[], connect: Connect) {
     this.#context = context
     this.#options = {
-      namespaces: [namespace],
+      namespaces: [namespace].flat(),
       resourceSelector: undefined,
       settings: defaultModelSettings('samsa:test'),
       resyncMs: 120_000,

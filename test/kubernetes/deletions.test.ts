@@ -1,0 +1,152 @@
+/** Deleted namespaces and claims on a real API server. The operator runs in this process, with a simulated Kafka. */
+import { writeFile } from 'node:fs/promises'
+import { createMetrics, silentLogger } from '@samsa/base'
+import { createNodeDoors } from '@samsa/base/node'
+import { openKubeApi } from '@samsa/operator/node'
+import {
+  claimKind,
+  kafkaKind,
+  kafkaOf,
+  MortalOperator,
+  podKind,
+  poolOf,
+  SimulatedKafka,
+  supplyVolumes,
+} from '@samsa/operator/test-support'
+import { expect, onTestFinished, test } from 'vitest'
+import { fencesOf } from '../support/documents/fences.ts'
+import { runProgram } from './support/run-program.ts'
+import { useCluster } from './support/use-cluster.ts'
+
+const cluster = useCluster({ nodes: 'simulated' })
+const POLL = { interval: 500, timeout: 90_000 }
+const labels = { 'strimzi.io/cluster': 'shop' }
+
+/** Runs the block of a page in docs/operator that contains `words`. */
+function follow(
+  page: string,
+  words: string,
+  namespace: string,
+  ...variables: string[]
+): Promise<string> {
+  const fences = fencesOf(new URL(`../../docs/operator/${page}`, import.meta.url))
+  const script = fences
+    .find(({ text }) => text.includes(words))!
+    .text.replaceAll('-n kafka', `-n ${namespace}`)
+  return runProgram('env', [
+    `KUBECONFIG=${cluster().kubeconfig}`,
+    ...variables,
+    'bash',
+    '-ec',
+    script,
+  ])
+}
+
+/** A kubeconfig with the rights that `install` has given to the operator in `namespace`. */
+async function kubeconfigOfOperator(namespace: string): Promise<string> {
+  const token = await cluster().kubectl([
+    '-n',
+    namespace,
+    'create',
+    'token',
+    'samsa-cluster-operator',
+  ])
+  const view = await cluster().kubectl(['config', 'view', '--flatten', '--minify', '-o', 'json'])
+  const config = JSON.parse(view) as { users: { name: string }[] }
+  const users = config.users.map(({ name }) => ({ name, user: { token } }))
+  const path = `${cluster().kubeconfig}-${namespace}`
+  await writeFile(path, JSON.stringify({ ...config, users }))
+  return path
+}
+
+/** The cluster `shop` of one node in `namespace`, and an operator that also watches `others`. */
+async function createCluster(namespace: string, ...others: string[]) {
+  const watched = [namespace, ...others]
+  await cluster().install('--namespace', namespace, '--watch', watched.join())
+  const admin = await openKubeApi({ kubeconfig: cluster().kubeconfig })
+  const { api, close } = await openKubeApi({ kubeconfig: await kubeconfigOfOperator(namespace) })
+  const { clock, random } = createNodeDoors()
+  const context = { api, clock, random, logger: silentLogger, metrics: createMetrics() }
+  const operator = new MortalOperator(
+    context,
+    watched,
+    new SimulatedKafka(admin.api, clock).connect,
+  )
+  onTestFinished(() => operator.stop().finally(() => [close(), admin.close()]))
+  const name = { name: 'shop', namespace }
+  await cluster().apply(poolOf('a', { replicas: 1 }, { namespace, labels }), {
+    ...kafkaOf(),
+    metadata: name,
+  })
+  const conditions = async (): Promise<string[]> => {
+    const { status } = (await admin.api.get(kafkaKind, name))!
+    return status?.conditions?.map(({ type, reason }) => reason ?? type) ?? []
+  }
+  const awaitReady = async (pods: number): Promise<void> => {
+    const state = async (): Promise<unknown[]> => {
+      await supplyVolumes(admin.api, namespace)
+      const { items } = await admin.api.list(podKind, {
+        namespace,
+        labels: 'strimzi.io/cluster=shop',
+      })
+      return [items.length, (await conditions()).at(-1)]
+    }
+    await expect.poll(state, POLL).toEqual([pods, 'Ready'])
+  }
+  await awaitReady(1)
+  return { api: admin.api, operatorApi: api, conditions, awaitReady }
+}
+
+test('a cluster is changed and ready after another watched namespace has been deleted', async () => {
+  const [namespace, other] = [await cluster().newNamespace('a'), await cluster().newNamespace('b')]
+  const { operatorApi, awaitReady } = await createCluster(namespace, other)
+  await cluster().kubectl(['delete', 'namespace', other])
+  await expect(operatorApi.list(podKind, { namespace: other })).rejects.toMatchObject({
+    status: 403,
+  })
+  await cluster().apply(poolOf('b', { replicas: 1, roles: ['broker'] }, { namespace, labels }))
+  await awaitReady(2)
+})
+
+test("the documented command ends the deletion of the operator's own namespace", async () => {
+  const namespace = await cluster().newNamespace('own')
+  await cluster().install('--namespace', namespace)
+  const topics = ['orders', 'payments'].map((name) => ({
+    apiVersion: 'kafka.strimzi.io/v1',
+    kind: 'KafkaTopic',
+    metadata: { name, namespace, labels, finalizers: ['strimzi.io/topic-operator'] },
+    spec: {},
+  }))
+  await cluster().apply(...topics)
+  await cluster().kubectl(['delete', 'namespace', namespace, '--wait=false'])
+  const state = () =>
+    cluster().kubectl(['get', 'namespace', namespace, '--ignore-not-found', '-o', 'json'])
+  await expect.poll(state, POLL).toContain('strimzi.io/topic-operator in 2 resource instances')
+  await follow('topics-and-users.md', 'finalizers', namespace)
+  await expect.poll(state, POLL).toBe('')
+})
+
+test('a deleted claim is a Warning and an Event, and the documented commands keep its volume', async () => {
+  const namespace = await cluster().newNamespace('pruned')
+  const { api, conditions, awaitReady } = await createCluster(namespace)
+  const claim = { name: 'data-shop-a-0', namespace }
+  const volumeOf = async () => (await api.get(claimKind, claim))?.spec['volumeName']
+  const volume = String(await volumeOf())
+  await api.delete(claimKind, claim)
+  await expect.poll(conditions, POLL).toContain('PvcDeleted')
+  const events = await cluster().kubectl([
+    '-n',
+    namespace,
+    'get',
+    'events',
+    '--field-selector',
+    'reason=PvcDeleted',
+  ])
+  expect(events).toMatch(/Warning .*kafka\/shop .*data-shop-a-0/)
+
+  await follow('outages.md', 'Retain', namespace, `VOLUME=${volume}`)
+  await follow('outages.md', 'claimRef', namespace, `VOLUME=${volume}`, 'POD=shop-a-0')
+  await expect.poll(volumeOf, POLL).toBe(volume)
+  await awaitReady(1)
+  expect(await conditions()).not.toContain('PvcDeleted')
+})
