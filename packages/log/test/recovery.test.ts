@@ -188,6 +188,15 @@ describe('damaged companions of a cleanly closed log', () => {
       .map((name) => parseInt(name, 10))
   }
 
+  test('a last batch with a whole header and a damaged body is truncated', async () => {
+    await using workshop = new Workshop(small)
+    const path = workshop.path(segmentName((await closedLog(workshop)).at(-1)!, '.log'))
+    const bytes = readFileSync(path)
+    writeFileSync(path, bytes.fill(0xff, bytes.length - 10))
+    const log = await workshop.open({ isCleanStop: true })
+    expect(log.logEndOffset).toBe(29)
+  })
+
   const damages: [string, (path: string) => void][] = [
     ['missing', (path) => rmSync(path)],
     ['empty', (path) => writeFileSync(path, '')],

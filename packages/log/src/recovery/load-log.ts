@@ -1,4 +1,5 @@
 import { offset, type Offset } from '@samsa/base'
+import { BatchView } from '@samsa/protocol'
 import { readLeaderEpochs } from '../checkpoint/leader-epoch-checkpoint.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
@@ -239,7 +240,20 @@ class LogLoader {
       nextOffset = batch.nextOffset
       active.noteTimestamp(batch.maxTimestamp, batch.lastOffset)
     }
-    return cursor.stopped === 'end' ? nextOffset : -1
+    const isSound = cursor.stopped === 'end' && this.#isLastBatchValid(active, cursor.position)
+    return isSound ? nextOffset : -1
+  }
+
+  /**
+   * Damage to the end of a file can leave every header whole. Unnoticed, it would let this replica lead as a
+   * complete one. The metadata log is checked when it is replayed, and must not lose a committed batch here.
+   */
+  #isLastBatchValid(active: Segment, position: number): boolean {
+    if (this.#hints.isContiguous || position >= active.sizeBytes) return true
+    const { checksum, disk, files } = this.#environment
+    const bytes = new Uint8Array(active.sizeBytes - position)
+    const count = disk.readNow(files.use(active.log), bytes, position)
+    return count === bytes.length && new BatchView(bytes).isValid(checksum)
   }
 
   /** From the recovery point on; where the log does not reach up to it, it was not this log's. */
