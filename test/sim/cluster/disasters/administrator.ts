@@ -110,6 +110,7 @@ export class Administrator {
       return this.#world.after(START_CHECK_MS, () => this.#startWhenAllowed(node))
     }
     this.#world.tell(`ADMIN start ${node.name}`)
+    this.#world.startedMs.set(node, this.#world.nowMs)
     node.start(true)
   }
 

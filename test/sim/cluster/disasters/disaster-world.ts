@@ -63,6 +63,8 @@ export class DisasterWorld extends ClusterWorld {
   readonly brokers: readonly ClusterNode[]
   readonly voters: readonly ClusterNode[]
   readonly partitions: DisasterPartition[] = []
+  /** When each node was last started. */
+  readonly startedMs: Map<ClusterNode, number> = new Map()
   losses: Loss[] = []
   /** From when to when an unclean election was requested by hand. */
   readonly forcedElections: { readonly fromMs: number; toMs: number }[] = []

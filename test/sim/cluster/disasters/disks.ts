@@ -121,14 +121,15 @@ export class Disks {
     node.host.volume.removeTree(folder)
   }
 
-  /** Cuts the end off the last segment that has records, or overwrites it with zeros. */
+  /** Cuts the end off the last segment, or overwrites it with zeros. */
   #damageSegment(node: ClusterNode): void {
     const { random } = this.#world
     const { volume } = node.host
     const chosen = this.#pickFolder(node)
     if (chosen === undefined) return
-    const path = segmentsIn(volume, chosen.folder).findLast((it) => volume.bytesOf(it)!.length > 0)!
+    const path = segmentsIn(volume, chosen.folder).at(-1)!
     const bytes = volume.bytesOf(path)!.slice()
+    if (bytes.length < 2) return
     const from = random.integer(bytes.length - 1)
     const isCut = random.chance(0.5)
     this.#world.act(

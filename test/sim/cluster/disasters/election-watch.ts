@@ -1,3 +1,4 @@
+import { nodeId } from '@samsa/base'
 import {
   emptyImage,
   ListInterner,
@@ -27,6 +28,7 @@ export interface DirectoryState {
 }
 
 export interface BrokerState {
+  readonly startedMs: number
   readonly directories: readonly DirectoryState[]
   readonly lostDirectoryIds: readonly string[]
 }
@@ -39,7 +41,7 @@ export interface PartitionChange {
   readonly image: MetadataImage
   readonly before: PartitionImage
   readonly after: PartitionImage
-  /** If the change elects a leader: the brokers that were serving, by node id. */
+  /** If the change elects a leader: the running processes that the metadata has registered, by node id. */
   readonly brokers: ReadonlyMap<number, BrokerState> | undefined
 }
 
@@ -82,10 +84,12 @@ export class ElectionWatch {
     const longest = logs.reduce((one, other) => (other.length > one.length ? other : one))
     const replay = new MetadataReplay(emptyImage, new ListInterner())
     const changes: PartitionChange[] = []
+    const writtenMs: number[] = []
     for (const batch of longest) {
       const sighting = this.#sightings.get(idOf(batch))
       for (const [index, record] of this.#recordsOf(batch).entries()) {
         const { image } = replay
+        writtenMs[batch.baseOffset + index] = sighting!.atMs
         replay.record(record, batch.baseOffset + index, batch.leaderEpoch)
         replay.steps()
         const partition = this.#partitionOf(record)
@@ -94,7 +98,12 @@ export class ElectionWatch {
           ({ topics }) => topics.byId(partition.topicId)!.partitions[partition.partition]!,
         )
         const { atMs, elections } = sighting!
-        const brokers = isElection(record) ? elections.get(partition) : undefined
+        // A broker epoch is the offset of the registration.
+        const registered = [...(elections.get(partition) ?? [])].filter(
+          ([id, { startedMs }]) =>
+            startedMs <= writtenMs[image.cluster.brokers.get(nodeId(id))!.epoch]!,
+        )
+        const brokers = isElection(record) ? new Map(registered) : undefined
         changes.push({ partition, atMs, image, before: before!, after: after!, brokers })
       }
     }
@@ -115,8 +124,8 @@ export class ElectionWatch {
   }
 
   #brokers(partition: DisasterPartition): ReadonlyMap<number, BrokerState> {
-    const serving = this.#world.brokers.filter(({ isServing }) => isServing)
-    return new Map(serving.map((node) => [node.id, this.#stateOf(node, partition)]))
+    const running = this.#world.brokers.filter(({ host }) => host.state === 'running')
+    return new Map(running.map((node) => [node.id, this.#stateOf(node, partition)]))
   }
 
   #stateOf(node: ClusterNode, { name }: DisasterPartition): BrokerState {
@@ -126,7 +135,8 @@ export class ElectionWatch {
       isConfigured: logDirs.includes(path),
       batches: readBatches(node.files, `${path}/${name}`, this.#tools),
     }))
-    return { directories, lostDirectoryIds: [...lostDirectoryIds] }
+    const startedMs = this.#world.startedMs.get(node)!
+    return { startedMs, directories, lostDirectoryIds: [...lostDirectoryIds] }
   }
 
   #recordsOf(batch: BatchView): readonly MetadataRecord[] {

@@ -63,12 +63,13 @@ function describe({ after, atMs, before, partition }: PartitionChange): string {
   return `${partition.name} on ${before.replicas.join()} got leader ${after.leader} at ${seconds} s`
 }
 
-/** Undefined if the replica is absent: its broker is fenced, or its folder is in a dropped log directory. */
+/** Undefined if the replica is absent: its broker is fenced or stopping, or its folder is in a dropped log directory. */
 function batchesTakingPart(
   { before, brokers, image }: PartitionChange,
   id: NodeId,
 ): readonly BatchView[] | undefined {
-  if (image.cluster.brokers.get(id)?.isFenced !== false) return undefined
+  const { inControlledShutdown, isFenced } = image.cluster.brokers.get(id)!
+  if (isFenced || inControlledShutdown) return undefined
   const broker = brokers!.get(id)
   // It has just stopped, and the controller may still have its report.
   if (broker === undefined) return []
