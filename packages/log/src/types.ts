@@ -160,6 +160,8 @@ export interface PartitionLog {
   readonly logEndOffset: Offset
   /** Everything below it is known to be on the platter. */
   readonly recoveryPoint: Offset
+  /** Compaction has applied the records below it; −1 if it never has. */
+  readonly firstDirtyOffset: Offset
   /** −1 when nothing was ever written. */
   readonly latestLeaderEpoch: LeaderEpoch
   /** Of all segments, `.log` files only. */

@@ -12,7 +12,7 @@ import { commonEnd } from '../src/move/common-end.ts'
 import { LogCopier } from '../src/move/log-copier.ts'
 import type { Log } from '../src/partition/log.ts'
 import { batchOf, sequenced } from './support/batches.ts'
-import { compactedConfig, contentOf, write } from './support/compacted.ts'
+import { compactedConfig, contentOf, logOf, write } from './support/compacted.ts'
 import { config, Directories, placesOf } from './support/directories.ts'
 import { append, batchRanges, readAll } from './support/log-calls.ts'
 
@@ -369,4 +369,17 @@ test('a copy that was away while its log was cleaned begins anew', async () => {
   const last = await directories.open({ cleaner })
   await moved(last, 'b')
   expect(await contentOf(last.get('t', 0) as Log)).toEqual([['78 a', '79 b']])
+})
+
+test('the copy of a compacted log starts again if that log was dropped and fetched again', async () => {
+  await using directories = await Directories.make()
+  const manager = await directories.open()
+  const [log, copy] = [await logOf(manager), await logOf(manager, {}, 1)]
+  const copier = new LogCopier(log, copy)
+  await write(log, ['deleted'])
+  await copier.step()
+  await log.truncateFullyAndStartAt(offset(0))
+  await write(log, ['kept'])
+  while (!copier.isComplete) await copier.step()
+  expect(await contentOf(copy)).toEqual([['0 kept']])
 })

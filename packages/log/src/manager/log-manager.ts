@@ -253,6 +253,10 @@ class Manager implements LogManager, LogOwner {
     for (const { state, checkpoints } of loaded) {
       await orLose(state, () => this.#folders.forgetAbsent(state, checkpoints, this.#all()))
     }
+    // Once the log had grown past such a checkpoint, the cleaner would drop tombstones without their values.
+    for (const log of [...this.#all()].filter((it) => it.firstDirtyOffset > it.logEndOffset)) {
+      await orLose(log.core.identity.directory, () => log.setFirstDirtyOffset(log.logStartOffset))
+    }
   }
 
   get(topic: string, partition: number): PartitionLog | undefined {

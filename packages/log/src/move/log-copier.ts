@@ -86,12 +86,14 @@ export class LogCopier {
   /** Cuts from the copy what the log does not have (any more), and begins where that does. */
   async #align(): Promise<void> {
     const [source, copy] = [this.#source, this.#copy]
+    // A follower may have dropped its compacted log because of deleted values, which the copy still has.
+    const mayBeStale = source.config.isCompacted && this.#truncations >= 0
     this.#truncations = source.core.truncations
     if (copy.sizeBytes === 0 && copy.logEndOffset === source.logStartOffset) return
     const end = commonEnd(source, copy)
     // A power cut can undo a deletion of records that the copy has followed.
     const lacksFirst = copy.logStartOffset > source.logStartOffset
-    if (lacksFirst || end < source.logStartOffset) {
+    if (mayBeStale || lacksFirst || end < source.logStartOffset) {
       await copy.truncateFullyAndStartAt(source.logStartOffset)
     } else if (end < copy.logEndOffset) await copy.truncateTo(end)
   }

@@ -142,6 +142,10 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     return this.core.logEndOffset
   }
 
+  get firstDirtyOffset(): Offset {
+    return this.core.firstDirtyOffset
+  }
+
   get recoveryPoint(): Offset {
     return this.core.recoveryPoint
   }

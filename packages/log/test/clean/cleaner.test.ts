@@ -314,3 +314,13 @@ test('a cleaning whose flush has to wait is tried again', async () => {
   await manager.runCleaner()
   expect(await contentOf(log)).toEqual([['3 a', '4 b', '5 c']])
 })
+
+test('a cleaner checkpoint past the end of a log is reset at load, before the log grows past it', async () => {
+  await using workshop = await formatted()
+  const first = await openCompacted(workshop)
+  await write(await logOf(first), abc)
+  await first.close()
+  writeFileSync(join(workshop.directory, 'cleaner-offset-checkpoint'), '0\n1\nt 0 5\n')
+  await openCompacted(workshop)
+  expect(checkpointOf(workshop)).toBe('0\n1\nt 0 0\n')
+})
