@@ -41,6 +41,10 @@ import type { LeaderRange } from './core/truncation.ts'
 import type { FollowedPartition } from './followers.ts'
 import type { LogUse } from './log-use.ts'
 
+const MISSED_TOMBSTONES = 'the leader may have removed tombstones that this replica has not fetched'
+const LOST_SUCCESSORS =
+  'this replica has removed values in favour of later records that the leader does not have'
+
 /** What the replications of a node share. */
 export interface ReplicationTools {
   readonly clock: Clock
@@ -220,7 +224,7 @@ export class Replication implements SessionMember {
       const isEmpty = logEndOffset <= Math.max(logStartOffset, answer.logStartOffset)
       this.#tombstones.onRecords(this.leader, isEmpty)
       if (hasGap && config.isCompacted && !isEmpty && (await this.#mayHaveMissedTombstones())) {
-        return this.#recopy(offset(answer.logStartOffset))
+        return this.#recopy(offset(answer.logStartOffset), MISSED_TOMBSTONES)
       }
       if (this.isOver) return
       const errorCode = await appended(this.#log, { origin: 'replication', leaderEpoch, bytes })
@@ -248,26 +252,29 @@ export class Replication implements SessionMember {
     return decision === 'recopy'
   }
 
-  /** Drops the log, so that the next fetch starts at the leader's log start offset. */
-  async #recopy(leaderStartOffset: Offset): Promise<void> {
+  /** Drops the log, so that the next fetch starts at `startOffset`. */
+  async #recopy(startOffset: Offset, reason: string): Promise<void> {
     const tools = this.#tools
     const mayDrop = (): boolean => !this.isOver && !tools.isElectable(this.partition)
     if (mayDrop()) await tools.markIncomplete(this.#log)
     if (mayDrop()) {
-      const message =
-        'copying a compacted partition again: the leader may have removed tombstones that this replica has not fetched'
+      const message = `copying a compacted partition again: ${reason}`
       const { logEndOffset } = this.#log
       tools.logger.log('warn', message, { partition: this.name, leader: this.leader, logEndOffset })
-      await this.#log.truncateFullyAndStartAt(leaderStartOffset)
+      await this.#log.truncateFullyAndStartAt(startOffset)
       this.#onTruncated()
       if (!this.isOver) this.#enter(onCut(this.#state, true, this.#terms))
     } else if (!this.isOver) this.#enter(onRecopyBlocked(this.#state, this.#terms))
   }
 
   #truncate(to: Offset): Promise<void> {
-    const { logEndOffset: end, latestLeaderEpoch: epoch } = this.#log
+    const { firstDirtyOffset, logEndOffset: end, latestLeaderEpoch: epoch } = this.#log
     return this.#work(async () => {
       await this.#cut(to)
+      const { logEndOffset, logStartOffset } = this.#log
+      if (logStartOffset < logEndOffset && logEndOffset < firstDirtyOffset) {
+        return this.#recopy(logStartOffset, LOST_SUCCESSORS)
+      }
       const isChanged = to < end || this.#log.latestLeaderEpoch !== epoch
       if (!this.isOver) this.#enter(onCut(this.#state, isChanged, this.#terms))
     })

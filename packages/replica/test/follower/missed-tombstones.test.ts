@@ -75,6 +75,19 @@ test.for([
     }),
 )
 
+test('a follower that truncates records its cleaner has applied copies the older values again', () =>
+  withCompactedLogs(async ({ brokers, until }) => {
+    const [leader, follower] = [brokers[0]!, brokers[1]!]
+    await fill(leader, [0, 1])
+    await fill(follower, [1, 2, 3])
+    Object.defineProperty(follower.log, 'firstDirtyOffset', { value: 3 })
+    lead(leader, 2)
+    await leader.write()
+    follower.follow(leader, 2)
+    await until(() => follower.log.latestLeaderEpoch === 2)
+    expect(await follower.content()).toEqual(await leader.content())
+  }))
+
 test('a member of the ISR or ELR neither drops its log nor appends past the gap', () =>
   withCompactedLogs(async ({ brokers, logger, until }) => {
     const [leader, follower] = [brokers[0]!, brokers[1]!]
