@@ -1,7 +1,10 @@
 import { createPrivateKey, createPublicKey, randomBytes, sign, X509Certificate } from 'node:crypto'
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import { setImmediate } from 'node:timers/promises'
 import type { TlsIdentity, TlsSettings } from '@samsa/base'
 import { NodeNet } from '@samsa/base/node'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { tags } from '../src/der/tags.ts'
 import { der, oid, sequence, time } from '../src/der/write.ts'
 import { ANY_USAGE_OID, extensionOids, subjectOf, usageOids } from '../src/der/x509.ts'
@@ -137,6 +140,65 @@ describe.for(['client', 'server'] as const)("a %s's certificate", (role) => {
     })
   })
 })
+
+/** Passes the bytes on in small pieces, each in a turn of its own. */
+async function trickle(from: Socket, to: Socket): Promise<void> {
+  for await (const bytes of from as AsyncIterable<Buffer>) {
+    for (let at = 0; at < bytes.length; at += 32) {
+      to.write(bytes.subarray(at, at + 32))
+      await setImmediate()
+    }
+  }
+  to.end()
+}
+
+test.for([
+  ['TLSv1.2', true],
+  ['TLSv1.3', true],
+  ['TLSv1.3', false],
+] as const)(
+  'in a %s handshake that arrives in pieces, the second CA of a name is trusted: %s',
+  async ([version, isTrusted]) => {
+    const twin = ca('root')
+    const endOf = async (role: TlsRole, by: TlsIdentity): Promise<TlsSettings> => {
+      const { key, chain } = certificate('localhost', { by })
+      const identity = { key, chain: chain.slice(0, 1) }
+      return { ...(await settingsOf(role, [root, twin])), identity, versions: [version] }
+    }
+    const [ofServer, ofClient] = [
+      await endOf('server', twin),
+      await endOf('client', isTrusted ? twin : ca('root')),
+    ]
+    const net = new NodeNet()
+    const outcome = Promise.withResolvers<boolean>()
+    const listener = await net.listen({ host: 'localhost', port: 0, backlog: 1 }, (socket) => {
+      const handshake = net.tls().accept(socket, ofServer, {
+        onHello: () => void setImmediate().then(() => handshake.answer()),
+        onSecured: (secured) => {
+          secured.destroy()
+          outcome.resolve(true)
+        },
+        onFailed: () => outcome.resolve(false),
+      })
+    })
+    const proxy = createServer({ noDelay: true }, (near) => {
+      const far = connect({ ...listener.address, noDelay: true })
+      void Promise.allSettled([trickle(near, far), trickle(far, near)])
+    })
+    await once(proxy.listen(0, 'localhost'), 'listening')
+    const client = net.connect(
+      { host: 'localhost', port: (proxy.address() as AddressInfo).port },
+      ofClient,
+    )
+    client.start({ onConnect() {}, onData() {}, onEnd() {}, onClose() {} })
+    onTestFinished(async () => {
+      client.destroy()
+      proxy.close()
+      await listener.close()
+    })
+    expect(await outcome.promise).toBe(isTrusted)
+  },
+)
 
 test.for([
   ['kafka-0.kafka', [dnsName('*.kafka')], true],

@@ -1,7 +1,7 @@
 /** Applies `TlsPeerRules` to Node's sockets. */
 import type { ConnectionOptions, DetailedPeerCertificate, TLSSocket } from 'node:tls'
 
-import { tlsHandleOf } from './node-tls-handle.ts'
+import { ignoreStaleVerifyErrors, tlsHandleOf } from './node-tls-handle.ts'
 import type { TlsSettings } from './tls.ts'
 
 export interface CheckedClient {
@@ -27,6 +27,10 @@ export function checkClient(socket: TLSSocket, { peerRules }: TlsSettings): Chec
  */
 export function applyServerRules(socket: TLSSocket, { peerRules }: TlsSettings): void {
   if (peerRules === undefined) return
+  // Node replaces the handle for each address that it tries.
+  if (socket.connecting)
+    socket.prependOnceListener('connect', () => ignoreStaleVerifyErrors(socket))
+  else if (!socket.destroyed) ignoreStaleVerifyErrors(socket)
   socket.prependOnceListener('secure', () => {
     if (socket.destroyed) return
     // A root is its own issuer.

@@ -9,7 +9,7 @@ import type { LookUp } from './node-listener.ts'
 import { connectOptions, NodeSocket } from './node-socket.ts'
 import { secureContextOf, tlsClientOptions } from './node-tls-context.ts'
 import { tlsReason } from './node-tls-errors.ts'
-import { onTlsError } from './node-tls-handle.ts'
+import { ignoreStaleVerifyErrors, onTlsError } from './node-tls-handle.ts'
 import { NodeTlsHandshake } from './node-tls-handshake.ts'
 import { applyServerRules, checkClient } from './node-tls-peer.ts'
 import { NodeTlsSocket, type TlsBuffers } from './node-tls-socket.ts'
@@ -75,12 +75,14 @@ export class NodeTls implements TlsServing {
   }
 
   #serverOver(stream: Duplex, settings: TlsSettings): TLSSocket {
-    return new this.#module.TLSSocket(stream, {
+    const socket = new this.#module.TLSSocket(stream, {
       isServer: true,
       secureContext: this.#contextOf(settings),
       requestCert: settings.clientAuth !== 'none',
       rejectUnauthorized: settings.clientAuth === 'required',
     })
+    if (settings.clientAuth !== 'none') ignoreStaleVerifyErrors(socket)
+    return socket
   }
 
   #client(settings: TlsSettings, options: ConnectionOptions): TLSSocket {
