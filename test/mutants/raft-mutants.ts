@@ -302,7 +302,7 @@ export const raftMutants: readonly Mutant[] = [
   {
     name: 'new-disk-votes-before-it-has-caught-up',
     file: `${core}/new-log.ts`,
-    find: 'if (newLog === null || isOnlyVoter(voters, config.self)) return true',
+    find: 'if (newLog === null || isKnownOnlyVoter(voters, config.self, true)) return true',
     replace: 'if (newLog === null || voters.length > 0) return true',
   },
   {

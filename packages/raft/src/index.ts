@@ -63,3 +63,4 @@ export {
   RaftNotLeaderError,
   RaftVotersError,
 } from './errors.ts'
+export { readStoredLog, type StoredLog } from './store/stored-log.ts'

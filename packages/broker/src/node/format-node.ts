@@ -8,7 +8,7 @@ import {
   lookAtDirectory,
   METADATA_VERSION_MAX,
 } from '@samsa/metadata'
-import { directoriesOf, givenUpDirectories, metadataSettingsOf } from './directory-settings.ts'
+import { directoriesOf, metadataSettingsOf } from './directory-settings.ts'
 import { initialLevels } from './initial-levels.ts'
 import { type InitialQuorum, initialVotersOf } from './initial-quorum.ts'
 import { locateDirectories } from './locate-directories.ts'
@@ -34,7 +34,7 @@ export interface FormatNodeOptions extends Pick<FormatOptions, 'scramUsers'> {
 export async function formatNode(options: FormatNodeOptions): Promise<FormatResult> {
   const { doors, metadataVersion = METADATA_VERSION_MAX, tools } = options
   const config = await locateDirectories(doors.disk, options.config)
-  const { metadataDirectory, isChosen } = metadataSettingsOf(config)
+  const { metadataDirectory, isChosen, hasOtherVoters, givenUp } = metadataSettingsOf(config)
   // Who votes was settled then: `--format` at every start needs no more options.
   const isFormatted = (await lookAtDirectory(doors.disk, metadataDirectory)).meta !== null
   return formatDirectories({
@@ -55,7 +55,8 @@ export async function formatNode(options: FormatNodeOptions): Promise<FormatResu
       options.initialQuorum ?? (isFormatted ? 'found' : undefined),
     ),
     ignoresFormatted: options.ignoresFormatted ?? false,
-    givenUp: givenUpDirectories(config),
+    hasOtherVoters,
+    givenUp,
     ...(options.prepare && { prepare: options.prepare }),
   })
 }

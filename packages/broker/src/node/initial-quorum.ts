@@ -68,6 +68,22 @@ function isAlone(
   return bootstrapServers.every((server) => isOwn(server, endpoints))
 }
 
+/** Whether the configuration shows that the quorum has a controller other than this node. */
+export function namesOtherControllers(config: StaticConfig): boolean {
+  const { bootstrapServers, isController, listeners, nodeId, quorumVoters } = config
+  if (!isController) return true
+  if (quorumVoters.length > 0) return quorumVoters.some(({ id }) => id !== nodeId)
+  const endpoints = quorumEndpoints(config, CONTROLLER_PORT)
+  if (!isAlone(config, endpoints)) return true
+  // A listener on all addresses may have any host name.
+  const mayBeOwn = (server: Address): boolean =>
+    isOwn(server, endpoints) ||
+    listeners.some(
+      ({ host, port }) => [0, server.port].includes(port) && ['', '0.0.0.0', '::'].includes(host),
+    )
+  return !bootstrapServers.every(mayBeOwn)
+}
+
 function isOwn({ host, port }: Address, endpoints: readonly Address[]): boolean {
   const isLocal = ['localhost', '127.0.0.1', '::1'].includes(host)
   return endpoints.some((own) => own.port === port && (isLocal || own.host === host))

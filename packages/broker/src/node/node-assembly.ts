@@ -412,6 +412,7 @@ export class NodeAssembly implements RunningNode {
         self: { id: this.nodeId, directoryId: log.directoryId },
         endpoints: config.isController ? knownEndpoints(this.#options) : [],
         listenerName,
+        hasLostLog: this.#survey!.hasLostMetadata,
         bootstrap: bootstrapPeers(config.bootstrapServers),
         staticPeers: bootstrapPeers(config.quorumVoters.filter(({ id }) => id !== this.nodeId)),
       },

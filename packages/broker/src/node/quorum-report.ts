@@ -16,7 +16,7 @@ export function quorumObstacle(
   { liveLeaderId, raft }: NodeMetadata,
   { bootstrapServers }: StaticConfig,
 ): string {
-  const { voters } = latestVoters(raft.state.voters)
+  const { kraftVersion, voters } = latestVoters(raft.state.voters)
   const nameOf = (id: NodeId): string => {
     const endpoint = voters.find((voter) => voter.id === id)?.endpoints[0]
     return endpoint === undefined ? `node ${id}` : `node ${id} at ${addressText(endpoint)}`
@@ -27,12 +27,23 @@ export function quorumObstacle(
     const servers = bootstrapServers.map(addressText).join(',')
     return `no leader was found at controller.quorum.bootstrap.servers=${servers}`
   }
+  const ifMoved =
+    kraftVersion === 0
+      ? ''
+      : '. These addresses are from the metadata log: if they have changed, list the new ones in ' +
+        'controller.quorum.bootstrap.servers on every node'
   if (raft.awaitedVoters.length > 0) {
     const awaited = raft.awaitedVoters.map(nameOf).join(', ')
-    return `the metadata log of this node is new, so it votes only after it has heard from ${awaited}`
+    return `the metadata log of this node is new, so it votes only after it has heard from ${awaited}${ifMoved}`
+  }
+  if (raft.needsCopyOfLog) {
+    return (
+      'this node has partitions and has lost its metadata log, and no voter has a copy: restore ' +
+      '__cluster_metadata-0 on one voter from a broker or a backup'
+    )
   }
   const all = raft.voters().map(nameOf).join(', ')
-  return `a majority of its voters has to be there, and all of them if one has a new disk: ${all}`
+  return `a majority of its voters has to be there, and all of them if one has a new disk: ${all}${ifMoved}`
 }
 
 export interface QuorumReportOptions {

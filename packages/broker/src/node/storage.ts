@@ -1,13 +1,15 @@
 import { createNodeDoors } from '@samsa/base/node'
-import { uuid, type Disk } from '@samsa/base'
 import { ConfigError, type StaticConfig } from '@samsa/config'
+import { addressText, BrokerError, uuid, type Disk } from '@samsa/base'
 import {
   checkMetadataPlace,
   type FormatResult,
   inspectStorage,
   lookAtDirectory,
+  METADATA_LOG_DIRECTORY,
   MetadataPlaceError,
 } from '@samsa/metadata'
+import { readStoredLog } from '@samsa/raft'
 import { createBatchTools, loadNodeAccelerators } from './accelerators.ts'
 import { directoriesOf, metadataSettingsOf } from './directory-settings.ts'
 import { formatNode, type FormatNodeOptions } from './format-node.ts'
@@ -106,6 +108,13 @@ export interface StorageDescription {
     readonly directoryId: string
     readonly hasMetadataLog: boolean
   }[]
+  /** This node's copy of the metadata log; null if it has none, or none that can be read. */
+  readonly metadataLog: {
+    readonly lastEpoch: number
+    readonly endOffset: number
+    /** In the form of `--initial-controllers`; null if the voters are static. */
+    readonly voters: string | null
+  } | null
   /** A sentence for each. */
   readonly problems: readonly string[]
 }
@@ -121,13 +130,41 @@ export async function describeStorage(given: StaticConfig): Promise<StorageDescr
     const hasMetadataLog = metadataLog !== undefined
     return [{ path, clusterId, nodeId, directoryId, hasMetadataLog }]
   })
-  try {
-    await checkMetadataPlace(disk, directories, metadataSettingsOf(config))
-    return { directories: formatted, problems }
-  } catch (error) {
-    if (!(error instanceof MetadataPlaceError)) throw error
-    return { directories: formatted, problems: [...problems, error.message] }
-  }
+  const found = [...problems]
+  await checkMetadataPlace(disk, directories, metadataSettingsOf(config)).catch(
+    (error: unknown) => {
+      if (!(error instanceof MetadataPlaceError)) throw error
+      found.push(error.message)
+    },
+  )
+  const hasLog = formatted.some(
+    ({ hasMetadataLog, path }) => hasMetadataLog && path === config.metadataLogDir,
+  )
+  const metadataLog = hasLog
+    ? await describeMetadataLog(disk, config).catch((error: unknown) => {
+        if (!(error instanceof BrokerError)) throw error
+        found.push(error.message)
+        return null
+      })
+    : null
+  return { directories: formatted, metadataLog, problems: found }
+}
+
+async function describeMetadataLog(
+  disk: Disk,
+  { controllerListenerNames: [listenerName], metadataLogDir }: StaticConfig,
+): Promise<StorageDescription['metadataLog']> {
+  const tools = createBatchTools(loadNodeAccelerators())
+  const { end, voters } = await readStoredLog(
+    disk,
+    `${metadataLogDir}/${METADATA_LOG_DIRECTORY}`,
+    tools,
+  )
+  const entries = voters.map(({ directoryId, endpoints, id }) => {
+    const endpoint = endpoints.find(({ name }) => name === listenerName) ?? endpoints[0]
+    return `${id}@${endpoint === undefined ? '' : addressText(endpoint)}:${directoryId}`
+  })
+  return { lastEpoch: end.epoch, endOffset: end.offset, voters: entries.join(',') || null }
 }
 
 /** An id for a new cluster, as kafka-storage random-uuid prints it. */

@@ -1,8 +1,13 @@
 import type { Disk, Logger, Random, Uuid } from '@samsa/base'
-import { LogDirectoryUnformattedError } from '@samsa/log'
+import { LogDirectoryUnformattedError, partitionsIn } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
 import type { StaticConfig } from '@samsa/config'
-import { refuseOwnerlessData, surveyStorage } from '@samsa/metadata'
+import {
+  METADATA_LOG_DIRECTORY,
+  refuseOwnerlessData,
+  type StorageInfo,
+  surveyStorage,
+} from '@samsa/metadata'
 import { directoriesOf, givenUpDirectories, metadataSettingsOf } from './directory-settings.ts'
 
 export interface NodeSurvey {
@@ -14,6 +19,8 @@ export interface NodeSurvey {
   readonly lastPaths: ReadonlyMap<Uuid, string>
   /** `directory.id` of all log directories that are here, or were when the node last ran. */
   readonly ids: ReadonlySet<Uuid>
+  /** The node has partitions and no metadata log. */
+  readonly hasLostMetadata: boolean
 }
 
 export interface SurveyTools {
@@ -45,7 +52,20 @@ export async function surveyNode(
     const message = 'another metadata log lies here, and metadata.log.dir passes it over'
     logger.log('warn', message, { path, used: metadataDirectory })
   }
+  const hasLostMetadata = own.metadataLog === undefined && (await havePartitions(disk, found))
+  if (hasLostMetadata) {
+    const message = 'the metadata log is missing: this node fetches it from the other controllers'
+    logger.log('warn', message, { path: metadataDirectory })
+  }
   const givenUp = givenUpDirectories(config, [...survey.away.values()])
   const away = new Map([...survey.away].filter(([, id]) => !givenUp.includes(id)))
-  return { clusterId: own.meta.clusterId, away, lastPaths, ids }
+  return { clusterId: own.meta.clusterId, away, lastPaths, ids, hasLostMetadata }
+}
+
+async function havePartitions(disk: Disk, found: readonly StorageInfo[]): Promise<boolean> {
+  for (const { meta, path } of found) {
+    const names = meta === null ? [] : ((await partitionsIn(disk, path))?.names ?? [])
+    if (names.some((name) => name !== METADATA_LOG_DIRECTORY)) return true
+  }
+  return false
 }

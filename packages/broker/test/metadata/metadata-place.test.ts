@@ -58,9 +58,17 @@ function lay(
 }
 
 /** With the first as the metadata's, unless `chosen` says it. Resolves with what is away or passed over. */
-async function survey(names: readonly string[], chosen?: string): Promise<string[]> {
+async function survey(
+  names: readonly string[],
+  chosen?: string,
+  more: object = {},
+): Promise<string[]> {
   const before = readdirSync(workshop.directory, { recursive: true }).length
-  const settings = { metadataDirectory: at(chosen ?? names[0]!), isChosen: chosen !== undefined }
+  const settings = {
+    metadataDirectory: at(chosen ?? names[0]!),
+    isChosen: chosen !== undefined,
+    ...more,
+  }
   const directories = [...new Set([...names, ...(chosen === undefined ? [] : [chosen])])].map(at)
   try {
     const { away, passedOver } = await surveyStorage(workshop.doors.disk, directories, settings)
@@ -110,6 +118,18 @@ test.each<Content>(['partition', 'checkpoint', 'known'])(
     expect(await survey(['new', 'old'])).toEqual(gone)
   },
 )
+
+test('a node that can fetch the metadata log does not take an unmounted disk for a lost one', async () => {
+  const more = { hasOtherVoters: true }
+  lay({ new: ['formatted metadata'], old: ['partition'] }, { metadataLogDir: 'new' })
+  expect(await survey(['old'], 'new', more)).toEqual([])
+  rmSync(at('new'), { recursive: true })
+  const [message] = await survey(['old'], 'new', more)
+  mkdirSync(/Mount that disk.*create the empty folder (\S+)/.exec(message!)![1]!, {
+    recursive: true,
+  })
+  expect(await survey(['old'], 'new', more)).toEqual([])
+})
 
 test('a node that has not run yet may begin, also where formatting was cut short', async () => {
   lay({ new: ['formatted metadata'], old: ['nothing'] })

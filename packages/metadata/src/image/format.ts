@@ -26,7 +26,7 @@ import { hasScram } from './metadata-version.ts'
 import { holdsMovedMetadata, refuseOwnerlessData } from './ownerless-data.ts'
 import { partitionsWithData } from './partitions-with-data.ts'
 import { scramRecord } from './scram-record.ts'
-import { METADATA_LOG_DIRECTORY } from './storage-info.ts'
+import { lookAtDirectory, METADATA_LOG_DIRECTORY } from './storage-info.ts'
 import { type StorageSurvey, surveyStorage } from './storage-survey.ts'
 
 /** The directory belongs to somebody already. */
@@ -61,6 +61,8 @@ export interface FormatOptions {
   readonly metadataDirectory: string
   /** Somebody has written `metadata.log.dir`. */
   readonly isMetadataChosen?: boolean
+  /** As the configuration suggests: a metadata log that was lost can be fetched again. */
+  readonly hasOtherVoters?: boolean
   readonly clusterId: string
   readonly nodeId: NodeId
   readonly metadataVersion: number
@@ -102,7 +104,18 @@ export interface FormatResult {
 export async function formatDirectories(options: FormatOptions): Promise<FormatResult> {
   checkOptions(options)
   const { disk, metadataDirectory, isMetadataChosen: isChosen = false, tools } = options
-  const survey = await surveyStorage(disk, options.directories, { metadataDirectory, isChosen })
+  const { givenUp = [] } = options
+  // Formatted as the only voter, the node would start an empty cluster instead of fetching the log.
+  const staysAlone =
+    options.initialVoters?.length === 1 &&
+    (await lookAtDirectory(disk, metadataDirectory)).meta === null
+  const hasOtherVoters = options.hasOtherVoters === true && !staysAlone
+  const survey = await surveyStorage(disk, options.directories, {
+    metadataDirectory,
+    isChosen,
+    hasOtherVoters,
+    givenUp,
+  })
   const tellers = { disk, random: options.random, tools, metadataDirectory, survey }
   const isNewNode = survey.found.every(({ meta }) => meta === null)
   const [formatted, alreadyFormatted, away]: [string[], string[], string[]] = [[], [], []]
@@ -137,7 +150,7 @@ async function isAway(
   { disk, givenUp = [] }: FormatOptions,
 ): Promise<boolean> {
   const id = away.get(path)
-  if (id === undefined || givenUp.includes(id)) return false
+  if (id === undefined || givenUp.includes(id) || givenUp.includes('*')) return false
   // Of a link's target, not of the link.
   const [folder, parent] = [await disk.status(path), await disk.status(`${path}/..`)]
   return folder === undefined || folder.device === parent?.device

@@ -20,6 +20,10 @@ export interface MetadataSettings {
   readonly metadataDirectory: string
   /** Somebody has written `metadata.log.dir`. */
   readonly isChosen: boolean
+  /** Other nodes have the metadata log, so this one can fetch it again. */
+  readonly hasOtherVoters?: boolean
+  /** `samsa.lost.log.dirs`: directory ids, or `*` for all. */
+  readonly givenUp?: readonly string[]
 }
 
 /**
@@ -48,9 +52,34 @@ export async function checkMetadataPlace(
   const lastPlace = kin.find(({ known }) => known !== undefined)?.known?.metadataLogDir ?? here
   if (lastPlace !== here) throw isElsewhere('lay', lastPlace, settings)
   for (const directory of kin) {
-    if (await hasServed(disk, directory)) throw isGone(directory, settings)
+    if (!(await hasServed(disk, directory))) continue
+    if (settings.hasOtherVoters !== true) throw isGone(directory, settings)
+    if (!own?.meta) await checkDiskGivenUp(disk, directory, settings)
   }
   return []
+}
+
+/**
+ * A directory that is not formatted may only be unmounted. If its disk came back later, a voter would return to an
+ * earlier state and forget what it had acknowledged since.
+ */
+async function checkDiskGivenUp(
+  disk: Disk,
+  { known, meta, path }: StorageInfo,
+  { givenUp = [], metadataDirectory }: MetadataSettings,
+): Promise<void> {
+  const here = disk.absolutePath(metadataDirectory)
+  const id = [...(known?.paths ?? [])].find(([, lastPath]) => lastPath === here)?.[0]
+  const folder = `${metadataDirectory}/${METADATA_LOG_DIRECTORY}`
+  if (givenUp.includes('*')) return
+  if (id === undefined ? (await disk.status(folder)) !== undefined : givenUp.includes(id)) return
+  const step =
+    id === undefined ? `create the empty folder ${folder}` : `set samsa.lost.log.dirs=${id}`
+  throw new MetadataPlaceError(
+    `${path} has served cluster ${meta!.clusterId}, and ${metadataDirectory}, which should have its metadata ` +
+      `log, is not formatted. Mount that disk. If it is permanently lost, ${step} and start the node with ` +
+      '--format: it fetches the metadata from the other controllers.',
+  )
 }
 
 /** Formatted for the same cluster and node; others are refused as what they are. */
@@ -122,7 +151,9 @@ function isGone(
       : `its metadata log, which lay in ${metadataDirectory}, is not there`
   return new MetadataPlaceError(
     `${path} has served cluster ${meta!.clusterId}, and ${where}. Mount the disk that has ` +
-      `${METADATA_LOG_DIRECTORY}, restore it from a copy, or name its directory: metadata.log.dir=DIR. To ` +
-      `begin an empty cluster, empty ${path} first.`,
+      `${METADATA_LOG_DIRECTORY}, restore it from a backup or from another node, or name its directory: ` +
+      `metadata.log.dir=DIR. Do not empty ${path}: its partitions can be served again with that log. The ` +
+      'configuration names no other controller from which to fetch it; if there are some, list them in ' +
+      'controller.quorum.bootstrap.servers. For a new, empty cluster, use other log.dirs.',
   )
 }

@@ -13,7 +13,7 @@ export {
   type OffsetAndEpoch,
 } from './log-view.ts'
 export type * from './messages.ts'
-export { awaitedVoters, isEmptyLog } from './new-log.ts'
+export { awaitedVoters, isKnownOnlyVoter, isEmptyLog } from './new-log.ts'
 export { finalizableVoters } from './describe-voters.ts'
 export { isActive } from './leadership.ts'
 export { nextDeadlineMs } from './proceed.ts'

@@ -4,7 +4,7 @@ import { endOf, isAtLeast, type LogView, type OffsetAndEpoch } from './log-view.
 import type { ReplicaKey } from './replica-key.ts'
 import type { NewLog, RaftState } from './state.ts'
 import type { Turn } from './turn.ts'
-import { latestVoters } from './voter-history.ts'
+import { latestVoters, type VoterHistory } from './voter-history.ts'
 import { isOnlyVoter, isVoter } from './voter-set.ts'
 
 /**
@@ -23,10 +23,20 @@ export function isEmptyLog({ endOffset, newestSnapshot }: LogView): boolean {
 /** Of a replica that has just started. */
 export const unheardOthers: NewLog = { epoch: leaderEpoch(0), ends: [], furthest: null }
 
+/**
+ * Whether `self` is certainly the only voter. A new log that is partly fetched may end at a time when this node was,
+ * before other voters were added.
+ */
+export function isKnownOnlyVoter(history: VoterHistory, self: ReplicaKey, isNew: boolean): boolean {
+  const { offset, voters } = latestVoters(history)
+  return isOnlyVoter(voters, self) && (!isNew || offset < 0)
+}
+
 /** Whether this replica, as far as it remembers, may vote for a log that ends there; for its own, too. */
-export function mayVoteForLog({ config, state, voters }: Turn, end: OffsetAndEpoch): boolean {
-  const { newLog } = state
-  if (newLog === null || isOnlyVoter(voters, config.self)) return true
+export function mayVoteForLog({ config, state }: Turn, end: OffsetAndEpoch): boolean {
+  const { newLog, voters } = state
+  if (config.hasLostLog === true && end.offset === 0) return false
+  if (newLog === null || isKnownOnlyVoter(voters, config.self, true)) return true
   return newLog.furthest !== null && isAtLeast(end, newLog.furthest)
 }
 

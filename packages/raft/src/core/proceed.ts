@@ -7,6 +7,8 @@ import { nextNoticeMs, takeLeave, tellVoters } from './epoch-notices.ts'
 import { fetchFrom, followHighWatermark } from './follow.ts'
 import { wakeFetches } from './lead.ts'
 import { hasCommitted, silentSinceMs } from './leadership.ts'
+import { endOf } from './log-view.ts'
+import { mayVoteForLog } from './new-log.ts'
 import { bootstrapBesideVoters, knownPeers, leaderPeer } from './peers.ts'
 import { askForVotes, giveUp } from './stand.ts'
 import type { Follower, Leader, RaftState } from './state.ts'
@@ -58,10 +60,15 @@ function proceedInRole(turn: Turn): void {
  * A lone voter has nobody to wait for, but for a leader that it hears: that one leads until it is committed
  * that the others vote no more, and may have more to tell.
  */
-function needsNobody({ config, state, voters }: Turn): boolean {
+function needsNobody(turn: Turn): boolean {
+  const { config, state, voters } = turn
   const { role } = state
   if (role.name === 'leader' || (role.name === 'follower' && role.isLeaderHeard)) return false
-  return mayStand(config, state) && isOnlyVoter(voters, config.self)
+  return (
+    mayStand(config, state) &&
+    isOnlyVoter(voters, config.self) &&
+    mayVoteForLog(turn, endOf(state.log))
+  )
 }
 
 /** Other new voters cannot vote before they have heard where this log ends: it does not wait for a timeout. */

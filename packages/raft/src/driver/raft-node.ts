@@ -20,7 +20,7 @@ import {
   type InboundId,
   initialState,
   isActive,
-  isOnlyVoter,
+  isKnownOnlyVoter,
   isCaughtUp,
   isEmptyLog,
   latestVoters,
@@ -61,6 +61,7 @@ import { ForeignVoters } from './foreign-voters.ts'
 import { ListenerFeed } from './listener-feed.ts'
 import { votersOfMoved } from './moved-log.ts'
 import { checkContinuity, readVoters } from './open-raft.ts'
+import { RelocatingTransport } from './relocating-transport.ts'
 import { type SnapshotRetention, SnapshotStore } from './snapshot-store.ts'
 
 /** Kafka's MAX_BATCH_SIZE_BYTES: a larger batch would not be fetched by other voters. */
@@ -126,7 +127,11 @@ export class RaftNode implements RaftClient, RaftService {
     const { clock, config, log, tools } = options
     this.nodeId = config.self.id
     this.#shortage = new FileShortage(clock, options.logger)
-    this.#options = { ...options, disk: this.#shortage.patientDisk(options.disk) }
+    this.#options = {
+      ...options,
+      disk: this.#shortage.patientDisk(options.disk),
+      transport: new RelocatingTransport(options),
+    }
     this.#config = config
     this.#feed = new ListenerFeed({
       clock,
@@ -198,6 +203,12 @@ export class RaftNode implements RaftClient, RaftService {
     return awaitedVoters(this.#config, this.state)
   }
 
+  /** This node has lost its log, and all other voters have reported an empty one. */
+  get needsCopyOfLog(): boolean {
+    const { log, newLog } = this.state
+    return this.#config.hasLostLog === true && newLog === null && isEmptyLog(log)
+  }
+
   highWatermark(): Offset {
     return offset(Math.max(0, this.state.highWatermark))
   }
@@ -256,8 +267,8 @@ export class RaftNode implements RaftClient, RaftService {
     this.#hasMoved = moved !== undefined
     // To others this node would say that it has what nobody has any more.
     if (endOffset < log.logEndOffset) await this.#log.truncate(endOffset)
-    const isLone = isOnlyVoter(latestVoters(history).voters, config.self)
     const isMarked = await isMarkedNew(disk, log.path)
+    const isLone = isKnownOnlyVoter(history, config.self, isMarked)
     // A lone voter has nobody to catch up with.
     const isFirst = !isMarked && !isLone && isEmptyLog(this.#log.view)
     if (isFirst) await markNew(disk, log.path)

@@ -110,6 +110,7 @@ export const commands: readonly Command[] = [
   on(/^(n\d) finds an empty disk$/, (_, replica) => {
     replica.wipe(replica.config, replica.formatted)
   }),
+  on(/^(n\d) loses its log$/, (_, replica) => replica.wipe(replica.config, unvoiced)),
   {
     pattern: /^new disk for (n\d)(, which joins by itself)?$/,
     run: (world, name, joins) => {

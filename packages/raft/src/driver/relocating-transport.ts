@@ -1,0 +1,85 @@
+import { addressText, type Clock, type Logger, type NodeId, ZERO_UUID } from '@samsa/base'
+import type { Peer, RaftConfig, RaftRequest } from '../core/index.ts'
+import type { RaftOutcome, RaftTransport } from '../transport.ts'
+
+export interface RelocatingTransportOptions {
+  readonly transport: RaftTransport
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly config: Pick<RaftConfig, 'bootstrap' | 'electionTimeoutMs' | 'staticPeers'>
+}
+
+/** A voter that is not where the metadata log says. */
+interface Relocation {
+  /** The log's address, as text. The relocation ends when the log has another one. */
+  readonly stored: string
+  readonly found: Peer
+}
+
+/**
+ * Finds dynamic voters at the configured addresses if they are not at those in the metadata log. Only a leader can
+ * correct the log, so without this no leader is elected after a majority has moved.
+ *
+ * Only requests that name their recipient by node id and directory id are redirected. Any other replica rejects
+ * those with INVALID_VOTER_KEY, so a vote is never counted for the wrong voter.
+ */
+export class RelocatingTransport implements RaftTransport {
+  readonly #options: RelocatingTransportOptions
+  readonly #relocations: Map<NodeId, Relocation>
+  /** When each voter may be searched for again; monotonic. */
+  readonly #nextSearchMs: Map<NodeId, number>
+
+  constructor(options: RelocatingTransportOptions) {
+    this.#options = options
+    this.#relocations = new Map()
+    this.#nextSearchMs = new Map()
+  }
+
+  send(to: Peer, request: RaftRequest, done: (outcome: RaftOutcome) => void): void {
+    const { transport } = this.#options
+    if (!namesRecipient(request)) return transport.send(to, request, done)
+    const known = this.#relocations.get(to.id)
+    const target = known?.stored === addressText(to) ? known.found : to
+    transport.send(target, request, (outcome) => {
+      if (isWrongAddress(outcome)) {
+        if (this.#relocations.get(to.id) === known) this.#relocations.delete(to.id)
+        // Once there is a leader, voters find it by themselves and report their addresses.
+        if (request.api === 'Vote') this.#search(to, target, request)
+      }
+      done(outcome)
+    })
+  }
+
+  close(): void {
+    this.#options.transport.close()
+  }
+
+  /** To the protocol, these are duplicates of a request whose responses are lost. */
+  #search(voter: Peer, tried: Peer, request: RaftRequest): void {
+    const { clock, config, logger, transport } = this.#options
+    if (clock.monotonicMs() < (this.#nextSearchMs.get(voter.id) ?? -Infinity)) return
+    this.#nextSearchMs.set(voter.id, clock.monotonicMs() + config.electionTimeoutMs)
+    const stored = addressText(voter)
+    for (const { host, port } of [...config.bootstrap, ...(config.staticPeers ?? [])]) {
+      const found = { id: voter.id, host, port }
+      const address = addressText(found)
+      if (address === addressText(tried) || address === stored) continue
+      transport.send(found, request, ({ response }) => {
+        if (response?.error !== 'NONE' || this.#relocations.get(voter.id)?.stored === stored) return
+        this.#relocations.set(voter.id, { stored, found })
+        const message = `found voter ${voter.id} at the configured address ${address}; the metadata log has ${stored}`
+        logger.log('info', message)
+      })
+    }
+  }
+}
+
+function namesRecipient(request: RaftRequest): boolean {
+  if (request.api !== 'Vote' && request.api !== 'BeginQuorumEpoch') return false
+  return request.voter !== null && request.voter.directoryId !== ZERO_UUID
+}
+
+/** A replica that reaches itself gets INVALID_REQUEST. An epoch error comes before the recipient is checked. */
+function isWrongAddress({ response }: RaftOutcome): boolean {
+  return response?.error !== 'NONE' && response?.error !== 'FENCED_LEADER_EPOCH'
+}

@@ -1,0 +1,127 @@
+import { nodeId, uuid } from '@samsa/base'
+import { ErrorCode } from '@samsa/protocol'
+import { expect, test } from 'vitest'
+import { remove } from './cluster/cluster-node.ts'
+import { CONTROLLERS, STATIC_VOTERS } from './support/role-cluster.ts'
+import { DATA } from './support/simulated-node.ts'
+import { BOOTSTRAP, inVotingCluster, type VotingCluster } from './support/voting-cluster.ts'
+
+/** Kills the node and deletes its copy of the metadata log, with `quorum-state`. */
+async function deleteMetadata(cluster: VotingCluster, name: string): Promise<void> {
+  cluster.kill(name)
+  await remove(cluster.simulation.host(name).restart().disk, `${DATA}/__cluster_metadata-0`)
+}
+
+const withBroker = (name: string, settings: string): string =>
+  `${settings}\nprocess.roles=broker,controller\nlisteners=PLAINTEXT://${name}:9092,CONTROLLER://${name}:9093`
+
+test(
+  'a broker fetches a deleted metadata log again and keeps its records',
+  inVotingCluster(async (cluster) => {
+    await cluster.startWith('b8')
+    await cluster.create('b8', 't')
+    const { acknowledged, read } = await cluster.producing('t', async () => {
+      await cluster.pass(2000)
+      await deleteMetadata(cluster, 'b8')
+      await cluster.start('b8')
+    })
+    expect(read).toEqual(acknowledged)
+    expect(cluster.logged).toContainEqual(expect.stringContaining('the metadata log is missing'))
+  }),
+)
+
+test.for([
+  ['static', STATIC_VOTERS],
+  ['dynamic', BOOTSTRAP],
+] as const)(
+  'a %s voter whose metadata log is deleted does not elect a voter that lacks committed records',
+  ([kind, settings]) =>
+    inVotingCluster(async (cluster) => {
+      await (kind === 'static' ? cluster.startWith('b8') : cluster.found('b8'))
+      await cluster.pass(10_000)
+      const leader = await cluster.activeController('b8')
+      const [stale, emptied] = CONTROLLERS.filter((name) => name !== leader) as [string, string]
+      cluster.kill(stale)
+      expect(await cluster.create('b8', 't')).toBe(ErrorCode.NONE)
+      cluster.kill(leader)
+      await deleteMetadata(cluster, emptied)
+      const starts = [stale, emptied].map((name) => cluster.start(name, settings))
+      const waited = cluster.pass(20_000).then(() => 'no leader')
+      expect(await Promise.race([...starts, waited])).toBe('no leader')
+      await Promise.all([...starts, cluster.start(leader, settings)])
+
+      // It votes again: the quorum goes on without the node that had the only copy.
+      cluster.kill(leader)
+      await cluster.pass(10_000)
+      expect(await cluster.create('b8', 't')).toBe(ErrorCode.TOPIC_ALREADY_EXISTS)
+    })(),
+)
+
+test.for(['controller.quorum.voters=1@c1:9093', 'controller.quorum.bootstrap.servers=c1:9093'])(
+  'with %s the only voter does not start without its metadata log',
+  (voters) =>
+    inVotingCluster(async (cluster) => {
+      await cluster.start('c1', withBroker('c1', voters))
+      await cluster.create('c1', 't')
+      await cluster.pass(1000)
+      await deleteMetadata(cluster, 'c1')
+      await expect(cluster.start('c1', withBroker('c1', voters))).rejects.toThrow('Do not empty')
+    })(),
+)
+
+test(
+  'voters that have partitions and have all lost the metadata log start no empty cluster',
+  inVotingCluster(async (cluster) => {
+    const start = () =>
+      CONTROLLERS.map((name) => cluster.start(name, withBroker(name, STATIC_VOTERS)))
+    await Promise.all([...start(), cluster.start('b8')])
+    await cluster.create('b8', 't', 4)
+    await cluster.pass(1000)
+    for (const name of CONTROLLERS) await deleteMetadata(cluster, name)
+    const waited = cluster.pass(15_000).then(() => 'no leader')
+    expect(await Promise.race([...start(), waited])).toBe('no leader')
+    expect(cluster.logged).toContainEqual(expect.stringContaining('no voter has a copy'))
+  }),
+)
+
+test(
+  'voters that all have new addresses find each other by the configuration, and the log says what to set',
+  inVotingCluster(async (cluster) => {
+    await cluster.found('b8')
+    await cluster.create('b8', 't')
+    const startAll = (bootstrap: string) =>
+      CONTROLLERS.map((name) => {
+        cluster.kill(name)
+        return cluster.start(name, `${bootstrap}\nlisteners=CONTROLLER://${name}:9193`)
+      })
+    void startAll(BOOTSTRAP)
+    await cluster.pass(15_000)
+    expect(cluster.logged).toContainEqual(
+      expect.stringContaining('list the new ones in controller.quorum.bootstrap.servers'),
+    )
+    const moved = BOOTSTRAP.replaceAll('9093', '9193')
+    await Promise.all(startAll(moved))
+    cluster.kill('b8')
+    await cluster.join('b8', moved)
+    expect(await cluster.create('b8', 't')).toBe(ErrorCode.TOPIC_ALREADY_EXISTS)
+
+    // By now the metadata log has the new addresses, so the configuration is not needed any more.
+    await cluster.pass(20_000)
+    await Promise.all(startAll(BOOTSTRAP))
+  }),
+)
+
+test(
+  "voters that have each other's addresses elect a leader",
+  inVotingCluster(async (cluster) => {
+    const voters = CONTROLLERS.map((name, index) => ({
+      id: nodeId(index + 1),
+      host: CONTROLLERS[(index + 1) % 3]!,
+      port: 9093,
+      directoryId: uuid(`${name}EXY6aqzQY-32P5TStzaA`),
+    }))
+    await Promise.all(CONTROLLERS.map((name) => cluster.start(name, BOOTSTRAP, voters)))
+    await cluster.join('b8')
+    expect(await cluster.create('b8', 't')).toBe(ErrorCode.NONE)
+  }),
+)
