@@ -5,7 +5,7 @@ import { command, ExitCode, type Command } from '../frame/command.ts'
 import { ensureClusterKnown, formatOptions, formattingOf } from '../format-options.ts'
 import { flag, text } from '../frame/option.ts'
 import { outputOption } from '../frame/output.ts'
-import { boolean, list, number, object, string } from '../frame/shape.ts'
+import { boolean, list, nullable, number, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
 import { propertiesFileOf } from '../properties-file.ts'
 
@@ -82,6 +82,18 @@ const storageShape = object('', {
       hasMetadataLog: boolean('whether the metadata log lies in it', true),
     }),
   ),
+  metadataLog: nullable(
+    object("this node's copy; null without one", {
+      lastEpoch: number('leader epoch of its last record', 3),
+      endOffset: number('offset after its last record', 1042),
+      voters: nullable(
+        string(
+          'as for --initial-controllers; null if they are static',
+          '1@localhost:9093:mNoAfBOnSVSpbhZzn2n3cg',
+        ),
+      ),
+    }),
+  ),
   problems: list('what keeps a node from starting', string('', '/mnt/second does not exist.')),
 })
 
@@ -91,13 +103,16 @@ export const storageInfoCommand: Command = command({
 
   async run({ options, terminal }) {
     const storage = await describeStorage(await configFrom(options.config))
-    await show(terminal, options.output, storageShape, storage, ({ directories }) =>
-      directories
-        .map(({ path, clusterId, nodeId, directoryId, hasMetadataLog }) => {
+    await show(terminal, options.output, storageShape, storage, ({ directories, metadataLog }) =>
+      [
+        ...directories.map(({ path, clusterId, nodeId, directoryId, hasMetadataLog }) => {
           const also = hasMetadataLog ? ', with the metadata log' : ''
           return `${path}: cluster ${clusterId}, node ${nodeId}, directory ${directoryId}${also}\n`
-        })
-        .join(''),
+        }),
+        metadataLog &&
+          `metadata log: last epoch ${metadataLog.lastEpoch}, end offset ${metadataLog.endOffset}\n`,
+        metadataLog?.voters && `voters: ${metadataLog.voters}\n`,
+      ].join(''),
     )
     for (const line of storage.problems) terminal.tell(line)
     return storage.problems.length === 0 ? ExitCode.done : ExitCode.failed
