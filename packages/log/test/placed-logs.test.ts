@@ -180,6 +180,21 @@ test('two folders of which none is named are offline until other brokers hold th
   expect(directories.folders()).toEqual(['a t-0', 'a t-0.*-stray', 'b t-0.*-stray'])
 })
 
+test('a replica that a reassignment adds after the start uses none of the earlier folders', async () => {
+  await using directories = await Directories.make()
+  await written(directories, 5)
+  const manager = await directories.open(
+    {},
+    {},
+    placesOf({ directoryId: OTHER_ID, missing: [OTHER_ID] }),
+  )
+  const added = await manager.getOrCreate('t', TOPIC_ID, 0, config, {
+    isNew: true,
+    isHeldElsewhere: true,
+  })
+  expect([added.logEndOffset, directories.folders()]).toEqual([0, ['a t-0', 'a t-0.*-stray']])
+})
+
 test('deleting an offline partition deletes all of its folders', async () => {
   await using directories = await Directories.make()
   await diverged(directories)

@@ -96,6 +96,23 @@ test('a partition whose disk was replaced is replicated anew once another node h
   expect(isOpen()).toEqual([true, true])
 })
 
+test('a partition whose disk was replaced is created if other nodes take over while it is being opened', async () => {
+  const missing = new Map([[UNKNOWN_ID, '/mnt/replaced']])
+  const places = {
+    all: () => [],
+    byName: () => undefined,
+    knows: () => true,
+    missing,
+    dropped: missing,
+  }
+  await using node = await TestNode.start({ places })
+  const created = node.createTopics({ t: { replicas: [1, 2] } })
+  node.alterTopic('t', () => ({ isr: [nodeId(2)] }))
+  await created
+  await node.replicas.whenSettled()
+  expect(node.partition('t').isOpen).toBe(true)
+})
+
 test('a configuration that changes while a log is being opened is the one it has', async () => {
   await using node = await TestNode.start()
   const created = node.createTopic('t')

@@ -101,11 +101,12 @@ export class ReplicaFolders {
   ): Promise<Log | undefined> {
     const name = nameOf(wanted)
     const foundId = this.#withheld.get(name)?.placed.topicId ?? ZERO_UUID
-    if (foundId !== ZERO_UUID && foundId !== wanted.topicId) {
+    // The topic was recreated, or the replica reassigned away and back, since the start.
+    if (isNew || (foundId !== ZERO_UUID && foundId !== wanted.topicId)) {
       for (const log of this.release(name)) await this.#setAside(log)
     }
+    if (isNew) return undefined
     const withheld = this.#withheld.get(name)
-    if (withheld === undefined && isNew) return undefined
     const placed = { ...wanted, directoryId, isOnlyReplica: false, ...withheld?.placed }
     const found = { folders: [], strays: [], ...withheld, placed: { ...placed, isHeldElsewhere } }
     const decision = await this.#apply(found)

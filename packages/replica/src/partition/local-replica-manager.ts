@@ -371,8 +371,12 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
 
   #failed(partition: LocalPartition, placement: LogPlacement, error: unknown): void {
     const isAbsent = error instanceof LogOfflineError || error instanceof LogWithheldError
-    if (isAbsent && placement.isHeldElsewhere !== true) this.#awaited.add(partition)
     partition.failed()
+    if (!isAbsent || placement.isHeldElsewhere === true) return
+    // Other brokers may have taken over while the log was being opened.
+    const image = this.#image!.topics.byId(partition.topicId)!.partitions[partition.partition]!
+    if (!isHeldByOthers(image, this.#options.nodeId)) this.#awaited.add(partition)
+    else this.#open(partition, { ...placement, isHeldElsewhere: true })
   }
 
   /** There was no room for its log, or too many files were open. */
