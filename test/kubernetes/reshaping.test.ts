@@ -195,6 +195,16 @@ function awaitLeader(world: OperatorWorld, leaderId: number): Promise<void> {
   })
 }
 
+async function warningOf({ stage }: OperatorWorld, reason: string): Promise<string | undefined> {
+  const { status } = (await stage.api.get(kafkaKind, named(stage, CLUSTER)))!
+  return status?.conditions?.find((condition) => condition.reason === reason)?.message
+}
+
+async function isLive(world: OperatorWorld, id: number): Promise<boolean> {
+  const { brokers } = await world.ask((admin) => admin.describeCluster())
+  return brokers.some(({ nodeId }) => nodeId === id)
+}
+
 async function restartBroker({ stage }: OperatorWorld, annotation: string): Promise<void> {
   const pod = named(stage, BROKER_POD)
   const { metadata } = await stage.api.patch(podKind, pod, {
@@ -216,10 +226,7 @@ test('partitions of one replica get a leader after delete-pod-and-pvc, and after
 
     await stage.api.delete(claimKind, named(stage, `data-${BROKER_POD}`))
     await stage.api.delete(podKind, named(stage, BROKER_POD))
-    const warning = async (): Promise<string | undefined> => {
-      const { status } = (await stage.api.get(kafkaKind, named(stage, CLUSTER)))!
-      return status?.conditions?.find(({ reason }) => reason === 'LostVolume')?.message
-    }
+    const warning = () => warningOf(world, 'LostVolume')
     await awaitOrder(stage, 'the loss is reported', async () => (await warning()) !== undefined)
     await awaitLeader(world, -1)
     expect(await warning()).toMatch(new RegExp(`${BROKER_POD}.*samsa/give-up-lost-volumes=true`))
@@ -236,4 +243,34 @@ test('partitions of one replica on ephemeral storage get a leader after a restar
     await createLoneBroker(world, { storage: { type: 'ephemeral' } })
     await restartBroker(world, 'strimzi.io/manual-rolling-update')
     await expect(awaitLeader(world, 1)).resolves.toBeUndefined()
+  }))
+
+test('after an outage of all replicas, the Warning names the broker that a partition waits for until it is back', () =>
+  OperatorWorld.run(SEED, async (world) => {
+    const { stage, nodes } = world
+    await createLoneBroker(world, { replicas: 2 })
+    await world.ask((admin) => admin.createTopic({ name: 'pair', assignment: [[2, 1]] }))
+    // Broker 1 stops last, so only it is known to have all records.
+    for (const pod of [`${CLUSTER}-b-2`, BROKER_POD]) {
+      nodes.pending.add(pod)
+      await stage.api.delete(podKind, named(stage, pod))
+      const id = Number(pod.at(-1))
+      await world.until(`broker ${id} is fenced`, async () => !(await isLive(world, id)))
+    }
+    nodes.pending.delete(`${CLUSTER}-b-2`)
+    await world.until('broker 2 is back', () => isLive(world, 2))
+    await world.until('the Warning names broker 1', async () => {
+      const message = await warningOf(world, 'OfflinePartitions')
+      return (
+        message?.includes(`alone-0, pair-0. They wait for broker 1 (pod ${BROKER_POD}).`) === true
+      )
+    })
+    nodes.pending.clear()
+    await awaitOrder(
+      stage,
+      'the Warning is gone',
+      async () => !(await warningOf(world, 'OfflinePartitions')),
+    )
+    const { partitions } = await world.ask((admin) => admin.describeTopic('pair'))
+    expect(partitions[0]?.leaderId).not.toBe(-1)
   }))
