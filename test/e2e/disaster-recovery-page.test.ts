@@ -4,20 +4,44 @@ import { fencesOf } from '../support/documents/fences.ts'
 import { PageShell } from '../support/documents/page-shell.ts'
 
 const page = new URL('../../docs/operations/disaster-recovery.md', import.meta.url)
-const SETUP = 'A cluster to practise on'
+const FUNCTIONS = 'Practising'
 
-/** One run of a `##` section's commands, in a shell and on a practice cluster of its own. */
+/** `##` sections whose commands run in one shell, each with what it has to print. */
 interface Scenario {
-  readonly section: string
-  readonly quorum: 'dynamic' | 'static'
-  /** Of what the section's commands print. */
-  readonly prints: RegExp
+  readonly name: string
+  readonly quorum?: 'static'
+  readonly sections: Readonly<Record<string, RegExp>>
 }
 
+const ANYTHING = /^/
+const withSeparateControllers = (section: string): Scenario['sections'] => ({
+  'Practising with separate controllers': ANYTHING,
+  [section]: /^first$/m,
+})
+
 const scenarios: readonly Scenario[] = [
-  { section: 'Changed addresses', quorum: 'dynamic', prints: /^first$/m },
-  { section: 'The controller majority is lost', quorum: 'dynamic', prints: /^first$/m },
-  { section: 'The controller majority is lost', quorum: 'static', prints: /^first$/m },
+  {
+    name: 'outages, a lost disk and a lost node',
+    sections: {
+      'Practising with three nodes': ANYTHING,
+      'A full outage': /^first\nsecond\n$/,
+      'A lost disk': /^first\nsecond\n$/,
+      'A lost node': /^first\nsecond\nthird\n$/,
+      'Partitions stay offline':
+        /replicas on broker 3\. "samsa partition elect .*\naudit-0 +1 +\d+ +1 +online, would be elected\n.*\naudit-0 +3 +- +- +offline\n.*Elected broker 1 for audit-0\.\nentry\n$/s,
+      'Truncated records': /broker 1 truncated offsets 0 to 2 of orders-0.*first.*second.*third/s,
+    },
+  },
+  { name: 'changed addresses', sections: withSeparateControllers('Changed addresses') },
+  {
+    name: 'a lost majority of dynamic voters',
+    sections: withSeparateControllers('The controller majority is lost'),
+  },
+  {
+    name: 'a lost majority of static voters',
+    quorum: 'static',
+    sections: withSeparateControllers('The controller majority is lost'),
+  },
 ]
 
 const lines = readFileSync(page, 'utf8').split('\n')
@@ -32,17 +56,19 @@ const blocksOf = (section: string): string[] =>
 
 test('every section of docs/operations/disaster-recovery.md that has commands is run', () => {
   expect(new Set(blocks.map(({ section }) => section))).toEqual(
-    new Set([SETUP, ...scenarios.map(({ section }) => section)]),
+    new Set([FUNCTIONS, ...scenarios.flatMap(({ sections }) => Object.keys(sections))]),
   )
 })
 
 test.concurrent.for(scenarios)(
-  'the commands of $section recover a cluster with $quorum voters',
-  async ({ prints, quorum, section }, { expect }) => {
-    await using shell = await PageShell.open([...blocksOf(SETUP), ...blocksOf(section)].join(''))
-    await shell.type(`quorum=${quorum}\n${blocksOf(SETUP).join('')}`)
-    let printed = ''
-    for (const block of blocksOf(section)) printed += (await shell.type(block)).stdout
-    expect(printed).toMatch(prints)
+  'the commands of the page recover from $name',
+  async ({ quorum = 'dynamic', sections }, { expect }) => {
+    await using shell = await PageShell.open(Object.keys(sections).flatMap(blocksOf).join(''))
+    await shell.type(`quorum=${quorum}\n${blocksOf(FUNCTIONS).join('')}`)
+    for (const [section, prints] of Object.entries(sections)) {
+      let printed = ''
+      for (const block of blocksOf(section)) printed += (await shell.type(block)).stdout
+      expect(printed).toMatch(prints)
+    }
   },
 )

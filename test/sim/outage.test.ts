@@ -58,10 +58,10 @@ class Outage extends WrittenTopic {
     return this.world.operator.pass(3 * TIMEOUT_MS)
   }
 
-  async expectAllRecords(): Promise<void> {
+  /** The records once all replicas are in sync again, and any truncation that was reported as a loss. */
+  async recovered(): Promise<string[]> {
     await this.world.whole('after the outage', WHOLE_MS_MAX)
-    expect(await this.read()).toEqual(this.acknowledged)
-    expect(this.linesWith('may have removed acknowledged')).toEqual([])
+    return [...(await this.read()), ...this.linesWith('may have removed acknowledged')]
   }
 
   linesWith(text: string): string[] {
@@ -113,7 +113,7 @@ describe('after all nodes were killed', () => {
       await it.disk(3).rename('/snapshot', DATA)
       await it.start(1, 2)
       await it.start(3)
-      await it.expectAllRecords()
+      expect(await it.recovered()).toEqual(it.acknowledged)
       expect(it.linesWith('elected the most complete log of all replicas')).toMatchObject([
         expect.stringMatching(/broker 2 at epoch 0, offset 20; broker 3 at epoch 0, offset 10\)/),
       ])
@@ -126,7 +126,7 @@ describe('after all nodes were killed', () => {
       it.kill(1, 2, 3)
       await it.wipe(3)
       await it.start(1, 2, 3)
-      await it.expectAllRecords()
+      expect(await it.recovered()).toEqual(it.acknowledged)
       expect(await it.disk(3).list(DATA)).not.toContain('incomplete-replicas')
     }, 'samsa.unclean.recovery.timeout.ms=3600000'),
   )
@@ -161,7 +161,7 @@ describe('after all nodes were killed', () => {
       expect(await it.leader()).toBe(-1)
       expect(it.linesWith('error: partitions stay offline').at(-1)).toContain('on broker 1')
       await it.start(1)
-      await it.expectAllRecords()
+      expect(await it.recovered()).toEqual(it.acknowledged)
     }),
   )
 })
@@ -174,14 +174,14 @@ describe('after a clean stop, the last leader does not lead', () => {
   }
   for (const [name, damage] of Object.entries(damages)) {
     test(
-      name,
+      `${name}`,
       outage(async (it) => {
         // Node 3 ends up as the only member of the ELR, which the controller would elect at once.
         await it.stop(1, 2, 3)
         await damage(it)
         await it.start(1, 2)
         await it.start(3)
-        await it.expectAllRecords()
+        expect(await it.recovered()).toEqual(it.acknowledged)
       }, 'min.insync.replicas=1'),
     )
   }
@@ -193,7 +193,7 @@ describe('after a clean stop, the last leader does not lead', () => {
         await it.stop(1, 2, 3)
         await it.wipe(3)
         await it.start(1, 2, 3)
-        await it.expectAllRecords()
+        expect(await it.recovered()).toEqual(it.acknowledged)
       },
       'min.insync.replicas=1',
       'samsa.lost.log.dirs=*',

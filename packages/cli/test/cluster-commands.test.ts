@@ -22,7 +22,12 @@ let environment: Readonly<Record<string, string>>
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'samsa-cluster-commands-'))
-  const places = { folder, port: 0, httpPort: 0, overrides: ['samsa.http.address='] }
+  const places = {
+    folder,
+    port: 0,
+    httpPort: 0,
+    overrides: ['samsa.http.address=', 'auto.leader.rebalance.enable=false'],
+  }
   const options = { brokers: 3, ...places, logger: silentLogger, security: undefined }
   cluster = await DevCluster.start(options, new AbortController().signal)
 
@@ -100,6 +105,30 @@ test('Ctrl-C takes back moves and throttles, and the same command then empties t
   expect((await samsa('broker empty 3')).stdout).toMatch(/^Moved 1 partition, 1\.9 MiB\.\n$/)
   await expect.poll(() => replicasOf('orders')).toEqual([[1, 2]])
 })
+
+test('partition elect makes the preferred replica the leader, and --dry-run shows each log end', async () => {
+  await admin.createTopic({ name: 'elected', assignment: [[1, 2]] })
+  await run(['produce', 'elected'], environment, undefined, [Buffer.from('a\nb\n')])
+  await admin.alterPartitionReassignments([{ topic: 'elected', partition: 0, replicas: [2, 1] }])
+  const log = { isInSync: true, logEndOffset: 2, hasLostRecords: false }
+  expect(await json('partition elect elected --dry-run')).toMatchObject([
+    { needsElection: true, previousLeader: 1, leader: 2, replicas: [log, log] },
+  ])
+  expect((await samsa('partition elect elected --unclean')).stdout).toBe(
+    'No partition needs an election.\n',
+  )
+  const { code, stdout, stderr } = await samsa('partition elect elected -p 0,7')
+  expect([code, stdout]).toEqual([1, 'Elected broker 2 for elected-0.\n'])
+  expect(stderr).toContain('elected has no partition 7')
+  await admin.deleteTopic('elected')
+})
+
+test.for(['partition elect', 'partition elect a --all', 'partition elect a --unclean --preferred'])(
+  '"%s" is a usage error',
+  async (line) => {
+    expect((await run(line.split(' '), environment)).code).toBe(2)
+  },
+)
 
 test('a broker is not emptied where too few would be left, and nothing moves', async () => {
   await admin.createTopic({ name: 'wide', assignment: [[1, 2, 3]] })

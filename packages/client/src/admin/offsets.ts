@@ -94,7 +94,7 @@ export function describeReplicaLogs(
   const question: Question<Replica, ReplicaLogEnd> = {
     what: 'ListOffsets',
     locate: atBrokers(cluster, ({ brokerId }) => brokerId),
-    finalCodes: [ErrorCode.KAFKA_STORAGE_ERROR],
+    finalCodes: [ErrorCode.BROKER_NOT_AVAILABLE, ErrorCode.KAFKA_STORAGE_ERROR],
     ask: async (connection, asked) => {
       const request = listOffsetsRequest({
         replicaId: DEBUGGING_REPLICA_ID,
