@@ -164,6 +164,13 @@ describe('a listener', () => {
     await expect.poll(() => asked.length).toBe(3)
   })
 
+  test('does not fetch again before the configured backoff', async () => {
+    const logIn = listener('kafka', { 'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms': '5000' })
+    expect(await logIn(await sign())).toBe('alice')
+    expect(await logIn(await sign({}, 'new'))).toContain('no key')
+    expect(asked).toHaveLength(1)
+  })
+
   test('accepts a new key at once, even if the provider fails once', async () => {
     const logIn = listener()
     expect(await logIn(await sign())).toBe('alice')

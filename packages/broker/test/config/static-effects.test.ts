@@ -224,6 +224,7 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'sasl.oauthbearer.expected.issuer': oauth,
   'sasl.oauthbearer.jwks.endpoint.refresh.ms': oauth,
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': oauth,
+  'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms': oauth,
   'sasl.oauthbearer.jwks.endpoint.url': oauth,
   'sasl.oauthbearer.scope': oauth,
   'sasl.oauthbearer.sub.claim.name': oauth,
