@@ -30,6 +30,14 @@ test(
   }),
 )
 
+test(
+  'samsa.lost.log.dirs=* gets a warning at every start, so that it is not forgotten',
+  inVotingCluster(async (cluster) => {
+    await cluster.start('c1', 'controller.quorum.voters=1@c1:9093\nsamsa.lost.log.dirs=*')
+    expect(cluster.logged).toContainEqual(expect.stringContaining('Remove the setting'))
+  }),
+)
+
 test.for([
   ['static', STATIC_VOTERS],
   ['dynamic', BOOTSTRAP],
@@ -80,7 +88,49 @@ test(
     for (const name of CONTROLLERS) await deleteMetadata(cluster, name)
     const waited = cluster.pass(15_000).then(() => 'no leader')
     expect(await Promise.race([...start(), waited])).toBe('no leader')
-    expect(cluster.logged).toContainEqual(expect.stringContaining('no voter has a copy'))
+    expect(cluster.logged).toContainEqual(
+      expect.stringContaining('no voter that it knows has a copy'),
+    )
+  }),
+)
+
+test(
+  'the first voter of a grown quorum does not lead alone after its segments are deleted',
+  inVotingCluster(async (cluster) => {
+    const settings = withBroker('c1', BOOTSTRAP)
+    await cluster.start('c1', settings, 'standalone')
+    for (const name of ['b8', 'c2', 'c3']) await cluster.join(name)
+    for (const name of ['c2', 'c3']) expect(await cluster.add(name)).toBe('NONE')
+    await cluster.pass(10_000)
+    for (const name of CONTROLLERS) cluster.kill(name)
+    // The snapshot of formatting stays, and names c1 as the only voter.
+    const { disk } = cluster.simulation.host('c1').restart()
+    await remove(disk, `${DATA}/__cluster_metadata-0/00000000000000000000.log`)
+
+    const started = cluster.start('c1', settings, 'standalone')
+    const waited = cluster.pass(15_000).then(() => 'no leader')
+    expect(await Promise.race([started.then(() => 'c1 leads'), waited])).toBe('no leader')
+    expect(await disk.list(`${DATA}/__cluster_metadata-0`)).toContain('new-log')
+    await Promise.all([started, cluster.join('c2'), cluster.join('c3')])
+    await cluster.pass(10_000)
+    expect(await cluster.voters()).toEqual(CONTROLLERS)
+  }),
+)
+
+test(
+  'the only voter whose log was restored beside the file new-log says which file to remove',
+  inVotingCluster(async (cluster) => {
+    await cluster.start('c1', BOOTSTRAP, 'standalone')
+    cluster.kill('c1')
+    const { disk } = cluster.simulation.host('c1').restart()
+    const marker = `${DATA}/__cluster_metadata-0/new-log`
+    await disk.close(await disk.open(marker, 'create'))
+    void cluster.start('c1', BOOTSTRAP, 'standalone')
+    await cluster.pass(15_000)
+    expect(cluster.logged).toContainEqual(expect.stringContaining('__cluster_metadata-0/new-log'))
+    cluster.kill('c1')
+    await remove(cluster.simulation.host('c1').restart().disk, marker)
+    await cluster.start('c1', BOOTSTRAP, 'standalone')
   }),
 )
 

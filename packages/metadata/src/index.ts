@@ -167,12 +167,7 @@ export {
 export { scramKey } from './image/record-keys.ts'
 export { MetadataReplay } from './image/replay.ts'
 export { sameImage } from './image/same.ts'
-export {
-  inspectStorage,
-  lookAtDirectory,
-  METADATA_LOG_DIRECTORY,
-  type StorageInfo,
-} from './image/storage-info.ts'
+export { inspectStorage, lookAtDirectory, METADATA_LOG_DIRECTORY } from './image/storage-info.ts'
 export { surveyStorage } from './image/storage-survey.ts'
 export { SortedTopicsImage } from './image/topics-image.ts'
 export { UncleanElections } from './image/unclean-elections.ts'

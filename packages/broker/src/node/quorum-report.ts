@@ -38,8 +38,15 @@ export function quorumObstacle(
   }
   if (raft.needsCopyOfLog) {
     return (
-      'this node has partitions and has lost its metadata log, and no voter has a copy: restore ' +
-      '__cluster_metadata-0 on one voter from a broker or a backup'
+      'this node has lost its metadata log, and no voter that it knows has a copy: start the other ' +
+      'controllers, or restore __cluster_metadata-0 on one voter from a broker or a backup'
+    )
+  }
+  if (raft.state.newLog !== null && voters.every(({ id }) => id === raft.nodeId)) {
+    return (
+      'the metadata log of this node may be partly fetched, and ends at a time when it was the only voter: ' +
+      'start the other controllers. Only if there are none and the log is a complete copy, stop the node and ' +
+      'remove __cluster_metadata-0/new-log'
     )
   }
   const all = raft.voters().map(nameOf).join(', ')

@@ -1,14 +1,14 @@
 import type { Disk, Logger, Random, Uuid } from '@samsa/base'
-import { LogDirectoryUnformattedError, partitionsIn } from '@samsa/log'
+import { LogDirectoryUnformattedError } from '@samsa/log'
 import type { BatchTools } from '@samsa/protocol'
 import type { StaticConfig } from '@samsa/config'
+import { refuseOwnerlessData, surveyStorage } from '@samsa/metadata'
 import {
-  METADATA_LOG_DIRECTORY,
-  refuseOwnerlessData,
-  type StorageInfo,
-  surveyStorage,
-} from '@samsa/metadata'
-import { directoriesOf, givenUpDirectories, metadataSettingsOf } from './directory-settings.ts'
+  directoriesOf,
+  GIVEN_UP,
+  givenUpDirectories,
+  metadataSettingsOf,
+} from './directory-settings.ts'
 
 export interface NodeSurvey {
   /** The directories say which cluster they belong to. */
@@ -19,7 +19,7 @@ export interface NodeSurvey {
   readonly lastPaths: ReadonlyMap<Uuid, string>
   /** `directory.id` of all log directories that are here, or were when the node last ran. */
   readonly ids: ReadonlySet<Uuid>
-  /** The node has partitions and no metadata log. */
+  /** The node has run before, and its metadata log is missing or empty. */
   readonly hasLostMetadata: boolean
 }
 
@@ -39,8 +39,9 @@ export async function surveyNode(
   config: StaticConfig,
 ): Promise<NodeSurvey> {
   const { metadataLogDir: metadataDirectory } = config
-  const survey = await surveyStorage(disk, directoriesOf(config), metadataSettingsOf(config))
-  const { found, ids, lastPaths, passedOver } = survey
+  const settings = metadataSettingsOf(config)
+  const survey = await surveyStorage(disk, directoriesOf(config), settings)
+  const { found, hasLostMetadata, ids, lastPaths, passedOver } = survey
   for (const { path, meta, failure } of found) {
     if (meta !== null || failure !== undefined) continue
     await refuseOwnerlessData(path, { disk, random, tools, metadataDirectory, survey })
@@ -52,20 +53,17 @@ export async function surveyNode(
     const message = 'another metadata log lies here, and metadata.log.dir passes it over'
     logger.log('warn', message, { path, used: metadataDirectory })
   }
-  const hasLostMetadata = own.metadataLog === undefined && (await havePartitions(disk, found))
   if (hasLostMetadata) {
     const message = 'the metadata log is missing: this node fetches it from the other controllers'
     logger.log('warn', message, { path: metadataDirectory })
   }
+  if (settings.givenUp.includes('*')) {
+    const message =
+      `${GIVEN_UP}=* gives up every log directory that is missing at a start, even if its disk is only ` +
+      'unmounted. Remove the setting after this start; the Kubernetes operator removes its own'
+    logger.log('warn', message)
+  }
   const givenUp = givenUpDirectories(config, [...survey.away.values()])
   const away = new Map([...survey.away].filter(([, id]) => !givenUp.includes(id)))
   return { clusterId: own.meta.clusterId, away, lastPaths, ids, hasLostMetadata }
-}
-
-async function havePartitions(disk: Disk, found: readonly StorageInfo[]): Promise<boolean> {
-  for (const { meta, path } of found) {
-    const names = meta === null ? [] : ((await partitionsIn(disk, path))?.names ?? [])
-    if (names.some((name) => name !== METADATA_LOG_DIRECTORY)) return true
-  }
-  return false
 }

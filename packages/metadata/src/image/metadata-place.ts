@@ -104,7 +104,8 @@ function refuseTwins(kin: readonly StorageInfo[]): void {
   }
 }
 
-async function hasServed(disk: Disk, { path, known }: StorageInfo): Promise<boolean> {
+/** Whether a node has run on the directory, which it does only with a metadata log. */
+export async function hasServed(disk: Disk, { path, known }: StorageInfo): Promise<boolean> {
   if (known !== undefined) return true
   const partitions = await partitionsIn(disk, path)
   if (partitions?.names.some((name) => name !== METADATA_LOG_DIRECTORY) === true) return true

@@ -1,5 +1,5 @@
 import type { Disk, Uuid } from '@samsa/base'
-import { checkMetadataPlace, type MetadataSettings } from './metadata-place.ts'
+import { checkMetadataPlace, hasServed, type MetadataSettings } from './metadata-place.ts'
 import { partitionsWithData } from './partitions-with-data.ts'
 import { lookAtDirectory, type StorageInfo } from './storage-info.ts'
 
@@ -17,6 +17,8 @@ export interface StorageSurvey {
   readonly lastPaths: ReadonlyMap<Uuid, string>
   /** `directory.id` of all that are here, or were when the node last ran. */
   readonly ids: ReadonlySet<Uuid>
+  /** The node has run before, and its metadata log is missing or empty. */
+  readonly hasLostMetadata: boolean
 }
 
 /**
@@ -43,5 +45,15 @@ export async function surveyStorage(
       if (lastPath === disk.absolutePath(path) && !present.has(id)) away.set(path, id)
     }
   }
-  return { found, away, passedOver, lastPaths, ids: new Set([...present, ...lastPaths.keys()]) }
+  const ids = new Set([...present, ...lastPaths.keys()])
+  const hasLostMetadata = await isMetadataLost(disk, found)
+  return { found, away, passedOver, lastPaths, ids, hasLostMetadata }
+}
+
+async function isMetadataLost(disk: Disk, found: readonly StorageInfo[]): Promise<boolean> {
+  if (found.some(({ metadataLog }) => metadataLog !== undefined)) return false
+  for (const directory of found) {
+    if (directory.meta !== null && (await hasServed(disk, directory))) return true
+  }
+  return false
 }

@@ -22,7 +22,7 @@ export interface RaftConfig {
   readonly bootstrap: readonly Peer[]
   /** The others of `controller.quorum.voters`, by address alone: without `bootstrap` they are asked in its place. */
   readonly staticPeers?: readonly Peer[]
-  /** The node has partitions and no metadata log. It votes for no empty log, which would start an empty cluster. */
+  /** The node has run before and has no metadata log. It votes for no empty log, which would start an empty cluster. */
   readonly hasLostLog?: boolean
   /** `controller.quorum.auto.join.enable`, on a controller. */
   readonly isJoining: boolean

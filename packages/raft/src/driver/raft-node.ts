@@ -203,10 +203,11 @@ export class RaftNode implements RaftClient, RaftService {
     return awaitedVoters(this.#config, this.state)
   }
 
-  /** This node has lost its log, and all other voters have reported an empty one. */
+  /** This node has lost its log, and knows no voter that may have a copy. */
   get needsCopyOfLog(): boolean {
-    const { log, newLog } = this.state
-    return this.#config.hasLostLog === true && newLog === null && isEmptyLog(log)
+    const { log, newLog, voters } = this.state
+    const hasHeardAll = newLog === null || isKnownOnlyVoter(voters, this.#config.self, true)
+    return this.#config.hasLostLog === true && hasHeardAll && isEmptyLog(log)
   }
 
   highWatermark(): Offset {
@@ -268,7 +269,8 @@ export class RaftNode implements RaftClient, RaftService {
     // To others this node would say that it has what nobody has any more.
     if (endOffset < log.logEndOffset) await this.#log.truncate(endOffset)
     const isMarked = await isMarkedNew(disk, log.path)
-    const isLone = isKnownOnlyVoter(history, config.self, isMarked)
+    // Without the log, the snapshot of formatting says only that this node was the only voter once.
+    const isLone = config.hasLostLog !== true && isKnownOnlyVoter(history, config.self, isMarked)
     // A lone voter has nobody to catch up with.
     const isFirst = !isMarked && !isLone && isEmptyLog(this.#log.view)
     if (isFirst) await markNew(disk, log.path)
