@@ -13,6 +13,7 @@ const files = new Map([
   ['/run/secrets/all.properties', 'store=sesame-file\n'],
   ['/run/secrets/broken.properties', 'store=\\usesame\n'],
   ['/run/secrets/store', 'sesame-directory'],
+  ['C:/secrets/store', 'sesame-drive'],
   ['/run/secrets-other/store', 'sesame-other'],
   ['/etc/kafka/secrets/key_creds', 'sesame-key\n'],
   ['/etc/kafka/secrets/keystore_creds', 'sesame-keystore\n'],
@@ -31,7 +32,7 @@ function sourcesOf(overrides: string[], environment: Record<string, string> = {}
     config.providers=file, dir,env
     config.providers.file.class=${PACKAGE}.FileConfigProvider
     config.providers.dir.class=${PACKAGE}.DirectoryConfigProvider
-    config.providers.dir.param.allowed.paths=/mnt,/run/secrets/
+    config.providers.dir.param.allowed.paths=/mnt,/run/secrets/,C:/secrets
     config.providers.env.class=${PACKAGE}.EnvVarConfigProvider
     config.providers.env.param.allowlist.pattern=MY_.*`
   const variables = { MY_ONE: '1', MY_ODD: '$&${env:MY_ONE}', NOT_MY_ONE: 'sesame' }
@@ -52,6 +53,7 @@ function givenBy(sources: ConfigSources): Record<string, string> {
 test.for([
   ['ssl.key.password', '${file:/run/secrets/all.properties:store}', 'sesame-file'],
   ['ssl.key.password', '${dir:/run/./secrets:store}', 'sesame-directory'],
+  ['ssl.key.password', '${dir:c:\\secrets:store}', 'sesame-drive'],
   ['ssl.key.password', '${env:MY_ODD}', '$&${env:MY_ONE}'],
   ['ssl.key.password', 'a${b}', 'a${b}'],
   ['num.partitions', '${env:MY_ONE}0${env::MY_ONE}', '101'],
@@ -68,6 +70,8 @@ test.for([
   ['${file:store}', 'the path is missing'],
   ['${dir:/run/secrets-other:store}', 'is outside config.providers.dir.param.allowed.paths'],
   ['${dir:/run/secrets/../secrets-other:store}', 'is outside'],
+  ['${dir:D:/secrets:store}', 'is outside'],
+  ['${dir:C:/../run/secrets:store}', 'is outside'],
   ['${dir:run/secrets:store}', 'is outside'],
   ['${dir:/run/secrets:../secrets-other/store}', 'is a path'],
   ['${env:MY_TWO}', 'MY_TWO is not set'],

@@ -22,6 +22,8 @@ interface ProviderClass {
   readonly read: (placeholder: Placeholder, allowed: AllowList, sources: SecretSources) => string
 }
 
+/** From the root, or from the root of a drive on Windows. */
+const ABSOLUTE_PATH = /^(?:\/|([a-z]:)[/\\])/i
 const PACKAGE = 'org.apache.kafka.common.config.provider'
 const classes: ReadonlyMap<string, ProviderClass> = new Map([
   [`${PACKAGE}.FileConfigProvider`, { parameter: 'allowed.paths', read: readProperty }],
@@ -98,21 +100,23 @@ function allowedPath({ key, path, provider }: Placeholder, allowed: AllowList): 
   if (path === '') refuse(key, `the path is missing: write \${${provider}:PATH:NAME}`)
   if (!allowed.value) return path
   const roots = allowed.value.split(',').map((root) => root.trim())
-  if (roots.some((root) => !root.startsWith('/'))) refuse(allowed.key, 'list absolute paths only')
+  if (roots.some((root) => !ABSOLUTE_PATH.test(root)))
+    refuse(allowed.key, 'list absolute paths only')
   const normal = normalized(path)
   const isWithin = (root: string): boolean => `${normal}/`.startsWith(`${normalized(root)}/`)
-  if (!path.startsWith('/') || !roots.some(isWithin))
+  if (!ABSOLUTE_PATH.test(path) || !roots.some(isWithin))
     refuse(key, `${path} is outside ${allowed.key}`)
   return normal
 }
 
 function normalized(path: string): string {
+  const drive = ABSOLUTE_PATH.exec(path)?.[1]?.toUpperCase() ?? ''
   const names: string[] = []
-  for (const name of path.split(/[/\\]/)) {
+  for (const name of path.slice(drive.length).split(/[/\\]/)) {
     if (name === '..') names.pop()
     else if (name !== '' && name !== '.') names.push(`/${name}`)
   }
-  return names.join('')
+  return drive + names.join('')
 }
 
 function refuse(key: string, complaint: string): never {

@@ -2,8 +2,11 @@ import { SecurityConfigError } from '../security-config-error.ts'
 import { providedValue } from './config-provider.ts'
 import type { SecretSources } from './secret-sources.ts'
 
-/** `${provider:name}` or `${provider:path:name}`. No part holds a brace, which keeps the search linear. */
-const PLACEHOLDER = /\$\{([^{}:]*):(?:([^{}:]*):)?([^{}]*)\}/g
+/**
+ * `${provider:name}` or `${provider:path:name}`; the path may begin with a Windows drive. No part holds a brace,
+ * which keeps the search linear.
+ */
+const PLACEHOLDER = /\$\{([^{}:]*):(?:((?:[A-Za-z]:[/\\])?[^{}:]*):)?([^{}]*)\}/g
 const SECURITY_KEY = /(^|\.)(ssl|sasl|secret)\.|^super\.users$/
 
 /** Whether the key declares a provider's class or one of its parameters. */
