@@ -8,6 +8,12 @@ export const LOCAL_BROKER: Address = { host: 'localhost', port: PORT }
 
 /** `host:port`, with brackets around what has colons of its own, or `host`; several with commas. */
 export function addressesOf(list: string, label: string): readonly Address[] {
+  // Not repeated: a password may come before the @.
+  if (list.includes('@')) {
+    throw new UsageError(
+      `${label} wants HOST:PORT, without an @. A login goes into the file of --command-config.`,
+    )
+  }
   const parts = list.split(',')
   return parts.map((address) => {
     const [, host, port] = /^\s*\[?([^\s,/]+?)\]?:(\d{1,5})\s*$/.exec(address) ?? []

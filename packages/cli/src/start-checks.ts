@@ -7,6 +7,8 @@ import { foreignHost, startFailure } from './start-failure.ts'
 export interface StartProblem {
   readonly key: string
   readonly message: string
+  /** Another machine or user may not have the problem: a host that is not this one, a missing permission. */
+  readonly isLocal: boolean
 }
 
 /**
@@ -31,8 +33,14 @@ async function findDirectoryProblems(config: StaticConfig): Promise<StartProblem
     if (error === dryRunEnd) return []
     const failure = startFailure(error, config, undefined)
     if (!(failure instanceof BrokerError)) throw error
-    return [{ key: 'log.dirs', message: failure.message }]
+    return [{ key: 'log.dirs', message: failure.message, isLocal: lacksPermission(failure) }]
   }
+}
+
+function lacksPermission(error: unknown): boolean {
+  if (!(error instanceof Error)) return false
+  const { code = '' } = error as NodeJS.ErrnoException
+  return ['EACCES', 'EPERM', 'EROFS'].includes(code) || lacksPermission(error.cause)
 }
 
 async function findListenerProblems({ listeners }: StaticConfig): Promise<StartProblem[]> {
@@ -42,7 +50,8 @@ async function findListenerProblems({ listeners }: StaticConfig): Promise<StartP
       await freePorts(listener.host, 1)
     } catch (error) {
       if (!(error instanceof NetError)) throw error
-      problems.push({ key: 'listeners', message: foreignHost(error, listener).message })
+      const { message } = foreignHost(error, listener)
+      problems.push({ key: 'listeners', message, isLocal: true })
     }
   }
   return problems

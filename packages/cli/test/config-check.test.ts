@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
@@ -115,6 +115,36 @@ test.each([
     })
   }
 })
+
+test('a file for another machine passes with a warning, and fails with --this-machine', async () => {
+  const listeners = 'listeners=PLAINTEXT://192.0.2.7:9092,CONTROLLER://localhost:9093'
+  expect(await checked([...lone, listeners])).toMatchObject({
+    code: 0,
+    told: { isValid: true, errors: [], localProblems: [{ key: 'listeners' }] },
+  })
+  const stderr = expect.stringContaining('192.0.2.7 is no address of this machine') as string
+  expect(await run(['config', 'check', file])).toMatchObject({ code: 0, stderr })
+  expect(await run(['config', 'check', file, '--this-machine'])).toMatchObject({ code: 1, stderr })
+})
+
+test('a log directory that this user cannot create is a warning', async ({ skip }) => {
+  skip((process.getuid?.() ?? 0) === 0, 'root and Windows ignore the permissions of a folder')
+  mkdirSync(join(folder, 'locked'), { mode: 0o500 })
+  expect(await checked([...lone, `log.dirs=${folder}/locked/data`])).toMatchObject({
+    code: 0,
+    told: { localProblems: [{ key: 'log.dirs' }] },
+  })
+})
+
+test.each([':', ' '])(
+  'a password after the separator "%s" is not printed, although it contains =',
+  async (separator) => {
+    writeFileSync(file, lone.join('\n'))
+    const override = `ssl.key.password${separator}hunter2==`
+    const { code, stdout, stderr } = await run(['config', 'check', file, '--override', override])
+    expect([code, stdout + stderr]).toEqual([1, expect.not.stringContaining('hunter2')])
+  },
+)
 
 test('a # after a value gets a warning unless it is escaped, and the check creates no folder', async () => {
   writeFileSync(

@@ -237,6 +237,11 @@ samsa broker start: two.properties starts no node as it is; samsa broker start -
     'samsa config alter: a change wants KEY=VALUE, in one argument: put it in quotes. See samsa config alter --help.',
   ],
   [
+    'topic list -b alice:hunter2@localhost',
+    2,
+    'samsa topic list: --bootstrap-server wants HOST:PORT, without an @. A login goes into the file of --command-config. See samsa topic list --help.',
+  ],
+  [
     'dev -o ssl.key.password hunter2',
     2,
     'samsa dev: Unexpected argument, not shown because it may be a secret. Put a value with spaces in quotes. See samsa dev --help.',

@@ -30,6 +30,13 @@ const json = object('', {
       message: string('', 'Invalid value x for configuration num.partitions: …'),
     }),
   ),
+  localProblems: list(
+    'what keeps a node from starting only on this machine or as this user; with --this-machine in errors too',
+    object('', {
+      key: string('', 'listeners'),
+      message: string('', '192.0.2.7 is no address of this machine: …'),
+    }),
+  ),
   unknownKeys: list('set, and ignored since nobody knows them', string('', 'num.partitons')),
   unusedKeys: list("Kafka's, set, and without effect in Samsa", string('', 'num.io.threads')),
 })
@@ -49,11 +56,15 @@ export const configCheckCommand: Command = command({
       short: 'a',
       about: 'the defaults of keys that are not set, too; JSON has them always',
     }),
+    'this-machine': flag({
+      about: 'fail too if the node cannot start on this machine and as this user',
+    }),
     ...outputOption,
   },
   notes: `Starts and writes nothing. As for a node, environment variables (KAFKA_LOG_RETENTION_MS) override the file.
-Exit code 1 if samsa broker start --format would reject it. Run it on the node's machine and as its user: it
-checks log directories, keystores and the hosts of listeners too.`,
+Exit code 1 if samsa broker start --format would reject it; keystores and log directories are checked too.
+The file may be meant for another machine, so a listener's host that is not this machine and a log directory
+that this user cannot write to are only warnings, unless --this-machine is given.`,
   examples: [{ line: 'samsa config check server.properties' }],
   json,
 
@@ -75,12 +86,14 @@ checks log directories, keystores and the hosts of listeners too.`,
     const report = reportConfig(sources)
     const doors = { clock: new NodeClock(), disk: new NodeDisk(), net: new NodeNet() }
     const loaded = loadStaticConfig(sources)
+    const problems = loaded.ok ? await findStartProblems(loaded.value) : []
     const errors = [
       ...report.errors,
       ...(await checkSecurityFiles(sources, doors)),
-      ...(loaded.ok ? await findStartProblems(loaded.value) : []),
+      ...problems.filter(({ isLocal }) => !isLocal || options['this-machine']),
     ]
-    const checked = checkedOf(report, errors, path)
+    const localProblems = problems.flatMap(({ isLocal, ...problem }) => (isLocal ? [problem] : []))
+    const checked = { ...checkedOf(report, errors, path), localProblems }
     await show(terminal, options.output, json, checked, (all) => valuesText(all, options.all))
     for (const { message } of [...report.warnings, ...report.valueWarnings])
       terminal.tell(message.replace('server.properties', path))
@@ -91,7 +104,12 @@ checks log directories, keystores and the hosts of listeners too.`,
       const lines = checked.errors.map(({ message }) => message)
       throw new CommandError([...lines, noStartText(path)].join('\n'))
     }
-    terminal.tell(`A node starts with ${path}.`)
+    for (const { message } of localProblems) terminal.tell(`Warning: ${message}`)
+    terminal.tell(
+      localProblems.length === 0
+        ? `A node starts with ${path}.`
+        : `${path} is valid, but starts no node on this machine as this user.`,
+    )
     return ExitCode.done
   },
 })
@@ -100,7 +118,7 @@ function checkedOf(
   { values, warnings, unusedKeys }: ConfigReport,
   errors: Checked['errors'],
   path: string,
-): Checked {
+): Omit<Checked, 'localProblems'> {
   const named = (source: string): string =>
     source.replace(/^server\.properties$/, path).replace(/^-o$/, '--override')
   return {

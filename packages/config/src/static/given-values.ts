@@ -118,7 +118,7 @@ export function gatherValues(sources: ConfigSources): GivenValues {
   for (const override of sources.overrides ?? []) {
     const equals = override.indexOf('=')
     const key = override.slice(0, equals).trim()
-    if (equals > 0 && key !== '')
+    if (equals > 0 && /^[^\s:]+$/.test(key))
       values.set(key, { value: override.slice(equals + 1), source: '-o' })
     else {
       // After a mistyped separator a password may follow.
