@@ -170,6 +170,8 @@ describe('after a clean stop, the last leader does not lead', () => {
   const damages: Record<string, (it: Outage) => Promise<void>> = {
     'on a new disk': (it) => it.wipe(3),
     'without its folder': (it) => remove(it.disk(3), FOLDER),
+    'with only a stray folder': (it) =>
+      it.disk(3).rename(FOLDER, `${FOLDER}.${'0'.repeat(32)}-stray`),
     'with a damaged last segment': (it) => cutInHalf(it.disk(3), SEGMENT),
   }
   for (const [name, damage] of Object.entries(damages)) {

@@ -327,6 +327,8 @@ export interface WithheldReplica {
   readonly partition: number
   /** The absent directory that may have it, if one is known. */
   readonly directoryId: Uuid | undefined
+  /** It has only strays or future logs, so no folder can return as the replica. */
+  readonly hasOnlyLeftovers: boolean
 }
 
 /** A replica of this node that has fewer records than its checkpoints say it had. */

@@ -75,7 +75,7 @@ test('a partition that has only a stray is offline until the stray is renamed as
   const stray = await strayed(directories)
   const manager = await directories.open({}, {}, known)
   expect([...manager.withheld()]).toEqual([
-    { topicId: TOPIC_ID, partition: 0, directoryId: undefined },
+    { topicId: TOPIC_ID, partition: 0, directoryId: undefined, hasOnlyLeftovers: true },
   ])
   await expect(reopen(manager)).rejects.toMatchObject({ code: 'LOG_FOLDER_MISSING' })
   await manager.close()

@@ -145,6 +145,7 @@ export class BrokerPart {
       replicas,
       incomplete: this.#recovery.incomplete,
       isReplaced,
+      withheld: this.#options.logs.withheld(),
       onChange: () => this.#lifecycle.tell(),
     })
     metadata.reader.subscribe(this.#leaderless)

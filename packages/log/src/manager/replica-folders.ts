@@ -136,7 +136,8 @@ export class ReplicaFolders {
       if (!this.#isSurprise(placed, decision)) continue
       const away = decision.outcome === 'away' ? decision.directoryId : ZERO_UUID
       const { topicId, partition } = placed
-      yield { topicId, partition, directoryId: away === ZERO_UUID ? undefined : away }
+      const directoryId = away === ZERO_UUID ? undefined : away
+      yield { topicId, partition, directoryId, hasOnlyLeftovers: decision.outcome === 'leftover' }
     }
   }
 

@@ -7,6 +7,7 @@ import {
   type Timer,
   type Uuid,
 } from '@samsa/base'
+import type { WithheldReplica } from '@samsa/log'
 import type { MetadataDelta, MetadataPublisher, PartitionImage } from '@samsa/metadata'
 import { ErrorCode, type LeaderlessLog, type ReplicaLogEnd } from '@samsa/protocol'
 import type { LocalPartition } from '../partition/local-partition.ts'
@@ -20,6 +21,8 @@ export interface LeaderlessReplicasOptions {
   readonly incomplete: Pick<IncompleteReplicas, 'has'>
   /** Whether a new disk has taken the place of this log directory, as opposed to one that may return. */
   isReplaced(directoryId: Uuid): boolean
+  /** The replicas that the log manager did not open at start. */
+  readonly withheld: Iterable<WithheldReplica>
   /** There is more to report than the last heartbeat had. */
   onChange(): void
 }
@@ -50,7 +53,7 @@ export function replicaLogEnd(
  * | --- | --- |
  * | its log is being opened, or a write is in flight | none yet |
  * | its log is at rest | last leader epoch, log end offset, and whether it is intact |
- * | its disk was replaced | an empty log, not intact |
+ * | its disk was replaced, or it has only strays or future logs | an empty log, not intact |
  * | offline for another reason, so its records may return | none |
  */
 export class LeaderlessReplicas implements MetadataPublisher {
@@ -59,12 +62,16 @@ export class LeaderlessReplicas implements MetadataPublisher {
   readonly #leaderless: Map<LocalPartition, PartitionImage>
   /** Leaderless, and `onChange` has not been called for them yet. */
   readonly #unannounced: Set<LocalPartition>
+  /** By topic id and partition. */
+  readonly #withOnlyLeftovers: ReadonlySet<string>
   #timer: Timer | undefined
 
   constructor(options: LeaderlessReplicasOptions) {
     this.#options = options
     this.#leaderless = new Map()
     this.#unannounced = new Set()
+    const leftovers = [...options.withheld].filter(({ hasOnlyLeftovers }) => hasOnlyLeftovers)
+    this.#withOnlyLeftovers = new Set(leftovers.map(keyOf))
     this.#timer = undefined
   }
 
@@ -107,7 +114,9 @@ export class LeaderlessReplicas implements MetadataPublisher {
       return partition.isLogAtRest ? replicaLogEnd(partition, incomplete) : undefined
     }
     const directoryId = image.directories[image.replicas.indexOf(nodeId)]!
-    return !partition.isOpen && this.#options.isReplaced(directoryId) ? EMPTY_LOG : undefined
+    const isGone =
+      this.#options.isReplaced(directoryId) || this.#withOnlyLeftovers.has(keyOf(partition))
+    return !partition.isOpen && isGone ? EMPTY_LOG : undefined
   }
 
   #announceAfter(delayMs: number): void {
@@ -126,6 +135,9 @@ export class LeaderlessReplicas implements MetadataPublisher {
     })
   }
 }
+
+const keyOf = ({ topicId, partition }: Pick<WithheldReplica, 'topicId' | 'partition'>): string =>
+  `${topicId} ${partition}`
 
 const isOffline = ({ refusal }: LocalPartition): boolean =>
   refusal === ErrorCode.KAFKA_STORAGE_ERROR
