@@ -1,7 +1,7 @@
 /**
  * `pnpm mutants [NAME…]`: plants one bug after the other and runs the general suites on it, until one of
- * them fails. Prints a row a mutant; exits 1 when one lives. The names `controller`, `replication` and
- * `operations` stand for all bugs of that part.
+ * them fails. Prints a row a mutant; exits 1 when one lives. The names `controller`, `replication`,
+ * `operations` and `recovery` stand for all bugs of that part.
  */
 import { spawnSync } from 'node:child_process'
 import process from 'node:process'
@@ -10,6 +10,7 @@ import { controllerMutants } from './controller-mutants.ts'
 import { type Mutant, planted } from './mutant.ts'
 import { mutants } from './mutants.ts'
 import { operationsMutants, RATES_SUITE } from './operations-mutants.ts'
+import { recoveryMutants } from './recovery-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -83,6 +84,14 @@ const movingCluster: Suite = {
   words: ['test/sim/cluster/main.ts', '--moves', '--seeds', '100', '--bail'],
 }
 
+const recoverySuites: readonly Suite[] = [
+  {
+    name: 'simulated disasters',
+    words: ['test/sim/cluster/main.ts', '--disasters', '--seeds', '99', '--bail'],
+  },
+  { name: 'simulated outages', words: vitest('test/sim/outage.test.ts') },
+]
+
 const rates: Suite = { name: RATES_SUITE, words: vitest('test/sim/throttles.test.ts') }
 
 /** By the folder that they look at. They reach orders of events that one fault at a time seldom brings. */
@@ -115,6 +124,7 @@ const modelSuites = models.map(([folder, name, file]) => ({ folder, name, words:
 /** Those that are general about what the bug is in. */
 function suitesFor(mutant: Mutant): readonly Suite[] {
   const { file, likeliestSuite } = mutant
+  if (recoveryMutants.includes(mutant)) return recoverySuites
   if (operationsMutants.includes(mutant))
     return [likeliestSuite === rates.name ? rates : movingCluster]
   if (controllerMutants.includes(mutant) || replicationMutants.includes(mutant)) {
@@ -161,6 +171,7 @@ const parts = new Map([
   ['controller', controllerMutants],
   ['replication', replicationMutants],
   ['operations', operationsMutants],
+  ['recovery', recoveryMutants],
 ])
 const wanted = process.argv
   .slice(2)

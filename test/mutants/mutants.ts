@@ -2,6 +2,7 @@ import { controllerMutants } from './controller-mutants.ts'
 import type { Mutant } from './mutant.ts'
 import { operationsMutants } from './operations-mutants.ts'
 import { raftMutants } from './raft-mutants.ts'
+import { recoveryMutants } from './recovery-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
 import { storageMutants } from './storage-mutants.ts'
 
@@ -11,4 +12,5 @@ export const mutants: readonly Mutant[] = [
   ...controllerMutants,
   ...replicationMutants,
   ...operationsMutants,
+  ...recoveryMutants,
 ]

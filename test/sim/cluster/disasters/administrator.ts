@@ -1,6 +1,7 @@
 import { ClientError } from '@samsa/client'
 import { electLeadersApi, electLeadersRequest } from '@samsa/protocol'
 import { crashModes } from '@samsa/testkit'
+import { DATA } from '../../support/simulated-node.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import type { DisasterWorld } from './disaster-world.ts'
 import type { Disks } from './disks.ts'
@@ -45,7 +46,6 @@ export class Administrator {
     return this.#wanted.has(node)
   }
 
-  /** Always with `--format`, as a container does. */
   start(node: ClusterNode): void {
     if (this.#wanted.has(node)) return
     this.#wanted.add(node)
@@ -111,11 +111,20 @@ export class Administrator {
     }
     this.#world.tell(`ADMIN start ${node.name}`)
     this.#world.startedMs.set(node, this.#world.nowMs)
-    node.start(true)
+    // A container always starts with --format. Without it, an empty log directory counts as not mounted.
+    const { random } = this.#world
+    const isNew = !node.files.filePaths().includes(`${DATA}/meta.properties`)
+    node.start(isNew || this.#givesUp(node) || random.chance(0.5))
+  }
+
+  #givesUp(node: ClusterNode): boolean {
+    return (
+      this.#world.brokers.includes(node) && this.#world.settingsOf(node).lostDirectoryIds.length > 0
+    )
   }
 
   #read(node: ClusterNode, message: string): void {
-    const id = /given up with samsa\.lost\.log\.dirs=([\w-]{22})/.exec(message)?.[1]
+    const id = /(?:given up|once) with samsa\.lost\.log\.dirs=([\w-]{22})/.exec(message)?.[1]
     if (id !== undefined) this.#missingIds.set(node, new Set(this.#missingIds.get(node)).add(id))
     if (message.includes('samsa partition elect')) this.#isElectionAdvised = true
   }

@@ -30,6 +30,8 @@ export function checkRecoveries(
   for (const [index, change] of changes.entries()) {
     const { after, atMs, before, brokers } = change
     if (brokers === undefined || before.isr.includes(after.leader)) continue
+    // The ISR change that completes a reassignment can add the next leader and elect it in one record.
+    if (before.leader >= 0 && !after.replicas.includes(before.leader)) continue
     if (before.eligibleLeaderReplicas.includes(after.leader)) {
       world.saw(recoveryKinds.eligible)
       continue
