@@ -1,7 +1,6 @@
 import { ClientError } from '@samsa/client'
 import { electLeadersApi, electLeadersRequest } from '@samsa/protocol'
 import { crashModes } from '@samsa/testkit'
-import { DATA } from '../../support/simulated-node.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import type { DisasterWorld } from './disaster-world.ts'
 import type { Disks } from './disks.ts'
@@ -17,6 +16,7 @@ export const adminActions = {
 
 export type Shutdown = 'kill' | 'cutPower' | 'stop'
 
+const LOST_DIRECTORY_ADVICE = /(?:with|set) samsa\.lost\.log\.dirs=([\w-]{22})/
 const UNCLEAN_ELECTION = 1
 const START_CHECK_MS = 100
 /** A request that got no response may still be carried out for this long. */
@@ -30,6 +30,8 @@ export class Administrator {
   readonly #wanted = new Set<ClusterNode>()
   /** The directory ids that a node has advised to give up since it started. */
   readonly #missingIds = new Map<ClusterNode, Set<string>>()
+  /** The last error that kept a node from starting. */
+  readonly #startErrors = new Map<ClusterNode, string>()
   #isElectionAdvised = false
 
   constructor(world: DisasterWorld, disks: Disks) {
@@ -46,10 +48,12 @@ export class Administrator {
     return this.#wanted.has(node)
   }
 
-  start(node: ClusterNode): void {
+  /** A container always starts with `--format`. Without it, an empty log directory counts as not mounted. */
+  start(node: ClusterNode, formats: boolean = this.#world.random.chance(0.5)): void {
     if (this.#wanted.has(node)) return
     this.#wanted.add(node)
-    this.#startWhenAllowed(node)
+    this.#startErrors.delete(node)
+    this.#startWhenAllowed(node, formats)
   }
 
   async shutDown(node: ClusterNode, how: Shutdown): Promise<void> {
@@ -73,7 +77,7 @@ export class Administrator {
     await this.shutDown(node, 'stop')
     this.#world.act(adminActions.giveUp, `${node.name} ${all.join()}`)
     settings.lostDirectoryIds = all
-    this.start(node)
+    this.start(node, true)
   }
 
   /** Does what `samsa partition elect --all --unclean` does, if a controller has advised that. */
@@ -104,41 +108,43 @@ export class Administrator {
     )
   }
 
-  #startWhenAllowed(node: ClusterNode): void {
+  #startWhenAllowed(node: ClusterNode, formats: boolean): void {
+    const world = this.#world
     if (!this.#wanted.has(node) || node.host.state === 'running') return
     if (!this.#disks.mayStart(node)) {
-      return this.#world.after(START_CHECK_MS, () => this.#startWhenAllowed(node))
+      return world.after(START_CHECK_MS, () => this.#startWhenAllowed(node, formats))
     }
-    this.#world.tell(`ADMIN start ${node.name}`)
-    this.#world.startedMs.set(node, this.#world.nowMs)
-    // A container always starts with --format. Without it, an empty log directory counts as not mounted.
-    const { random } = this.#world
-    const isNew = !node.files.filePaths().includes(`${DATA}/meta.properties`)
-    node.start(isNew || this.#givesUp(node) || random.chance(0.5))
-  }
-
-  #givesUp(node: ClusterNode): boolean {
-    return (
-      this.#world.brokers.includes(node) && this.#world.settingsOf(node).lostDirectoryIds.length > 0
-    )
+    world.tell(`ADMIN start ${node.name}${formats ? ' --format' : ''}`)
+    world.startedMs.set(node, world.nowMs)
+    node.start(formats)
   }
 
   #read(node: ClusterNode, message: string): void {
-    const id = /(?:given up|once) with samsa\.lost\.log\.dirs=([\w-]{22})/.exec(message)?.[1]
+    const id = LOST_DIRECTORY_ADVICE.exec(message)?.[1]
     if (id !== undefined) this.#missingIds.set(node, new Set(this.#missingIds.get(node)).add(id))
     if (message.includes('samsa partition elect')) this.#isElectionAdvised = true
   }
 
-  /** Returns false if the message has no advice that is new. */
+  /** Follows the advice in the error of a failed start. Returns false if it has none, or has not helped. */
   #followStartAdvice(node: ClusterNode, message: string): boolean {
     const world = this.#world
     const path = /metadata\.log\.dir=(\/\w+)/.exec(message)?.[1]
-    if (path === undefined || world.settingsOf(node).metadataLogDir === path) return false
-    world.act(adminActions.setMetadataLogDir, `${node.name} ${path}`)
-    world.settingsOf(node).metadataLogDir = path
+    const id = LOST_DIRECTORY_ADVICE.exec(message)?.[1]
+    const formats = /--format|storage format/.test(message)
+    const isRepeated = this.#startErrors.get(node) === message
+    if (isRepeated || (path === undefined && id === undefined && !formats)) return false
     if (!this.isUp(node)) return true
+    this.#startErrors.set(node, message)
+    const settings = world.settingsOf(node)
+    if (id !== undefined) {
+      world.act(adminActions.giveUp, `${node.name} ${id}`)
+      settings.lostDirectoryIds.push(id)
+    } else if (path !== undefined) {
+      world.act(adminActions.setMetadataLogDir, `${node.name} ${path}`)
+      settings.metadataLogDir = path
+    }
     node.kill('process')
-    this.#startWhenAllowed(node)
+    this.#startWhenAllowed(node, formats)
     return true
   }
 }

@@ -59,7 +59,7 @@ interface Result {
 async function live(world: DisasterWorld, admin: Administrator, disks: Disks): Promise<Result[]> {
   // A simulated host is created running.
   for (const node of world.nodes) node.kill('process')
-  for (const node of world.nodes) admin.start(node)
+  for (const node of world.nodes) admin.start(node, true)
   await world.whole('after its start', WHOLE_MS_MAX)
   await createTopics(world)
   const ledgers = world.partitions.map((partition) => new Ledger(partition))
