@@ -162,6 +162,8 @@ export interface PartitionLog {
   readonly recoveryPoint: Offset
   /** Compaction has applied the records below it; −1 if it never has. */
   readonly firstDirtyOffset: Offset
+  /** At load the log ended before its cleaner checkpoint: older values may be gone together with their successors. */
+  readonly hasLostCleanedRecords: boolean
   /** −1 when nothing was ever written. */
   readonly latestLeaderEpoch: LeaderEpoch
   /** Of all segments, `.log` files only. */

@@ -141,7 +141,9 @@ export class BrokerServing {
       config: nodeConfig,
       nodeId,
       truncator,
-      markIncomplete: ({ topicId, partition }) => incomplete.add(topicId, partition),
+      markIncomplete: ({ topicId, partition }, needsRecopy) =>
+        incomplete.add(topicId, partition, needsRecopy),
+      needsRecopy: ({ topicId, partition }) => incomplete.needsRecopy(topicId, partition),
       brokerEpoch: this.#options.brokerEpoch,
       isInSync: ({ topicId, partition }) => {
         const image = metadata.reader.image().topics.byId(topicId)?.partitions[partition]

@@ -255,6 +255,7 @@ class Manager implements LogManager, LogOwner {
     }
     // Once the log had grown past such a checkpoint, the cleaner would drop tombstones without their values.
     for (const log of [...this.#all()].filter((it) => it.firstDirtyOffset > it.logEndOffset)) {
+      log.hasLostCleanedRecords = log.logEndOffset > log.logStartOffset
       await orLose(log.core.identity.directory, () => log.setFirstDirtyOffset(log.logStartOffset))
     }
   }

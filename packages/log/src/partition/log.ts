@@ -76,6 +76,7 @@ export interface LogOwner {
  */
 export class Log implements PartitionLog, AppendHost, DirectoryMember {
   readonly core: LogCore
+  hasLostCleanedRecords = false
   readonly #owner: LogOwner
   readonly #appender: Appender
   readonly #reader: Reader

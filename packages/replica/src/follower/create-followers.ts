@@ -19,7 +19,10 @@ import { Mender } from './mender.ts'
 import { type FollowerState, Replication, type ReplicationTools } from './replication.ts'
 import { fetchSettingsOf } from './settings.ts'
 
-export interface FollowersOptions extends Pick<ReplicationTools, 'isElectable' | 'markIncomplete'> {
+export interface FollowersOptions extends Pick<
+  ReplicationTools,
+  'isElectable' | 'markIncomplete' | 'needsRecopy'
+> {
   readonly clock: Clock
   readonly net: Net
   readonly security?: ClientSecurity | undefined
@@ -103,7 +106,8 @@ class NodeFollowers implements RunningFollowers {
       truncator,
       traffic: { bytesIn: 0 },
       isElectable: (partition) => options.isElectable(partition),
-      markIncomplete: (log) => options.markIncomplete(log),
+      markIncomplete: (log, needsRecopy) => options.markIncomplete(log, needsRecopy),
+      needsRecopy: (log) => options.needsRecopy(log),
     }
     this.#places = new Map()
     this.#fetchers = new Map()

@@ -44,6 +44,8 @@ import type { LogUse } from './log-use.ts'
 const MISSED_TOMBSTONES = 'the leader may have removed tombstones that this replica has not fetched'
 const LOST_SUCCESSORS =
   'this replica has removed values in favour of later records that the leader does not have'
+const UNFINISHED =
+  'this replica has lost records that replaced compacted values, or an earlier attempt was interrupted'
 
 /** What the replications of a node share. */
 export interface ReplicationTools {
@@ -58,8 +60,13 @@ export interface ReplicationTools {
   readonly traffic: { bytesIn: number }
   /** Whether the metadata has this node in the partition's ISR or ELR. */
   isElectable(partition: FollowedPartition): boolean
-  /** Records on disk that the replica may lack acknowledged records, until it is in the ISR again. */
-  markIncomplete(log: PartitionLog): Promise<void>
+  /**
+   * Records on disk that the replica may lack acknowledged records, until it is in the ISR again, and whether its
+   * log has yet to be dropped.
+   */
+  markIncomplete(log: PartitionLog, needsRecopy: boolean): Promise<void>
+  /** As last marked, or as found when the log was loaded. */
+  needsRecopy(log: PartitionLog): boolean
 }
 
 /** The state of a followed replica that outlasts a change of leader. */
@@ -149,7 +156,8 @@ export class Replication implements SessionMember {
     this.#owner = owner
     this.#tombstones.onStart(this.#tools.clock.wallMs())
     if (isOffline) return this.end()
-    if (latestLeaderEpoch < 0 && logEndOffset > logStartOffset) void this.#findLastEpoch()
+    if (this.#tools.needsRecopy(this.#log)) void this.#resumeRecopy()
+    else if (latestLeaderEpoch < 0 && logEndOffset > logStartOffset) void this.#findLastEpoch()
   }
 
   end(): void {
@@ -192,7 +200,9 @@ export class Replication implements SessionMember {
   }
 
   onPauseOver(): void {
-    if (this.phase === 'pausing') this.#state = onPauseOver(this.#state)
+    if (this.phase !== 'pausing') return
+    this.#state = onPauseOver(this.#state)
+    if (!this.isOver && this.#tools.needsRecopy(this.#log)) void this.#resumeRecopy()
   }
 
   #enter({ state, effect }: FetchStep): void {
@@ -252,29 +262,52 @@ export class Replication implements SessionMember {
     return decision === 'recopy'
   }
 
-  /** Drops the log, so that the next fetch starts at `startOffset`. */
-  async #recopy(startOffset: Offset, reason: string): Promise<void> {
+  /**
+   * Drops the log, so that the next fetch starts at `startOffset`. The decision is on disk before `truncate` or the
+   * drop erases its evidence, so it survives a crash and a leader change.
+   */
+  async #recopy(
+    startOffset: Offset,
+    reason: string,
+    truncate?: () => Promise<void>,
+  ): Promise<void> {
     const tools = this.#tools
     const mayDrop = (): boolean => !this.isOver && !tools.isElectable(this.partition)
-    if (mayDrop()) await tools.markIncomplete(this.#log)
+    if (mayDrop()) await tools.markIncomplete(this.#log, true)
+    if (mayDrop()) await truncate?.()
     if (mayDrop()) {
       const message = `copying a compacted partition again: ${reason}`
       const { logEndOffset } = this.#log
       tools.logger.log('warn', message, { partition: this.name, leader: this.leader, logEndOffset })
       await this.#log.truncateFullyAndStartAt(startOffset)
       this.#onTruncated()
+      await tools.markIncomplete(this.#log, false)
       if (!this.isOver) this.#enter(onCut(this.#state, true, this.#terms))
     } else if (!this.isOver) this.#enter(onRecopyBlocked(this.#state, this.#terms))
   }
 
+  /**
+   * Runs before any fetch, which could put the replica into the ISR. So it is not known where the logs diverge, and
+   * after an unclean election the truncator keeps all records.
+   */
+  #resumeRecopy(): Promise<void> {
+    const { log, partition, topicId } = this.partition
+    const { logStartOffset } = log
+    const replica = { log, partition, topicId, highWatermark: logStartOffset }
+    const truncate = (): Promise<void> =>
+      this.#tools.truncator.truncate(replica, logStartOffset, this.leader, () => this.isOver)
+    this.#state = { ...this.#state, phase: 'writing' }
+    return this.#work(() => this.#recopy(logStartOffset, UNFINISHED, truncate))
+  }
+
   #truncate(to: Offset): Promise<void> {
     const { firstDirtyOffset, logEndOffset: end, latestLeaderEpoch: epoch } = this.#log
+    const { logStartOffset } = this.#log
     return this.#work(async () => {
-      await this.#cut(to)
-      const { logEndOffset, logStartOffset } = this.#log
-      if (logStartOffset < logEndOffset && logEndOffset < firstDirtyOffset) {
-        return this.#recopy(logStartOffset, LOST_SUCCESSORS)
+      if (logStartOffset < to && to < firstDirtyOffset) {
+        return this.#recopy(logStartOffset, LOST_SUCCESSORS, () => this.#cut(to))
       }
+      await this.#cut(to)
       const isChanged = to < end || this.#log.latestLeaderEpoch !== epoch
       if (!this.isOver) this.#enter(onCut(this.#state, isChanged, this.#terms))
     })
@@ -356,11 +389,22 @@ export class Replication implements SessionMember {
     const highWatermark = offset(Math.max(0, Math.min(answer.highWatermark, logEndOffset)))
     this.lag = Math.max(0, answer.highWatermark - logEndOffset)
     if (log.config.isCompacted) {
-      this.#tombstones.onResponse(this.#tools.clock.wallMs(), this.lag === 0)
+      this.#tombstones.onResponse(this.#tools.clock.wallMs(), this.#isCaughtUp(answer))
     }
     const startOffset = offset(Math.min(answer.logStartOffset, highWatermark))
     if (startOffset > log.logStartOffset) void this.#deleteBefore(startOffset)
     this.partition.followed(highWatermark, log.logStartOffset)
+  }
+
+  /**
+   * Whether the log has every record that the leader can have compacted. A new leader's high watermark may be far
+   * below those, so reaching it counts only in the leader's own epoch, or if the leader had nothing more to send.
+   */
+  #isCaughtUp({ highWatermark, records }: FetchResponseTopicPartition): boolean {
+    const { latestLeaderEpoch, logEndOffset } = this.#log
+    if (highWatermark < 0 || highWatermark > logEndOffset) return false
+    if (latestLeaderEpoch === this.leaderEpoch) return true
+    return highWatermark === logEndOffset && (records?.sizeBytes ?? 0) === 0
   }
 
   /** The start moves at once, and is on disk later; where it does not get there the log says so. */

@@ -9,6 +9,8 @@ const FILE_BYTES_MAX = 67_108_864
 const FILE_HEAD =
   '# Replicas that may lack records they once acknowledged, until they are in the ISR again.\n' +
   '# topic id, partition, and the directory.id of the missing log directory if that is the cause\n'
+/** Marks a line of its own after the replica's, which an older release skips. */
+const RECOPY = 'recopy'
 
 export interface IncompleteReplicasOptions {
   readonly disk: Disk
@@ -22,6 +24,8 @@ interface IncompleteReplica {
   readonly partition: number
   /** Set if the log is in a directory that is missing: the replica is intact again if that returns. */
   readonly missingDirectoryId: Uuid | undefined
+  /** The log is compacted and may lack values before its end, so a follower must not continue it. */
+  readonly needsRecopy?: boolean
 }
 
 /**
@@ -58,6 +62,10 @@ export class IncompleteReplicas implements MetadataPublisher {
     return this.#replicas.has(keyOf(topicId, partition))
   }
 
+  needsRecopy(topicId: Uuid, partition: number): boolean {
+    return this.#replicas.get(keyOf(topicId, partition))?.needsRecopy === true
+  }
+
   /** Compares the loaded logs with the metadata and the stored list. Call it before any log is created. */
   async load({ topics }: MetadataImage): Promise<void> {
     const { logs, nodeId } = this.#options
@@ -88,8 +96,8 @@ export class IncompleteReplicas implements MetadataPublisher {
   }
 
   /** Resolves once the mark is on disk. */
-  add(topicId: Uuid, partition: number): Promise<void> {
-    const replica = { topicId, partition, missingDirectoryId: undefined }
+  add(topicId: Uuid, partition: number, needsRecopy: boolean): Promise<void> {
+    const replica = { topicId, partition, missingDirectoryId: undefined, needsRecopy }
     this.#replicas.set(keyOf(topicId, partition), replica)
     return this.#save()
   }
@@ -137,6 +145,8 @@ export class IncompleteReplicas implements MetadataPublisher {
       )
       return isOnline ? lost : (stored ?? { ...lost, missingDirectoryId: directoryId })
     }
+    if (log.hasLostCleanedRecords || stored?.needsRecopy === true)
+      return { ...lost, needsRecopy: true }
     if (isShortened) return lost
     return stored?.missingDirectoryId === log.directoryId ? undefined : stored
   }
@@ -153,7 +163,7 @@ export class IncompleteReplicas implements MetadataPublisher {
       for (const replica of parseReplicas(text ?? '')) {
         const key = keyOf(replica.topicId, replica.partition)
         const isKnownLost = stored.has(key) && stored.get(key)!.missingDirectoryId === undefined
-        if (!isKnownLost) stored.set(key, replica)
+        if (!isKnownLost || replica.needsRecopy === true) stored.set(key, replica)
       }
     })
     return stored
@@ -190,14 +200,23 @@ export class IncompleteReplicas implements MetadataPublisher {
 
 const keyOf = (topic: string, partition: number): string => `${topic} ${partition}`
 
-function formatReplica({ topicId, partition, missingDirectoryId }: IncompleteReplica): string {
-  return `${[topicId, partition, missingDirectoryId ?? []].flat().join(' ')}\n`
+function formatReplica({
+  topicId,
+  partition,
+  missingDirectoryId,
+  needsRecopy,
+}: IncompleteReplica): string {
+  const line = `${[topicId, partition, missingDirectoryId ?? []].flat().join(' ')}\n`
+  return needsRecopy === true ? `${line}${topicId} ${partition} ${RECOPY}\n` : line
 }
 
 function parseReplicas(text: string): IncompleteReplica[] {
-  return [...text.matchAll(/^(\S{22}) (\d+)(?: (\S{22}))?\s*$/gm)].flatMap((match) => {
+  return [...text.matchAll(/^(\S{22}) (\d+)(?: (\S+))?\s*$/gm)].flatMap((match) => {
     const topicId = parseUuid(match[1]!)
     const missingDirectoryId = parseUuid(match[3] ?? '') ?? undefined
-    return topicId === null ? [] : { topicId, partition: Number(match[2]), missingDirectoryId }
+    const needsRecopy = match[3] === RECOPY
+    return topicId === null
+      ? []
+      : { topicId, partition: Number(match[2]), missingDirectoryId, needsRecopy }
   })
 }

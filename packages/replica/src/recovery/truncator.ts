@@ -26,7 +26,12 @@ export class Truncator {
 
   /** Leaves the log as it is if `isCancelled` becomes true during the copy. Rejects as `truncateTo`. */
   async truncate(
-    { log, topicId, partition, highWatermark }: FollowedPartition,
+    {
+      log,
+      topicId,
+      partition,
+      highWatermark,
+    }: Pick<FollowedPartition, 'highWatermark' | 'log' | 'partition' | 'topicId'>,
     at: Offset,
     leader: NodeId,
     isCancelled: () => boolean,

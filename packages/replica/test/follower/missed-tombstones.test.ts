@@ -1,3 +1,4 @@
+import { offset } from '@samsa/base'
 import { expect, test } from 'vitest'
 import { type Cluster, inCluster } from './support/cluster.ts'
 import type { TestBroker } from './support/test-broker.ts'
@@ -19,7 +20,7 @@ async function fill(
   offsets: readonly number[],
   timestamp = OLD_MS,
 ): Promise<void> {
-  for (const offset of offsets) await broker.replicate(1, offset, timestamp)
+  for (const at of offsets) await broker.replicate(1, at, timestamp)
 }
 
 /** The leader's records are committed without waiting for a follower. */
@@ -88,6 +89,63 @@ test('a follower that truncates records its cleaner has applied copies the older
     expect(await follower.content()).toEqual(await leader.content())
   }))
 
+test.for([0, 2, 3])(
+  "a new leader's outdated high watermark of %i does not make a follower count as caught up",
+  (highWatermark) =>
+    withCompactedLogs(async ({ brokers, until }) => {
+      const [leader, follower] = [brokers[0]!, brokers[1]!]
+      await fill(leader, [1, 2, 6])
+      await fill(follower, [0, 1])
+      leader.partition.highWatermark = offset(highWatermark)
+      leader.lead(2, 2)
+      follower.follow(leader, 2)
+      await until(() => follower.log.logEndOffset === 7)
+      expect(await follower.content()).toEqual(await leader.content())
+      expect(follower.markedAt).toEqual([3])
+    }),
+)
+
+test('having caught up with a deposed leader does not count under the next one', () =>
+  withCompactedLogs(async ({ brokers, until }) => {
+    const [deposed, follower, leader] = [brokers[0]!, brokers[1]!, brokers[2]!]
+    await fill(deposed, [0, 1])
+    await fill(leader, [1, 4])
+    lead(deposed, 1)
+    follower.follow(deposed, 1)
+    await until(() => follower.partition.highWatermark === 2)
+    lead(leader, 2)
+    follower.follow(leader, 2)
+    await until(() => follower.log.logEndOffset === 5)
+    expect(await follower.content()).toEqual(await leader.content())
+  }))
+
+test.for(['the ISR', 'a leader change'])(
+  'the copy after a truncation of cleaned records is not forgotten if %s delays it',
+  (cause) =>
+    withCompactedLogs(async ({ brokers, pass, until }) => {
+      const [leader, follower] = [brokers[0]!, brokers[1]!]
+      await fill(leader, [0, 1])
+      await fill(follower, [1, 2, 3])
+      const log = follower.log as unknown as { setFirstDirtyOffset(at: number): Promise<void> }
+      await log.setFirstDirtyOffset(3)
+      lead(leader, 2)
+      await leader.write()
+      follower.isElectable = cause === 'the ISR'
+      const truncateTo = follower.log.truncateTo.bind(follower.log)
+      follower.log.truncateTo = async (at) => {
+        follower.log.truncateTo = truncateTo
+        await truncateTo(at)
+        lead(leader, 3)
+        follower.follow(leader, 3)
+      }
+      follower.follow(leader, 2)
+      await pass(1000)
+      follower.isElectable = false
+      await until(() => follower.log.latestLeaderEpoch === 2)
+      expect(await follower.content()).toEqual(await leader.content())
+    }),
+)
+
 test('a member of the ISR or ELR neither drops its log nor appends past the gap', () =>
   withCompactedLogs(async ({ brokers, logger, until }) => {
     const [leader, follower] = [brokers[0]!, brokers[1]!]
@@ -119,7 +177,7 @@ test('a copy starts again under another leader, which may have compacted earlier
     const [first, follower, second] = [brokers[0]!, brokers[1]!, brokers[2]!]
     await fill(
       first,
-      Array.from({ length: 40 }, (_, offset) => offset),
+      Array.from({ length: 40 }, (_, index) => index),
     )
     await fill(second, [39])
     lead(first, 2)

@@ -32,7 +32,7 @@ interface Copy {
  *
  * | since | because |
  * | --- | --- |
- * | the follower last had all committed records | the leader compacts only committed records |
+ * | the follower last had all committed records, in this leader epoch | the leader compacts only committed records |
  * | the timestamp of the follower's last batch | later batches were written after it; this survives a restart |
  * | the start of a copy into an empty log, from one leader | that leader still had each copied value after the start |
  *
@@ -53,8 +53,9 @@ export class TombstoneWindow {
     this.#isRetryNext = false
   }
 
-  /** Call before the first fetch from a leader. */
+  /** Call before the first fetch in a leader epoch. The previous leader may have responded long after it was deposed. */
   onStart(nowMs: number): void {
+    this.#caughtUpMs = -Infinity
     this.#requestedMs = nowMs
   }
 
@@ -66,7 +67,7 @@ export class TombstoneWindow {
     } else if (this.#copy?.leader !== leader) this.#copy = undefined
   }
 
-  /** Call after a response is applied. `isCaughtUp`: the log reaches the high watermark in it. */
+  /** Call after a response is applied. `isCaughtUp`: the log has all that the leader can have compacted. */
   onResponse(nowMs: number, isCaughtUp: boolean): void {
     if (isCaughtUp) {
       this.#caughtUpMs = this.#requestedMs
@@ -76,7 +77,7 @@ export class TombstoneWindow {
     this.#requestedMs = nowMs
   }
 
-  /** The log has lost its end, or it had caught up with a deposed leader. */
+  /** The log has lost its end. */
   onTruncated(): void {
     this.#caughtUpMs = -Infinity
   }

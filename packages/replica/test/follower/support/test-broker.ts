@@ -136,6 +136,7 @@ export class TestBroker {
   wheel!: Wheel
   /** Whether the metadata has it in the ISR or the ELR. */
   isElectable = false
+  needsRecopy = false
   /** The log end offset each time that its replica was marked incomplete. */
   readonly markedAt: number[] = []
   #recordsCount: number
@@ -219,7 +220,12 @@ export class TestBroker {
       brokerEpoch: () => 7,
       isInSync: () => true,
       isElectable: () => this.isElectable,
-      markIncomplete: (log) => Promise.resolve(void this.markedAt.push(log.logEndOffset)),
+      markIncomplete: (log, needsRecopy) => {
+        this.needsRecopy = needsRecopy
+        if (needsRecopy) this.markedAt.push(log.logEndOffset)
+        return Promise.resolve()
+      },
+      needsRecopy: () => this.needsRecopy,
       addressOf: (id) => ({ host: `broker-${id}`, port: PORT }),
     })
   }
