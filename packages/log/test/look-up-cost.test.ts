@@ -17,6 +17,7 @@ async function openHuge(workshop: Workshop) {
   const last = Buffer.alloc(12)
   last.writeBigInt64BE(1000n)
   writeFileSync(workshop.path('00000000000000000000.timeindex'), last)
+  writeFileSync(workshop.path('leader-epoch-checkpoint'), '0\n1\n0 0\n')
   disk.reset()
   const log = await workshop.open({ isCleanStop: true })
   return { log, disk }

@@ -123,6 +123,7 @@ export class CleanerWork {
     const { compute, random } = this.#environment
     const { dedupeBufferBytes, ioBufferBytes, threads, loadFactor } = this.#config()
     const { log, firstDirtyOffset, endOffset } = part
+    await log.checkpointFlushedUpTo(endOffset)
     const recordsMax = endOffset - firstDirtyOffset
     const size = { bytesMax: Math.floor(dedupeBufferBytes / threads), loadFactor, recordsMax }
     const map = await this.#memories.take(cleaner, offsetMapBytes(size))

@@ -1,5 +1,6 @@
 import type { Offset } from '@samsa/base'
 import { type OffsetsByPartition, readOffsetCheckpoint } from '../checkpoint/offset-checkpoint.ts'
+import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { LogFileFormatError } from '../errors.ts'
 import {
@@ -43,4 +44,18 @@ export async function readCheckpoints(
 export function checkpointedEnd(checkpoints: DirectoryCheckpoints, name: string): number {
   const { highWatermarks, recoveryPoints } = checkpoints
   return Math.max(highWatermarks.get(name) ?? 0, recoveryPoints.get(name) ?? 0)
+}
+
+/**
+ * The offset from which compaction cannot have left gaps: the cleaner checkpoints the recovery point before it
+ * starts and the first dirty offset when it ends. Undefined if the checkpoints say too little to be sure.
+ */
+export function contiguousFrom(
+  { firstDirtyOffsets, highWatermarks, recoveryPoints }: DirectoryCheckpoints,
+  name: string,
+  { isCompacted }: Pick<LogConfig, 'isCompacted'>,
+): number | undefined {
+  const isListed = recoveryPoints.has(name) || (!isCompacted && highWatermarks.has(name))
+  if (!isListed) return undefined
+  return Math.max(recoveryPoints.get(name) ?? 0, firstDirtyOffsets.get(name) ?? 0)
 }

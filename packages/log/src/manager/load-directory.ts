@@ -4,11 +4,13 @@ import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { DELETE_DIRECTORY_SUFFIX, isAside, type LogFolder, logFolderOf } from '../files/names.ts'
 import { partitionFiles } from '../files/partition-folder.ts'
+import { markRunning } from '../meta/clean-shutdown.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { Log, LogOwner } from '../partition/log.ts'
 import type { PartitionPlaces } from '../types.ts'
 import {
   checkpointedEnd,
+  contiguousFrom,
   type DirectoryCheckpoints,
   readCheckpoints,
 } from './directory-checkpoints.ts'
@@ -94,9 +96,11 @@ async function loadDirectory(
     const place = { topic, partition, topicId: ZERO_UUID, config, folder: folder.name }
     // A clean stop names each partition that it closed: what it does not name came here since.
     const wasHere = folder.isFuture || checkpoints.recoveryPoints.has(name)
+    const isReplicated = places?.byName(topic, partition)?.isOnlyReplica === false
     const hints = {
       files,
       isContiguous: false,
+      contiguousFrom: isReplicated ? contiguousFrom(checkpoints, name, config) : undefined,
       isCleanStop: directory.cleanShutdown !== null && wasHere,
       recoveryPoint: checkpoints.recoveryPoints.get(name) ?? offset(0),
       logStartOffset: checkpoints.logStartOffsets.get(name) ?? offset(0),
@@ -107,10 +111,13 @@ async function loadDirectory(
     log.core.firstDirtyOffset = checkpoints.firstDirtyOffsets.get(name) ?? NO_OFFSET
     log.core.loadedHighWatermark = checkpoints.highWatermarks.get(name) ?? NO_OFFSET
     log.core.checkpointedEndMax = checkpointedEnd(checkpoints, name)
+    // The checkpoint that the marker vouches for was deleted or replaced, or the folder was put here since.
+    if (!wasHere && log.logEndOffset > 0) directory.distrustCleanShutdown()
     const isListed = wasHere || checkpoints.highWatermarks.has(name)
     folders.push({ log, isFuture: folder.isFuture, isImported: hasNewId || !isListed })
     progress.load()
   })
+  await markRunning(environment.disk, directory.path)
   directory.isWhole = true
   const loaded = new Set(toLoad)
   // Folders without a file are nobody's loss.

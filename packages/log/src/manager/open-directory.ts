@@ -18,7 +18,7 @@ export class OpenDirectory implements LogDirectory {
   readonly state: DirectoryState
   readonly absolutePath: string
   readonly meta: MetaProperties
-  readonly cleanShutdown: CleanShutdownMarker | null
+  cleanShutdown: CleanShutdownMarker | null
   /** For logs that are recovered. */
   readonly recoveries: Slots
   /** Every partition in it has been loaded, and none failed to close: only then a stop is clean. */
@@ -50,6 +50,11 @@ export class OpenDirectory implements LogDirectory {
 
   get isOffline(): boolean {
     return this.state.isOffline
+  }
+
+  /** The logs are closed cleanly, but may not be the ones that the broker had at its shutdown. */
+  distrustCleanShutdown(): void {
+    if (this.cleanShutdown !== null) this.cleanShutdown = { brokerEpoch: -1 }
   }
 
   async unlock(): Promise<void> {

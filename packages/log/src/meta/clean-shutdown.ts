@@ -1,9 +1,11 @@
-import type { Disk } from '@samsa/base'
+import { type Disk, DiskError } from '@samsa/base'
 import { readTextFile, unlinkIfThere, writeNewFile } from '../files/atomic-file.ts'
 import { CLEAN_SHUTDOWN_FILE } from '../files/names.ts'
 import type { CleanShutdownMarker } from '../types.ts'
 
 const MARKER_BYTES_MAX = 4096
+/** There while a broker uses the directory, so that a copy of a running broker's directory has it too. */
+const RUNNING_FILE = '.samsa_running'
 
 export function formatCleanShutdown(marker: CleanShutdownMarker): string {
   return JSON.stringify({ version: 0, brokerEpoch: marker.brokerEpoch })
@@ -28,7 +30,8 @@ export function parseCleanShutdown(text: string): CleanShutdownMarker {
 
 /**
  * Reads and removes the marker, in this order and before anything is loaded: a crash while loading
- * then counts as unclean. Null after an unclean stop.
+ * then counts as unclean. Null after an unclean stop, and if a copy of a running broker's directory was
+ * restored over this one, which leaves the marker beside older logs.
  */
 export async function takeCleanShutdown(
   disk: Disk,
@@ -39,7 +42,17 @@ export async function takeCleanShutdown(
   if (text === undefined) return null
   await unlinkIfThere(disk, path)
   await disk.syncDirectory(directory)
-  return parseCleanShutdown(text)
+  const isOverwritten = (await disk.status(`${directory}/${RUNNING_FILE}`)) !== undefined
+  return isOverwritten ? null : parseCleanShutdown(text)
+}
+
+/** Before the broker writes to its logs. A disk that refuses this shows its fault on the next write. */
+export async function markRunning(disk: Disk, directory: string): Promise<void> {
+  try {
+    await disk.close(await disk.open(`${directory}/${RUNNING_FILE}`, 'create'))
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error
+  }
 }
 
 /** Last act of a clean stop; on the platter when it resolves. */
@@ -49,6 +62,7 @@ export async function writeCleanShutdown(
   marker: CleanShutdownMarker,
 ): Promise<void> {
   const content = Buffer.from(formatCleanShutdown(marker))
+  await unlinkIfThere(disk, `${directory}/${RUNNING_FILE}`)
   await writeNewFile(disk, `${directory}/${CLEAN_SHUTDOWN_FILE}`, content)
   await disk.syncDirectory(directory)
 }

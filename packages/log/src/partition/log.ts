@@ -295,6 +295,12 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     )
   }
 
+  /** For the cleaner: after a crash, a gap above the checkpointed recovery point counts as lost records. */
+  async checkpointFlushedUpTo(endOffset: Offset): Promise<void> {
+    if (this.core.recoveryPoint < endOffset) await this.flush('flush')
+    await this.#owner.checkpointRecoveryPoint(this)
+  }
+
   /** Runs before a truncation, so that a start after a crash does not take the shorter log for a loss. */
   async #lowerCheckpoints(lowestEnd: number): Promise<void> {
     const { core } = this

@@ -20,6 +20,7 @@ import { makeReadable } from '../partition/segment-readiness.ts'
 import { encodeProducerSnapshot } from '../producer/snapshot-format.ts'
 import { ProducerState } from '../producer/producer-state.ts'
 import { ProducerSnapshots } from '../producer/snapshots.ts'
+import type { HeaderCursor } from '../segment/header-cursor.ts'
 import { SegmentList } from '../segment/list.ts'
 import { cursorFrom } from '../segment/locate.ts'
 import { Segment } from '../segment/segment.ts'
@@ -35,6 +36,11 @@ export interface LoadHints {
   readonly files?: readonly string[]
   /** Never compacted: each segment begins where the one before it ends. */
   readonly isContiguous: boolean
+  /**
+   * From this offset on, a gap between two segments means that a crash lost the end of the first, and the log
+   * is truncated there. Absent if compaction may have left gaps anywhere, or no other replica can fill them.
+   */
+  readonly contiguousFrom?: number | undefined
   /** The directory's clean-shutdown marker was there. */
   readonly isCleanStop: boolean
   /** 0 when not known. */
@@ -197,15 +203,42 @@ class LogLoader {
   }
 
   async #loadEpochs(names: readonly string[]): Promise<LeaderEpochCache> {
-    if (!names.includes(LEADER_EPOCH_FILE)) return new LeaderEpochCache()
+    if (!names.includes(LEADER_EPOCH_FILE)) return this.#rebuildEpochs()
     try {
       const entries = await readLeaderEpochs(this.#environment.disk, this.#path)
       return new LeaderEpochCache(entries)
     } catch (error) {
       if (!(error instanceof LogFileFormatError)) throw error
-      this.#environment.logger.log('warn', 'leader epochs are lost', { error })
-      return new LeaderEpochCache()
+      this.#environment.logger.log('warn', 'leader epochs are lost, and are read from the log', {
+        error,
+      })
+      return this.#rebuildEpochs()
     }
+  }
+
+  /**
+   * Without its epochs a log cannot be compared with other replicas, and as leader it could not tell followers
+   * where they diverge. A segment that begins in the same epoch as the next one has no other, and is skipped.
+   */
+  async #rebuildEpochs(): Promise<LeaderEpochCache> {
+    const epochs = new LeaderEpochCache()
+    // After a crash, recovery reads the later segments anyway.
+    const count = this.#hints.isCleanStop ? Infinity : this.#firstToRecover()
+    const segments = this.#segments.all.slice(0, count).filter(({ sizeBytes }) => sizeBytes > 0)
+    const cursorOf = async (segment: Segment): Promise<HeaderCursor> => {
+      await this.#environment.files.open(segment.log, 'write')
+      return cursorFrom(this.#environment, segment, 0, this.#config.indexIntervalBytes)
+    }
+    for (const [index, segment] of segments.entries()) {
+      const next = segments[index + 1] && (await cursorOf(segments[index + 1]!))
+      const nextEpoch = next?.next() === true ? next.batch.leaderEpoch : undefined
+      for (const cursor = await cursorOf(segment); cursor.next();) {
+        const { leaderEpoch, baseOffset } = cursor.batch
+        if (leaderEpoch > epochs.latestEpoch) epochs.assign(leaderEpoch, baseOffset)
+        if (leaderEpoch === nextEpoch) break
+      }
+    }
+    return epochs
   }
 
   /** Log end offset, from the last index entry on; −1 when the tail is not sound. */
@@ -316,14 +349,14 @@ class LogLoader {
   }
 
   /**
-   * A segment that ends before the next one begins is whole all the same: compaction may have taken
-   * its last batches, however long ago. Not so in a quorum's log, where no two nodes may differ: there
-   * the end of the segment was lost in the crash and the next one was not, and the log ends at the hole.
+   * A segment can end before the next one begins because compaction removed its last batches, or because
+   * a crash lost them and not the next segment. A replica with such a hole would pass for a complete one.
    */
   #faultBehind(index: number, nextOffset: number): string {
     const next = this.#segments.at(index + 1)
-    if (next === undefined || !this.#hints.isContiguous) return ''
-    if (next.baseOffset === nextOffset) return ''
+    const { contiguousFrom = Infinity, isContiguous } = this.#hints
+    if (next === undefined || next.baseOffset === nextOffset) return ''
+    if (!isContiguous && (nextOffset < contiguousFrom || next.baseOffset < nextOffset)) return ''
     return `the next segment begins at ${next.baseOffset}, this one ends at ${nextOffset}`
   }
 
