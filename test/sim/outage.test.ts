@@ -1,6 +1,6 @@
 /** All three nodes go down, and come back with what an administrator has done to their disks. */
 import type { Disk } from '@samsa/base'
-import { valueOf } from '@samsa/client'
+import { Producer, valueOf } from '@samsa/client'
 import { writeFully } from '@samsa/log'
 import { describe, expect, test } from 'vitest'
 import { type ClusterNode, remove } from './cluster/cluster-node.ts'
@@ -85,13 +85,15 @@ function outage(play: (it: Outage) => Promise<void>, ...more: string[]): () => P
   }
 }
 
+/** Like `cp -a`, it leaves files in place that only the target has. */
 async function copy(disk: Disk, from: string, to: string): Promise<void> {
   if ((await disk.status(from))!.isDirectory) {
-    await disk.makeDirectory(to)
+    if ((await disk.status(to)) === undefined) await disk.makeDirectory(to)
     for (const name of await disk.list(from)) await copy(disk, `${from}/${name}`, `${to}/${name}`)
     return
   }
   const file = await disk.open(to, 'create')
+  await disk.truncate(file, 0)
   await writeFully(disk, file, await disk.readFile(from, BYTES_MAX), 0)
   await disk.close(file)
 }
@@ -129,6 +131,41 @@ describe('after all nodes were killed', () => {
       expect(await it.recovered()).toEqual(it.acknowledged)
       expect(await it.disk(3).list(DATA)).not.toContain('incomplete-replicas')
     }, 'samsa.unclean.recovery.timeout.ms=3600000'),
+  )
+
+  test(
+    'a replica that lost the end of a rolled segment, and not the next one, is not complete',
+    outage(async (it) => {
+      await it.world.operator.pass(6000)
+      await it.write(1)
+      it.kill(1, 2, 3)
+      await cutInHalf(it.disk(1), SEGMENT)
+      await it.start(1, 2, 3)
+      expect(await it.recovered()).toEqual(it.acknowledged)
+      expect(it.linesWith('the next segment begins at 10, this one ends at 5')).toHaveLength(1)
+    }, 'log.roll.ms=2000'),
+  )
+
+  test(
+    'a longer log of an earlier epoch does not win because its epoch checkpoint was deleted',
+    outage(async (it) => {
+      const options = { ...it.world.operator.options, acks: 1, isIdempotent: false } as const
+      const producer = new Producer({ ...options, lingerMs: 0 })
+      await producer.send({ ...T0, value: 'replicated' })
+      it.acknowledged.push('replicated')
+      await it.write(1)
+      it.kill(2, 3)
+      for (let count = 0; count < 10; count++) await producer.send({ ...T0, value: 'uncommitted' })
+      await it.stop(1)
+      await it.start(2, 3)
+      await it.waitOutTimeout()
+      await it.write(2)
+      it.kill(2, 3)
+      await remove(it.disk(1), `${FOLDER}/leader-epoch-checkpoint`)
+      await it.start(1, 2, 3)
+      await it.world.whole('after the outage', WHOLE_MS_MAX)
+      expect(await it.read()).toEqual(it.acknowledged)
+    }),
   )
 
   test(
@@ -172,6 +209,11 @@ describe('after a clean stop, the last leader does not lead', () => {
     'without its folder': (it) => remove(it.disk(3), FOLDER),
     'with only a stray folder': (it) =>
       it.disk(3).rename(FOLDER, `${FOLDER}.${'0'.repeat(32)}-stray`),
+    'with a damaged segment and no checkpoints': async (it) => {
+      await cutInHalf(it.disk(3), SEGMENT)
+      await remove(it.disk(3), `${DATA}/replication-offset-checkpoint`)
+      await remove(it.disk(3), `${DATA}/recovery-point-offset-checkpoint`)
+    },
     'with a damaged last segment': (it) => cutInHalf(it.disk(3), SEGMENT),
   }
   for (const [name, damage] of Object.entries(damages)) {
@@ -187,6 +229,26 @@ describe('after a clean stop, the last leader does not lead', () => {
       }, 'min.insync.replicas=1'),
     )
   }
+
+  test(
+    'after a backup of the running node was copied over its directory',
+    outage(
+      async (it) => {
+        await it.world.operator.pass(2000)
+        await copy(it.disk(3), DATA, '/backup')
+        await it.write(10)
+        await it.stop(1, 2, 3)
+        await remove(it.disk(3), '/backup/__cluster_metadata-0')
+        await copy(it.disk(3), '/backup', DATA)
+        await it.start(1, 2, 3)
+        expect(await it.recovered()).toEqual(it.acknowledged)
+      },
+      'min.insync.replicas=1',
+      'log.initial.task.delay.ms=0',
+      'log.flush.offset.checkpoint.interval.ms=500',
+      'replica.high.watermark.checkpoint.interval.ms=500',
+    ),
+  )
 
   test(
     'after its disk was given up with samsa.lost.log.dirs',
@@ -240,6 +302,16 @@ describe('a truncation', () => {
       await it.world.operator.pass(61_000)
       expect(await it.disk(1).status(kept!.path)).toBeUndefined()
     }, 'samsa.truncated.retention.ms=30000'),
+  )
+
+  test(
+    'is listed even if no copy can be written',
+    outage(async (it) => {
+      const path = `${DATA}/t-0.`
+      it.node(1).host.volume.inject({ operation: 'open', code: 'DISK_FULL', path, times: 1 })
+      await loseRecordsOfNode1(it)
+      expect(await it.truncations(1)).toMatchObject([{ firstOffset: 10, endOffset: 20, path: '' }])
+    }),
   )
 
   test(

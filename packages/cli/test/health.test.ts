@@ -1,6 +1,6 @@
 import { ZERO_UUID } from '@samsa/base'
 import { expect, test } from 'vitest'
-import { votersOf } from '../src/admin/health.ts'
+import { offlineCause, votersOf } from '../src/admin/health.ts'
 
 test('a voter is away when it has not fetched for seconds, or never from this leader', () => {
   const voters = [100_000, 99_500, 90_000, -1].map((lastFetchTimestamp, replicaId) => ({
@@ -13,3 +13,15 @@ test('a voter is away when it has not fetched for seconds, or never from this le
   const quorum = { leaderId: 0, leaderEpoch: 1, highWatermark: 1, voters, observers: [] }
   expect(votersOf(quorum).map(({ isAway }) => isAway)).toEqual([false, false, true, true])
 })
+
+test.for([
+  [[3], [1, 2], /^waiting for the replicas on broker 3\. "samsa partition elect/],
+  [[2, 3], [1, 2], /broker 3; the log directory on broker 2 is offline.* "samsa partition elect/],
+  [[1, 2, 3], [], /^waiting for the replicas on brokers 1, 2, 3$/],
+  [[1, 2, 3], [1, 2, 3], /^the log directory on brokers 1, 2, 3 .* samsa\.lost\.log\.dirs=\*/],
+] as const)(
+  'with replicas %j offline and brokers %j running, status names the cause and a remedy that applies',
+  ([offlineReplicas, alive, cause]) => {
+    expect(offlineCause({ replicas: [1, 2, 3], offlineReplicas }, new Set(alive))).toMatch(cause)
+  },
+)

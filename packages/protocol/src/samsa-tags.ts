@@ -40,7 +40,7 @@ export interface KeptTruncation {
   /** The log end offset before the truncation. */
   readonly endOffset: Offset
   readonly timeMs: number
-  /** The file on the broker that has the removed records. */
+  /** The file on the broker that has the removed records; empty if none could be written. */
   readonly path: string
 }
 

@@ -122,7 +122,10 @@ async function addTruncations(
   { services }: NodeContext,
 ): Promise<void> {
   const truncations = await services.recovery.truncated.list()
-  const byDirectory = Map.groupBy(truncations, ({ path }) => path.slice(0, path.lastIndexOf('/')))
+  // One that has no file is listed with the first directory.
+  const byDirectory = Map.groupBy(truncations, ({ path }) =>
+    path === '' ? response.results[0]!.logDir : path.slice(0, path.lastIndexOf('/')),
+  )
   for (const result of response.results) {
     result.unknownTaggedFields = truncationsTag.encode(byDirectory.get(result.logDir) ?? [])
   }

@@ -48,7 +48,7 @@ export interface Truncation {
   /** The log end offset before the truncation. */
   readonly endOffset: number
   readonly timeMs: number
-  /** The file on that broker which has the removed records. */
+  /** The file on that broker which has the removed records; empty if none could be written. */
   readonly path: string
 }
 
@@ -74,6 +74,8 @@ export interface Health {
 }
 
 const CLUSTER_AUTHORIZATION_FAILED = 31
+const GIVE_UP =
+  'If the disks are lost for good, restart the broker with samsa.lost.log.dirs=* and these partitions start empty'
 const OVERRIDE =
   '"samsa partition elect --all --unclean" elects leaders now and can lose records; try it with --dry-run first'
 
@@ -132,7 +134,8 @@ export async function healthOf(admin: Admin): Promise<Health> {
       ...voters
         .filter(({ isAway }) => isAway)
         .map(({ nodeId }) => `voter ${nodeId} of the metadata quorum is away`),
-      ...partitionProblems(withoutLeader, underReplicated),
+      ...offlineProblems(withoutLeader, alive),
+      ...underReplicatedProblems(underReplicated),
       ...directories.problems,
       ...directories.found.flatMap(directoryProblems),
       ...untold,
@@ -167,35 +170,42 @@ function missingReplicas({ replicas, inSyncReplicas }: PartitionDescription): re
 }
 
 /** A broker that is away concerns many partitions: they are one problem. */
-function partitionProblems(
-  withoutLeader: readonly NamedPartition[],
-  underReplicated: readonly NamedPartition[],
-): readonly string[] {
+function underReplicatedProblems(underReplicated: readonly NamedPartition[]): readonly string[] {
   const led = underReplicated.filter(({ leaderId }) => leaderId >= 0)
   const behind = Map.groupBy(led, (partition) => missingReplicas(partition).join(', '))
-  return [
-    ...offlineProblems(withoutLeader),
-    ...[...behind].map(
-      ([nodeIds, partitions]) => `${named(partitions)} not up to date on broker ${nodeIds}`,
-    ),
-  ]
+  return [...behind].map(
+    ([nodeIds, partitions]) => `${named(partitions)} not up to date on broker ${nodeIds}`,
+  )
 }
 
-/** Grouped by the brokers that they wait for; the command is named only if it would have a replica to elect. */
-function offlineProblems(withoutLeader: readonly NamedPartition[]): readonly string[] {
-  const byCause = Map.groupBy(withoutLeader, ({ offlineReplicas, replicas }) => {
-    const ids = offlineReplicas.toSorted((one, other) => one - other).join(', ')
-    const canElect = offlineReplicas.length < replicas.length
-    const wait =
-      ids === ''
-        ? 'the controller is comparing the logs'
-        : `waiting for the replicas on ${offlineReplicas.length === 1 ? 'broker' : 'brokers'} ${ids}`
-    return canElect ? `${wait}. ${OVERRIDE}` : wait
-  })
-  return [...byCause].map(
+/** One problem for each cause. */
+function offlineProblems(
+  withoutLeader: readonly NamedPartition[],
+  alive: ReadonlySet<number>,
+): readonly string[] {
+  return [...Map.groupBy(withoutLeader, (partition) => offlineCause(partition, alive))].map(
     ([cause, partitions]) =>
       `${named(partitions)} without a leader can be neither read nor written: ${cause}`,
   )
+}
+
+export function offlineCause(
+  { offlineReplicas, replicas }: Pick<PartitionDescription, 'offlineReplicas' | 'replicas'>,
+  alive: ReadonlySet<number>,
+): string {
+  const brokers = (ids: readonly number[]): string =>
+    `${ids.length === 1 ? 'broker' : 'brokers'} ${ids.toSorted((one, other) => one - other).join(', ')}`
+  const down = offlineReplicas.filter((id) => !alive.has(id))
+  const withoutDisk = offlineReplicas.filter((id) => alive.has(id))
+  const causes = [
+    ...(down.length > 0 ? [`waiting for the replicas on ${brokers(down)}`] : []),
+    ...(withoutDisk.length > 0
+      ? [`the log directory on ${brokers(withoutDisk)} is offline, missing or replaced`]
+      : []),
+  ]
+  const cause = causes.join('; ') || 'the controller is comparing the logs'
+  if (offlineReplicas.length < replicas.length) return `${cause}. ${OVERRIDE}`
+  return down.length > 0 ? cause : `${cause}. ${GIVE_UP}`
 }
 
 /** One problem for each broker, with its latest truncation in full. */
@@ -207,10 +217,13 @@ function truncationProblems(truncations: readonly Truncation[]): readonly string
       ofBroker.length > 1
         ? ` (and ${counted(ofBroker.length - 1, 'earlier truncation')}: --output json lists all)`
         : ''
+    const advice =
+      path === ''
+        ? 'No copy could be kept; restarting the broker clears this problem'
+        : `On that broker, read them with "samsa dump --records ${path}"; deleting the file clears this problem`
     return (
       `broker ${nodeId} truncated offsets ${firstOffset} to ${endOffset - 1} of ${partition} at ` +
-      `${new Date(timeMs).toISOString()}, which may have been acknowledged${others}. On that broker, read them ` +
-      `with "samsa dump --records ${path}"; deleting the file clears this problem`
+      `${new Date(timeMs).toISOString()}, which may have been acknowledged${others}. ${advice}`
     )
   })
 }

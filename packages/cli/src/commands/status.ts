@@ -58,7 +58,7 @@ const json = object('', {
       endOffset: number('the log end offset before the truncation', 200),
       timeMs: number('milliseconds since 1970', 1_777_627_800_000),
       path: string(
-        'the copy on that broker',
+        'the copy on that broker; empty if none could be written',
         '/var/lib/samsa/orders-0.100-200.1777627800000.truncated',
       ),
     }),

@@ -1,5 +1,6 @@
 import { leaderEpoch, nodeId, offset } from '@samsa/base'
 import {
+  alterPartitionReassignmentsRequest,
   brokerHeartbeatRequest,
   electLeadersRequest,
   type LeaderlessLog,
@@ -8,6 +9,7 @@ import {
 } from '@samsa/protocol'
 import { testUuid } from '@samsa/testkit/by-hand'
 import { describe, expect, test } from 'vitest'
+import { alterPartitionReassignments } from '../../src/controller/operations/alter-partition-reassignments.ts'
 import { brokerHeartbeat } from '../../src/controller/operations/broker-heartbeat.ts'
 import { fenceBroker } from '../../src/controller/operations/broker-state.ts'
 import { electLeaders } from '../../src/controller/operations/elect-leaders.ts'
@@ -23,7 +25,7 @@ import {
 import type { PartitionImage } from '../../src/image/image.ts'
 import { RECOVERING } from '../../src/image/unclean-elections.ts'
 import { ControllerBench, registrationOf } from '../support/controller-bench.ts'
-import { change, level, partition, topic } from '../support/records.ts'
+import { change, config, level, partition, topic } from '../support/records.ts'
 
 /** `EPOCH@OFFSET`, with `!` if it has lost records; `new` for a new disk, `down`, or `silent` if only unreported. */
 function replicasOf(text: string): RecoveryReplica[] {
@@ -182,6 +184,26 @@ describe('the controller', () => {
     outage.report(1, 0, NOW)
     outage.report(2, 0, NOW)
     expect(outage.leader).toBe(-1)
+  })
+
+  test('does not wait beyond the timeout for the only replica that a reassignment is adding', () => {
+    const outage = new Outage({ replicas: [1, 3], addingReplicas: [3] })
+    outage.report(1, 100, LATER)
+    expect(outage.leader).toBe(-1)
+    outage.report(1, 100, NOW)
+    expect(outage.leader).toBe(1)
+  })
+
+  test('compares the logs after a reassignment was cancelled with an unclean election', () => {
+    const outage = new Outage({ replicas: [1, 2, 3, 4], addingReplicas: [3, 4] })
+    for (const id of [1, 2]) outage.report(id, 100 * id, LATER)
+    outage.write([config(2, 't', 'unclean.leader.election.enable', 'true')])
+    const partitions = [{ partitionIndex: 0, replicas: null, unknownTaggedFields: null }]
+    const topics = [{ name: 't', partitions, unknownTaggedFields: null }]
+    outage.run(alterPartitionReassignments(alterPartitionReassignmentsRequest({ topics })))
+    expect(outage.partitions[0]).toMatchObject({ replicas: [1, 2], leader: -1 })
+    for (const id of [1, 2]) outage.report(id, 100 * id, LATER)
+    expect(outage.leader).toBe(2)
   })
 
   test('gives ElectLeaders of type unclean the most complete replica that is online', () => {

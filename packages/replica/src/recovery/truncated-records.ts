@@ -49,14 +49,16 @@ const EXPIRY_CHECK_MS = 60_000
 
 /**
  * Copies of the records that truncations removed although they may have been acknowledged: one file for each
- * truncation, in the log directory beside the partition's folder. The files are the only state, so deleting
- * one clears its entry in `samsa status`. When the size limit is reached, older files stay and the new one
+ * truncation, in the log directory beside the partition's folder. Deleting a
+ * file clears its entry in `samsa status`. When the size limit is reached, older files stay and the new one
  * gets as many of its first batches as fit.
  */
 export class TruncatedRecords {
   readonly #options: TruncatedRecordsOptions
   /** By absolute path. */
   #files: Map<string, KeptFile>
+  /** Truncations whose file could not be written; they are listed until the broker stops. */
+  readonly #withoutFile: Map<string, KeptTruncation>
   /** One at a time, so that the size limit holds. */
   readonly #work: Serial
   #timer: Timer | undefined
@@ -65,6 +67,7 @@ export class TruncatedRecords {
   constructor(options: TruncatedRecordsOptions) {
     this.#options = options
     this.#files = new Map()
+    this.#withoutFile = new Map()
     this.#work = new Serial()
     this.#timer = undefined
     this.#isClosed = false
@@ -78,7 +81,7 @@ export class TruncatedRecords {
   /** Checks the directories, deletes expired files and returns the others. Call it once at start. */
   async list(): Promise<readonly KeptTruncation[]> {
     await this.#work.run(() => this.#scan())
-    return [...this.#files.values()]
+    return [...this.#files.values(), ...this.#withoutFile.values()]
   }
 
   /**
@@ -96,6 +99,15 @@ export class TruncatedRecords {
         return isStopped() ? undefined : await this.#keep(log, from, isStopped)
       } catch (error) {
         this.#logDiskError('cannot keep a copy of truncated records', error)
+        const { name: partition, logEndOffset: endOffset } = log
+        const timeMs = Math.floor(this.#options.clock.wallMs())
+        this.#withoutFile.set(partition, {
+          partition,
+          firstOffset: from,
+          endOffset,
+          timeMs,
+          path: '',
+        })
         return undefined
       }
     })

@@ -87,14 +87,23 @@ export class RecoveryRunner {
     }
     const noticeable = waiting.filter(({ waitedMs }) => waitedMs >= QUIET_WAIT_MS)
     for (const [absent, outcomes] of byAbsentBrokers(noticeable)) {
-      const isOverdue = outcomes[0]!.waitedMs >= rules.timeoutMs()
-      const message = waitMessage(absent, isOverdue)
+      const { replicas, waitedMs } = outcomes[0]!
+      const isOverdue = waitedMs >= rules.timeoutMs()
+      const areAllReplaced = replicas.every(({ canLead, log }) => log !== undefined && !canLead)
+      const message = areAllReplaced ? allReplacedMessage(absent) : waitMessage(absent, isOverdue)
       if (this.#warnedMs.has(message)) continue
       this.#warnedMs.set(message, nowMs)
       const fields = { count: outcomes.length, partitions: summarize(outcomes, ({ name }) => name) }
       rules.logger.log(isOverdue ? 'error' : 'warn', message, fields)
     }
   }
+}
+
+function allReplacedMessage(brokers: string): string {
+  return (
+    `partitions stay offline: all their replicas were on disks of ${brokers} that have been replaced. Put one of ` +
+    'the old disks back. If all are lost for good, restart one of these brokers with samsa.lost.log.dirs=* and the partitions start empty'
+  )
 }
 
 function waitMessage(absent: string, isOverdue: boolean): string {

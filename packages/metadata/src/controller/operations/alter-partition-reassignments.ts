@@ -117,5 +117,8 @@ function cancelled(topic: TopicImage, partitionIndex: number, ruled: RuledPartit
       'require an unclean leader election.'
     return refuse(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
   }
-  return success(partitionChange({ ...rules, targetIsr: target.isr, targetAssignment: target }))
+  // With an empty ISR, unclean recovery compares the remaining logs instead of taking the first.
+  const comparesLogs = target.isUnclean && rules.usesUncleanRecovery && target.replicas.length > 1
+  const targetIsr = comparesLogs ? [] : target.isr
+  return success(partitionChange({ ...rules, targetIsr, targetAssignment: target }))
 }

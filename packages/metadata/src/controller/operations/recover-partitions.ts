@@ -1,6 +1,6 @@
 import { NO_NODE_ID, type NodeId, partitionName } from '@samsa/base'
 import type { LeaderlessLog } from '@samsa/protocol'
-import type { MetadataImage } from '../../image/image.ts'
+import type { MetadataImage, PartitionImage } from '../../image/image.ts'
 import type { ReportedLog } from '../broker-sessions.ts'
 import type { ControllerOperation, DecisionContext, MetadataRecord } from '../controller.ts'
 import { type PartitionChange, partitionChange } from '../partition-change.ts'
@@ -95,11 +95,19 @@ function recover(
   const waitedMs = monotonicMs - firstReportMs
   // Before a reassignment added replicas, fewer were enough to acknowledge a write.
   const originalCount = partition.replicas.length - partition.addingReplicas.length
+  const isOverdue = waitedMs >= timeoutMs
   const plan = planRecovery({
-    replicas,
+    replicas: replicas.filter(
+      ({ id, log }) => log !== undefined || !isOverdue || !isNeverInSync(partition, id),
+    ),
     minInsyncReplicas: Math.min(minInsyncReplicas, originalCount),
     allowsUncleanElection,
-    isOverdue: waitedMs >= timeoutMs,
+    isOverdue,
   })
   return { ...plan, replicas, waitedMs }
+}
+
+/** The only replica that a reassignment adds would have completed it by joining the ISR. */
+function isNeverInSync({ addingReplicas, removingReplicas }: PartitionImage, id: NodeId): boolean {
+  return addingReplicas.length === 1 && addingReplicas[0] === id && removingReplicas.length <= 1
 }
