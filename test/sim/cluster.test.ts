@@ -20,6 +20,15 @@ test.for(orders.map((order): [number, number, Order] => [order.nodes, order.seed
   },
 )
 
+test.for([2, 5, 19])(
+  'recovery from an outage keeps every acknowledged record that a replica still has: seed %i',
+  async (seed) => {
+    const order = { nodes: 3, seed, hasDisasters: true }
+    const { failure } = await carryOut(order)
+    expect(failure, replayOf(order)).toBeUndefined()
+  },
+)
+
 test('the same seed is the same life of a cluster to the last call', async () => {
   const [order] = orders
   const [one, other] = [await carryOut(order!), await carryOut(order!)]

@@ -16,13 +16,14 @@ import {
 import { decodeBatch, type MetadataRecord } from '@samsa/raft'
 import type { ClusterNode } from '../cluster-node.ts'
 import type { DisasterPartition, DisasterWorld } from './disaster-world.ts'
-import { directoryIdAt, METADATA_FOLDER, readBatches } from './stored-logs.ts'
+import { directoryIdAt, METADATA_FOLDER, readBatches, segmentsIn } from './stored-logs.ts'
 
 /** One log directory of a running broker, at the time of an election. */
 export interface DirectoryState {
   readonly id: string | undefined
   /** It is in `log.dirs`. */
   readonly isConfigured: boolean
+  readonly hasFolder: boolean
   /** Of the partition's folder. */
   readonly batches: readonly BatchView[]
 }
@@ -133,6 +134,7 @@ export class ElectionWatch {
     const directories = node.directories.map((path) => ({
       id: directoryIdAt(node.files, path),
       isConfigured: logDirs.includes(path),
+      hasFolder: segmentsIn(node.files, `${path}/${name}`).length > 0,
       batches: readBatches(node.files, `${path}/${name}`, this.#tools),
     }))
     const startedMs = this.#world.startedMs.get(node)!

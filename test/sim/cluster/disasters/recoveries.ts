@@ -79,7 +79,7 @@ function batchesTakingPart(
   const assigned = broker.directories.find((directory) => directory.id === assignedId)
   const found = [assigned ?? [], broker.directories]
     .flat()
-    .find(({ batches, isConfigured }) => isConfigured && batches.length > 0)
+    .find(({ hasFolder, isConfigured }) => isConfigured && hasFolder)
   if (found !== undefined) return found.batches
   const isDropped = assigned?.isConfigured === false && assigned.batches.length > 0
   return isDropped && !broker.lostDirectoryIds.includes(assignedId) ? undefined : []
