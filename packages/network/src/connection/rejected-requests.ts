@@ -52,7 +52,10 @@ function readHeaderFields(frame: Uint8Array): object {
   const bytes = Buffer.from(frame.buffer, frame.byteOffset, frame.length)
   if (bytes.length < CLIENT_ID_POSITION) return {}
   const apiKey = bytes.readInt16BE(0)
-  const length = Math.min(bytes.readInt16BE(CLIENT_ID_POSITION - 2), CLIENT_ID_BYTES_MAX)
+  const declared = bytes.readInt16BE(CLIENT_ID_POSITION - 2)
+  // Then it is no request header. It may be a bare SASL token, with a password.
+  if (CLIENT_ID_POSITION + declared > bytes.length) return {}
+  const length = Math.min(declared, CLIENT_ID_BYTES_MAX)
   return {
     api: apisByKey[apiKey]?.name ?? apiKey,
     version: bytes.readInt16BE(2),
