@@ -201,6 +201,28 @@ describe('after all nodes were killed', () => {
       expect(await it.recovered()).toEqual(it.acknowledged)
     }),
   )
+
+  test(
+    'a replica that was given up with samsa.lost.log.dirs=* is not intact',
+    outage(
+      async (it) => {
+        await it.stop(2)
+        await it.write(10)
+        it.kill(1, 3)
+        // A new volume for the partitions; the metadata log stays.
+        await remove(it.disk(3), '/second')
+        it.node(3).start(true)
+        await it.start(2)
+        await it.waitOutTimeout()
+        expect([it.node(3).isServing, await it.leader()]).toEqual([true, -1])
+        await it.start(1)
+        expect(await it.recovered()).toEqual(it.acknowledged)
+      },
+      'samsa.lost.log.dirs=*',
+      'log.dirs=/second',
+      `metadata.log.dir=${DATA}`,
+    ),
+  )
 })
 
 describe('after a clean stop, the last leader does not lead', () => {
