@@ -70,7 +70,8 @@ export function batchesIn(bytes: Uint8Array): WrittenBatch[] {
 
 /**
  * Equal for logs that say the same. Of producers whose batches were all deleted, and of where a transaction
- * began that has lost its first ones, a log may forget what its batches do not tell.
+ * began that has lost its first ones, a log may forget what its batches do not tell. So may a moved log the
+ * coordinator epoch of a producer whose markers were all deleted.
  */
 export function printOf(view: LogView): string {
   const batches = view.batches.map(({ baseOffset, nextOffset, bytes }) => [
@@ -79,12 +80,16 @@ export function printOf(view: LogView): string {
     bytes.length,
     new BatchView(bytes).crc,
   ])
-  const data = view.batches.map(({ bytes }) => new BatchView(bytes)).filter((one) => !one.isControl)
+  const all = view.batches.map(({ bytes }) => new BatchView(bytes))
+  const data = all.filter((one) => !one.isControl)
+  const markers = all.filter((one) => one.isControl && one.recordsCount > 0)
+  const marked = new Set(markers.map(({ producerId }) => producerId))
   const writers = new Set(data.map(({ producerId }) => producerId))
   const producers = view.producers
     .filter(({ producerId }) => writers.has(producerId))
     .map((producer) => ({
       ...producer,
+      coordinatorEpoch: marked.has(producer.producerId) ? producer.coordinatorEpoch : undefined,
       currentTransactionFirstOffset: Math.sign(producer.currentTransactionFirstOffset),
     }))
   const aborted = view.aborted.filter(({ producerId }) => writers.has(producerId))

@@ -57,7 +57,7 @@ async function linesOf(
   const last = [...survey.lastPaths].find(([, at]) => at === disk.absolutePath(path))?.[0]
   const nodeId = kin?.nodeId ?? voter?.voterId
   if (nodeId === undefined) return undefined
-  // Partitions are found by what is in them: any id that no other directory has will do.
+  // With a new id the partitions are used only if this is the metadata directory, or the old id is given up.
   const id = [voter?.voterDirectoryId, last].find(isFree) ?? newDirectoryId(random)
   const cluster = kin === undefined ? UNKNOWN_CLUSTER : `cluster.id=${kin?.clusterId}`
   return ['version=1', cluster, `node.id=${nodeId}`, `directory.id=${id}`]
