@@ -1,12 +1,19 @@
-import { createMemoryPool, createMetrics, silentLogger, uuid } from '@samsa/base'
-import type { Logger, PooledMemory } from '@samsa/base'
+import { createMemoryPool, createMetrics, silentLogger, uuid, ZERO_UUID } from '@samsa/base'
+import type { Logger, PooledMemory, Uuid } from '@samsa/base'
 import {
   defaultCleanerConfig,
   defaultLogConfig,
   openLogManager,
   writeMetaProperties,
 } from '@samsa/log'
-import type { LogConfig, LogLimits, LogManager, PartitionLog } from '@samsa/log'
+import type {
+  LogConfig,
+  LogLimits,
+  LogManager,
+  PartitionLog,
+  PartitionPlaces,
+  PlacedPartition,
+} from '@samsa/log'
 import { createChecksum, createCompression } from '@samsa/protocol'
 import type { BatchTools } from '@samsa/protocol'
 import type { SimHost, Simulation } from '@samsa/testkit'
@@ -15,6 +22,8 @@ export const DIRECTORIES: readonly string[] = ['/data', '/more']
 export const tools: BatchTools = { checksum: createChecksum(), compression: createCompression() }
 
 const CLUSTER_ID = '29QOjU-O7zyIhi_lXehRmg'
+/** Stands in for the metadata: the directory that each topic's last move was assigned to. */
+const ASSIGNMENTS = '/assignments'
 
 /** Small files, so that little is written until everything has happened. */
 const config: LogConfig = {
@@ -45,6 +54,8 @@ export interface StorageNode {
 
 /** Formats the log directories of a host. */
 export async function format(simulation: Simulation, host: SimHost): Promise<void> {
+  // Created now, since creating a file syncs all names.
+  host.volume.placeFile(ASSIGNMENTS, Buffer.from('{}'))
   for (const [index, directory] of DIRECTORIES.entries()) {
     host.volume.makeDirectories(directory)
     const directoryId = uuid(`${index}WJ-YhEzT66Lqf3izY_5PQ`)
@@ -68,11 +79,44 @@ export async function openNode(host: SimHost, options: NodeOptions = {}): Promis
     // Scripts say when.
     cleaner: () => ({ ...defaultCleanerConfig, isEnabled: false }),
   })
-  await manager.load(configOf)
+  const assigned = JSON.parse(textOf(host, ASSIGNMENTS)) as Record<string, Uuid>
+  await manager.load(
+    configOf,
+    Object.keys(assigned).length > 0 ? placesOn(host, assigned) : undefined,
+  )
   const highWatermark = options.highWatermark ?? ((log: PartitionLog) => log.logEndOffset)
   manager.start({
     brokerEpoch: () => 5,
     highWatermark: (log) => highWatermark(log) as PartitionLog['logEndOffset'],
+    assignMove: ({ topic }, directoryId) => {
+      assigned[topic] = directoryId
+      host.volume.placeFile(ASSIGNMENTS, Buffer.from(JSON.stringify(assigned)))
+      return true
+    },
   })
   return { manager, memory }
+}
+
+const textOf = ({ volume }: SimHost, path: string): string =>
+  Buffer.from(volume.bytesOf(path) ?? []).toString()
+
+/** Metadata that has every topic on the disk, so that one which should be gone is still found. */
+function placesOn(host: SimHost, assigned: Readonly<Record<string, Uuid>>): PartitionPlaces {
+  const placed = new Map<string, PlacedPartition>()
+  for (const path of host.volume.filePaths()) {
+    const [folder, topic] = /^\/\w+\/([^/]+)-0\//.exec(path) ?? []
+    if (topic === undefined || placed.has(topic)) continue
+    const [, id] = /topic_id: ([\w-]{22})/.exec(textOf(host, `${folder}partition.metadata`)) ?? []
+    placed.set(topic, {
+      topic,
+      topicId: id === undefined ? ZERO_UUID : uuid(id),
+      partition: 0,
+      directoryId: assigned[topic] ?? ZERO_UUID,
+      isHeldElsewhere: false,
+      isOnlyReplica: true,
+    })
+  }
+  const none = new Map<Uuid, string>()
+  const byName = (topic: string): PlacedPartition | undefined => placed.get(topic)
+  return { all: () => placed.values(), byName, knows: () => true, missing: none, dropped: none }
 }
