@@ -340,10 +340,11 @@ export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
     remedy: 'Split the request.',
   },
   RAFT_DATA_LOST: {
-    meaning: 'Committed metadata is gone from a majority of the voters; the node stops.',
+    meaning:
+      'This node has metadata that the quorum has lost, usually because a controller was restored from an older copy; the node stops.',
     remedy:
-      'Keep the directory of this node: it has what the others lack. Copy its metadata log to them ' +
-      'and remove the file data-lost, or give it up: leave only quorum-state there.',
+      'Move __cluster_metadata-0 out of the log directory and start the node. To go back to its metadata instead, ' +
+      'stop all nodes, remove the file data-lost, and replace the folder on every other node with a copy.',
   },
   RAFT_FILE_FORMAT: {
     meaning: 'A file of the quorum (quorum-state, a checkpoint) is not what its format says.',

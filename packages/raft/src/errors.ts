@@ -90,16 +90,17 @@ export class RaftNotLeaderError extends BrokerError {
   }
 }
 
-/** What was committed is gone from a majority of the voters. */
+/** What was committed is gone from a majority of the voters, or they have used an epoch twice. */
 export class RaftDataLostError extends BrokerError {
   override readonly name = 'RaftDataLostError'
   readonly code = 'RAFT_DATA_LOST'
 
   constructor(path: string, why: string, markName: string, options?: ErrorOptions) {
     super(
-      `${path}: ${reason(why)}. The node does not run rather than lose it too. Keep this directory: it ` +
-        `has metadata that the others lack. Copy it to them and remove ${path}/${markName}; or, to give ` +
-        'up what they lack, remove everything there but quorum-state. Then start the node again.',
+      `${path}: ${reason(why)}. A controller was probably restored from an older copy, and this node stops ` +
+        'because it has metadata that the leader lacks. To go on without that metadata, move this folder out ' +
+        'of the log directory and start the node: it fetches the log again. To go back to it instead, stop all ' +
+        `nodes, remove ${path}/${markName}, and replace the folder on every other node with a copy of this one.`,
       options,
     )
   }

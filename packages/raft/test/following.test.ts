@@ -103,6 +103,7 @@ test('a log that begins anew while its listeners are still told of it goes on wi
       return { api: 'FetchSnapshot', ...leader, snapshot: id, ...piece }
     }
     if (request.api !== 'Fetch') return undefined
+    if (request.replica.id < 0) return { ...fetched, highWatermark: offset(-1) }
     fetches++
     if (fetches === 1) return { ...fetched, highWatermark: offset(10_001) }
     return fetches === 2 ? { ...fetched, highWatermark: offset(-1), snapshot: id } : undefined

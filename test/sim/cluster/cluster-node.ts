@@ -6,7 +6,7 @@ import {
   startNode,
   type StaticConfig,
 } from '@samsa/broker'
-import { newDirectoryId, writeMetaProperties } from '@samsa/log'
+import { newDirectoryId, writeFully, writeMetaProperties } from '@samsa/log'
 import type { KillMode, SimHost } from '@samsa/testkit'
 import { DATA, simulatedTools } from '../support/simulated-node.ts'
 import {
@@ -20,6 +20,7 @@ export const CLIENT_PORT = 9092
 export const CONTROLLER_PORT = 9093
 /** For partitions; metadata are in the first directory. */
 export const SECOND_DIRECTORY = '/more'
+const COPY_BYTES_MAX = 10_000_000
 const CLUSTER_ID = 'Xn4T2NfGSnq7zQqTzP3uWg'
 
 export const nameOf = (id: number): string => `n${id}`
@@ -200,6 +201,25 @@ export async function remove(disk: Disk, path: string): Promise<void> {
   if (status?.isDirectory !== true) return disk.unlink(path)
   await empty(disk, path)
   await disk.removeDirectory(path)
+}
+
+/** Copies a file or a folder, to `target` if that is another disk. */
+export async function copy(
+  disk: Disk,
+  from: string,
+  to: string,
+  target: Disk = disk,
+): Promise<void> {
+  const { isDirectory } = (await disk.status(from))!
+  if (isDirectory) {
+    await target.makeDirectory(to)
+    for (const name of await disk.list(from))
+      await copy(disk, `${from}/${name}`, `${to}/${name}`, target)
+    return
+  }
+  const file = await target.open(to, 'create')
+  await writeFully(target, file, await disk.readFile(from, COPY_BYTES_MAX), 0)
+  await target.close(file)
 }
 
 async function empty(disk: Disk, folder: string): Promise<void> {

@@ -10,7 +10,7 @@ export class WrittenTopic {
   readonly acknowledged: string[]
   /** What the nodes have logged, as `TIME NODE LEVEL: MESSAGE FIELDS`. */
   readonly logged: string[]
-  readonly #producer: Producer
+  #producer: Producer
 
   constructor(properties: readonly string[]) {
     const logged: string[] = []
@@ -34,6 +34,11 @@ export class WrittenTopic {
       await admin.createTopic({ name: T0.topic, assignment: [[1, 2, 3]] })
       await story()
     })
+  }
+
+  /** A client ignores metadata with a lower leader epoch than it has seen, so it is restarted after a rollback. */
+  restartProducer(): void {
+    this.#producer = new Producer({ ...this.world.operator.options, lingerMs: 0 })
   }
 
   async write(count: number): Promise<void> {

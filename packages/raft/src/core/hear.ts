@@ -1,5 +1,5 @@
-import { type LeaderEpoch, NO_NODE_ID } from '@samsa/base'
-import type { LeaderAnswer } from './messages.ts'
+import { type LeaderEpoch, NO_NODE_ID, type NodeId } from '@samsa/base'
+import type { LeaderAnswer, RaftResponse } from './messages.ts'
 import { toFollower, toUnattached } from './transitions.ts'
 import type { Turn } from './turn.ts'
 import { voterOf } from './voter-set.ts'
@@ -29,6 +29,28 @@ export function hear(turn: Turn, answer: LeaderAnswer): boolean {
   learn(turn, answer)
   if (isOtherEpoch) return true
   return error === 'FENCED_LEADER_EPOCH' || error === 'NOT_LEADER_OR_FOLLOWER'
+}
+
+/**
+ * Describes the conflict if a response shows that this replica's epoch has had two leaders. Only one of those two is
+ * believed, and only by a replica without a live leader, so the stale replica stops and the running majority does not.
+ */
+export function conflictingLeader(
+  { nowMs, state }: Turn,
+  peerId: NodeId,
+  response: RaftResponse,
+): string | undefined {
+  const { epoch, leaderId: known, role } = state
+  if (!('leaderId' in response) || response.epoch !== epoch) return undefined
+  const { leaderId } = response
+  if (known < 0 || leaderId < 0 || leaderId === known || role.name === 'leader') return undefined
+  if (role.name === 'follower' && role.isLeaderHeard && role.fetchDeadlineMs > nowMs)
+    return undefined
+  // A bootstrap server has no id, but only a leader responds to a fetch without an error.
+  const isFromLeader =
+    peerId === leaderId || (response.api === 'Fetch' && response.error === 'NONE')
+  if (!isFromLeader && peerId !== known) return undefined
+  return `node ${leaderId} leads epoch ${epoch} of the metadata quorum, but this node has stored node ${known} as its leader`
 }
 
 /** Follows whom `answer` names where it knows nobody in that epoch or is in an earlier one. */

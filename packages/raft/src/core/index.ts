@@ -11,6 +11,7 @@ export {
   type LogBeginning,
   type LogView,
   type OffsetAndEpoch,
+  truncationOffset,
 } from './log-view.ts'
 export type * from './messages.ts'
 export { awaitedVoters, isKnownOnlyVoter, isEmptyLog } from './new-log.ts'

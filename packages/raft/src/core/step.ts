@@ -15,7 +15,7 @@ import {
 } from './epoch-notices.ts'
 import type { InboundId, OutboundId, RaftEvent, SendFailure } from './events.ts'
 import { onFetchResponse, onFetchSnapshotResponse } from './follow.ts'
-import { hear } from './hear.ts'
+import { conflictingLeader, hear } from './hear.ts'
 import { onFetch, onFetchSnapshot } from './lead.ts'
 import { advanceHighWatermark, noteFlush, silentSinceMs, withVoters } from './leadership.ts'
 import { answered, holdBack, linkOf } from './links.ts'
@@ -106,6 +106,8 @@ function onResponse(turn: Turn, to: OutboundId, response: RaftResponse): void {
   const isRefusal = response.api === 'Vote' && !response.isGranted
   if (response.error === 'NONE' && !isRefusal) answered(turn, link)
   else holdBack(turn, peerId)
+  const reason = conflictingLeader(turn, peerId, response)
+  if (reason !== undefined) return turn.emit({ kind: 'fail', reason })
   switch (response.api) {
     case 'Vote':
       return onVoteResponse(turn, peerId, response)

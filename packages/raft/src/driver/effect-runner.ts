@@ -29,6 +29,7 @@ import { writeQuorumState } from '../store/quorum-state.ts'
 import type { RaftTransport } from '../transport.ts'
 import { QuorumAppendQueue } from './append-queue.ts'
 import type { ListenerFeed } from './listener-feed.ts'
+import { LogComparison } from './log-comparison.ts'
 
 export interface EffectRunnerOptions {
   readonly clock: Clock
@@ -51,6 +52,7 @@ type EffectOf<Kind extends RaftEffect['kind']> = Extract<RaftEffect, { readonly 
 /** Carries out what the core decides, in order: behind a `persist` everything waits for the disk. */
 export class EffectRunner {
   readonly #options: EffectRunnerOptions
+  readonly #comparison: LogComparison
   #effects: RaftEffect[]
   #isPersisting: boolean
   /** Settles with the last write of `quorum-state`. */
@@ -67,6 +69,9 @@ export class EffectRunner {
 
   constructor(options: EffectRunnerOptions) {
     this.#options = options
+    this.#comparison = new LogComparison(options.transport, options.log, (reason) => {
+      if (!this.#isOver) this.#keepWhatOthersLost(reason)
+    })
     this.#effects = []
     this.#isPersisting = false
     this.#persisted = Promise.resolve()
@@ -132,12 +137,12 @@ export class EffectRunner {
   }
 
   #carryOut(effect: RaftEffect): void {
-    const { feed, log, onEvent, onReply, transport } = this.#options
+    const { feed, log, onEvent, onReply } = this.#options
     switch (effect.kind) {
       case 'persist':
         return this.#persist(effect.election)
       case 'send':
-        return transport.send(effect.to, effect.request, ({ failure, response }) => {
+        return this.#comparison.send(effect.to, effect.request, ({ failure, response }) => {
           if (response === undefined) onEvent({ kind: 'failed', to: effect.id, failure })
           else onEvent({ kind: 'response', to: effect.id, response })
         })

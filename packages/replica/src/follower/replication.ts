@@ -44,8 +44,8 @@ import type { LogUse } from './log-use.ts'
 const MISSED_TOMBSTONES = 'the leader may have removed tombstones that this replica has not fetched'
 const LOST_SUCCESSORS =
   'this replica has removed values in favour of later records that the leader does not have'
-const UNFINISHED =
-  'this replica has lost records that replaced compacted values, or an earlier attempt was interrupted'
+const UNKNOWN_EPOCHS = 'this replica has leader epochs that the metadata has lost'
+const UNFINISHED = 'its log was found unusable at start, or an earlier attempt was interrupted'
 
 /** What the replications of a node share. */
 export interface ReplicationTools {
@@ -276,7 +276,7 @@ export class Replication implements SessionMember {
     if (mayDrop()) await tools.markIncomplete(this.#log, true)
     if (mayDrop()) await truncate?.()
     if (mayDrop()) {
-      const message = `copying a compacted partition again: ${reason}`
+      const message = `copying a ${this.#log.config.isCompacted ? 'compacted ' : ''}partition again: ${reason}`
       const { logEndOffset } = this.#log
       tools.logger.log('warn', message, { partition: this.name, leader: this.leader, logEndOffset })
       await this.#log.truncateFullyAndStartAt(startOffset)
@@ -288,16 +288,24 @@ export class Replication implements SessionMember {
 
   /**
    * Runs before any fetch, which could put the replica into the ISR. So it is not known where the logs diverge, and
-   * after an unclean election the truncator keeps all records.
+   * after an unclean election or a loss of metadata the truncator keeps all records.
    */
   #resumeRecopy(): Promise<void> {
     const { log, partition, topicId } = this.partition
-    const { logStartOffset } = log
-    const replica = { log, partition, topicId, highWatermark: logStartOffset }
+    const { latestLeaderEpoch, logEndOffset, logStartOffset } = log
+    const isAhead = latestLeaderEpoch >= this.leaderEpoch
+    const replica = {
+      log,
+      partition,
+      topicId,
+      highWatermark: isAhead ? logEndOffset : logStartOffset,
+    }
     const truncate = (): Promise<void> =>
       this.#tools.truncator.truncate(replica, logStartOffset, this.leader, () => this.isOver)
     this.#state = { ...this.#state, phase: 'writing' }
-    return this.#work(() => this.#recopy(logStartOffset, UNFINISHED, truncate))
+    return this.#work(() =>
+      this.#recopy(logStartOffset, isAhead ? UNKNOWN_EPOCHS : UNFINISHED, truncate),
+    )
   }
 
   #truncate(to: Offset): Promise<void> {

@@ -24,7 +24,7 @@ interface IncompleteReplica {
   readonly partition: number
   /** Set if the log is in a directory that is missing: the replica is intact again if that returns. */
   readonly missingDirectoryId: Uuid | undefined
-  /** The log is compacted and may lack values before its end, so a follower must not continue it. */
+  /** The log may differ from a leader's in a way that leader epochs do not show, so a follower must not continue it. */
   readonly needsRecopy?: boolean
 }
 
@@ -35,6 +35,7 @@ interface IncompleteReplica {
  * | a replica is added when | and removed when |
  * | --- | --- |
  * | at start it has no log, or one that ends before its checkpoints | it is in the ISR again |
+ * | at start its log has a leader epoch that the metadata has not reached | as above |
  * | the follower drops its log to copy it again | it is no longer assigned here, or its missing directory is back |
  */
 export class IncompleteReplicas implements MetadataPublisher {
@@ -145,8 +146,11 @@ export class IncompleteReplicas implements MetadataPublisher {
       )
       return isOnline ? lost : (stored ?? { ...lost, missingDirectoryId: directoryId })
     }
-    if (log.hasLostCleanedRecords || stored?.needsRecopy === true)
+    // The quorum has lost metadata, and may use the log's epochs again.
+    const isAhead = log.latestLeaderEpoch > topic.partitions[partition]!.leaderEpoch
+    if (isAhead || log.hasLostCleanedRecords || stored?.needsRecopy === true) {
       return { ...lost, needsRecopy: true }
+    }
     if (isShortened) return lost
     return stored?.missingDirectoryId === log.directoryId ? undefined : stored
   }

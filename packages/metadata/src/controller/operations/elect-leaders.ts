@@ -13,7 +13,7 @@ import type { ControllerOperation, DecisionContext, MetadataRecord } from '../co
 import { type PartitionChange, partitionChange } from '../partition-change.ts'
 import { partitionRules, type RuledPartition } from '../partition-rules.ts'
 import { excessiveRecords, type Refusal, REQUEST_RECORDS_MAX } from '../refusal.ts'
-import { reportedReplicas } from './recover-partitions.ts'
+import { reportedReplicas, skipUsedEpochs } from './recover-partitions.ts'
 
 const PREFERRED = 0
 const UNCLEAN = 1
@@ -120,8 +120,10 @@ class Elections {
       prefersFirstReplica: !this.#isUnclean,
     })
     if (record === undefined) return this.#isUnclean ? noLeader : noPreferredLeader
-    if (this.records.length === REQUEST_RECORDS_MAX) return excessiveRecords
-    this.records.push(record)
+    const replicas = this.#isUnclean ? reportedReplicas(this.#image, this.#context, rules) : []
+    const records = [...skipUsedEpochs(rules, replicas), record]
+    if (this.records.length + records.length > REQUEST_RECORDS_MAX) return excessiveRecords
+    this.records.push(...records)
     return null
   }
 

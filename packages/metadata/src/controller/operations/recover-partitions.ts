@@ -1,6 +1,12 @@
 import { NO_NODE_ID, type NodeId, partitionName } from '@samsa/base'
-import type { LeaderlessLog } from '@samsa/protocol'
+import {
+  type LeaderlessLog,
+  partitionChangeRecord,
+  partitionChangeRecordSchema,
+} from '@samsa/protocol'
+import { metadataRecord } from '@samsa/raft'
 import type { MetadataImage, PartitionImage } from '../../image/image.ts'
+import { partitionRecordVersion } from '../../image/metadata-version.ts'
 import type { ReportedLog } from '../broker-sessions.ts'
 import type { ControllerOperation, DecisionContext, MetadataRecord } from '../controller.ts'
 import { type PartitionChange, partitionChange } from '../partition-change.ts'
@@ -41,10 +47,15 @@ export function recoverPartitions(
         seen.add(partition)
         const rules = ruled(topic, partitionId)
         if (!rules.usesUncleanRecovery || hasCleanLeader(rules)) continue
-        const outcome = recover(rules, reportedReplicas(image, context, rules), context, timeoutMs)
+        const replicas = reportedReplicas(image, context, rules)
+        const outcome = recover(rules, replicas, context, timeoutMs)
         outcomes.push({ ...outcome, name: partitionName(topic.name, partitionId) })
         const { leader: uncleanLeader } = outcome
-        if (uncleanLeader !== undefined) records.push(partitionChange({ ...rules, uncleanLeader })!)
+        if (uncleanLeader === undefined) continue
+        records.push(
+          ...skipUsedEpochs(rules, replicas),
+          partitionChange({ ...rules, uncleanLeader })!,
+        )
       }
       return next < reported.length
         ? { records, rest: from(next, outcomes), isAtomic: false }
@@ -52,6 +63,26 @@ export function recoverPartitions(
     },
   })
   return from(0, [])
+}
+
+/** Each skipped epoch takes a record, so a damaged log must not be able to ask for any number. */
+const SKIPPED_EPOCHS_MAX = 1000
+
+/**
+ * Records that raise a leaderless partition's epoch to the last one in its logs. That is higher only after the
+ * quorum has lost metadata; followers reject batches of a later epoch than their leader's.
+ */
+export function skipUsedEpochs(
+  { metadataVersion, partition, partitionId, topicId }: PartitionChange,
+  replicas: readonly RecoveryReplica[],
+): MetadataRecord[] {
+  const count = Math.max(...replicas.map(({ log }) => log?.lastEpoch ?? -1)) - partition.leaderEpoch
+  if (count <= 0 || count > SKIPPED_EPOCHS_MAX) return []
+  const change = partitionChangeRecord({ topicId, partitionId, leader: NO_NODE_ID })
+  const version = partitionRecordVersion(metadataVersion)
+  return Array.from({ length: count }, () =>
+    metadataRecord(partitionChangeRecordSchema, change, version),
+  )
 }
 
 interface ReportedReplica extends RecoveryReplica {

@@ -1,0 +1,98 @@
+import {
+  BrokerError,
+  type LeaderEpoch,
+  NO_LEADER_EPOCH,
+  NO_NODE_ID,
+  offset,
+  ZERO_UUID,
+} from '@samsa/base'
+import { BatchWalker, type BatchView } from '@samsa/protocol'
+import { type FetchRequest, type Peer, type RaftRequest, truncationOffset } from '../core/index.ts'
+import type { MetadataLog } from '../log/metadata-log.ts'
+import type { RaftOutcome, RaftTransport } from '../transport.ts'
+
+/** The leader does not count a fetch of this replica as progress. */
+const READER = { id: NO_NODE_ID, directoryId: ZERO_UUID }
+
+/**
+ * Compares the last batch that this log shares with a leader's before the core gets that leader's first response.
+ *
+ * Raft takes two logs for equal if epoch and offset match, because an epoch has one leader. A controller that was
+ * restored from an older copy has forgotten its votes, so an epoch can be used twice, and the protocol would continue
+ * one history with the other. The batch is read with an ordinary Fetch, so the leader may be Apache Kafka.
+ */
+export class LogComparison {
+  readonly #transport: RaftTransport
+  readonly #log: MetadataLog
+  readonly #onConflict: (reason: string) => void
+  #comparedEpoch: LeaderEpoch
+
+  constructor(transport: RaftTransport, log: MetadataLog, onConflict: (reason: string) => void) {
+    this.#transport = transport
+    this.#log = log
+    this.#onConflict = onConflict
+    this.#comparedEpoch = NO_LEADER_EPOCH
+  }
+
+  /** As `RaftTransport.send`, but calls `onConflict` instead of `done` if the logs differ. */
+  send(to: Peer, request: RaftRequest, done: (outcome: RaftOutcome) => void): void {
+    if (request.api !== 'Fetch' || request.epoch === this.#comparedEpoch) {
+      return this.#transport.send(to, request, done)
+    }
+    this.#transport.send(to, request, (outcome) => {
+      const { response } = outcome
+      if (response?.api !== 'Fetch' || response.error !== 'NONE' || response.snapshot !== null) {
+        return done(outcome)
+      }
+      const { diverging } = response
+      const { view } = this.#log
+      const end = diverging === null ? request.logEnd.offset : truncationOffset(view, diverging)
+      const accept = (): void => {
+        if (diverging === null) this.#comparedEpoch = request.epoch
+        done(outcome)
+      }
+      if (end <= view.startOffset || end > view.endOffset) return accept()
+      this.#log.read(offset(end - 1), view.endOffset, 1, (bytes) => {
+        const own = firstBatchOf(bytes)
+        if (own === undefined) return accept()
+        this.#compare(to, request, own, (failed) =>
+          failed === undefined ? accept() : done(failed),
+        )
+      })
+    })
+  }
+
+  /** A leader that has deleted the batch sends none, and then there is nothing to compare. */
+  #compare(
+    to: Peer,
+    request: FetchRequest,
+    own: BatchView,
+    done: (failed?: RaftOutcome) => void,
+  ): void {
+    const logEnd = { offset: own.baseOffset, epoch: own.leaderEpoch }
+    const read = { ...request, replica: READER, logEnd, waitMsMax: 0, bytesMax: own.sizeBytes }
+    this.#transport.send(to, read, (outcome) => {
+      const { response } = outcome
+      if (response?.api !== 'Fetch' || response.error !== 'NONE') return done(outcome)
+      const theirs = firstBatchOf(response.records)
+      // A later epoch there is an ordinary divergence, which the next fetch finds.
+      if (theirs === undefined || theirs.leaderEpoch > own.leaderEpoch) return done()
+      if (theirs.baseOffset === own.baseOffset && theirs.crc === own.crc) return done()
+      this.#onConflict(
+        `leader ${response.leaderId} has other records than this node at offset ${own.baseOffset} of epoch ${own.leaderEpoch}`,
+      )
+    })
+  }
+}
+
+function firstBatchOf(bytes: Uint8Array | undefined): BatchView | undefined {
+  if (bytes === undefined) return undefined
+  const walker = new BatchWalker(bytes)
+  try {
+    return walker.next() ? walker.batch : undefined
+  } catch (error) {
+    // Damaged bytes prove no conflict.
+    if (error instanceof BrokerError) return undefined
+    throw error
+  }
+}
