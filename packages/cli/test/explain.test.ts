@@ -45,6 +45,7 @@ test('part of a name lists the keys that have it, those that begin with it first
     'log.local.retention.bytes',
     'log.retention.bytes',
     'metadata.max.retention.bytes',
+    'samsa.truncated.retention.bytes',
   ])
   expect(explained('').split('\n')).toHaveLength(describedKeys().length + 1)
 })

@@ -19,6 +19,7 @@ import {
   type LogLimits,
   openPartitionLog,
   type OwnedPartitionLog,
+  replaceFile,
 } from '@samsa/log'
 import {
   type BatchTools,
@@ -161,7 +162,9 @@ export class TestBroker {
   /** Stops cleanly and starts again without the file that has the log's epochs. */
   async loseEpochs(): Promise<void> {
     await this.log.close()
-    await this.host.doors.disk.unlink(`${this.log.path}/leader-epoch-checkpoint`)
+    // A missing file would be rebuilt at load; one without entries is taken as it is.
+    const noEntries = Buffer.from('0\n0\n')
+    await replaceFile(this.host.doors.disk, this.log.path, 'leader-epoch-checkpoint', noEntries)
     this.host.kill()
     this.host.restart()
     await this.start(true)
