@@ -65,6 +65,8 @@ export class DisasterWorld extends ClusterWorld {
   readonly partitions: DisasterPartition[] = []
   /** When each node was last started. */
   readonly startedMs: Map<ClusterNode, number> = new Map()
+  /** The brokers with a disk that was wiped, replaced or restored since the cluster was last whole. */
+  readonly withChangedDisks: Set<ClusterNode> = new Set()
   losses: Loss[] = []
   /** From when to when an unclean election was requested by hand. */
   readonly forcedElections: { readonly fromMs: number; toMs: number }[] = []

@@ -62,6 +62,7 @@ export class Disks {
   /** All voters have the whole metadata log again. */
   onWhole(): void {
     this.#forgetful = undefined
+    this.#world.withChangedDisks.clear()
   }
 
   /** Does one of `diskActions`, or nothing if the chosen one is not possible. */
@@ -80,6 +81,10 @@ export class Disks {
       () => this.#editLogDirs(node, isMoving),
     ]
     await (isMoving && random.chance(0.5) ? actions.at(-1)! : random.pick(actions))()
+    // On a changed disk nothing may say where the metadata log is, and the node would start a second one.
+    const settings = this.#world.settingsOf(node)
+    const isChanged = this.#world.withChangedDisks.has(node)
+    if (isChanged && settings.logDirs[0] !== DATA) settings.metadataLogDir = DATA
   }
 
   #restore(node: ClusterNode, action: string, directories: readonly string[]): void {
@@ -108,6 +113,7 @@ export class Disks {
   async #replaceDisk(node: ClusterNode): Promise<void> {
     this.#world.act(diskActions.replaceDisk, node.name)
     this.#recordLosses(node, [SECOND_DIRECTORY])
+    this.#world.withChangedDisks.add(node)
     await node.replaceDisk()
     node.kill('process')
   }
@@ -151,8 +157,6 @@ export class Disks {
     settings.logDirs = isDrop
       ? [world.random.pick(settings.logDirs)]
       : settings.logDirs.toReversed()
-    // If the metadata disk is empty, only the configuration says which one it is.
-    if (segmentsIn(node.files, METADATA_FOLDER).length === 0) settings.metadataLogDir = DATA
     const action = isDrop ? diskActions.dropDirectory : diskActions.reorderDirectories
     world.act(action, `${node.name} log.dirs=${settings.logDirs.join()}`)
     if (isMoving) world.saw(DURING_MOVE)
@@ -195,8 +199,7 @@ export class Disks {
   }
 
   #empty(node: ClusterNode, directory: string): void {
-    const settings = this.#world.settingsOf(node)
-    if (directory === DATA && settings.logDirs[0] !== DATA) settings.metadataLogDir = DATA
+    this.#world.withChangedDisks.add(node)
     node.host.volume.removeTree(directory)
     node.host.volume.makeDirectories(directory)
   }

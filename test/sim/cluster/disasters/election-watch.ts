@@ -30,6 +30,8 @@ export interface DirectoryState {
 
 export interface BrokerState {
   readonly startedMs: number
+  /** If its other disk is new or restored, a broker may take a dropped log directory for a replaced one. */
+  readonly remembersDirectories: boolean
   readonly directories: readonly DirectoryState[]
   readonly lostDirectoryIds: readonly string[]
 }
@@ -138,7 +140,8 @@ export class ElectionWatch {
       batches: readBatches(node.files, `${path}/${name}`, this.#tools),
     }))
     const startedMs = this.#world.startedMs.get(node)!
-    return { startedMs, directories, lostDirectoryIds: [...lostDirectoryIds] }
+    const remembersDirectories = !this.#world.withChangedDisks.has(node)
+    return { startedMs, remembersDirectories, directories, lostDirectoryIds: [...lostDirectoryIds] }
   }
 
   #recordsOf(batch: BatchView): readonly MetadataRecord[] {

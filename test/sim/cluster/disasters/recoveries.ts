@@ -52,7 +52,7 @@ export function checkRecoveries(
       world.saw(recoveryKinds.forced)
     } else if (present.size === before.replicas.length) world.saw(recoveryKinds.all)
     else {
-      ensureWaited(change, earlier, intact)
+      ensureWaited(change, earlier, [...present.keys()], intact)
       world.saw(recoveryKinds.timeout)
     }
     recoveries.push({ atMs, logs })
@@ -81,7 +81,8 @@ function batchesTakingPart(
     .flat()
     .find(({ hasFolder, isConfigured }) => isConfigured && hasFolder)
   if (found !== undefined) return found.batches
-  const isDropped = assigned?.isConfigured === false && assigned.batches.length > 0
+  const isDropped =
+    assigned?.isConfigured === false && assigned.batches.length > 0 && broker.remembersDirectories
   return isDropped && !broker.lostDirectoryIds.includes(assignedId) ? undefined : []
 }
 
@@ -105,9 +106,16 @@ function isIntact(
   )
 }
 
+/** A replica that has not been in the ISR since a reassignment added it has acknowledged nothing. */
+function hasBeenInSync(earlier: readonly PartitionChange[], id: NodeId): boolean {
+  const added = earlier.findLastIndex(({ before }) => !before.replicas.includes(id))
+  return added < 0 || earlier.slice(added).some(({ after }) => after.isr.includes(id))
+}
+
 function ensureWaited(
   change: PartitionChange,
   earlier: readonly PartitionChange[],
+  present: readonly NodeId[],
   intact: readonly NodeId[],
 ): void {
   const { atMs, before, partition } = change
@@ -117,8 +125,9 @@ function ensureWaited(
       `${describe(change)}, without all replicas after only ${waitedMs.toFixed(0)} ms`,
     )
   }
-  const needed = before.replicas.length - partition.minInsyncReplicas + 1
-  if (intact.length < needed) {
+  const absent = before.replicas.filter((id) => !present.includes(id) && hasBeenInSync(earlier, id))
+  const needed = present.length + absent.length - partition.minInsyncReplicas + 1
+  if (absent.length > 0 && intact.length < needed) {
     throw new Error(
       `${describe(change)}, with ${intact.length} intact replicas instead of ${needed}`,
     )
