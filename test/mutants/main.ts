@@ -89,6 +89,10 @@ const recoverySuites: readonly Suite[] = [
     name: 'simulated disasters',
     words: ['test/sim/cluster/main.ts', '--disasters', '--seeds', '99', '--bail'],
   },
+  {
+    name: 'recovery in the controller',
+    words: vitest('packages/metadata/test/controller/unclean-recovery.test.ts'),
+  },
   { name: 'simulated outages', words: vitest('test/sim/outage.test.ts') },
 ]
 
