@@ -16,9 +16,9 @@ test('a voter is away when it has not fetched for seconds, or never from this le
 
 test.for([
   [[3], [1, 2], /^waiting for the replicas on broker 3\. "samsa partition elect/],
-  [[2, 3], [1, 2], /broker 3; the log directory on broker 2 is offline.* "samsa partition elect/],
+  [[2, 3], [1, 2], /broker 3; the replica .* offline on broker 2\. "samsa partition elect/],
   [[1, 2, 3], [], /^waiting for the replicas on brokers 1, 2, 3$/],
-  [[1, 2, 3], [1, 2, 3], /^the log directory on brokers 1, 2, 3 .* samsa\.lost\.log\.dirs=\*/],
+  [[1, 2, 3], [1, 2, 3], /offline on brokers 1, 2, 3\. The broker's log names/],
 ] as const)(
   'with replicas %j offline and brokers %j running, status names the cause and a remedy that applies',
   ([offlineReplicas, alive, cause]) => {

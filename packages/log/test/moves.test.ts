@@ -133,6 +133,9 @@ test('a future log is promoted only if the metadata names its directory and no d
   expect(
     await endWith(others, placesOf({ directoryId: target, dropped: [source] })),
   ).toBeUndefined()
+  // The source was given up, and the future log has the only copy.
+  expect(await endWith(others, placesOf({ directoryId: source }))).toBeUndefined()
+  expect(directories.folders()).toEqual(['a t-0', 'b t-0.*-future'])
   rmSync(join(directories.paths[0]!, 't-0'), { recursive: true })
   expect(await endWith(directories.paths, placesOf({ directoryId: source }))).toBeUndefined()
   expect(directories.folders()).toEqual(['b t-0.*-future'])

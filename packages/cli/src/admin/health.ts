@@ -74,8 +74,7 @@ export interface Health {
 }
 
 const CLUSTER_AUTHORIZATION_FAILED = 31
-const GIVE_UP =
-  'If the disks are lost for good, restart the broker with samsa.lost.log.dirs=* and these partitions start empty'
+const SEE_BROKER_LOG = "The broker's log names the folder or directory, and the remedy"
 const OVERRIDE =
   '"samsa partition elect --all --unclean" elects leaders now and can lose records; try it with --dry-run first'
 
@@ -200,12 +199,12 @@ export function offlineCause(
   const causes = [
     ...(down.length > 0 ? [`waiting for the replicas on ${brokers(down)}`] : []),
     ...(withoutDisk.length > 0
-      ? [`the log directory on ${brokers(withoutDisk)} is offline, missing or replaced`]
+      ? [`the replica or its log directory is offline on ${brokers(withoutDisk)}`]
       : []),
   ]
   const cause = causes.join('; ') || 'the controller is comparing the logs'
   if (offlineReplicas.length < replicas.length) return `${cause}. ${OVERRIDE}`
-  return down.length > 0 ? cause : `${cause}. ${GIVE_UP}`
+  return down.length > 0 ? cause : `${cause}. ${SEE_BROKER_LOG}`
 }
 
 /** One problem for each broker, with its latest truncation in full. */

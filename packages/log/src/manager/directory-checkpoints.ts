@@ -1,6 +1,5 @@
 import type { Offset } from '@samsa/base'
 import { type OffsetsByPartition, readOffsetCheckpoint } from '../checkpoint/offset-checkpoint.ts'
-import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { LogFileFormatError } from '../errors.ts'
 import {
@@ -47,15 +46,15 @@ export function checkpointedEnd(checkpoints: DirectoryCheckpoints, name: string)
 }
 
 /**
- * The offset from which compaction cannot have left gaps: the cleaner checkpoints the recovery point before it
- * starts and the first dirty offset when it ends. Undefined if the checkpoints say too little to be sure.
+ * The offset from which compaction cannot have left gaps, since a log's gaps are kept below its checkpointed
+ * recovery point. That holds only in a directory that a crash of this program left. Undefined without an entry.
  */
 export function contiguousFrom(
-  { firstDirtyOffsets, highWatermarks, recoveryPoints }: DirectoryCheckpoints,
+  { firstDirtyOffsets, recoveryPoints }: DirectoryCheckpoints,
   name: string,
-  { isCompacted }: Pick<LogConfig, 'isCompacted'>,
 ): number | undefined {
-  const isListed = recoveryPoints.has(name) || (!isCompacted && highWatermarks.has(name))
-  if (!isListed) return undefined
-  return Math.max(recoveryPoints.get(name) ?? 0, firstDirtyOffsets.get(name) ?? 0)
+  const recoveryPoint = recoveryPoints.get(name)
+  return recoveryPoint === undefined
+    ? undefined
+    : Math.max(recoveryPoint, firstDirtyOffsets.get(name) ?? 0)
 }

@@ -2,9 +2,11 @@ import { CLUSTER_METADATA } from '@samsa/protocol'
 import { NO_OFFSET, offset, partitionName, type Uuid, ZERO_UUID } from '@samsa/base'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
+import { LogPostponedError } from '../errors.ts'
+import { unlinkIfThere } from '../files/atomic-file.ts'
 import { DELETE_DIRECTORY_SUFFIX, isAside, type LogFolder, logFolderOf } from '../files/names.ts'
 import { partitionFiles } from '../files/partition-folder.ts'
-import { markRunning } from '../meta/clean-shutdown.ts'
+import { markRunning, RUNNING_FILE } from '../meta/clean-shutdown.ts'
 import type { DirectoryState } from '../partition/directory-state.ts'
 import type { Log, LogOwner } from '../partition/log.ts'
 import type { PartitionPlaces } from '../types.ts'
@@ -17,6 +19,7 @@ import {
 import type { DirectoryFiles } from './directory-files.ts'
 import { orLose } from './fail-directory.ts'
 import type { LoadProgress } from './load-progress.ts'
+import type { LogFolders } from './log-folders.ts'
 import type { OpenDirectory } from './open-directory.ts'
 import { openInDirectory, readTopicId } from './open-partition-log.ts'
 import { sideBySide } from './side-by-side.ts'
@@ -38,6 +41,8 @@ export interface LoadedFolder {
   readonly isFuture: boolean
   /** The node has not had it under this `directory.id` before: an administrator put it there. */
   readonly isImported: boolean
+  /** Its closed segments above the recovery point were not checked for gaps, which compaction may have left. */
+  readonly hasUncheckedGaps: boolean
 }
 
 export interface LoadedDirectory {
@@ -88,6 +93,7 @@ async function loadDirectory(
   // A node cannot have run without its metadata directory: if the id is new, meta.properties was rewritten.
   const hasNewId =
     directory === target.metadataDirectory && places?.knows(directory.state.id) === false
+  const wasRunning = names.includes(RUNNING_FILE)
   const folders: LoadedFolder[] = []
   await sideBySide(toLoad, loadConcurrencyMax, async ({ folder, files, foundId }) => {
     const { topic, partition } = folder
@@ -100,7 +106,7 @@ async function loadDirectory(
     const hints = {
       files,
       isContiguous: false,
-      contiguousFrom: isReplicated ? contiguousFrom(checkpoints, name, config) : undefined,
+      contiguousFrom: isReplicated && wasRunning ? contiguousFrom(checkpoints, name) : undefined,
       isCleanStop: directory.cleanShutdown !== null && wasHere,
       recoveryPoint: checkpoints.recoveryPoints.get(name) ?? offset(0),
       logStartOffset: checkpoints.logStartOffsets.get(name) ?? offset(0),
@@ -114,10 +120,20 @@ async function loadDirectory(
     // The checkpoint that the marker vouches for was deleted or replaced, or the folder was put here since.
     if (!wasHere && log.logEndOffset > 0) directory.distrustCleanShutdown()
     const isListed = wasHere || checkpoints.highWatermarks.has(name)
-    folders.push({ log, isFuture: folder.isFuture, isImported: hasNewId || !isListed })
+    const hasUncheckedGaps =
+      hints.contiguousFrom === undefined && log.recoveryPoint < log.core.segments.active.baseOffset
+    folders.push({
+      log,
+      isFuture: folder.isFuture,
+      isImported: hasNewId || !isListed,
+      hasUncheckedGaps,
+    })
     progress.load()
   })
-  await markRunning(environment.disk, directory.path)
+  if (wasRunning && folders.some(({ hasUncheckedGaps }) => hasUncheckedGaps)) {
+    // `finishLoading` puts it back once those logs are flushed.
+    await unlinkIfThere(environment.disk, `${directory.path}/${RUNNING_FILE}`)
+  }
   directory.isWhole = true
   const loaded = new Set(toLoad)
   // Folders without a file are nobody's loss.
@@ -133,6 +149,29 @@ async function loadDirectory(
     doomed: names
       .filter((name) => isAside(name, DELETE_DIRECTORY_SUFFIX))
       .map((name) => `${directory.path}/${name}`),
+  }
+}
+
+/**
+ * Marks the directory as in use. That promises the next start that all gaps from compaction are below the
+ * checkpointed recovery points, so logs of which this is not known are flushed first.
+ */
+export async function finishLoading(
+  { disk }: LogEnvironment,
+  { folders, state }: LoadedDirectory,
+  checkpoints: Pick<LogFolders, 'writeHints'>,
+  openLogs: ReadonlySet<Log>,
+): Promise<void> {
+  const unchecked = folders.filter(
+    ({ log, hasUncheckedGaps }) => hasUncheckedGaps && openLogs.has(log),
+  )
+  try {
+    for (const { log } of unchecked) await log.flush('flush')
+    if (unchecked.length > 0) await checkpoints.writeHints(state)
+    await markRunning(disk, state.path)
+  } catch (error) {
+    // A full disk must not prevent the start.
+    if (!(error instanceof LogPostponedError)) throw error
   }
 }
 

@@ -43,7 +43,7 @@ import type {
 import { CopyKeeper } from './copy-keeper.ts'
 import { DirectoryFiles } from './directory-files.ts'
 import { orLose, tellLost } from './fail-directory.ts'
-import { loadDirectories, type LoadedDirectory } from './load-directory.ts'
+import { finishLoading, loadDirectories, type LoadedDirectory } from './load-directory.ts'
 import { LoadProgress } from './load-progress.ts'
 import { LogFolders } from './log-folders.ts'
 import { findLosses, logLosses } from './log-losses.ts'
@@ -257,6 +257,18 @@ class Manager implements LogManager, LogOwner {
     for (const log of [...this.#all()].filter((it) => it.firstDirtyOffset > it.logEndOffset)) {
       log.hasLostCleanedRecords = log.logEndOffset > log.logStartOffset
       await orLose(log.core.identity.directory, () => log.setFirstDirtyOffset(log.logStartOffset))
+    }
+    // A log that is shorter than it was may be a backup from before the last cleaning.
+    for (const { topic, partition } of this.lossesAtLoad) {
+      const log = this.#logs.get(topic, partition)
+      if (log === undefined || log.firstDirtyOffset <= log.logStartOffset) continue
+      await orLose(log.core.identity.directory, () => log.setFirstDirtyOffset(log.logStartOffset))
+    }
+    const open = new Set(this.#all())
+    for (const directory of loaded) {
+      const finish = (): Promise<void> =>
+        finishLoading(this.#environment, directory, this.#folders, open)
+      await orLose(directory.state, finish)
     }
   }
 

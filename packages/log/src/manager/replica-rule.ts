@@ -61,6 +61,7 @@ export type ReplicaDecision<Log> =
  * | | held elsewhere | create |
  * | | it may be in a directory that is missing or was dropped | away |
  * | | the named directory has a future log | promote it |
+ * | | it is the only replica, and there is a future log | leftover |
  * | | there is a stray or a future log, and the named directory was not given up | leftover |
  * | | otherwise | create |
  */
@@ -100,7 +101,7 @@ function decideWithoutFolder<Log extends Candidate>(
   if (away !== undefined) return { outcome: 'away', directoryId: away }
   const future = futures.find((log) => log.directoryId === directoryId)
   if (future !== undefined) return { outcome: 'promote', log: future }
-  const isGivenUp = !isUnnamed && !isOnline
+  const isGivenUp = !isUnnamed && !isOnline && !(facts.isOnlyReplica && futures.length > 0)
   return { outcome: (facts.hasStray || futures.length > 0) && !isGivenUp ? 'leftover' : 'create' }
 }
 

@@ -5,7 +5,7 @@ import type { CleanShutdownMarker } from '../types.ts'
 
 const MARKER_BYTES_MAX = 4096
 /** There while a broker uses the directory, so that a copy of a running broker's directory has it too. */
-const RUNNING_FILE = '.samsa_running'
+export const RUNNING_FILE = '.samsa_running'
 
 export function formatCleanShutdown(marker: CleanShutdownMarker): string {
   return JSON.stringify({ version: 0, brokerEpoch: marker.brokerEpoch })

@@ -348,7 +348,11 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   mend(copy: SoundCopy): Promise<void> {
-    return this.clean((signal) => new LogMending(this, signal).run(copy))
+    return this.clean(async (signal) => {
+      const mending = new LogMending(this, signal)
+      await this.checkpointFlushedUpTo(this.core.segments.active.baseOffset)
+      await mending.run(copy)
+    })
   }
 
   /**

@@ -101,8 +101,9 @@ export class RecoveryRunner {
 
 function allReplacedMessage(brokers: string): string {
   return (
-    `partitions stay offline: all their replicas were on disks of ${brokers} that have been replaced. Put one of ` +
-    'the old disks back. If all are lost for good, restart one of these brokers with samsa.lost.log.dirs=* and the partitions start empty'
+    `partitions stay offline: ${brokers} have no log of them, because disks were replaced or folders renamed. ` +
+    "The brokers' logs name the directory or folder: put one back. If all disks are lost for good, restart one of these " +
+    'brokers with samsa.lost.log.dirs set to that directory.id, and the partitions start empty'
   )
 }
 
