@@ -30,6 +30,8 @@ export class Administrator {
   readonly #wanted = new Set<ClusterNode>()
   /** The directory ids that a node has advised to give up since it started. */
   readonly #missingIds = new Map<ClusterNode, Set<string>>()
+  /** The brokers that a controller has advised to start with `samsa.lost.log.dirs=*`. */
+  readonly #advisedToGiveUpAll = new Set<ClusterNode>()
   /** The last error that kept a node from starting. */
   readonly #startErrors = new Map<ClusterNode, string>()
   #isElectionAdvised = false
@@ -69,8 +71,9 @@ export class Administrator {
 
   /** Restarts the node without the directories that it misses, if it has advised that. */
   async giveUpDirectories(node: ClusterNode): Promise<void> {
-    const ids = this.#missingIds.get(node)
-    if (ids === undefined || !node.isServing) return
+    if (!node.isServing) return
+    const ids = this.#advisedToGiveUpAll.delete(node) ? new Set(['*']) : this.#missingIds.get(node)
+    if (ids === undefined) return
     const settings = this.#world.settingsOf(node)
     const all = [...ids.union(new Set(settings.lostDirectoryIds))]
     if (all.length === settings.lostDirectoryIds.length) return
@@ -122,6 +125,8 @@ export class Administrator {
   #read(node: ClusterNode, message: string): void {
     const id = LOST_DIRECTORY_ADVICE.exec(message)?.[1]
     if (id !== undefined) this.#missingIds.set(node, new Set(this.#missingIds.get(node)).add(id))
+    const brokerId = /disks of brokers? (\d+).*samsa\.lost\.log\.dirs=\*/.exec(message)?.[1]
+    if (brokerId !== undefined) this.#advisedToGiveUpAll.add(this.#world.nodeOf(Number(brokerId))!)
     if (message.includes('samsa partition elect')) this.#isElectionAdvised = true
   }
 

@@ -83,7 +83,8 @@ function batchesTakingPart(
   if (found !== undefined) return found.batches
   const isDropped =
     assigned?.isConfigured === false && assigned.batches.length > 0 && broker.remembersDirectories
-  return isDropped && !broker.lostDirectoryIds.includes(assignedId) ? undefined : []
+  const isGivenUp = broker.lostDirectoryIds.some((lost) => lost === assignedId || lost === '*')
+  return isDropped && !isGivenUp ? undefined : []
 }
 
 /** A replica that has lost records is intact again once it has joined the ISR, or was assigned again. */
