@@ -143,6 +143,7 @@ export class BrokerServing {
       truncator,
       markIncomplete: ({ topicId, partition }, needsRecopy) =>
         incomplete.add(topicId, partition, needsRecopy),
+      hasUnknownEpochs: ({ topicId, partition }) => incomplete.hasUnknownEpochs(topicId, partition),
       needsRecopy: ({ topicId, partition }) => incomplete.needsRecopy(topicId, partition),
       brokerEpoch: this.#options.brokerEpoch,
       isInSync: ({ topicId, partition }) => {

@@ -1,4 +1,5 @@
 import { type Logger, offset, partitionName } from '@samsa/base'
+import type { Log } from '../partition/log.ts'
 import type { LogLoss, PlacedPartition } from '../types.ts'
 import { checkpointedEnd } from './directory-checkpoints.ts'
 import type { LoadedDirectory } from './load-directory.ts'
@@ -29,6 +30,19 @@ export function findLosses(
     losses.push({ topic, partition, expectedEndOffset, logEndOffset: log?.logEndOffset })
   }
   return losses
+}
+
+/**
+ * Compacted logs that end before their recovery point, which no crash can cause. They may be backups from before
+ * the last cleaning, and must be cleaned from their start.
+ */
+export function restoredLogs(loaded: readonly LoadedDirectory[]): readonly Log[] {
+  return loaded.flatMap(({ checkpoints, folders }) =>
+    folders
+      .map(({ log }) => log)
+      .filter((log) => log.firstDirtyOffset > log.logStartOffset)
+      .filter((log) => log.logEndOffset < (checkpoints.recoveryPoints.get(log.name) ?? 0)),
+  )
 }
 
 export function logLosses(logger: Logger, losses: readonly LogLoss[]): void {

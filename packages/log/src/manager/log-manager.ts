@@ -46,7 +46,7 @@ import { orLose, tellLost } from './fail-directory.ts'
 import { finishLoading, loadDirectories, type LoadedDirectory } from './load-directory.ts'
 import { LoadProgress } from './load-progress.ts'
 import { LogFolders } from './log-folders.ts'
-import { findLosses, logLosses } from './log-losses.ts'
+import { findLosses, logLosses, restoredLogs } from './log-losses.ts'
 import { doWithout, type OpenDirectory, openDirectory, openOrLose } from './open-directory.ts'
 import { NewLogs } from './new-logs.ts'
 import { openInDirectory, type PartitionPlace } from './open-partition-log.ts'
@@ -258,10 +258,9 @@ class Manager implements LogManager, LogOwner {
       log.hasLostCleanedRecords = log.logEndOffset > log.logStartOffset
       await orLose(log.core.identity.directory, () => log.setFirstDirtyOffset(log.logStartOffset))
     }
-    // A log that is shorter than it was may be a backup from before the last cleaning.
-    for (const { topic, partition } of this.lossesAtLoad) {
-      const log = this.#logs.get(topic, partition)
-      if (log === undefined || log.firstDirtyOffset <= log.logStartOffset) continue
+    for (const log of restoredLogs(loaded).filter(
+      (it) => this.get(it.topic, it.partition) === it,
+    )) {
       await orLose(log.core.identity.directory, () => log.setFirstDirtyOffset(log.logStartOffset))
     }
     const open = new Set(this.#all())

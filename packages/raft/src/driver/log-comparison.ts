@@ -75,8 +75,8 @@ export class LogComparison {
       const { response } = outcome
       if (response?.api !== 'Fetch' || response.error !== 'NONE') return done(outcome)
       const theirs = firstBatchOf(response.records)
-      // A later epoch there is an ordinary divergence, which the next fetch finds.
-      if (theirs === undefined || theirs.leaderEpoch > own.leaderEpoch) return done()
+      // Another epoch there is an ordinary divergence, which the next fetch finds.
+      if (theirs === undefined || theirs.leaderEpoch !== own.leaderEpoch) return done()
       if (theirs.baseOffset === own.baseOffset && theirs.crc === own.crc) return done()
       this.#onConflict(
         `leader ${response.leaderId} has other records than this node at offset ${own.baseOffset} of epoch ${own.leaderEpoch}`,

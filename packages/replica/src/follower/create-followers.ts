@@ -21,7 +21,7 @@ import { fetchSettingsOf } from './settings.ts'
 
 export interface FollowersOptions extends Pick<
   ReplicationTools,
-  'isElectable' | 'markIncomplete' | 'needsRecopy'
+  'hasUnknownEpochs' | 'isElectable' | 'markIncomplete' | 'needsRecopy'
 > {
   readonly clock: Clock
   readonly net: Net
@@ -107,6 +107,7 @@ class NodeFollowers implements RunningFollowers {
       traffic: { bytesIn: 0 },
       isElectable: (partition) => options.isElectable(partition),
       markIncomplete: (log, needsRecopy) => options.markIncomplete(log, needsRecopy),
+      hasUnknownEpochs: (log) => options.hasUnknownEpochs(log),
       needsRecopy: (log) => options.needsRecopy(log),
     }
     this.#places = new Map()

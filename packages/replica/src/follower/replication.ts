@@ -67,6 +67,8 @@ export interface ReplicationTools {
   markIncomplete(log: PartitionLog, needsRecopy: boolean): Promise<void>
   /** As last marked, or as found when the log was loaded. */
   needsRecopy(log: PartitionLog): boolean
+  /** The reason for that is leader epochs which the metadata has lost, so the leader may lack its records. */
+  hasUnknownEpochs(log: PartitionLog): boolean
 }
 
 /** The state of a followed replica that outlasts a change of leader. */
@@ -156,7 +158,7 @@ export class Replication implements SessionMember {
     this.#owner = owner
     this.#tombstones.onStart(this.#tools.clock.wallMs())
     if (isOffline) return this.end()
-    if (this.#tools.needsRecopy(this.#log)) void this.#resumeRecopy()
+    if (this.#tools.needsRecopy(this.#log)) this.#awaitLeader()
     else if (latestLeaderEpoch < 0 && logEndOffset > logStartOffset) void this.#findLastEpoch()
   }
 
@@ -186,7 +188,8 @@ export class Replication implements SessionMember {
   /** The leader has told what its log has. */
   onLeaderRange(range: LeaderRange): void {
     if (this.isOver || this.phase !== 'locating') return
-    this.#enter(onLeaderRange(this.#state, this.#log, range, this.#terms))
+    if (this.#tools.needsRecopy(this.#log)) void this.#resumeRecopy()
+    else this.#enter(onLeaderRange(this.#state, this.#log, range, this.#terms))
   }
 
   /** The leader refuses to. */
@@ -202,7 +205,15 @@ export class Replication implements SessionMember {
   onPauseOver(): void {
     if (this.phase !== 'pausing') return
     this.#state = onPauseOver(this.#state)
-    if (!this.isOver && this.#tools.needsRecopy(this.#log)) void this.#resumeRecopy()
+    if (!this.isOver && this.#tools.needsRecopy(this.#log)) this.#awaitLeader()
+  }
+
+  /**
+   * After an outage the metadata may name a leader that is dead, and this log may be the best one left. So it is
+   * dropped only once the leader has responded, to a request that cannot put the replica into the ISR.
+   */
+  #awaitLeader(): void {
+    this.#state = { ...this.#state, phase: 'locating' }
   }
 
   #enter({ state, effect }: FetchStep): void {
@@ -292,8 +303,8 @@ export class Replication implements SessionMember {
    */
   #resumeRecopy(): Promise<void> {
     const { log, partition, topicId } = this.partition
-    const { latestLeaderEpoch, logEndOffset, logStartOffset } = log
-    const isAhead = latestLeaderEpoch >= this.leaderEpoch
+    const { logEndOffset, logStartOffset } = log
+    const isAhead = this.#tools.hasUnknownEpochs(log)
     const replica = {
       log,
       partition,

@@ -11,6 +11,7 @@ const FILE_HEAD =
   '# topic id, partition, and the directory.id of the missing log directory if that is the cause\n'
 /** Marks a line of its own after the replica's, which an older release skips. */
 const RECOPY = 'recopy'
+const UNKNOWN_EPOCHS = 'unknown-epochs'
 
 export interface IncompleteReplicasOptions {
   readonly disk: Disk
@@ -26,6 +27,8 @@ interface IncompleteReplica {
   readonly missingDirectoryId: Uuid | undefined
   /** The log may differ from a leader's in a way that leader epochs do not show, so a follower must not continue it. */
   readonly needsRecopy?: boolean
+  /** Only with `needsRecopy`: the log had leader epochs that the metadata had not reached. */
+  readonly hasUnknownEpochs?: boolean
 }
 
 /**
@@ -67,6 +70,10 @@ export class IncompleteReplicas implements MetadataPublisher {
     return this.#replicas.get(keyOf(topicId, partition))?.needsRecopy === true
   }
 
+  hasUnknownEpochs(topicId: Uuid, partition: number): boolean {
+    return this.#replicas.get(keyOf(topicId, partition))?.hasUnknownEpochs === true
+  }
+
   /** Compares the loaded logs with the metadata and the stored list. Call it before any log is created. */
   async load({ topics }: MetadataImage): Promise<void> {
     const { logs, nodeId } = this.#options
@@ -98,7 +105,14 @@ export class IncompleteReplicas implements MetadataPublisher {
 
   /** Resolves once the mark is on disk. */
   add(topicId: Uuid, partition: number, needsRecopy: boolean): Promise<void> {
-    const replica = { topicId, partition, missingDirectoryId: undefined, needsRecopy }
+    const hasUnknownEpochs = needsRecopy && this.hasUnknownEpochs(topicId, partition)
+    const replica = {
+      topicId,
+      partition,
+      missingDirectoryId: undefined,
+      needsRecopy,
+      hasUnknownEpochs,
+    }
     this.#replicas.set(keyOf(topicId, partition), replica)
     return this.#save()
   }
@@ -149,7 +163,8 @@ export class IncompleteReplicas implements MetadataPublisher {
     // The quorum has lost metadata, and may use the log's epochs again.
     const isAhead = log.latestLeaderEpoch > topic.partitions[partition]!.leaderEpoch
     if (isAhead || log.hasLostCleanedRecords || stored?.needsRecopy === true) {
-      return { ...lost, needsRecopy: true }
+      const hasUnknownEpochs = isAhead || stored?.hasUnknownEpochs === true
+      return { ...lost, needsRecopy: true, hasUnknownEpochs }
     }
     if (isShortened) return lost
     return stored?.missingDirectoryId === log.directoryId ? undefined : stored
@@ -209,18 +224,21 @@ function formatReplica({
   partition,
   missingDirectoryId,
   needsRecopy,
+  hasUnknownEpochs,
 }: IncompleteReplica): string {
   const line = `${[topicId, partition, missingDirectoryId ?? []].flat().join(' ')}\n`
-  return needsRecopy === true ? `${line}${topicId} ${partition} ${RECOPY}\n` : line
+  const reason = hasUnknownEpochs === true ? UNKNOWN_EPOCHS : RECOPY
+  return needsRecopy === true ? `${line}${topicId} ${partition} ${reason}\n` : line
 }
 
 function parseReplicas(text: string): IncompleteReplica[] {
   return [...text.matchAll(/^(\S{22}) (\d+)(?: (\S+))?\s*$/gm)].flatMap((match) => {
     const topicId = parseUuid(match[1]!)
     const missingDirectoryId = parseUuid(match[3] ?? '') ?? undefined
-    const needsRecopy = match[3] === RECOPY
+    const hasUnknownEpochs = match[3] === UNKNOWN_EPOCHS
+    const needsRecopy = hasUnknownEpochs || match[3] === RECOPY
     return topicId === null
       ? []
-      : { topicId, partition: Number(match[2]), missingDirectoryId, needsRecopy }
+      : { topicId, partition: Number(match[2]), missingDirectoryId, needsRecopy, hasUnknownEpochs }
   })
 }

@@ -188,3 +188,18 @@ test('a copy starts again under another leader, which may have compacted earlier
     await until(() => follower.log.logEndOffset === 40)
     expect(await follower.content()).toEqual(await second.content())
   }))
+
+test('a log that has to be copied again is kept while its leader does not respond', async () => {
+  await inCluster(2, async ({ brokers, pass, until }) => {
+    const [leader, follower] = [brokers[0]!, brokers[1]!]
+    await leader.fill(1, 5)
+    await follower.fill(1, 10)
+    follower.needsRecopy = true
+    follower.follow(leader, 2)
+    await pass(3000)
+    expect(follower.log.logEndOffset).toBe(10)
+    leader.lead(2)
+    await until(() => !follower.needsRecopy && follower.log.logEndOffset === 5)
+    expect(await follower.content()).toEqual(await leader.content())
+  })
+})

@@ -228,6 +228,7 @@ export class TestBroker {
         if (needsRecopy) this.markedAt.push(log.logEndOffset)
         return Promise.resolve()
       },
+      hasUnknownEpochs: () => false,
       needsRecopy: () => this.needsRecopy,
       addressOf: (id) => ({ host: `broker-${id}`, port: PORT }),
     })
