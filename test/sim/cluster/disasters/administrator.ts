@@ -28,10 +28,10 @@ export class Administrator {
   readonly #disks: Disks
   /** The nodes that should be running; some still wait for their start. */
   readonly #wanted = new Set<ClusterNode>()
-  /** The directory ids that a node has advised to give up since it started. */
+  /** The ids of the directories that a node has logged as missing since it started. */
   readonly #missingIds = new Map<ClusterNode, Set<string>>()
-  /** The brokers that a controller has advised to start with `samsa.lost.log.dirs=*`. */
-  readonly #advisedToGiveUpAll = new Set<ClusterNode>()
+  /** The brokers that were advised to give those up, in their own log or a controller's. */
+  readonly #advisedToGiveUp = new Set<ClusterNode>()
   /** The last error that kept a node from starting. */
   readonly #startErrors = new Map<ClusterNode, string>()
   #isElectionAdvised = false
@@ -71,9 +71,8 @@ export class Administrator {
 
   /** Restarts the node without the directories that it misses, if it has advised that. */
   async giveUpDirectories(node: ClusterNode): Promise<void> {
-    if (!node.isServing) return
-    const ids = this.#advisedToGiveUpAll.delete(node) ? new Set(['*']) : this.#missingIds.get(node)
-    if (ids === undefined) return
+    const ids = this.#missingIds.get(node)
+    if (ids === undefined || !node.isServing || !this.#advisedToGiveUp.delete(node)) return
     const settings = this.#world.settingsOf(node)
     const all = [...ids.union(new Set(settings.lostDirectoryIds))]
     if (all.length === settings.lostDirectoryIds.length) return
@@ -123,10 +122,13 @@ export class Administrator {
   }
 
   #read(node: ClusterNode, message: string): void {
-    const id = LOST_DIRECTORY_ADVICE.exec(message)?.[1]
+    const advisedId = LOST_DIRECTORY_ADVICE.exec(message)?.[1]
+    const id = advisedId ?? /is missing \(.*directory\.id=([\w-]{22})\)/.exec(message)?.[1]
     if (id !== undefined) this.#missingIds.set(node, new Set(this.#missingIds.get(node)).add(id))
-    const brokerId = /disks of brokers? (\d+).*samsa\.lost\.log\.dirs=\*/.exec(message)?.[1]
-    if (brokerId !== undefined) this.#advisedToGiveUpAll.add(this.#world.nodeOf(Number(brokerId))!)
+    if (advisedId !== undefined) this.#advisedToGiveUp.add(node)
+    const named = /brokers? ([\d, ]+) ha(?:s|ve) no log.*samsa\.lost\.log\.dirs/.exec(message)?.[1]
+    for (const brokerId of named?.split(', ') ?? [])
+      this.#advisedToGiveUp.add(this.#world.nodeOf(Number(brokerId))!)
     if (message.includes('samsa partition elect')) this.#isElectionAdvised = true
   }
 

@@ -83,8 +83,7 @@ function batchesTakingPart(
   if (found !== undefined) return found.batches
   const isDropped =
     assigned?.isConfigured === false && assigned.batches.length > 0 && broker.remembersDirectories
-  const isGivenUp = broker.lostDirectoryIds.some((lost) => lost === assignedId || lost === '*')
-  return isDropped && !isGivenUp ? undefined : []
+  return isDropped && !broker.lostDirectoryIds.includes(assignedId) ? undefined : []
 }
 
 /** A replica that has lost records is intact again once it has joined the ISR, or was assigned again. */
