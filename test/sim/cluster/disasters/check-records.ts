@@ -77,8 +77,9 @@ function checkLog(
   }
 }
 
-/** A compacted log has had the records in its gaps. */
+/** A compacted log has had the tombstones in its gaps. A value whose key was never deleted cannot be compacted away. */
 function has(log: StoredLog, { key, offset, value }: StoredRecord, isCompacted: boolean): boolean {
+  if (isCompacted && value !== null) return latestByKey(log).get(key)?.value === value
   const found = log.records.get(offset)
   if (found === undefined) return isCompacted && offset < log.endOffset
   return found.key === key && found.value === value
