@@ -135,20 +135,15 @@ describe('after all nodes were killed', () => {
 
   test(
     'a replica that lost the end of a rolled segment, and not the next one, is not complete',
-    outage(
-      async (it) => {
-        await it.world.operator.pass(6000)
-        await it.write(1)
-        it.kill(1, 2, 3)
-        await cutInHalf(it.disk(1), SEGMENT)
-        await it.start(1, 2, 3)
-        expect(await it.recovered()).toEqual(it.acknowledged)
-        expect(it.linesWith('the next segment begins at 10, this one ends at 5')).toHaveLength(1)
-      },
-      'log.roll.ms=2000',
-      'log.initial.task.delay.ms=0',
-      'log.flush.offset.checkpoint.interval.ms=2000',
-    ),
+    outage(async (it) => {
+      await it.world.operator.pass(6000)
+      await it.write(1)
+      it.kill(1, 2, 3)
+      await cutInHalf(it.disk(1), SEGMENT)
+      await it.start(1, 2, 3)
+      expect(await it.recovered()).toEqual(it.acknowledged)
+      expect(it.linesWith('the next segment begins at 10, this one ends at 5')).toHaveLength(1)
+    }, 'log.roll.ms=2000'),
   )
 
   test(

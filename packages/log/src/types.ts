@@ -288,6 +288,8 @@ export interface LogPlacement {
    * take its place.
    */
   readonly isNew: boolean
+  /** The partition has replicas on other brokers. */
+  readonly isReplicated?: boolean
   /**
    * Other nodes have all that it held: it is not waited for where its directory has been replaced. One that
    * is here and has failed may be back with the next start.

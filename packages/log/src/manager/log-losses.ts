@@ -2,6 +2,7 @@ import { type Logger, offset, partitionName } from '@samsa/base'
 import type { Log } from '../partition/log.ts'
 import type { LogLoss, PlacedPartition } from '../types.ts'
 import { checkpointedEnd } from './directory-checkpoints.ts'
+import { orLose } from './fail-directory.ts'
 import type { LoadedDirectory } from './load-directory.ts'
 import type { PartitionMap } from './partition-map.ts'
 
@@ -33,16 +34,25 @@ export function findLosses(
 }
 
 /**
- * Compacted logs that end before their recovery point, which no crash can cause. They may be backups from before
- * the last cleaning, and must be cleaned from their start.
+ * Has the cleaner start over with logs that its checkpoint no longer describes, or it would drop tombstones
+ * without their values. One that ends before its recovery point, which no crash can cause, may be an older backup.
  */
-export function restoredLogs(loaded: readonly LoadedDirectory[]): readonly Log[] {
-  return loaded.flatMap(({ checkpoints, folders }) =>
-    folders
-      .map(({ log }) => log)
-      .filter((log) => log.firstDirtyOffset > log.logStartOffset)
-      .filter((log) => log.logEndOffset < (checkpoints.recoveryPoints.get(log.name) ?? 0)),
-  )
+export async function resetCleanerCheckpoints(
+  loaded: readonly LoadedDirectory[],
+  openLogs: ReadonlySet<Log>,
+): Promise<void> {
+  for (const { checkpoints, folders, state } of loaded) {
+    for (const { log } of folders.filter((folder) => openLogs.has(folder.log))) {
+      const { firstDirtyOffset, logEndOffset, logStartOffset } = log
+      const isPastEnd = firstDirtyOffset > logEndOffset
+      const mayBeBackup =
+        firstDirtyOffset > logStartOffset &&
+        logEndOffset < (checkpoints.recoveryPoints.get(log.name) ?? 0)
+      if (isPastEnd) log.hasLostCleanedRecords = logEndOffset > logStartOffset
+      if (isPastEnd || mayBeBackup)
+        await orLose(state, () => log.setFirstDirtyOffset(logStartOffset))
+    }
+  }
 }
 
 export function logLosses(logger: Logger, losses: readonly LogLoss[]): void {

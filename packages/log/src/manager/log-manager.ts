@@ -46,7 +46,7 @@ import { orLose, tellLost } from './fail-directory.ts'
 import { finishLoading, loadDirectories, type LoadedDirectory } from './load-directory.ts'
 import { LoadProgress } from './load-progress.ts'
 import { LogFolders } from './log-folders.ts'
-import { findLosses, logLosses, restoredLogs } from './log-losses.ts'
+import { findLosses, logLosses, resetCleanerCheckpoints } from './log-losses.ts'
 import { doWithout, type OpenDirectory, openDirectory, openOrLose } from './open-directory.ts'
 import { NewLogs } from './new-logs.ts'
 import { openInDirectory, type PartitionPlace } from './open-partition-log.ts'
@@ -60,6 +60,8 @@ import { Volumes } from './volumes.ts'
 
 /** The search for expired producers lets other work in after so many. */
 const PRODUCERS_PER_TURN = 10_000
+/** Logs that are created within this time share one write of the checkpoint. */
+const LIST_NEW_LOGS_MS = 250
 
 /**
  * Locks the directories and reads who they belong to; nothing is loaded yet. Rejects as
@@ -111,6 +113,8 @@ class Manager implements LogManager, LogOwner {
   readonly #replicas: ReplicaFolders
   readonly #volumes: Volumes
   readonly #work: PeriodicWork
+  /** A crash recovery finds holes only in logs that the recovery-point checkpoint lists. */
+  readonly #listNewLogs: () => void
   readonly #cleaner: LogCleaner
   readonly #checker: LogChecker
   #metadataLog: Log | undefined
@@ -135,6 +139,7 @@ class Manager implements LogManager, LogOwner {
     this.#leaving = new Map()
     this.#volumes = new Volumes(environment)
     this.#work = new PeriodicWork(environment)
+    this.#listNewLogs = this.#work.onDemand(LIST_NEW_LOGS_MS, () => this.#write('recoveryPoints'))
     const { metrics, cleaner = () => defaultCleanerConfig } = options
     this.#cleaner = new LogCleaner(environment, metrics, cleaner, {
       directories: directories.map(({ path }) => path),
@@ -253,17 +258,8 @@ class Manager implements LogManager, LogOwner {
     for (const { state, checkpoints } of loaded) {
       await orLose(state, () => this.#folders.forgetAbsent(state, checkpoints, this.#all()))
     }
-    // Once the log had grown past such a checkpoint, the cleaner would drop tombstones without their values.
-    for (const log of [...this.#all()].filter((it) => it.firstDirtyOffset > it.logEndOffset)) {
-      log.hasLostCleanedRecords = log.logEndOffset > log.logStartOffset
-      await orLose(log.core.identity.directory, () => log.setFirstDirtyOffset(log.logStartOffset))
-    }
-    for (const log of restoredLogs(loaded).filter(
-      (it) => this.get(it.topic, it.partition) === it,
-    )) {
-      await orLose(log.core.identity.directory, () => log.setFirstDirtyOffset(log.logStartOffset))
-    }
     const open = new Set(this.#all())
+    await resetCleanerCheckpoints(loaded, open)
     for (const directory of loaded) {
       const finish = (): Promise<void> =>
         finishLoading(this.#environment, directory, this.#folders, open)
@@ -335,6 +331,7 @@ class Manager implements LogManager, LogOwner {
     if (found !== undefined) return this.#claim(found, place.topicId)
     const log = await this.#newLogs.make(place, placement, () => this.#all())
     this.#logs.set(log)
+    if (placement.isReplicated === true) this.#listNewLogs()
     return log
   }
 

@@ -19,25 +19,43 @@ export class PeriodicWork {
 
   /** Each time counted from the end of the last; the first one may come sooner. */
   every(intervalMs: number, work: () => Promise<void>, firstMsMax: number = intervalMs): void {
-    const { clock, wheel, logger } = this.#environment
+    const { clock, wheel } = this.#environment
     const slot = this.#timers.length
     const again = (afterMs: number): void => {
       if (this.isStopped) return
-      this.#timers[slot] = wheel.schedule(clock.monotonicMs() + afterMs, () => {
-        const working = work()
-          .catch((error: unknown) => {
-            // That a directory is lost is told once.
-            if (error instanceof LogOfflineError) return
-            logger.log('warn', 'periodic log work failed', { error })
-          })
-          .then(() => {
-            this.#working.delete(working)
-            again(intervalMs)
-          })
-        this.#working.add(working)
-      })
+      this.#timers[slot] = wheel.schedule(clock.monotonicMs() + afterMs, () =>
+        this.#run(work, () => again(intervalMs)),
+      )
     }
     again(Math.min(intervalMs, firstMsMax))
+  }
+
+  /** Returns a function that has `work` run `delayMs` later, once for all calls in between. */
+  onDemand(delayMs: number, work: () => Promise<void>): () => void {
+    const { clock, wheel } = this.#environment
+    let isDue = false
+    return () => {
+      if (isDue || this.isStopped) return
+      isDue = true
+      wheel.schedule(clock.monotonicMs() + delayMs, () => {
+        isDue = false
+        if (!this.isStopped) this.#run(work, () => {})
+      })
+    }
+  }
+
+  #run(work: () => Promise<void>, done: () => void): void {
+    const working = work()
+      .catch((error: unknown) => {
+        // That a directory is lost is told once.
+        if (error instanceof LogOfflineError) return
+        this.#environment.logger.log('warn', 'periodic log work failed', { error })
+      })
+      .then(() => {
+        this.#working.delete(working)
+        done()
+      })
+    this.#working.add(working)
   }
 
   stop(): void {

@@ -296,7 +296,8 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
       const isAwaitedNoMore = isHeldElsewhere && this.#awaited.delete(partition)
       if (current === undefined || isAwaitedNoMore) {
         const isNew = isLater && current === undefined
-        this.#open(partition, { isNew, isHeldElsewhere, directoryId })
+        const isReplicated = image.replicas.length > 1
+        this.#open(partition, { isNew, isReplicated, isHeldElsewhere, directoryId })
       } else if (directoryId === UNASSIGNED_DIRECTORY && partition.isOpen) {
         // A replica that has left and come back within one delta keeps its log.
         this.#options.onOpened?.(partition.log)
