@@ -33,9 +33,9 @@ export async function runSweep(
   let slowestMs = 0
   for (let number = from; number < from + count; number += 1) {
     const one = sweep.caseOf(number)
-    const startMs = performance.now()
+    const startMs = cpuMs()
     const { verdict, why } = await sweep.try(one)
-    slowestMs = Math.max(slowestMs, performance.now() - startMs)
+    slowestMs = Math.max(slowestMs, cpuMs() - startMs)
     const { region } = one.damage
     const row = regions.get(region) ?? none()
     row[verdict] += 1
@@ -61,4 +61,10 @@ export function told({ number, one, why }: SweepFinding): string {
   const { sample, start, damage } = one
   const { kind, at, path, region } = damage
   return `case ${number}: ${sample.name}, ${start} start, ${kind} at byte ${at} of ${path} (${region}): ${why}`
+}
+
+/** Not the wall clock: this runs at the lowest priority beside other tests. */
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1000
 }

@@ -152,6 +152,7 @@ export class ReplicaMove implements Pausable {
       await this.#copier.step()
     }
     await this.#copier.followStart()
+    await this.copy.extendTo(this.log.logEndOffset)
     await this.copy.flush('flush')
     return true
   }

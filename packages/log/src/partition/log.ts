@@ -545,6 +545,22 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   /**
+   * For a future log whose source has no batches at its end. An empty segment keeps the log end offset, and has to
+   * exist before the swap, or a crash would let those offsets be assigned again. Rejects as `roll`.
+   */
+  extendTo(endOffset: Offset): Promise<void> {
+    if (endOffset <= this.core.logEndOffset) return Promise.resolve()
+    return this.#appender.exclusive(async () => {
+      const { logEndOffset } = this.core
+      this.core.logEndOffset = endOffset
+      await this.#rolled().catch((error: unknown) => {
+        this.core.logEndOffset = logEndOffset
+        throw error
+      })
+    })
+  }
+
+  /**
    * Goes on in the files of `copy`, in another directory, once `finish` has made them complete and given
    * them this log's name: appends wait meanwhile, reads go on. Where `finish` resolves with false nothing
    * changes. Resolves with the segments that were in use, whose readers may not be done.
@@ -560,9 +576,6 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
         copy.core.isClosed = true
         const retired = adoptFiles(core, copy.core)
         core.identity.directory.join(this)
-        // Batches that compaction took from the end have left their offsets behind: a segment that begins
-        // there keeps them. Where there is no room for one, the next append does.
-        if (copy.logEndOffset < core.logEndOffset) await this.#rolled().catch(() => undefined)
         return retired
       }),
     )
