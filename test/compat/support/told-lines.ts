@@ -34,7 +34,7 @@ function masked(line: string): string {
     .replace(/(member|console-consumer)-[\w-]{36}/, '$1-ID')
     .replace(/^(Feature: .*) Epoch: \d+$/, '$1')
     .replace(/^(LeaderId|LeaderEpoch|HighWatermark|MaxFollowerLag\w*): -?\d+$/, '$1')
-    .replace(/^(\d+ \S{22}) \d+ \d+ -?\d+ -?\d+ (?:Leader|Follower)$/, '$1 Voter')
+    .replace(/^(\d+ \S{22}) -?\d+ \d+ -?\d+ -?\d+ (?:Leader|Follower)$/, '$1 Voter')
     .replace(/(?<=Configs: )\S+/, (list) => list.split(',').toSorted().join(','))
     .replace(/(?<= for partitions ).*/, (list) => list.split(', ').toSorted().join(', '))
 }
