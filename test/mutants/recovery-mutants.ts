@@ -40,7 +40,7 @@ export const recoveryMutants: readonly Mutant[] = [
   {
     name: 'replaced-disk-is-never-reported',
     file: `${replica}/recovery/leaderless-replicas.ts`,
-    find: 'isGone ? EMPTY_LOG : undefined',
+    find: 'isGone ? NO_LOG : undefined',
     replace: 'isGone ? undefined : undefined',
   },
   {

@@ -214,6 +214,13 @@ describe('the controller', () => {
     expect(outage.leader).toBe(2)
   })
 
+  test('never elects a replica that has no log, although its directory counts as online', () => {
+    const outage = new Outage()
+    outage.report(1, -1, LATER)
+    outage.run(electLeaders(electLeadersRequest({ electionType: 1, topicPartitions: null })))
+    expect(outage.leader).toBe(-1)
+  })
+
   test('ignores a malformed report, and keeps the session', () => {
     const outage = new Outage()
     const { epoch } = outage.image.cluster.brokers.get(nodeId(1))!

@@ -2,8 +2,8 @@ import {
   type Clock,
   NO_LEADER_EPOCH,
   NO_NODE_ID,
+  NO_OFFSET,
   type NodeId,
-  offset,
   type Timer,
   type Uuid,
 } from '@samsa/base'
@@ -30,9 +30,9 @@ export interface LeaderlessReplicasOptions {
 /** How often logs that are still being opened or written are checked. */
 const POLL_MS = 20
 
-const EMPTY_LOG: ReplicaLogEnd = {
+const NO_LOG: ReplicaLogEnd = {
   lastEpoch: NO_LEADER_EPOCH,
-  logEndOffset: offset(0),
+  logEndOffset: NO_OFFSET,
   isIntact: false,
 }
 
@@ -53,7 +53,7 @@ export function replicaLogEnd(
  * | --- | --- |
  * | its log is being opened, or a write is in flight | none yet |
  * | its log is at rest | last leader epoch, log end offset, and whether it is intact |
- * | its disk was replaced, or it has only strays or future logs | an empty log, not intact |
+ * | its disk was replaced, or it has only strays or future logs | no log, not intact |
  * | offline for another reason, so its records may return | none |
  */
 export class LeaderlessReplicas implements MetadataPublisher {
@@ -116,7 +116,7 @@ export class LeaderlessReplicas implements MetadataPublisher {
     const directoryId = image.directories[image.replicas.indexOf(nodeId)]!
     const isGone =
       this.#options.isReplaced(directoryId) || this.#withOnlyLeftovers.has(keyOf(partition))
-    return !partition.isOpen && isGone ? EMPTY_LOG : undefined
+    return !partition.isOpen && isGone ? NO_LOG : undefined
   }
 
   #announceAfter(delayMs: number): void {

@@ -127,6 +127,7 @@ function byAbsentBrokers(outcomes: readonly RecoveryOutcome[]): Map<string, Reco
 
 function describeReplica({ id, log }: RecoveryReplica): string {
   if (log === undefined) return `broker ${id} absent`
+  if (log.logEndOffset < 0) return `broker ${id} without a log`
   const loss = log.isIntact ? '' : ', lost records'
   return `broker ${id} at epoch ${log.lastEpoch}, offset ${log.logEndOffset}${loss}`
 }

@@ -1,4 +1,4 @@
-import { NO_NODE_ID, type NodeId, partitionName } from '@samsa/base'
+import { NO_NODE_ID, NO_OFFSET, type NodeId, partitionName } from '@samsa/base'
 import {
   type LeaderlessLog,
   partitionChangeRecord,
@@ -104,7 +104,8 @@ export function reportedReplicas(
     return {
       id,
       log: log?.leaderEpoch === partition.leaderEpoch ? log : undefined,
-      canLead: rules.isAcceptableLeader(id),
+      // The metadata may not know the replica's directory, and so not that it is gone.
+      canLead: rules.isAcceptableLeader(id) && log?.logEndOffset !== NO_OFFSET,
     }
   })
 }
