@@ -163,6 +163,8 @@ test('it is answered once the last live replica begins there, with where that is
   using client = node.client()
   await produceAll(client, [['t', 0, batch(['a', 'b', 'c'])]], { acks: 1 })
   for (const follower of [two, three]) await follower.read('t', 3)
+  // The checkpoint that lists a new log has a timer too.
+  await node.clock.advance(1000)
   const late = cut(client, [['t', 0, 2]])
   await until(() => node.wheel.count === 1, 'it waits for the others')
   await two.read('t', 3, { more: { logStartOffset: 2 } })
