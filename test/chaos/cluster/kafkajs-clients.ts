@@ -18,7 +18,9 @@ export class RecordedProducer {
   longestPauseMs: number
 
   constructor(kafka: Kafka, recorder: Recorder, name: string, topic: string, partitions: number) {
-    this.#producer = kafka.producer({ idempotent: true, retry: { retries: 20, maxRetryTime: 200 } })
+    // Retries outlast an outage: once kafkajs gives up on a batch, it reuses its sequence numbers.
+    const retry = { retries: 500, maxRetryTime: 200 }
+    this.#producer = kafka.producer({ idempotent: true, retry })
     this.#recorder = recorder
     this.#topic = topic
     this.#partitions = partitions
