@@ -18,26 +18,26 @@ const lone = [
 
 afterAll(() => rmSync(folder, { recursive: true }))
 
-async function checked(lines: readonly string[]): Promise<{ code: number; told: unknown }> {
+async function checked(lines: readonly string[]): Promise<{ code: number; report: unknown }> {
   writeFileSync(file, lines.join('\n'))
   const environment = { KAFKA_NUM_PARTITIONS: '3', KAFKA_BOOTSTRAP_SERVERS: 'localhost:9092' }
   const { code, stdout } = await run(['config', 'check', file, '-o', 'json'], environment)
-  const told: unknown = JSON.parse(stdout)
+  const report: unknown = JSON.parse(stdout)
   const { json } = await findCommand(['config', 'check'])!.entry.load()
-  expect(shapeFaults(json!, told)).toEqual([])
-  return { code, told }
+  expect(shapeFaults(json!, report)).toEqual([])
+  return { code, report }
 }
 
 test('a file is checked without a start: what counts, and where it comes from', async () => {
-  const { code, told } = await checked([...lone, 'num.io.threads=4', 'log.retention.hour=1'])
+  const { code, report } = await checked([...lone, 'num.io.threads=4', 'log.retention.hour=1'])
   expect(code).toBe(0)
-  expect(told).toMatchObject({
+  expect(report).toMatchObject({
     isValid: true,
     errors: [],
     unknownKeys: ['log.retention.hour'],
     unusedKeys: ['num.io.threads'],
   })
-  expect((told as { values: object[] }).values).toEqual(
+  expect((report as { values: object[] }).values).toEqual(
     expect.arrayContaining([
       { key: 'node.id', value: '1', source: file },
       { key: 'num.partitions', value: '3', source: 'environment variable KAFKA_NUM_PARTITIONS' },
@@ -46,20 +46,20 @@ test('a file is checked without a start: what counts, and where it comes from', 
   )
 })
 
-test('a file that starts no node is told with everything that is wrong, and no secrets', async () => {
-  const { code, told } = await checked([...lone, 'log.segment.bytes=x', 'ssl.key.password=abc'])
+test('a file that starts no node is reported with everything that is wrong, and no secrets', async () => {
+  const { code, report } = await checked([...lone, 'log.segment.bytes=x', 'ssl.key.password=abc'])
   expect(code).toBe(1)
-  expect(told).toMatchObject({ isValid: false, errors: [{ key: 'log.segment.bytes' }] })
-  expect(JSON.stringify(told)).not.toContain('abc')
+  expect(report).toMatchObject({ isValid: false, errors: [{ key: 'log.segment.bytes' }] })
+  expect(JSON.stringify(report)).not.toContain('abc')
 })
 
-test('a replica selector that no node would follow is told of', async () => {
+test('a replica selector that no node would follow is reported', async () => {
   writeFileSync(file, [...lone, 'replica.selector.class=org.example.Nearest'].join('\n'))
   const { code, stderr } = await run(['config', 'check', file])
   expect([code, stderr]).toEqual([0, expect.stringContaining('consumers read from leaders')])
 })
 
-test('what is wrong with an --override is told by that name, since -o is another option here', async () => {
+test('what is wrong with an --override is reported by that name, since -o is another option here', async () => {
   writeFileSync(file, lone.join('\n'))
   const argv = ['config', 'check', file, '--override', 'num.partitions=x']
   const { stderr } = await run(argv)
@@ -72,18 +72,18 @@ test('what is wrong with an --override is told by that name, since -o is another
 
 test("a listener's keystore counts, and is opened", async () => {
   const key = 'listener.name.controller.ssl.keystore.location'
-  const { told } = await checked([
+  const { report } = await checked([
     ...lone,
     'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL',
     'sasl.enabled.mechanisms=',
     `${key}=${join(folder, 'absent')}`,
   ])
-  expect(told).toMatchObject({ isValid: false, errors: [{ key }], unusedKeys: [] })
+  expect(report).toMatchObject({ isValid: false, errors: [{ key }], unusedKeys: [] })
 })
 
 test('a keystore that would stop the start is found, also behind a placeholder', async () => {
   writeFileSync(join(folder, 'where'), join(folder, 'gone.jks'))
-  const { code, told } = await checked([
+  const { code, report } = await checked([
     ...lone,
     'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL',
     'config.providers=dir',
@@ -92,7 +92,7 @@ test('a keystore that would stop the start is found, also behind a placeholder',
     'ssl.keystore.password=secret',
   ])
   expect(code).toBe(1)
-  expect(told).toMatchObject({
+  expect(report).toMatchObject({
     errors: [{ key: 'ssl.keystore.location', message: expect.stringContaining('gone.jks') }],
   })
 })
@@ -120,7 +120,7 @@ test('a file for another machine passes with a warning, and fails with --this-ma
   const listeners = 'listeners=PLAINTEXT://192.0.2.7:9092,CONTROLLER://localhost:9093'
   expect(await checked([...lone, listeners])).toMatchObject({
     code: 0,
-    told: { isValid: true, errors: [], localProblems: [{ key: 'listeners' }] },
+    report: { isValid: true, errors: [], localProblems: [{ key: 'listeners' }] },
   })
   const stderr = expect.stringContaining('192.0.2.7 is no address of this machine') as string
   expect(await run(['config', 'check', file])).toMatchObject({ code: 0, stderr })
@@ -132,7 +132,7 @@ test('a log directory that this user cannot create is a warning', async ({ skip 
   mkdirSync(join(folder, 'locked'), { mode: 0o500 })
   expect(await checked([...lone, `log.dirs=${folder}/locked/data`])).toMatchObject({
     code: 0,
-    told: { localProblems: [{ key: 'log.dirs' }] },
+    report: { localProblems: [{ key: 'log.dirs' }] },
   })
 })
 

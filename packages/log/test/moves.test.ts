@@ -32,8 +32,11 @@ async function moved(manager: LogManager, to: string): Promise<void> {
 
 test('a partition moves to another directory while it is written to and read, and loses nothing', async () => {
   await using directories = await Directories.make()
-  const told: string[] = []
-  const manager = await directories.open({}, { onMoveEnded: (log) => told.push(directoryOf(log)) })
+  const endedIn: string[] = []
+  const manager = await directories.open(
+    {},
+    { onMoveEnded: (log) => endedIn.push(directoryOf(log)) },
+  )
   const log = await directories.make(manager)
   await fill(log, 60)
   const before = await readAll(log, 0)
@@ -47,7 +50,7 @@ test('a partition moves to another directory while it is written to and read, an
   const after = await readAll(log, 0)
   expect(batchRanges(after)).toEqual(Array.from({ length: count + 1 }, (_, at) => [at, at]))
   expect(Buffer.compare(before, after.subarray(0, before.length))).toBe(0)
-  await expect.poll(() => told).toEqual(['b'])
+  await expect.poll(() => endedIn).toEqual(['b'])
   await expect.poll(() => directories.folders()).toEqual(['b t-0'])
 
   await manager.close()

@@ -74,7 +74,7 @@ test('a coordinator hears of partitions led already, of new ones, new epochs and
   expect(other).toEqual(['leads u-0 in 0'])
 })
 
-test('a partition whose disk was replaced is replicated anew once another node has what it held', async () => {
+function startWithReplacedDisk(): Promise<TestNode> {
   const missing = new Map([[UNKNOWN_ID, '/mnt/replaced']])
   const places = {
     all: () => [],
@@ -83,7 +83,11 @@ test('a partition whose disk was replaced is replicated anew once another node h
     missing,
     dropped: missing,
   }
-  await using node = await TestNode.start({ places })
+  return TestNode.start({ places })
+}
+
+test('a partition whose disk was replaced is replicated anew once another node has what it held', async () => {
+  await using node = await startWithReplacedDisk()
   await node.createTopics({ alone: { replicas: [1, 2] }, behind: { isr: [2], replicas: [1, 2] } })
   const isOpen = (): boolean[] => ['alone', 'behind'].map((topic) => node.partition(topic).isOpen)
   expect(isOpen()).toEqual([false, true])
@@ -97,15 +101,7 @@ test('a partition whose disk was replaced is replicated anew once another node h
 })
 
 test('a partition whose disk was replaced is created if other nodes take over while it is being opened', async () => {
-  const missing = new Map([[UNKNOWN_ID, '/mnt/replaced']])
-  const places = {
-    all: () => [],
-    byName: () => undefined,
-    knows: () => true,
-    missing,
-    dropped: missing,
-  }
-  await using node = await TestNode.start({ places })
+  await using node = await startWithReplacedDisk()
   const created = node.createTopics({ t: { replicas: [1, 2] } })
   node.alterTopic('t', () => ({ isr: [nodeId(2)] }))
   await created

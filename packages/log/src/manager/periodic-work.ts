@@ -47,7 +47,7 @@ export class PeriodicWork {
   #run(work: () => Promise<void>, done: () => void): void {
     const working = work()
       .catch((error: unknown) => {
-        // That a directory is lost is told once.
+        // The loss of a directory has been logged already.
         if (error instanceof LogOfflineError) return
         this.#environment.logger.log('warn', 'periodic log work failed', { error })
       })

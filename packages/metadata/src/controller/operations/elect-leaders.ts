@@ -10,9 +10,10 @@ import {
 } from '@samsa/protocol'
 import type { MetadataImage, PartitionImage } from '../../image/image.ts'
 import type { ControllerOperation, DecisionContext, MetadataRecord } from '../controller.ts'
-import { type PartitionChange, partitionChange } from '../partition-change.ts'
+import { partitionChange } from '../partition-change.ts'
 import { partitionRules, type RuledPartition } from '../partition-rules.ts'
 import { excessiveRecords, type Refusal, REQUEST_RECORDS_MAX } from '../refusal.ts'
+import type { RecoveryReplica } from '../unclean-recovery.ts'
 import { reportedReplicas, skipUsedEpochs } from './recover-partitions.ts'
 
 const PREFERRED = 0
@@ -35,7 +36,7 @@ const noLeader: Refusal = {
 
 /**
  * Elects preferred leaders, or the most complete replica for partitions that have none (KIP-460), each
- * partition for itself. Where all are asked for, those that have the right leader are not told.
+ * partition for itself. The response to a request for all partitions omits those that need no election.
  */
 export function electLeaders(
   request: ElectLeadersRequest,
@@ -113,30 +114,29 @@ class Elections {
     }
     if (this.#isLedWell(partition)) return notNeeded
     const rules = this.#ruled(topic, partitionId)
+    const replicas = this.#isUnclean ? reportedReplicas(this.#image, this.#context, rules) : []
     const record = partitionChange({
       ...rules,
-      uncleanLeader: this.#isUnclean ? this.#mostComplete(rules) : undefined,
+      uncleanLeader: uncleanCandidate(replicas),
       allowsUncleanElection: this.#isUnclean,
       prefersFirstReplica: !this.#isUnclean,
     })
     if (record === undefined) return this.#isUnclean ? noLeader : noPreferredLeader
-    const replicas = this.#isUnclean ? reportedReplicas(this.#image, this.#context, rules) : []
     const records = [...skipUsedEpochs(rules, replicas), record]
     if (this.records.length + records.length > REQUEST_RECORDS_MAX) return excessiveRecords
     this.records.push(...records)
     return null
   }
 
-  /** The administrator does not wait, so a replica whose log has not been reported is the last resort. */
-  #mostComplete(rules: PartitionChange): NodeId | undefined {
-    const replicas = reportedReplicas(this.#image, this.#context, rules)
-    const candidates = replicas.filter(({ canLead }) => canLead)
-    return (mostCompleteReplicas(candidates)[0] ?? candidates[0])?.id
-  }
-
   #isLedWell({ leader, replicas }: PartitionImage): boolean {
     return this.#isUnclean ? leader >= 0 : leader === replicas[0]
   }
+}
+
+/** The administrator does not wait, so a replica whose log has not been reported is the last resort. */
+function uncleanCandidate(replicas: readonly RecoveryReplica[]): NodeId | undefined {
+  const candidates = replicas.filter(({ canLead }) => canLead)
+  return (mostCompleteReplicas(candidates)[0] ?? candidates[0])?.id
 }
 
 function allTopics(
