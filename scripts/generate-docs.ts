@@ -13,10 +13,22 @@ import { configurationPage, CONFIGURATION_PAGE } from './docs/configuration-page
 import { coveragePage, COVERAGE_PAGE, type ServedApis } from './docs/coverage-page.ts'
 import { metricsPage, METRICS_PAGE } from './docs/metrics-page.ts'
 import { errorsPage, ERRORS_PAGE } from './docs/errors-page.ts'
+import {
+  performanceChart,
+  performancePage,
+  PERFORMANCE_CHART,
+  PERFORMANCE_PAGE,
+  PERFORMANCE_RESULTS,
+  type BenchmarkResults,
+} from './docs/performance.ts'
 
 const apis = [...apisByKey.values()].filter((api) => api !== undefined)
 const served = (handlers: typeof brokerHandlers | typeof controllerHandlers): ServedApis =>
   new Map(handlers.map((handler) => [handler.api.key, handler]))
+
+const resolvePath = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url))
+const readText = (path: string): string => readFileSync(resolvePath(path), 'utf8')
+const results = JSON.parse(readText(PERFORMANCE_RESULTS)) as BenchmarkResults
 
 const pages: readonly { readonly path: string; readonly text: string }[] = [
   { path: ERRORS_PAGE, text: errorsPage(errorCodes) },
@@ -27,11 +39,13 @@ const pages: readonly { readonly path: string; readonly text: string }[] = [
     path: COVERAGE_PAGE,
     text: coveragePage(apis, served(brokerHandlers), served(controllerHandlers)),
   },
+  { path: PERFORMANCE_PAGE, text: performancePage(readText(PERFORMANCE_PAGE), results) },
+  { path: PERFORMANCE_CHART, text: performanceChart(results) },
 ]
 
 const isCheck = process.argv.includes('--check')
 for (const { path, text } of pages) {
-  const file = fileURLToPath(new URL(`../${path}`, import.meta.url))
+  const file = resolvePath(path)
   if (existsSync(file) && readFileSync(file, 'utf8') === text) continue
   process.stdout.write(`${path} ${isCheck ? 'is stale: run pnpm generate' : 'written'}\n`)
   if (isCheck) process.exitCode = 1

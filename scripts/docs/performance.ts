@@ -1,0 +1,167 @@
+/** Generates the tables and the chart of the performance page from recorded benchmark results. */
+
+export const PERFORMANCE_RESULTS = 'bench/results.json'
+export const PERFORMANCE_PAGE = 'docs/performance.md'
+export const PERFORMANCE_CHART = 'docs/performance.svg'
+
+/** One benchmark run that measured both brokers. */
+interface BenchmarkRun {
+  readonly id: string
+  readonly command: string
+  /** The commit that first recorded the figures. */
+  readonly commit: string
+  readonly date: string
+  readonly cpu: string
+  readonly kernel: string
+}
+
+interface BenchmarkRow {
+  readonly name: string
+  /** Empty for a count. */
+  readonly unit: string
+  readonly samsa: number
+  readonly apache: number
+  readonly better: 'lower' | 'higher'
+  /** The `id` of a run. */
+  readonly run: string
+}
+
+export interface BenchmarkResults {
+  readonly runs: readonly BenchmarkRun[]
+  readonly rows: readonly BenchmarkRow[]
+}
+
+/** A ratio this close to 1 counts as a tie. */
+const TIE_MARGIN = 0.05
+const COLORS = { Samsa: '#0969da', 'Apache Kafka': '#bc4c00', tie: '#6e7781' }
+
+const ratioOf = (row: BenchmarkRow): number => row.samsa / row.apache
+
+function findWinner(row: BenchmarkRow): keyof typeof COLORS {
+  const ratio = ratioOf(row)
+  if (Math.abs(ratio - 1) <= TIE_MARGIN) return 'tie'
+  const isSamsaBetter = row.better === 'lower' ? ratio < 1 : ratio > 1
+  return isSamsaBetter ? 'Samsa' : 'Apache Kafka'
+}
+
+/** Returns `page` with its two generated tables replaced. The rest of the page is written by hand. */
+export function performancePage(page: string, results: BenchmarkResults): string {
+  const withResults = replaceSection(page, 'results', formatResultsTable(results))
+  return replaceSection(withResults, 'runs', formatRunsTable(results.runs))
+}
+
+function formatResultsTable({ rows, runs }: BenchmarkResults): string[] {
+  const lines = rows.map((row) => {
+    if (!runs.some((run) => run.id === row.run)) {
+      throw new Error(`${PERFORMANCE_RESULTS}: "${row.name}" refers to unknown run ${row.run}`)
+    }
+    const values = [row.samsa, row.apache].map((value) =>
+      `${value.toLocaleString('en-US')} ${row.unit}`.trim(),
+    )
+    return formatCells([row.name, ...values, ratioOf(row).toFixed(2), findWinner(row), row.run])
+  })
+  return [
+    '| Measurement | Samsa | Apache Kafka | Ratio | Better | Run |',
+    '| --- | ---: | ---: | ---: | --- | --- |',
+    ...lines,
+  ]
+}
+
+function formatRunsTable(runs: readonly BenchmarkRun[]): string[] {
+  return [
+    '| Run | Command | Date | Commit | CPU | Linux |',
+    '| --- | --- | --- | --- | --- | --- |',
+    ...runs.map(({ id, command, date, commit, cpu, kernel }) =>
+      formatCells([id, `\`${command}\``, date, commit, cpu, kernel]),
+    ),
+  ]
+}
+
+function formatCells(cells: readonly string[]): string {
+  return `| ${cells.join(' | ')} |`
+}
+
+function replaceSection(page: string, name: string, lines: readonly string[]): string {
+  const [begin, end] = [`<!-- ${name} -->`, `<!-- /${name} -->`]
+  const [from, to] = [page.indexOf(begin), page.indexOf(end)]
+  if (from < 0 || to < from) throw new Error(`${PERFORMANCE_PAGE} has no section ${begin} … ${end}`)
+  return `${page.slice(0, from)}${begin}\n\n${lines.join('\n')}\n\n${page.slice(to)}`
+}
+
+const CHART_WIDTH = 860
+const MARGIN = 16
+const LINE_HEIGHT = 22
+const PLOT_TOP = 76
+/** The x coordinate of ratio 1, and the distance from there to ratio 10. */
+const BASELINE_X = 660
+const DECADE_WIDTH = 170
+const TICKS = [0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10]
+
+const scaleRatio = (ratio: number): number =>
+  Math.round(BASELINE_X + DECADE_WIDTH * Math.log10(ratio))
+
+/** A bar chart of the ratios. Its opaque background keeps it legible on light and dark pages. */
+export function performanceChart({ rows }: BenchmarkResults): string {
+  const title = 'Samsa ÷ Apache Kafka (logarithmic scale)'
+  const elements = [drawText(MARGIN, 28, title, 'font-size="15" font-weight="bold"'), drawLegend()]
+  let y = PLOT_TOP
+  for (const better of ['lower', 'higher'] as const) {
+    const group = rows.filter((row) => row.better === better)
+    const heading = better === 'lower' ? 'Lower is better' : 'Higher is better'
+    elements.push(drawText(MARGIN, y, heading, 'font-weight="bold"'))
+    elements.push(...TICKS.map((tick) => drawTick(tick, y, group.length)))
+    elements.push(...group.map((row, index) => drawBar(row, y + (index + 1) * LINE_HEIGHT)))
+    y += (group.length + 2) * LINE_HEIGHT
+  }
+  const height = y - LINE_HEIGHT
+  const size = `width="${CHART_WIDTH}" height="${height}"`
+  const font = 'font-family="Helvetica, Arial, sans-serif" font-size="13" fill="#1f2328"'
+  return [
+    `<svg xmlns="http://www.w3.org/2000/svg" ${size} viewBox="0 0 ${CHART_WIDTH} ${height}" role="img" ${font}>`,
+    `<title>${title}</title>`,
+    `<rect ${size} rx="6" fill="#ffffff"/>`,
+    ...elements,
+    '</svg>\n',
+  ].join('\n')
+}
+
+function drawLegend(): string {
+  const entries = [
+    { x: 440, color: COLORS.Samsa, label: 'Samsa is better' },
+    { x: 584, color: COLORS['Apache Kafka'], label: 'Apache Kafka is better' },
+    { x: 776, color: COLORS.tie, label: 'Tie' },
+  ]
+  return entries
+    .map(({ x, color, label }) => drawBox(x, 28, 14, color) + drawText(x + 20, 28, label))
+    .join('\n')
+}
+
+function drawTick(ratio: number, y: number, rowCount: number): string {
+  const x = scaleRatio(ratio)
+  const color = ratio === 1 ? '#1f2328' : '#e4e8ec'
+  const line = `<path d="M${x} ${y + 6}v${rowCount * LINE_HEIGHT}" stroke="${color}"/>`
+  return line + drawText(x, y, String(ratio), 'text-anchor="middle" fill="#57606a"')
+}
+
+/** The ratio is printed on the side of the baseline that the bar leaves free. */
+function drawBar(row: BenchmarkRow, y: number): string {
+  const ratio = ratioOf(row)
+  const x = scaleRatio(ratio)
+  const color = COLORS[findWinner(row)]
+  const label =
+    ratio < 1
+      ? drawText(BASELINE_X + 6, y, ratio.toFixed(2))
+      : drawText(BASELINE_X - 6, y, ratio.toFixed(2), 'text-anchor="end"')
+  const bar = drawBox(Math.min(x, BASELINE_X), y, Math.abs(x - BASELINE_X), color)
+  return drawText(MARGIN, y, row.name) + bar + label
+}
+
+/** `y` is the baseline of the text beside the box. */
+function drawBox(x: number, y: number, width: number, color: string): string {
+  return `<rect x="${x}" y="${y - 12}" width="${width}" height="14" fill="${color}"/>`
+}
+
+function drawText(x: number, y: number, text: string, attributes = ''): string {
+  const escaped = text.replaceAll('&', '&amp;').replaceAll('<', '&lt;')
+  return `<text ${`x="${x}" y="${y}" ${attributes}`.trim()}>${escaped}</text>`
+}
