@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { closing, noOutcome, OUTCOME_FILE, sum, type Outcome } from './test/outcome.ts'
-import { runCommand } from './test/run-command.ts'
+import { runCommand, TIMED_OUT } from './test/run-command.ts'
 import { checkMinutesMax, checks, groups, type Check, type Group } from './test/stages.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -18,7 +18,7 @@ function say(line: string): void {
 }
 
 async function runCheck({ name, command }: Check): Promise<Outcome> {
-  const options = { root, minutesMax: checkMinutesMax, isShown: false }
+  const options = { root, minutesMax: checkMinutesMax, output: 'capture' } as const
   const { exitCode, output, seconds } = await runCommand(command, options)
   const passed = exitCode === 0
   say(`${passed ? 'ok  ' : 'FAIL'} ${name} (${seconds.toFixed(1)} s)`)
@@ -30,29 +30,41 @@ async function runCheck({ name, command }: Check): Promise<Outcome> {
 function outcomeOf(group: Group, file: string, exitCode: number): Outcome {
   const left = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Outcome) : noOutcome
   if (exitCode === 0 || left.failed > 0) return left
-  const why = exitCode === 124 ? `did not end in ${group.minutesMax} minutes` : `exit ${exitCode}`
+  const why =
+    exitCode === TIMED_OUT ? `did not end in ${group.minutesMax} minutes` : `exit ${exitCode}`
   say(`FAIL ${group.name}: ${why}`)
   return { ...left, failed: 1 }
 }
 
-/** Beside another group it gives way to that, and its output follows when both have ended. */
-async function runGroup(group: Group, folder: string, beside?: Promise<unknown>): Promise<Outcome> {
-  if (beside === undefined) say(`\n-- ${group.name}`)
+/** A background group runs at the lowest priority, and prints its output once `foreground` has finished. */
+async function runGroup(
+  group: Group,
+  folder: string,
+  foreground?: Promise<unknown>,
+): Promise<Outcome> {
+  const isBackground = foreground !== undefined
+  if (!isBackground) say(`\n-- ${group.name}`)
   const file = join(folder, `${group.name}.json`)
   const command = ['vitest', 'run', '--project', group.name] as const
   const { exitCode, output, seconds } = await runCommand(command, {
     root,
     minutesMax: group.minutesMax,
-    isShown: beside === undefined,
-    givesWay: beside !== undefined,
+    output: isBackground ? 'capture' : 'show',
+    isLowPriority: isBackground,
     environment: { [OUTCOME_FILE]: file },
   })
-  await beside
-  if (beside !== undefined) say(`\n-- ${group.name}\n${output}`)
+  await foreground
+  if (isBackground) say(`\n-- ${group.name}\n${output}`)
   const outcome = outcomeOf(group, file, exitCode)
   const { passed, failed, skipped } = outcome
   say(`${group.name}: ${passed}/${failed}/${skipped} in ${seconds.toFixed(1)} s`)
   return outcome
+}
+
+async function runInOrder(stages: readonly (() => Promise<Outcome>)[]): Promise<Outcome> {
+  let total = noOutcome
+  for (const run of stages) total = sum(total, await run())
+  return total
 }
 
 async function main(wanted: readonly string[]): Promise<void> {
@@ -64,23 +76,25 @@ async function main(wanted: readonly string[]): Promise<void> {
   }
   const isWanted = (name: string) => wanted.length === 0 || wanted.includes(name)
   const folder = mkdtempSync(join(tmpdir(), 'samsa-test-'))
-  let total = noOutcome
+  const selected = groups(root).filter(({ name }) => isWanted(name))
+  const background = wanted.length === 1 ? [] : selected.filter(({ isSimulated }) => isSimulated)
   try {
-    if (isWanted('check')) {
-      for (const check of checks(root)) total = sum(total, await runCheck(check))
-    }
-    const left = groups(root).filter(({ name }) => isWanted(name))
-    for (let group = left.shift(); group !== undefined; group = left.shift()) {
-      const next = group.fillsGaps === true ? left.shift() : undefined
-      const first = runGroup(next ?? group, folder)
-      if (next !== undefined) total = sum(total, await runGroup(group, folder, first))
-      total = sum(total, await first)
-    }
+    const foreground = runInOrder([
+      ...(isWanted('check') ? checks(root) : []).map((check) => () => runCheck(check)),
+      ...selected
+        .filter((group) => !background.includes(group))
+        .map((group) => () => runGroup(group, folder)),
+    ])
+    const outcomes = await Promise.all([
+      foreground,
+      ...background.map((group) => runGroup(group, folder, foreground)),
+    ])
+    const total = outcomes.reduce(sum)
+    process.stdout.write(`\n${closing(total)}`)
+    process.exitCode = total.failed > 0 ? 1 : 0
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
-  process.stdout.write(`\n${closing(total)}`)
-  process.exitCode = total.failed > 0 ? 1 : 0
 }
 
 await main(process.argv.slice(2).filter((word) => word !== '--'))

@@ -1,12 +1,14 @@
 import { spawn } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
+import { closeSync, openSync, writeFileSync } from 'node:fs'
 import { constants, setPriority } from 'node:os'
 import { delimiter, join } from 'node:path'
 
+/** The exit code of a command that was killed after `minutesMax`, as with timeout(1). */
+export const TIMED_OUT = 124
+
 export interface CommandResult {
-  /** 0 means success; 124 that it was ended after `minutesMax`. */
   readonly exitCode: number
-  /** Both streams, where they were not shown. */
+  /** Standard output and standard error, if they were captured. */
   readonly output: string
   readonly seconds: number
 }
@@ -14,38 +16,42 @@ export interface CommandResult {
 export interface CommandOptions {
   readonly root: string
   readonly minutesMax: number
-  /** Show output as it comes, or keep it. */
-  readonly isShown: boolean
-  /** At the lowest priority, which the processes that it starts inherit. */
-  readonly givesWay?: boolean
+  readonly output: 'show' | 'capture' | { readonly file: string }
+  /** Runs the command, and all processes that it starts, at the lowest priority. */
+  readonly isLowPriority?: boolean
   readonly environment?: Readonly<Record<string, string>>
 }
 
 function environment(options: CommandOptions): NodeJS.ProcessEnv {
   const bin = join(options.root, 'node_modules/.bin')
-  const plain = process.stdout.isTTY ? {} : { NO_COLOR: '1', FORCE_COLOR: undefined }
+  const isTerminal = process.stdout.isTTY && typeof options.output === 'string'
   return {
     ...process.env,
-    ...plain,
+    ...(isTerminal ? {} : { NO_COLOR: '1', FORCE_COLOR: undefined }),
     ...options.environment,
     PATH: `${bin}${delimiter}${process.env['PATH'] ?? ''}`,
   }
 }
 
-function giveWay(pid: number): void {
+function lowerPriority(pid: number): void {
   const lowest = constants.priority.PRIORITY_LOW
   try {
     setPriority(pid, lowest)
-    // Linux shares the processors among sessions first, and the command has one of its own.
+    // Linux divides CPU time among sessions first, and the command has a session of its own.
     writeFileSync(`/proc/${pid}/autogroup`, String(lowest))
   } catch {
     // Other systems have no such file.
   }
 }
 
+function openOutput({ output }: CommandOptions): 'inherit' | 'pipe' | number {
+  if (output === 'show') return 'inherit'
+  return output === 'capture' ? 'pipe' : openSync(output.file, 'w')
+}
+
 /**
- * Runs a command in a process group of its own, so that whatever it started ends with it: at its
- * time limit, and when this process is told to stop.
+ * Runs a command in its own process group, so that the processes it starts are killed with it: when it exits, at
+ * its time limit, and when this process gets SIGINT or SIGTERM.
  */
 export function runCommand(
   [command, ...args]: readonly [string, ...string[]],
@@ -53,39 +59,42 @@ export function runCommand(
 ): Promise<CommandResult> {
   const startedMs = performance.now()
   const output: Buffer[] = []
+  const target = openOutput(options)
   const child = spawn(command, args, {
     cwd: options.root,
     env: environment(options),
     detached: true,
-    stdio: options.isShown ? ['ignore', 'inherit', 'inherit'] : ['ignore', 'pipe', 'pipe'],
+    stdio: ['ignore', target, target],
   })
-  if (options.givesWay === true && child.pid !== undefined) giveWay(child.pid)
+  if (typeof target === 'number') closeSync(target)
+  if (options.isLowPriority === true && child.pid !== undefined) lowerPriority(child.pid)
   child.stdout?.on('data', (bytes: Buffer) => output.push(bytes))
   child.stderr?.on('data', (bytes: Buffer) => output.push(bytes))
 
   return new Promise((resolve) => {
-    let isOverdue = false
-    function end(signal: NodeJS.Signals): void {
+    let hasTimedOut = false
+    function killGroup(signal: NodeJS.Signals): void {
       try {
         if (child.pid !== undefined) process.kill(-child.pid, signal)
       } catch {
-        // The group is gone already.
+        // The process group has already exited.
       }
     }
     const limit = setTimeout(() => {
-      isOverdue = true
-      end('SIGKILL')
+      hasTimedOut = true
+      killGroup('SIGKILL')
     }, options.minutesMax * 60_000)
     function stop(): void {
-      end('SIGTERM')
-      process.exit(130)
+      killGroup('SIGTERM')
+      // Commands that run at the same time have their own listeners, which must run before the exit.
+      process.nextTick(() => process.exit(130))
     }
     process.on('SIGINT', stop).on('SIGTERM', stop)
 
     function finish(exitCode: number): void {
       clearTimeout(limit)
       process.off('SIGINT', stop).off('SIGTERM', stop)
-      end('SIGKILL')
+      killGroup('SIGKILL')
       const seconds = (performance.now() - startedMs) / 1000
       resolve({ exitCode, output: Buffer.concat(output).toString(), seconds })
     }
@@ -93,6 +102,6 @@ export function runCommand(
       output.push(Buffer.from(`${error.message}\n`))
       finish(127)
     })
-    child.on('close', (code) => finish(isOverdue ? 124 : (code ?? 1)))
+    child.on('close', (code) => finish(hasTimedOut ? TIMED_OUT : (code ?? 1)))
   })
 }

@@ -13,8 +13,8 @@ export interface Group {
   readonly tests: string
   /** Beyond this the group hangs and is ended. Budgets are much less: see CONTRIBUTING.md. */
   readonly minutesMax: number
-  /** It has a clock of its own, so it runs beside the next group, on the processor time that this leaves. */
-  readonly fillsGaps?: true
+  /** It runs in virtual time, so it can use the CPU that the other groups leave while they wait. */
+  readonly isSimulated?: true
 }
 
 const allChecks: readonly Check[] = [
@@ -30,7 +30,7 @@ export const checkMinutesMax = 10
 
 const allGroups: readonly Group[] = [
   { name: 'unit', tests: '{packages/*/test,test/tooling}/**/*.test.ts', minutesMax: 30 },
-  { name: 'sim', tests: 'test/sim/**/*.test.ts', minutesMax: 25, fillsGaps: true },
+  { name: 'sim', tests: 'test/sim/**/*.test.ts', minutesMax: 25, isSimulated: true },
   { name: 'e2e', tests: 'test/e2e/**/*.test.ts', minutesMax: 25 },
   { name: 'compat', tests: 'test/compat/**/*.test.ts', minutesMax: 40 },
 ]

@@ -17,6 +17,7 @@ const tooling = [
   'scripts/lint',
   'scripts/test',
   'scripts/test.ts',
+  'scripts/test-full.ts',
   'scripts/tidy',
   'scripts/tidy.ts',
   'scripts/docs',

@@ -1,0 +1,43 @@
+/**
+ * `pnpm test:full [--list] [NAME…]`: runs the long suites that this machine can run, and prints one table. The last
+ * line is `N passed, N failed, N skipped`, counting suites. Exits with 1 if a suite failed.
+ */
+import { mkdtempSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { longSuites } from './test/long-suites.ts'
+import { formatTable, isSelectedBy, reasonToSkip, runLongSuites } from './test/run-long-suites.ts'
+
+function print(line: string): void {
+  process.stdout.write(`${line}\n`)
+}
+
+const args = process.argv.slice(2).filter((arg) => arg !== '--')
+const names = args.filter((arg) => arg !== '--list')
+const unknown = names.find((name) => !longSuites.some((suite) => isSelectedBy(name, suite)))
+if (unknown !== undefined) {
+  process.stderr.write(`There is no suite named ${unknown}. "pnpm test:full --list" lists them.\n`)
+  process.exit(2)
+}
+const suites = longSuites.filter(
+  (suite) => names.length === 0 || names.some((name) => isSelectedBy(name, suite)),
+)
+
+if (args.includes('--list')) {
+  for (const suite of suites) {
+    const reason = reasonToSkip(suite)
+    const note = reason === undefined ? '' : ` (would be skipped: ${reason})`
+    print(`${suite.name.padEnd(21)} pnpm ${suite.script.join(' ')}${note}`)
+  }
+} else {
+  const results = await runLongSuites(suites, {
+    root: fileURLToPath(new URL('..', import.meta.url)),
+    logDirectory: mkdtempSync(join(tmpdir(), 'samsa-test-full-')),
+    report: print,
+  })
+  const { passed = [], failed = [], skipped = [] } = Object.groupBy(results, ({ status }) => status)
+  print(`\n${formatTable(results)}\n`)
+  print(`${passed.length} passed, ${failed.length} failed, ${skipped.length} skipped`)
+  process.exitCode = failed.length > 0 ? 1 : 0
+}

@@ -1,0 +1,62 @@
+import { spawnSync } from 'node:child_process'
+import { readFileSync, rmSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { expect, test } from 'vitest'
+import { plant, repository } from './support/planted-tree.ts'
+
+/** Runs the real command in a tree whose package.json has only these scripts. */
+function runFull(scripts: Readonly<Record<string, string>>, ...args: readonly string[]) {
+  const { root, remove } = plant({ 'package.json': JSON.stringify({ type: 'module', scripts }) })
+  try {
+    const { status, stdout, stderr } = spawnSync('node', ['scripts/test-full.ts', ...args], {
+      cwd: root,
+      encoding: 'utf8',
+      env: { ...process.env, SAMSA_PEERS_KIT: undefined },
+    })
+    const logFiles = stdout.match(/(?<=output in ).+/g) ?? []
+    const logs = logFiles.map((file) => readFileSync(file, 'utf8'))
+    if (logFiles[0] !== undefined) rmSync(dirname(logFiles[0]), { recursive: true })
+    return { status, lines: stdout.trimEnd().split('\n'), stderr, logs }
+  } finally {
+    remove()
+  }
+}
+
+test('the table has a row for each suite, and a failure does not stop the later suites', () => {
+  const { status, lines, logs } = runFull(
+    {
+      'install:test': 'echo "3 passed, 1 failed"; echo "the data is kept"; exit 1; :',
+      'chaos:compact': 'echo minutes:',
+      'fuzz:codecs': 'echo no failures',
+    },
+    'install',
+    'chaos-compaction',
+    'fuzz',
+    'apache-tools',
+  )
+  expect(lines.slice(-7).map((line) => line.replace(/\d+ s /, 'N s ').split(/ {2,}/))).toEqual([
+    ['SUITE', 'RESULT', 'TIME', 'DETAIL'],
+    ['fuzz-codecs', 'passed', 'N s', 'no failures'],
+    ['apache-tools', 'skipped', '-', 'SAMSA_PEERS_KIT is not set'],
+    ['install', 'failed', 'N s', '3 passed, 1 failed'],
+    ['chaos-compaction', 'passed', 'N s', 'minutes: 2'],
+    [''],
+    ['2 passed, 1 failed, 1 skipped'],
+  ])
+  expect(logs).toContain('3 passed, 1 failed\nthe data is kept\n')
+  expect(status).toBe(1)
+})
+
+test('a name that selects no suite is an error, and nothing runs', () => {
+  const { status, stderr, logs } = runFull({}, 'install', 'kubernets')
+  expect([status, logs]).toEqual([2, []])
+  expect(stderr).toContain('There is no suite named kubernets')
+})
+
+test('every suite names a script of package.json', () => {
+  const manifest = readFileSync(join(repository, 'package.json'), 'utf8')
+  const { scripts } = JSON.parse(manifest) as { scripts: Record<string, string> }
+  const named = runFull({}, '--list').lines.map((line) => line.split(/ +/)[2])
+  expect(named).toContain('mutants')
+  expect(Object.keys(scripts)).toEqual(expect.arrayContaining([...new Set(named)]))
+})
