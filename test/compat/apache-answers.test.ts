@@ -8,7 +8,7 @@ import { recordedStories, recordStories } from '../support/versions/recorded.ts'
 import { storyOf } from '../support/versions/story.ts'
 import { ApacheKafka } from './support/apache-tools.ts'
 import { addressOf } from './support/both-brokers.ts'
-import { freePortPair } from './support/free-port.ts'
+import { freePortPair } from '../support/free-ports.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set'

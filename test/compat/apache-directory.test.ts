@@ -19,7 +19,7 @@ import {
 } from './support/directory-story.ts'
 import { lookAt, type View } from './support/directory-view.ts'
 import { type Dump, dumpBy, filesIn } from './support/dump-log.ts'
-import { freePortPair } from './support/free-port.ts'
+import { freePortPair } from '../support/free-ports.ts'
 import { ToolShell } from './support/tool-shell.ts'
 import { startBundled } from './support/bundled-node.ts'
 

@@ -15,7 +15,7 @@ import {
   writeCertificates,
 } from './support/certificate-files.ts'
 import { javaSettings } from './support/client-settings.ts'
-import { freePortPair } from './support/free-port.ts'
+import { freePortPair } from '../support/free-ports.ts'
 import {
   type PortOf,
   securedListeners,

@@ -1,7 +1,6 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePorts } from '@samsa/broker/server'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import {
   type ClusterView,
@@ -22,6 +21,7 @@ import {
   ThreeServers,
 } from './support/three-servers.ts'
 import { ToolShell } from './support/tool-shell.ts'
+import { freePorts } from '../support/free-ports.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']
 const reason = 'Apache Kafka is not here: SAMSA_PEERS_KIT is not set'
@@ -56,7 +56,7 @@ const common: readonly string[] = [
 ]
 
 async function ownSeats(folder: string): Promise<Seats> {
-  const free = await freePorts('127.0.0.1', 2 * nodeIds.length)
+  const free = await freePorts(2 * nodeIds.length)
   const [ports, controllerPorts] = [free.slice(0, nodeIds.length), free.slice(nodeIds.length)]
   const voters = nodeIds.map((id) => `${id}@127.0.0.1:${controllerPorts[id - 1]}`)
   const quorum = `controller.quorum.voters=${voters.join(',')}`

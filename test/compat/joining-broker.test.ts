@@ -27,7 +27,7 @@ import { batch } from '../support/inputs/batches.ts'
 import { PlainClient, type TopicName } from '../support/plain-client.ts'
 import { ApacheServer } from './support/apache-server.ts'
 import { addressOf } from './support/both-brokers.ts'
-import { freePortPair } from './support/free-port.ts'
+import { freePortPair } from '../support/free-ports.ts'
 import { startBundled } from './support/bundled-node.ts'
 
 const kit = process.env['SAMSA_PEERS_KIT']

@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, test } from 'vitest'
 import { ApacheServer, combinedNode } from './support/apache-server.ts'
 import { SCRAM_MODULE } from './support/client-settings.ts'
 import { CLEANED_GAP, type Dump, dumpBy, filesIn } from './support/dump-log.ts'
-import { freePortPair } from './support/free-port.ts'
+import { freePortPair } from '../support/free-ports.ts'
 import { type Ending, samsaTurn, type Turn } from './support/samsa-turn.ts'
 import { createTenant, type Treatment, treatmentOf } from './support/tenants.ts'
 import {

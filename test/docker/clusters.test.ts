@@ -3,15 +3,15 @@
  * follow each other as its cluster's life does. Skipped by name where no docker daemon answers.
  */
 import type { ChildProcess } from 'node:child_process'
-import { freePorts } from '@samsa/broker/server'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { Composed, whyNoDocker } from './support/docker.ts'
+import { freePorts } from '../support/free-ports.ts'
 
 const reason = whyNoDocker()
 const STOP_MS_MAX = 10_000
 
 async function composed(kind: string, brokers: readonly string[]): Promise<Composed> {
-  const ports = await freePorts('127.0.0.1', 2 * brokers.length)
+  const ports = await freePorts(2 * brokers.length)
   const variables = brokers.flatMap((_, index): [string, number][] => [
     [`SAMSA_PORT_${index + 1}`, ports[index]!],
     [`SAMSA_HTTP_PORT_${index + 1}`, ports[brokers.length + index]!],

@@ -3,7 +3,7 @@
  * other as its life does. Skipped by name where no docker daemon answers.
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { freePortPair } from '../compat/support/free-port.ts'
+import { freePortPair } from '../support/free-ports.ts'
 import { Composed, whyNoDocker } from './support/docker.ts'
 
 const reason = whyNoDocker()

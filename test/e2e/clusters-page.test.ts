@@ -2,12 +2,12 @@ import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePorts } from '@samsa/broker/server'
 import { expect, test } from 'vitest'
 import { commandsOf, fencesOf } from '../support/documents/fences.ts'
 import { endProcess } from '../support/end-process.ts'
 import { eventually } from '../support/eventually.ts'
 import { programs } from '../support/samsa-server.ts'
+import { freePorts } from '../support/free-ports.ts'
 
 const fences = fencesOf(new URL('../../docs/clusters.md', import.meta.url))
 const START_MS_MAX = 60_000
@@ -15,7 +15,7 @@ const START_MS_MAX = 60_000
 test('three terminals with the lines of docs/clusters.md are a cluster', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-terminals-'))
   const documented = [9092, 9093, 9094, 9192, 9193, 9194]
-  const ports = await freePorts('localhost', documented.length)
+  const ports = await freePorts(documented.length)
   const here = (text: string): string =>
     text.replaceAll(/(?<=localhost:)\d+/g, (port) =>
       String(ports[documented.indexOf(Number(port))]),

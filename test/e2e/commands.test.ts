@@ -4,11 +4,11 @@ import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { eventually } from '../support/eventually.ts'
+import { programs } from '../support/samsa-server.ts'
 
-const program = fileURLToPath(new URL('../../packages/cli/bin/samsa.mjs', import.meta.url))
+const program = programs.bundle
 let folder: string
 let child: ChildProcess | undefined
 let said: string

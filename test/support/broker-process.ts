@@ -61,7 +61,7 @@ export class BrokerProcess {
     this.#folder = folder
     this.data = options.data ?? join(folder, 'data')
     this.#overrides = options.overrides ?? []
-    this.#entry = programs[options.program ?? 'sources']
+    this.#entry = programs[options.program ?? 'bundle']
     this.#descriptorsMax = options.descriptorsMax
     this.mounts = options.mounts
     this.#port = 0

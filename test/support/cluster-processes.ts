@@ -3,8 +3,8 @@ import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type ClusterNode, clusterNodeProperties } from '@samsa/broker'
-import { freePorts } from '@samsa/broker/server'
 import { SamsaServer } from './samsa-server.ts'
+import { freePorts } from './free-ports.ts'
 
 const HOST = 'localhost'
 
@@ -46,7 +46,7 @@ export class ClusterProcesses {
     setup: ClusterSetup = {},
   ): Promise<ClusterProcesses> {
     const folder = await mkdtemp(join(tmpdir(), 'samsa-cluster-'))
-    const ports = await freePorts(HOST, 6)
+    const ports = await freePorts(6)
     const nodes = [1, 2, 3].map((id) => ({
       id,
       logDir: join(folder, `node-${id}`, 'data'),

@@ -2,7 +2,7 @@ import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { SamsaServer } from '../../support/samsa-server.ts'
 import { ApacheServer } from '../support/apache-server.ts'
-import { freePortPair } from '../support/free-port.ts'
+import { freePortPair } from '../../support/free-ports.ts'
 import type { ToolShell } from '../support/tool-shell.ts'
 
 export const HOST = '127.0.0.1'

@@ -4,7 +4,7 @@ import { SamsaServer } from '../../support/samsa-server.ts'
 import { CLUSTER_ID, HOST, MixedCluster, type Program } from '../migration/mixed-cluster.ts'
 import { ApacheServer } from '../support/apache-server.ts'
 import { type ToolOutcome, untilToolPrints } from '../support/apache-tools.ts'
-import { freePortPair } from '../support/free-port.ts'
+import { freePortPair } from '../../support/free-ports.ts'
 import type { ToolShell } from '../support/tool-shell.ts'
 
 const NEW_CONTROLLER = 5

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Address } from '@samsa/base'
 import type { BrokerProcess } from '../../support/broker-process.ts'
 import { ApacheKafka, type ToolOutcome, type ToolStep } from './apache-tools.ts'
-import { freePortPair } from './free-port.ts'
+import { freePortPair } from '../../support/free-ports.ts'
 import { ToolShell } from './tool-shell.ts'
 import { startBundled } from './bundled-node.ts'
 

@@ -1,11 +1,11 @@
 import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createNodeDoors } from '@samsa/base/node'
-import { freePorts } from '@samsa/broker/server'
 import { Admin } from '@samsa/client'
 import { eventually } from '../../support/eventually.ts'
 import { SamsaServer, type SamsaServerOptions } from '../../support/samsa-server.ts'
 import { logHashes } from '../support/log-hashes.ts'
+import { freePorts } from '../../support/free-ports.ts'
 
 export const nodeIds: readonly number[] = [1, 2, 3]
 const HOST = 'localhost'
@@ -28,7 +28,7 @@ export class MixedReleases {
 
   static async in(folder: string): Promise<MixedReleases> {
     await mkdir(folder, { recursive: true })
-    return new MixedReleases(folder, await freePorts(HOST, 2 * nodeIds.length))
+    return new MixedReleases(folder, await freePorts(2 * nodeIds.length))
   }
 
   get bootstrap(): string {

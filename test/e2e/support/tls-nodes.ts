@@ -8,15 +8,11 @@ import {
 } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { clusterNodeProperties, loadStaticConfig, type RunningNode, startNode } from '@samsa/broker'
-import {
-  createBatchTools,
-  formatStorage,
-  freePorts,
-  loadNodeAccelerators,
-} from '@samsa/broker/server'
+import { createBatchTools, formatStorage, loadNodeAccelerators } from '@samsa/broker/server'
 import { ClientConnection, type ClientConnectionOptions } from '@samsa/client/connection'
 import { type CertificateOptions, createAuthority, issueCertificate } from '@samsa/security/issuing'
 import { PlainClient } from '../../support/plain-client.ts'
+import { freePorts } from '../../support/free-ports.ts'
 
 const HOST = '127.0.0.1'
 const nowMs = Date.now()
@@ -73,7 +69,7 @@ export type StartTlsNode = (
  * Node 1 is the controller. `folder` has `node.pem` and `authority.pem`.
  */
 export async function planTlsNodes(folder: string): Promise<StartTlsNode> {
-  const [controllerPort = 0] = await freePorts(HOST, 1)
+  const [controllerPort = 0] = await freePorts(1)
   const nodes = [1, 2, 3].map((id) => ({
     id,
     logDir: join(folder, `${id}`),

@@ -2,10 +2,10 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePorts } from '@samsa/broker/server'
 import { endProcess } from '../end-process.ts'
 import { eventually } from '../eventually.ts'
 import { programs } from '../samsa-server.ts'
+import { freePorts } from '../free-ports.ts'
 
 const PORT = /(?<=localhost:)\d+/g
 const BLOCK_MS_MAX = 120_000
@@ -36,7 +36,7 @@ export class PageShell {
 
   static async open(page: string): Promise<PageShell> {
     const documented = [...new Set(page.match(PORT))]
-    const free = await freePorts('localhost', documented.length)
+    const free = await freePorts(documented.length)
     return new PageShell(new Map(documented.map((port, index) => [port, free[index]!])))
   }
 
