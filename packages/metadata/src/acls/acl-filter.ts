@@ -7,10 +7,10 @@ import {
   type DeleteAclsRequestFilter,
 } from '@samsa/protocol'
 
-/** DescribeAcls has one, DeleteAcls several. */
+/** An ACL filter. A DescribeAcls request has one, a DeleteAcls request has several. */
 export type AclFilter = DeleteAclsRequestFilter
 
-/** Principal, host and operation are compared as written: a filter for `User:a` does not find `User:*`. */
+/** Principal, host and operation are compared literally: a filter for `User:a` does not match `User:*`. */
 export function matchesAclFilter(filter: AclFilter, acl: AccessControlEntryRecord): boolean {
   return (
     matchesCode(filter.resourceTypeFilter, acl.resourceType) &&

@@ -46,17 +46,20 @@ export interface ActiveControllerOptions {
   readonly interner: ListInterner
   readonly electionConfigs: ElectionConfigs
   /**
-   * Brokers that keep silent are fenced; absent where no broker sends heartbeats. Whoever stops the node
-   * calls `resign`: a log that has failed tells nobody, and this would go on looking.
+   * Rules for fencing brokers whose heartbeats time out; absent if no broker sends heartbeats. The node must call
+   * `resign` when it stops: a failed log reports no leader change, so the session checks would keep running.
    */
   readonly silence?: SilenceRules
-  /** Finds dead brokers before their silence does. The same for the handler of heartbeats. */
+  /** Detects dead brokers before their sessions time out. Shared with the heartbeat handler. */
   readonly missing?: MissingBrokers
-  /** What else it does by itself; absent where nobody follows. Ends with `resign`, too. */
+  /**
+   * Rules for the controller's periodic tasks, which stop on `resign`; absent if no other node follows this
+   * controller.
+   */
   readonly duties?: DutyRules
-  /** For unclean recovery; absent if no broker reports its logs. */
+  /** Rules for unclean recovery; absent if no broker reports its logs. */
   readonly recovery?: RecoveryRules
-  /** What a new leader writes before anything else: `activationRecords`. */
+  /** Returns the records that a new active controller writes first. See `activationRecords`. */
   activation(image: MetadataImage, isInTransaction: boolean): readonly MetadataRecord[]
 }
 
@@ -68,28 +71,29 @@ interface Waiter {
 }
 
 /**
- * The controller of a node. Active only while the node leads the quorum: it decides on the latest
- * image, its own uncommitted records included, appends what came of it, and answers when the node's
- * image has it.
+ * A node's controller, active only while the node leads the KRaft quorum. It runs each operation against the latest
+ * metadata image, including its own uncommitted records, and appends the resulting records. It responds once the
+ * node's published image contains them.
  *
  * | state | `lead` | `submit` | `published` | `resign` |
  * | --- | --- | --- | --- | --- |
- * | inactive | active on that image | NOT_CONTROLLER | – | – |
- * | active | – | decided, appended, waits | who waits for that offset is answered | inactive; who waits is told NOT_CONTROLLER |
+ * | inactive | becomes active | NOT_CONTROLLER | – | – |
+ * | active | – | runs, appends, waits | completes operations up to that offset | becomes inactive; waiting
+ * operations get NOT_CONTROLLER |
  *
- * A write that fails fails the node: nobody who waits is answered.
+ * A failed write stops the node, and waiting operations get no response.
  */
 export class ActiveController implements Controller, LoadedController {
   readonly sums: ControllerSums
   readonly #options: ActiveControllerOptions
   readonly #sessions: BrokerSessions
-  /** Only while active, like what follows. */
+  /** This field and the following ones are used only while the controller is active. */
   #log: DecisionLog | undefined
   #watch: SessionWatch | undefined
   #duties: Duties | undefined
   #recovery: RecoveryRunner | undefined
   #lastWriteMs: number
-  /** Of the last record that was written, until the node's image has it. */
+  /** Offset of the last written record; undefined once the node's metadata image contains it. */
   #uncommittedOffset: Offset | undefined
   #waiters: Waiter[]
 
@@ -111,17 +115,17 @@ export class ActiveController implements Controller, LoadedController {
     image: MetadataImage,
     isInTransaction: boolean,
   ): void {
-    // The same node may lead again, in a later epoch: what it had not committed is gone all the same.
+    // Resign even if this node also leads the new epoch, because its uncommitted records may be lost.
     this.resign()
     if (leaderId === this.#options.raft.nodeId) this.lead(image, epoch, isInTransaction)
   }
 
   /**
-   * This node leads the quorum in `epoch`; `image` has everything that was committed before, but what
-   * a transaction holds that was left open.
+   * Activates the controller in `epoch`. `image` contains all previously committed records except those of an open
+   * metadata transaction.
    */
   lead(image: MetadataImage, epoch: LeaderEpoch, isInTransaction: boolean): void {
-    assert(this.#log === undefined, 'a controller that leads resigns before it leads again')
+    assert(this.#log === undefined, 'an active controller must resign before it is activated again')
     const { raft, interner } = this.#options
     this.#log = new DecisionLog({ raft, interner, epoch, image, isInTransaction })
     this.#lastWriteMs = this.#options.clock.monotonicMs()
@@ -138,7 +142,7 @@ export class ActiveController implements Controller, LoadedController {
     this.#duties?.follow(image)
   }
 
-  /** Another node leads: what is not committed counts no more, here. */
+  /** Deactivates the controller and discards its uncommitted state. */
   resign(): void {
     const waiters = this.#waiters
     this.#log = undefined
@@ -151,7 +155,7 @@ export class ActiveController implements Controller, LoadedController {
     for (const waiter of waiters) waiter.refused(ErrorCode.NOT_CONTROLLER)
   }
 
-  /** Latest state, uncommitted records included; undefined while inactive. */
+  /** The latest metadata image, including uncommitted records; undefined while inactive. */
   get image(): MetadataImage | undefined {
     return this.#log?.image
   }
@@ -167,27 +171,28 @@ export class ActiveController implements Controller, LoadedController {
     try {
       if (decision.records.length > 0) lastOffset = this.#write(log, decision)
     } catch (error) {
-      // The quorum knows before the loader's queue has come to it.
+      // The Raft client can lose leadership before the metadata loader delivers the leader change.
       if (error instanceof RaftNotLeaderError) return answer(refuse(ErrorCode.NOT_CONTROLLER))
       if (error instanceof RaftBatchTooLargeError) return answer(refuse(ErrorCode.POLICY_VIOLATION))
       throw error
     }
     this.#heard(decision, lastOffset)
     if (decision.rest !== undefined) return this.#submitLater(decision.rest, refuse)
-    // The answer also waits for what the decision has read, and for what its earlier parts have written.
+    // The response also waits for uncommitted state that the operation read, and for records written by its earlier
+    // parts.
     const awaited = this.#uncommittedOffset
     if (awaited === undefined) return answer(decision.response)
     return this.#answerAt(awaited, decision.response, refuse)
   }
 
-  /** The node's image has everything up to its offset. */
+  /** Called when the node publishes a metadata image. Completes the operations up to the image's offset. */
   published(image: MetadataImage): void {
     const { missing, raft } = this.#options
-    // Nobody else can become the active controller.
+    // Only voters need to track brokers, because only a voter can become the active controller.
     if (missing !== undefined && raft.voters().includes(raft.nodeId)) missing.follow(image.cluster)
     const log = this.#log
     if (log === undefined) return
-    // Records of a later leader may stand where ours did.
+    // A later leader's records may have replaced this controller's records at the same offsets.
     if (image.leaderEpoch > log.epoch) return this.resign()
     if (image.offset >= (this.#uncommittedOffset ?? Infinity)) this.#uncommittedOffset = undefined
     while (this.#waiters.length > 0 && this.#waiters[0]!.lastOffset <= image.offset) {
@@ -235,7 +240,7 @@ export class ActiveController implements Controller, LoadedController {
     if (leaderlessLogs.length > 0) this.#recovery?.onReport(brokerId, leaderlessLogs)
   }
 
-  /** Whatever else has arrived comes first. */
+  /** Runs the rest of a multi-part operation after pending I/O events. */
   #submitLater<Response>(
     rest: ControllerOperation<Response>,
     refuse: (errorCode: number) => Response,
@@ -281,11 +286,11 @@ export class ActiveController implements Controller, LoadedController {
   #fenceSilent({ brokerId, brokerEpoch, heardMs }: BrokerSession, logger: Logger): void {
     if (!this.#isServing({ brokerId, brokerEpoch })) return
     const silentMs = Math.round(this.#options.clock.monotonicMs() - heardMs)
-    logger.log('warn', 'a broker has kept silent and is fenced', { brokerId, silentMs })
+    logger.log('warn', 'broker fenced: heartbeat timed out', { brokerId, silentMs })
     this.#submitOwn(fenceBroker(brokerId, brokerEpoch))
   }
 
-  /** Its session is over as well, so that a new process can register at once. */
+  /** Fences a dead broker and ends its session, so that a new process can register immediately. */
   #fenceDead(life: BrokerLife): void {
     const { brokerId, brokerEpoch } = life
     const session = this.#sessions.get(brokerId, brokerEpoch)
@@ -321,7 +326,10 @@ export class ActiveController implements Controller, LoadedController {
     })
   }
 
-  /** What nobody has asked for. Where the log has failed the node has been told, and stops. */
+  /**
+   * Submits an operation that the controller itself initiated. A log failure is ignored here, because the node has
+   * been notified and is stopping.
+   */
   #submitOwn<Response>(
     operation: ControllerOperation<Response>,
     done: (response: Response | undefined) => void = () => {},
@@ -339,7 +347,7 @@ export class ActiveController implements Controller, LoadedController {
   }
 }
 
-/** An answer that is still to come: it has taken effect when it is settled. */
+/** Creates a pending admission whose effect and response complete together. */
 function unsettled<Response>(): {
   readonly admission: Admission<Response>
   readonly settle: (response: Response) => void

@@ -11,25 +11,25 @@ import { partitionRules } from './partition-rules.ts'
 import { TURN_PARTITIONS_MAX } from './parts.ts'
 import { isActive } from './placement/new-partition.ts'
 
-/** What partitions have to respond to; undefined where it does not happen. */
+/** A broker state change that partitions must react to. Fields that do not apply are undefined. */
 export interface LeaderEvent {
-  /** Leaves every ISR and leads nothing. */
+  /** A broker that leaves every ISR and gives up all leaderships. */
   readonly leaving?: NodeId
-  /** Counts as active although the image still has it fenced. */
+  /** A broker that counts as active although the metadata image still shows it as fenced. */
   readonly joining?: NodeId
-  /** Lost what it had not synced: leaves every ISR and every ELR. */
+  /** A broker that may have lost unsynced data. It leaves every ISR and ELR. */
   readonly uncleanlyStopped?: NodeId
-  /** The first replica is to lead again. */
+  /** Move leadership back to the preferred replica. */
   readonly prefersFirstReplica?: boolean
 }
 
-/** What happens, and to which partitions: those that have changed for it are concerned no more. */
+/** An event and the partitions it affects. `concerns` returns false for a partition that has already been updated. */
 export interface PartitionsEvent {
   readonly event: LeaderEvent
   concerns(partition: PartitionImage): boolean
 }
 
-/** By topic name and number. */
+/** A position in the scan of all partitions, which is ordered by topic name and partition index. */
 interface Place {
   readonly topic: string
   readonly partition: number
@@ -39,19 +39,22 @@ const FIRST: Place = { topic: '', partition: 0 }
 
 interface PartitionChanges {
   readonly records: MetadataRecord[]
-  /** Where to go on; undefined when all partitions have been looked at. */
+  /** The position at which to resume; undefined once all partitions have been scanned. */
   readonly next: Place | undefined
 }
 
-/** Whoever leads or is in sync on the broker; the last of an ISR stays in it without ELR, and is done with. */
+/**
+ * Matches partitions that the broker leads or is in the ISR of. Without ELR the last ISR member stays in the ISR,
+ * so it no longer matches once it is not the leader.
+ */
 export function isServedBy(brokerId: NodeId): (partition: PartitionImage) => boolean {
   return ({ isr, leader }) => isr.includes(brokerId) && (isr.length > 1 || leader === brokerId)
 }
 
 /**
- * Takes a broker from its partitions and then writes of its end what `last` says, so that a crash in
- * between leaves a broker that others will find silent. Partitions change in parts, and meanwhile others
- * may give it something again: only a look at all of them in one turn is the last one.
+ * Removes a broker from its partitions, then writes the records from `last`. After a crash in between, the next
+ * controller fences the broker by session timeout. Partitions change over several event loop turns, during which
+ * the broker may gain partitions again. The scan therefore repeats until a full pass fits in one turn.
  */
 export function afterLeaving<Response>(
   name: string,
@@ -74,8 +77,8 @@ export function afterLeaving<Response>(
 }
 
 /**
- * Writes what has happened to a broker, and then changes its partitions by that, in parts. `eventIn` sees the
- * image without the announcement in the first part, and with it in the others.
+ * Writes a broker's state change, then updates its partitions over several event loop turns. `eventIn` sees the
+ * metadata image without the state change in the first part, and with it in later parts.
  */
 export function beforePartitions(
   name: string,
@@ -95,7 +98,7 @@ export function beforePartitions(
   return from(FIRST, announcement)
 }
 
-/** Without an event nothing changes. */
+/** Computes the next set of partition changes. Returns none if there is no event. */
 function partitionChanges(
   image: MetadataImage,
   context: DecisionContext,

@@ -2,54 +2,60 @@ import type { NodeId, Uuid } from '@samsa/base'
 import type { LeaderlessLog } from '@samsa/protocol'
 import type { ClusterImage } from '../image/image.ts'
 
-/** What a decision has learnt of a broker that no record says. */
+/** Information from a broker heartbeat that is not stored in the metadata log. */
 export interface Heartbeat {
   readonly brokerId: NodeId
   readonly brokerEpoch: number
-  /** Offset up to which the broker has applied the metadata. */
+  /** Offset up to which the broker has applied the metadata log. */
   readonly metadataOffset: number
   readonly isShuttingDown: boolean
-  /** The broker was told to stop: its session is over, and its successor need not wait for the end. */
+  /**
+   * The broker was allowed to shut down. Its session ends now, so its next incarnation need not wait for the
+   * timeout.
+   */
   readonly isLast: boolean
-  /** The broker's replicas of all partitions that have no leader, for unclean recovery. */
+  /** The broker's replicas of leaderless partitions, for unclean recovery. */
   readonly leaderlessLogs: readonly LeaderlessLog[]
 }
 
 export interface ReportedLog extends LeaderlessLog {
-  /** When it was first reported in this leader epoch, on the monotonic clock. */
+  /** Monotonic time at which the log was first reported in this leader epoch. */
   readonly sinceMs: number
 }
 
-/** By topic id and partition. */
+/** Reported logs by topic id and partition. */
 type ReportedLogs = ReadonlyMap<Uuid, ReadonlyMap<number, ReportedLog>>
 
-/** One life of a broker, as the active controller has heard of it. */
+/** The active controller's session for one broker incarnation. */
 export interface BrokerSession {
   readonly brokerId: NodeId
   readonly brokerEpoch: number
-  /** When it was last heard of, on the monotonic clock. */
+  /** Monotonic time of the last contact with the broker. */
   readonly heardMs: number
-  /** Offset up to which it has applied the metadata; −1 until it says so. */
+  /** Offset up to which the broker has applied the metadata log; −1 until it reports one. */
   readonly metadataOffset: number
   /**
-   * While it shuts down: the offset that every other broker has to have applied before it may stop, so
-   * that they know who leads in its place. Undefined otherwise.
+   * During controlled shutdown, the metadata offset that all other brokers must reach before this broker may stop,
+   * so that they know the new leaders. Otherwise undefined.
    */
   readonly shutdownOffset: number | undefined
-  /** An earlier process had it: this controller's own node does not wait for its end. */
+  /**
+   * The session may belong to an earlier process on the controller's own node, so a new registration need not wait
+   * for it to expire.
+   */
   readonly isReplaceable: boolean
-  /** A heartbeat has come since this controller became active. */
+  /** The broker has sent a heartbeat since this controller became active. */
   readonly isHeard: boolean
-  /** From the last heartbeat. */
+  /** Logs of leaderless partitions, from the broker's last heartbeat. */
   readonly leaderlessLogs: ReportedLogs
 }
 
-/** What decisions may read of the sessions. */
+/** The read-only view of broker sessions that controller operations get. */
 export type BrokerSessionsReader = Pick<BrokerSessions, 'get'>
 
 /**
- * The brokers that the active controller has heard of within `broker.session.timeout.ms`. Lost with its
- * leadership; the next controller gives everybody a whole session.
+ * The brokers that have contacted the active controller within `broker.session.timeout.ms`. Sessions are not
+ * persisted: after a failover, the new controller gives every unfenced broker a full session.
  */
 export class BrokerSessions {
   readonly #sessions: Map<NodeId, BrokerSession>
@@ -58,16 +64,15 @@ export class BrokerSessions {
     this.#sessions = new Map()
   }
 
-  /** The session of that life of the broker; undefined where it has ended or another life has one. */
+  /** Returns the session for this broker epoch; undefined if it has ended or belongs to another epoch. */
   get(brokerId: NodeId, brokerEpoch: number): BrokerSession | undefined {
     const session = this.#sessions.get(brokerId)
     return session?.brokerEpoch === brokerEpoch ? session : undefined
   }
 
   /**
-   * A controller becomes active on node `self`: unfenced brokers are taken to be alive. The broker of
-   * `self` is part of this very process: what is registered for it may be of an earlier one, which is
-   * over.
+   * Starts a session for every unfenced broker when the controller on node `self` becomes active. The broker `self`
+   * runs in this same process, so its registration may be left over from an earlier process.
    */
   begin({ brokers }: ClusterImage, self: NodeId, nowMs: number): void {
     this.clear()
@@ -87,8 +92,8 @@ export class BrokerSessions {
   }
 
   /**
-   * `endOffset` is the last one of the metadata log when the heartbeat had been decided on, `writtenOffset` the
-   * same where that has written something.
+   * Records a heartbeat. `endOffset` is the last metadata log offset after the heartbeat was handled.
+   * `writtenOffset` is the same offset, but set only if the heartbeat wrote records.
    */
   heard(
     heartbeat: Heartbeat,
@@ -100,7 +105,7 @@ export class BrokerSessions {
       this.#sessions.delete(brokerId)
       return
     }
-    // Leaders move in several decisions: others have to know the last of them.
+    // Leaderships move in several steps, and other brokers must have seen the last one.
     const before = this.get(brokerId, brokerEpoch)
     const shutdownOffset = writtenOffset ?? before?.shutdownOffset ?? endOffset
     this.#sessions.set(brokerId, {
@@ -129,7 +134,7 @@ export class BrokerSessions {
     this.#sessions.set(brokerId, { ...session, leaderlessLogs: byTopic })
   }
 
-  /** Of the broker that has kept silent for longest, where that is longer than `timeoutMs`. */
+  /** Returns the session with the oldest last contact, if that is more than `timeoutMs` ago. */
   silent(timeoutMs: number, nowMs: number): BrokerSession | undefined {
     let longest: BrokerSession | undefined
     for (const session of this.#sessions.values()) {
@@ -138,7 +143,7 @@ export class BrokerSessions {
     return longest
   }
 
-  /** This process did not run for so long, so it could not hear anybody. */
+  /** Extends all sessions after this process stalled for `stallMs` and could not receive heartbeats. */
   stoodStill(stallMs: number, nowMs: number): void {
     for (const [id, session] of this.#sessions) {
       this.#sessions.set(id, { ...session, heardMs: Math.min(session.heardMs + stallMs, nowMs) })

@@ -1,11 +1,11 @@
 import type { Completion } from '@samsa/base'
 import type { Api } from '@samsa/protocol'
 
-/** A broker's way to the active controller, wherever that is: Kafka's own requests. */
+/** A broker's channel for sending Kafka requests to the active controller. */
 export interface ControllerChannel {
   /**
-   * The answer of the active controller. The request is sent again while that is not known, is gone, or
-   * is another one by now; undefined where nobody has answered in time. Rejected only on a bug of ours.
+   * Sends a request to the active controller. Retries while the controller is unknown, unreachable or has changed.
+   * Completes with undefined on timeout, and rejects only on an internal bug.
    */
   ask<Request, Response>(
     api: Api<Request, Response>,

@@ -6,29 +6,32 @@ import type { BrokerSessionsReader, Heartbeat } from './broker-sessions.ts'
 
 export type { MetadataRecord } from '@samsa/raft'
 
-/** What every part of a decision yields. Nothing has changed yet: only replaying the records changes state. */
+/** Fields common to complete and partial decisions. State changes only when the records are replayed. */
 interface Decided {
   readonly records: readonly MetadataRecord[]
   /**
-   * False where the records may commit in several batches, so that a crash may leave the first ones
-   * alone; all at once by default.
+   * Defaults to true: all records commit together. If false, they may span batches, and a crash may persist only
+   * the first ones.
    */
   readonly isAtomic?: boolean
-  /** `kraft.version` becomes 1 before the records are written, with this node at these addresses. */
+  /**
+   * If set, `kraft.version` is upgraded to 1 before the records are written, with this node as a voter at these
+   * endpoints.
+   */
   readonly finalizedVoter?: readonly VoterEndpoint[] | undefined
-  /** A broker is alive: its session goes on. */
+  /** If set, the broker's session is renewed. */
   readonly heartbeat?: Heartbeat | undefined
 }
 
-/** All that there was to decide, or the last part of it. */
+/** The result of a controller operation, or of its last part. */
 export interface Decision<Response> extends Decided {
   readonly response: Response
   readonly rest?: undefined
 }
 
 /**
- * As much as one turn of the event loop should bear. The rest is decided in a later one, on the image of
- * then: others may have changed it.
+ * One event loop turn's share of a large operation. `rest` runs in a later turn, against a metadata image that
+ * other operations may have changed.
  */
 export interface PartialDecision<Response> extends Decided {
   readonly rest: ControllerOperation<Response>
@@ -36,11 +39,11 @@ export interface PartialDecision<Response> extends Decided {
 }
 
 /**
- * One request to the controller, pure: `(image, request) → records + response`. The image is the
- * latest one, uncommitted records included.
+ * A controller operation as a pure function: `(image, request) → records + response`. The metadata image is the
+ * latest one, including uncommitted records.
  */
 export interface ControllerOperation<Response> {
-  /** For logs and metrics: `createTopics`. */
+  /** Operation name for logs and metrics, such as `createTopics`. */
   readonly name: string
   decide(
     image: MetadataImage,
@@ -50,11 +53,11 @@ export interface ControllerOperation<Response> {
 
 export interface DecisionContext {
   readonly nowMs: number
-  /** The same on the clock of the sessions. */
+  /** The current time on the monotonic clock, which broker sessions use. */
   readonly monotonicMs: number
-  /** Offset that the first record of this decision gets. */
+  /** Offset that the decision's first record will get. */
   readonly nextOffset: number
-  /** Who is alive. Only of the active controller, and not in the metadata. */
+  /** Broker sessions. Only the active controller has them; they are not in the metadata log. */
   readonly sessions: BrokerSessionsReader
   readonly electionConfigs: ElectionConfigs
   /** The node ids of the quorum's voters. */
@@ -63,10 +66,10 @@ export interface DecisionContext {
   randomUuid(): Uuid
 }
 
-/** Sums since this node began, of what it has written as active controller. */
+/** Totals of this node's writes as active controller since it started. */
 export interface ControllerSums {
   records: number
-  /** Decisions that are committed, and how long that took them together. */
+  /** Number of committed decisions. `commitMs` is their total commit latency. */
   commits: number
   commitMs: number
 }
@@ -74,10 +77,11 @@ export interface ControllerSums {
 export interface Controller {
   readonly sums: Readonly<ControllerSums>
   /**
-   * Operations run in order. `effect` and `response` settle when the records are committed and in the
-   * node's image (without records: when what came before is committed, or at once). A node that is
-   * not the active controller, or is no more when the records would be committed, answers what `refuse`
-   * makes of NOT_CONTROLLER: in the latter case they may have been committed all the same.
+   * Runs operations in order. `effect` and `response` complete when the records are committed and in the node's
+   * metadata image. An operation without records waits only for earlier writes.
+   *
+   * Responds with NOT_CONTROLLER if this node is not the active controller or loses leadership before the commit.
+   * In the second case the records may still have been committed.
    */
   submit<Response>(
     operation: ControllerOperation<Response>,

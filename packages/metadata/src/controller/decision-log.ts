@@ -21,21 +21,24 @@ import { hasMetadataTransactions } from '../image/metadata-version.ts'
 import { MetadataReplay } from '../image/replay.ts'
 import type { Decision, PartialDecision } from './controller.ts'
 
-/** Records that go into one batch at most where a decision allows several. */
+/** Maximum records per batch for a non-atomic decision. */
 const BATCH_RECORDS_MAX = 10_000
 
 export interface DecisionLogOptions {
   readonly raft: RaftClient
   readonly interner: ListInterner
-  /** In which this node leads. */
+  /** The epoch in which this node leads the quorum. */
   readonly epoch: LeaderEpoch
-  /** Has everything that was committed before, but what a transaction holds that was left open. */
+  /** Contains all previously committed records except those of an open metadata transaction. */
   readonly image: MetadataImage
-  /** An earlier leader left a transaction open; the first decision ends it. */
+  /** True if an earlier leader left a metadata transaction open. The first decision aborts it. */
   readonly isInTransaction: boolean
 }
 
-/** What one controller decides in one epoch: appended to the metadata log, and in its own latest image. */
+/**
+ * Appends the active controller's decisions of one epoch to the metadata log and applies them to its latest
+ * metadata image.
+ */
 export class DecisionLog {
   readonly epoch: LeaderEpoch
   readonly #raft: RaftClient
@@ -51,16 +54,16 @@ export class DecisionLog {
     this.#isInTransaction = isInTransaction
   }
 
-  /** Latest state, uncommitted records included. */
+  /** The latest metadata image, including uncommitted records. */
   get image(): MetadataImage {
     return this.#image
   }
 
   /**
-   * Offset of the last record. Replays before it appends: records that contradict the image never reach
-   * the log. What has to commit at once and is too large for a batch becomes a metadata transaction
-   * (KIP-868), where `metadata.version` has them. Throws as `RaftClient.append` does, and then the image
-   * is as before.
+   * Writes a decision and returns the offset of its last record. Records are replayed before they are appended, so
+   * records that contradict the metadata image never reach the log. An atomic decision that is too large for one
+   * batch becomes a metadata transaction (KIP-868) if `metadata.version` allows it. Throws the errors of
+   * `RaftClient.append`, leaving the image unchanged.
    */
   write({
     records,
@@ -112,7 +115,7 @@ export class DecisionLog {
     return lastOffset
   }
 
-  /** In as many batches as it takes. */
+  /** Appends the records, halving them recursively until each batch fits. */
   #appendHalves(records: readonly MetadataRecord[]): void {
     const half = records.length >>> 1
     try {
@@ -146,7 +149,7 @@ export class DecisionLog {
       next = offset(next + 1)
     }
     replay.steps()
-    assert(!replay.isInTransaction, 'a decision ends the transaction that it begins')
+    assert(!replay.isInTransaction, 'a decision must not leave a metadata transaction open')
     return replay.image
   }
 }

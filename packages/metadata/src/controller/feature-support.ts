@@ -5,7 +5,7 @@ import { hasControllerRegistration } from '../image/metadata-version.ts'
 
 const NOT_SUPPORTED = { min: 0, max: 0 } as const
 
-/** Who of the cluster cannot have a feature at a level, in Kafka's words; null when all can. */
+/** Returns Kafka's error message if a broker or controller does not support the feature level, else null. */
 export function levelComplaint(
   { cluster }: MetadataImage,
   nodeId: NodeId,
@@ -26,7 +26,10 @@ export function levelComplaint(
   return null
 }
 
-/** Names another voter that has never registered; null when all have, or controllers do not register yet. */
+/**
+ * Returns an error message if another voter has never registered. Returns null if all have, or if
+ * `metadata.version` has no controller registration.
+ */
 export function unregisteredComplaint(
   { cluster, features }: MetadataImage,
   nodeId: NodeId,
@@ -35,7 +38,7 @@ export function unregisteredComplaint(
   if (!hasControllerRegistration(features.metadataVersion)) return null
   const absent = voterIds.find((id) => id !== nodeId && !cluster.controllers.has(id))
   if (absent === undefined) return null
-  return `Controller ${absent} has not registered, so its supported features are unknown: start it and ask again.`
+  return `Controller ${absent} has not registered, so its supported features are unknown. Start it and try again.`
 }
 
 function complaintOf(

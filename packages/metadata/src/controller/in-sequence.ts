@@ -10,8 +10,8 @@ import type {
 } from './controller.ts'
 
 /**
- * Several operations as one decision: each is decided on the image that those before it lead to. Where
- * one has a rest, so has the whole.
+ * Runs several operations as one decision. Each sees the metadata image that the earlier ones produce. If one is
+ * only partly done, the combined decision is partial too.
  */
 export function inSequence(
   image: MetadataImage,

@@ -3,7 +3,7 @@ import type { Refusal } from './refusal.ts'
 
 /** The client's `controller_mutation_rate` (KIP-599). A request that only validates is charged too. */
 export interface MutationQuota {
-  /** Charges the partitions of one topic; false where the topic must be refused. */
+  /** Charges the partitions of one topic. Returns false if the quota is exceeded and the topic must be rejected. */
   takeMutations(partitionCount: number): boolean
 }
 

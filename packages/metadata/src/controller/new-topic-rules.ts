@@ -4,15 +4,15 @@ import { layersOf, type NodeConfig } from '@samsa/config'
 import type { MetadataImage } from '../image/image.ts'
 import type { Refusal } from './refusal.ts'
 
-/** What a new topic gets where the request leaves it open, and which configs it may have. */
+/** Defaults and config validation for new topics. */
 export interface NewTopicRules {
   /** `num.partitions` */
   readonly partitionCount: number
   /** `default.replication.factor` */
   readonly replicationFactor: number
-  /** Null when the configs are fine. */
+  /** Returns null if the topic configs are valid. */
   configsRefusal(configs: ReadonlyMap<string, string | null>, image: MetadataImage): Refusal | null
-  /** Every config of a topic that sets these, in order of name (KIP-525). */
+  /** Returns all configs of a topic with these overrides, sorted by name (KIP-525). */
   describeConfigs(
     configs: ReadonlyMap<string, string>,
     image: MetadataImage,

@@ -21,7 +21,7 @@ import {
 } from './partition-election.ts'
 import { assignmentOf, completed, type ReplicaAssignment } from './reassignment.ts'
 
-/** What is to become of a partition, and by which rules. */
+/** The target state of a partition and the rules for reaching it. */
 export interface PartitionChange extends ElectionContext {
   readonly topicId: Uuid
   readonly partitionId: number
@@ -30,21 +30,21 @@ export interface PartitionChange extends ElectionContext {
   /** `min.insync.replicas` of the topic. */
   readonly minInsyncReplicas: number
   readonly targetIsr: readonly NodeId[]
-  /** The leader says that it has recovered; by default that stays as it is. */
+  /** The leader recovery state that the leader reports. Unchanged by default. */
   readonly targetLeaderRecoveryState?: number
-  /** A move begins, or is taken back; by default the partition stays where it is. */
+  /** Set to start or cancel a reassignment. By default the replicas are unchanged. */
   readonly targetAssignment?: ReplicaAssignment
-  /** Where the replicas lie, which was not known or has changed; `partition` has them already. */
+  /** Set if the replicas' log directories have changed or become known. `partition` already contains them. */
   readonly targetDirectories?: readonly Uuid[]
-  /** Lost its unsynced records: not eligible any more; undefined when none did. */
+  /** A replica that may have lost unsynced records and must leave the ELR; undefined if there is none. */
   readonly uncleanReplica: NodeId | undefined
-  /** Where a replica goes that the partition did not have. */
+  /** Returns the log directory for a newly added replica. */
   directoryForNewReplica(id: NodeId): Uuid
 }
 
 /**
- * The record that takes a partition to its target ISR and replicas, ends its move where that is done,
- * and elects a leader where the present one cannot stay; undefined when nothing changes.
+ * Builds the record that moves a partition to its target ISR and replicas. It also completes a finished
+ * reassignment and elects a leader if the current one cannot stay. Returns undefined if nothing changes.
  */
 export function partitionChange(change: PartitionChange): MetadataRecord | undefined {
   const { partition, topicId, partitionId, metadataVersion } = change
@@ -130,7 +130,7 @@ function keepLeaderInNewEpoch(record: PartitionChangeRecord, partition: Partitio
   if (record.leader === NO_LEADER_CHANGE) record.leader = partition.leader
 }
 
-/** Remembered when the partition first has no leader, forgotten when it has one again. */
+/** Records the last known leader when the partition loses its leader, and clears it once a leader is elected. */
 function setLastKnownLeader(record: PartitionChangeRecord, change: PartitionChange): void {
   const { partition, usesEligibleLeaderReplicas } = change
   if (!usesEligibleLeaderReplicas) return

@@ -1,22 +1,25 @@
 import { NO_NODE_ID, type NodeId } from '@samsa/base'
 import type { PartitionImage } from '../image/image.ts'
 
-/** A partition that may need another leader, and the rules by which it gets one. */
+/** A partition that may need a new leader, and its election rules. */
 export interface ElectionContext {
   readonly partition: Pick<PartitionImage, 'lastKnownLeaderReplicas' | 'leader'>
-  /** KIP-966 is finalized. */
+  /** True if ELR (KIP-966) is enabled. */
   readonly usesEligibleLeaderReplicas: boolean
   /** `unclean.leader.election.enable` of the topic. */
   readonly allowsUncleanElection: boolean
-  /** An unclean leader is chosen by comparing logs (`unclean-recovery.ts`), and comes as `uncleanLeader`. */
+  /**
+   * True if an unclean leader is chosen by comparing logs (`unclean-recovery.ts`). The choice is passed as
+   * `uncleanLeader`.
+   */
   readonly usesUncleanRecovery: boolean
   readonly uncleanLeader?: NodeId | undefined
-  /** An election of the preferred leader: the first replica leads where it may. */
+  /** True for a preferred leader election, which picks the first replica if it is eligible. */
   readonly prefersFirstReplica?: boolean
   isAcceptableLeader(id: NodeId): boolean
 }
 
-/** What is to be; an election from the eligible replicas moves one of them into the ISR. */
+/** The partition's target replicas, ISR and ELR. Electing a leader from the ELR moves it into the ISR. */
 export interface Targets {
   readonly replicas: readonly NodeId[]
   isr: readonly NodeId[]
@@ -24,16 +27,16 @@ export interface Targets {
 }
 
 export interface Election {
-  /** −1 where nobody may lead. */
+  /** −1 if no replica can lead. */
   readonly leader: NodeId
   readonly isUnclean: boolean
 }
 
 /**
- * Who leads next: the present leader, a replica of the ISR (of the ELR when the ISR is empty) in order
- * of assignment, then the replica that unclean recovery has chosen. Without unclean recovery, as in Apache
- * Kafka: the last known leader, and any replica if that is allowed. An election of the preferred leader
- * begins with the first replica. KIP-966.
+ * Chooses the next leader (KIP-966), in this order: the current leader; an ISR member (an ELR member if the ISR is
+ * empty) in assignment order; the replica chosen by unclean recovery. Without unclean recovery the fallback is
+ * Apache Kafka's: the last known leader, then any replica if unclean election is enabled. A preferred leader
+ * election tries the first replica before all others.
  */
 export function elect(context: ElectionContext, targets: Targets): Election {
   const { leader } = context.partition

@@ -8,8 +8,8 @@ import { isActive } from './placement/new-partition.ts'
 import { uncleanRecoveryScope } from './unclean-recovery.ts'
 
 /**
- * A partition of a topic with the rules for it, and nothing to change yet. `partition` stands in for the
- * topic's own where something of it is to be taken as changed already.
+ * Returns a `PartitionChange` that holds a partition's rules and changes nothing yet. Pass `partition` to use a
+ * modified state instead of the topic's.
  */
 export type RuledPartition = (
   topic: TopicImage,
@@ -18,8 +18,8 @@ export type RuledPartition = (
 ) => PartitionChange
 
 /**
- * By the image, the topics' own configs, and who may lead: by default whoever is active. A replica whose
- * log directory is lost never does.
+ * Derives partition rules from the metadata image and topic configs. By default any active broker is an acceptable
+ * leader. A replica in a failed log directory never is.
  */
 export function partitionRules(
   image: MetadataImage,
@@ -44,7 +44,7 @@ export function partitionRules(
       partition,
       isAcceptableLeader: (id) =>
         isAcceptableLeader(id) && isReplicaOnDisk(cluster.brokers.get(id), partition),
-      // A partition never needs more than its topic has replicas.
+      // The effective min.insync.replicas never exceeds the topic's replication factor.
       minInsyncReplicas: Math.min(minInsyncReplicas, partitions[0]!.replicas.length),
       allowsUncleanElection: uncleanLeaderElectionEnabled,
       usesUncleanRecovery: usesUncleanRecovery(partition),
@@ -53,7 +53,10 @@ export function partitionRules(
   }
 }
 
-/** Partitions are decided on topic by topic, and reading a topic's configs costs more than the rest. */
+/**
+ * Caches the last topic's value. Partitions are processed topic by topic, and reading topic configs is the most
+ * expensive step.
+ */
 function lastOneKept<Value>(valueOf: (topic: string) => Value): (topic: string) => Value {
   let last: { readonly topic: string; readonly value: Value } | undefined
   return (topic) => {

@@ -1,9 +1,9 @@
 import type { ControllerOperation, Decision, PartialDecision } from './controller.ts'
 
-/** Partitions that one turn of the event loop decides on: some milliseconds for code that has just begun. */
+/** Maximum partitions processed per event loop turn. Takes a few milliseconds before the JIT has warmed up. */
 export const TURN_PARTITIONS_MAX = 500
 
-/** The decision with another response, whenever that comes. */
+/** Maps the response of a decision, whichever part produces it. */
 export function answering<From, To>(
   decision: Decision<From> | PartialDecision<From>,
   responseOf: (response: From) => To,
@@ -14,7 +14,7 @@ export function answering<From, To>(
     : { ...decision, rest: answeringWith(rest, responseOf) }
 }
 
-/** The same decisions with another response. */
+/** Maps the response of an operation. */
 export function answeringWith<From, To>(
   operation: ControllerOperation<From>,
   responseOf: (response: From) => To,

@@ -1,9 +1,9 @@
 import type { NodeId } from '@samsa/base'
 import type { PartitionImage } from '../image/image.ts'
 
-/** Who holds a partition while it moves (KIP-455). */
+/** A partition's replicas during a reassignment (KIP-455). */
 export interface ReplicaAssignment {
-  /** The new replicas in their order, then those that will go. */
+  /** The target replicas in order, followed by the replicas being removed. */
   readonly replicas: readonly NodeId[]
   readonly adding: readonly NodeId[]
   readonly removing: readonly NodeId[]
@@ -26,8 +26,8 @@ export function isReassigning({ addingReplicas, removingReplicas }: PartitionIma
 }
 
 /**
- * The move of a partition to the `target` replicas. One that names no further replica goes on adding those of the
- * move under way: tools send their plan again to change its throttle.
+ * Computes the reassignment of a partition to the `target` replicas. If the target adds no new replica, the current
+ * reassignment's adding replicas are kept, because tools resubmit their plan to change the throttle.
  */
 export function reassignment(
   { replicas: current, addingReplicas }: PartitionImage,
@@ -40,9 +40,9 @@ export function reassignment(
 }
 
 /**
- * Ends a move whose new replicas are all in sync; else, and where there is no move, it stays as it is.
- * With fewer replicas after it than before, all that stay have to be in sync: the ISR would shrink
- * for nothing.
+ * Completes a reassignment whose adding replicas are all in the ISR; otherwise returns the input unchanged. If the
+ * replication factor decreases, all remaining replicas must be in the ISR too, so that it does not shrink
+ * needlessly.
  */
 export function completed(moving: AssignmentAndIsr): AssignmentAndIsr {
   const { adding, removing } = moving
@@ -57,8 +57,8 @@ export function completed(moving: AssignmentAndIsr): AssignmentAndIsr {
 }
 
 /**
- * Takes a move back: without the replicas that it added. `isUnclean` where only those were in sync, so
- * that another one has to lead.
+ * Cancels a reassignment by dropping its adding replicas. `isUnclean` is true if only those were in the ISR, so
+ * that an out-of-sync replica must lead.
  */
 export function reverted(
   partition: PartitionImage,

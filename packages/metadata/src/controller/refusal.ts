@@ -1,12 +1,12 @@
 import { ErrorCode } from '@samsa/protocol'
 
-/** Why something is refused: Kafka's code, and its sentence where it has one. */
+/** A Kafka error code with an optional error message. */
 export interface Refusal {
   readonly errorCode: number
   readonly message: string | null
 }
 
-/** Records that one request to the controller may write. */
+/** Maximum number of records that one controller request may write. */
 export const REQUEST_RECORDS_MAX = 10_000
 
 export const excessivePartitions: Refusal = {

@@ -3,7 +3,7 @@ import type { FeatureRange } from '../image/features.ts'
 import type { EndpointImage } from '../image/image.ts'
 import type { Refusal } from './refusal.ts'
 
-/** SSL, SASL_PLAINTEXT and SASL_SSL follow on PLAINTEXT, 0. */
+/** Highest security protocol id: PLAINTEXT is 0, followed by SSL, SASL_PLAINTEXT and SASL_SSL. */
 const SECURITY_PROTOCOL_MAX = 3
 
 interface RequestFeature {
@@ -12,7 +12,7 @@ interface RequestFeature {
   readonly maxSupportedVersion: number
 }
 
-/** Listeners as a request names them; the last one of a name counts. */
+/** Converts a registration request's listeners. If a name appears twice, the last one wins. */
 export function endpointsOf(listeners: readonly EndpointImage[]): readonly EndpointImage[] {
   return lastOfEachName(
     listeners.map(({ name, host, port, securityProtocol }) => ({
@@ -24,7 +24,7 @@ export function endpointsOf(listeners: readonly EndpointImage[]): readonly Endpo
   )
 }
 
-/** Features as a request names them; the last one of a name counts. */
+/** Converts a registration request's features. If a name appears twice, the last one wins. */
 export function featuresOf(features: readonly RequestFeature[]): readonly FeatureRange[] {
   return lastOfEachName(
     features.map(({ name, minSupportedVersion: min, maxSupportedVersion: max }) => ({
@@ -35,14 +35,18 @@ export function featuresOf(features: readonly RequestFeature[]): readonly Featur
   )
 }
 
-/** Null where others can dial every endpoint. */
+/** Returns null if every endpoint has a usable address and security protocol. */
 export function endpointsRefusal(endpoints: readonly EndpointImage[]): Refusal | null {
   for (const { name, host, port, securityProtocol } of endpoints) {
     if (host === '' || port === 0) {
-      return invalidRegistration(`listener ${name} has no address that others can dial`)
+      return invalidRegistration(
+        `listener ${name} has an empty host or port 0, so other nodes cannot connect to it`,
+      )
     }
     if (securityProtocol < 0 || securityProtocol > SECURITY_PROTOCOL_MAX) {
-      return invalidRegistration(`listener ${name} has security protocol ${securityProtocol}`)
+      return invalidRegistration(
+        `listener ${name} has unknown security protocol ${securityProtocol}`,
+      )
     }
   }
   return null

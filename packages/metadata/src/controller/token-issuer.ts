@@ -3,14 +3,14 @@ import type { DelegationTokenRecord } from '@samsa/protocol'
 import { tokenHmac } from '@samsa/security'
 import type { MetadataImage } from '../image/image.ts'
 
-/** The secrets and lifetimes of delegation tokens, as a node is configured. */
+/** The node's configured secret key and lifetimes for delegation tokens. */
 export class TokenIssuer {
   /** `delegation.token.max.lifetime.ms` */
   readonly lifetimeMsMax: bigint
   /** `delegation.token.expiry.time.ms` */
   readonly renewalMsMax: bigint
   readonly #secretKey: string
-  /** Saves two HMACs for each token at each search. */
+  /** Caches token fingerprints, which saves two HMACs per token on every search. */
   readonly #fingerprints: WeakMap<DelegationTokenRecord, string>
 
   private constructor(secretKey: string, config: Pick<NodeConfig, 'number'>) {
@@ -20,7 +20,7 @@ export class TokenIssuer {
     this.#fingerprints = new WeakMap()
   }
 
-  /** Undefined without `delegation.token.secret.key`. */
+  /** Returns undefined if `delegation.token.secret.key` is not set. */
   static of(config: Pick<NodeConfig, 'number' | 'text'>): TokenIssuer | undefined {
     const secretKey = config.text('delegation.token.secret.key')
     return secretKey === '' ? undefined : new TokenIssuer(secretKey, config)
@@ -41,7 +41,7 @@ export class TokenIssuer {
     })
   }
 
-  /** Secrets are compared by a keyed hash, so the time that this takes says nothing about them. */
+  /** Secrets are compared by keyed hash, so the comparison time reveals nothing about them. */
   #fingerprint(hmac: Uint8Array): string {
     return base64(tokenHmac(this.#secretKey, base64(hmac)))
   }

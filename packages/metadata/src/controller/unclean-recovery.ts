@@ -19,14 +19,14 @@ import type { MetadataImage, PartitionImage } from '../image/image.ts'
 /** One replica of a leaderless partition, as the controller knows it. */
 export interface RecoveryReplica {
   readonly id: NodeId
-  /** Undefined if its broker is not active or has not reported it in this leader epoch. */
+  /** The replica's log end; undefined if its broker is not active or has not reported it in this leader epoch. */
   readonly log: ReplicaLogEnd | undefined
-  /** Its broker is active and its log directory is online. */
+  /** True if the replica's broker is active and its log directory is online. */
   readonly canLead: boolean
 }
 
 export interface RecoveryInput {
-  /** In order of assignment, which breaks ties. */
+  /** The replicas in assignment order, which breaks ties. */
   readonly replicas: readonly RecoveryReplica[]
   /** The fewest replicas that may have acknowledged a write. */
   readonly minInsyncReplicas: number
@@ -36,7 +36,7 @@ export interface RecoveryInput {
 }
 
 export interface RecoveryPlan {
-  /** Undefined while the partition has to wait. */
+  /** The replica to elect; undefined while the partition has to wait. */
   readonly leader: NodeId | undefined
   /** The replicas that the partition waits for, or that the election went ahead without. */
   readonly absent: readonly NodeId[]
@@ -48,7 +48,8 @@ export function planRecovery(input: RecoveryInput): RecoveryPlan {
   if (!hasWaitedEnough(input)) return { leader: undefined, absent }
   const best = mostCompleteReplicas(replicas)
   const leader = best.find(({ canLead }) => canLead)?.id
-  // The best logs are in directories that the metadata has as offline: electing another would lose records.
+  // If no leader was found, the most complete logs are in offline directories. Electing another replica would lose
+  // records.
   return {
     leader,
     absent: leader === undefined ? [...absent, ...best.map(({ id }) => id)] : absent,
@@ -66,9 +67,9 @@ function hasWaitedEnough(input: RecoveryInput): boolean {
 }
 
 /**
- * Returns whether a partition gets unclean recovery instead of Apache Kafka's rule, which elects the last
- * known leader. That needs ELR, because only then may the metadata log have an empty ISR, and no voter and
- * no replica on a program that lacks the feature.
+ * Returns a predicate for whether a partition uses unclean recovery instead of Apache Kafka's rule of electing the
+ * last known leader. This requires ELR, because only then may the ISR be empty, and every voter and replica must
+ * support the feature.
  */
 export function uncleanRecoveryScope(
   { cluster, features }: MetadataImage,
@@ -83,7 +84,7 @@ export function uncleanRecoveryScope(
     replicas.every((id) => supportsRecovery(cluster.brokers.get(id)))
 }
 
-/** A node without a registration is not running, so it is no reason to fall back. */
+/** An unregistered node is not running, so it does not prevent unclean recovery. */
 function supportsRecovery(
   node: { readonly features: readonly { readonly name: string }[] } | undefined,
 ): boolean {

@@ -12,10 +12,13 @@ import type {
   EndpointImage,
 } from '../image/image.ts'
 
-/** Gathers what records do to registrations. Methods throw `MetadataReplayError` on a contradiction. */
+/**
+ * Collects changes to broker and controller registrations. Methods throw `MetadataReplayError` if a record
+ * contradicts the current state.
+ */
 export class ClusterDeltaBuilder {
   readonly #before: ClusterImage
-  /** Changed brokers as they are now; null for one that is gone. */
+  /** The new state of each changed broker; null if it was unregistered. */
   readonly #brokers: Map<NodeId, BrokerRegistrationImage | null>
   readonly #controllers: Map<NodeId, ControllerRegistrationImage>
 
@@ -73,7 +76,10 @@ export class ClusterDeltaBuilder {
     )
     if (isFenced === undefined || inControlledShutdown === undefined) {
       const why = `fenced ${record.fenced}, inControlledShutdown ${record.inControlledShutdown}`
-      throw new MetadataReplayError(offset, `a change of broker ${before.id} has ${why}`)
+      throw new MetadataReplayError(
+        offset,
+        `the registration change of broker ${before.id} has invalid values: ${why}`,
+      )
     }
     this.#brokers.set(before.id, {
       ...before,
@@ -112,7 +118,7 @@ export class ClusterDeltaBuilder {
   }
 }
 
-/** −1 no, 0 unchanged, 1 yes; undefined for any other value. */
+/** Decodes a three-valued field: −1 false, 0 unchanged, 1 true. Returns undefined for any other value. */
 function changedFlag(change: number, before: boolean): boolean | undefined {
   if (change === 0) return before
   return change === 1 || change === -1 ? change === 1 : undefined
@@ -132,7 +138,7 @@ function featureOf(feature: {
   return { name, min: minSupportedVersion, max: maxSupportedVersion }
 }
 
-/** Apache Kafka writes what it has in hash maps, in another order each time. */
+/** Sorts by name, because Apache Kafka writes these lists in arbitrary hash map order. */
 function byName(a: { readonly name: string }, b: { readonly name: string }): number {
   return a.name < b.name ? -1 : 1
 }

@@ -7,7 +7,7 @@ interface ChangedResource {
   readonly entries: Map<string, string>
 }
 
-/** Gathers what records do to configs. */
+/** Collects config changes from metadata records. */
 export class ConfigsDeltaBuilder {
   readonly #before: SortedConfigsImage
   readonly #changed: Map<string, ChangedResource>
@@ -21,14 +21,14 @@ export class ConfigsDeltaBuilder {
     return this.#changed.size === 0
   }
 
-  /** A null value takes the key away. */
+  /** Applies a ConfigRecord. A null value deletes the key. */
   set(record: ConfigRecord): void {
     const { entries } = this.#resource(record.resourceType, record.resourceName)
     if (record.value === null) entries.delete(record.name)
     else entries.set(record.name, record.value)
   }
 
-  /** The resource is gone, its configs with it. */
+  /** Removes all configs of a deleted resource. */
   removeAll(type: number, name: string): void {
     if (this.#before.of(type, name).size === 0 && !this.#changed.has(keyOf(type, name))) return
     this.#resource(type, name).entries.clear()

@@ -16,8 +16,8 @@ import { TopicsDeltaBuilder } from './topics-delta-builder.ts'
 const NO_TOPICS: TopicsDelta = { changed: [], deleted: [] }
 
 /**
- * Takes records one by one and makes the next image and the difference to the one before. One
- * builder serves one step from image to image.
+ * Replays records one at a time, then builds the next metadata image and its delta. Each builder produces one
+ * image.
  */
 export class MetadataDeltaBuilder implements DeltaBuilder {
   readonly before: MetadataImage
@@ -35,8 +35,11 @@ export class MetadataDeltaBuilder implements DeltaBuilder {
 
   constructor(before: MetadataImage, interner: ListInterner) {
     const { topics, configs } = before
-    assert(topics instanceof SortedTopicsImage, 'an image under change has sorted topics')
-    assert(configs instanceof SortedConfigsImage, 'an image under change has sorted configs')
+    assert(topics instanceof SortedTopicsImage, 'the base image must be built on SortedTopicsImage')
+    assert(
+      configs instanceof SortedConfigsImage,
+      'the base image must be built on SortedConfigsImage',
+    )
     this.before = before
     this.topics = new TopicsDeltaBuilder(topics, interner)
     this.cluster = new ClusterDeltaBuilder(before.cluster)
@@ -51,12 +54,12 @@ export class MetadataDeltaBuilder implements DeltaBuilder {
     this.#recordCount = 0
   }
 
-  /** Records replayed so far. */
+  /** Number of records replayed so far. */
   get recordCount(): number {
     return this.#recordCount
   }
 
-  /** Throws `MetadataReplayError` when the record contradicts those before it. */
+  /** Applies a record. Throws `MetadataReplayError` if it contradicts earlier records. */
   replay(record: MetadataRecord, offset: number): void {
     const replay = recordReplays.get(record.type)
     if (replay === undefined) {
@@ -66,7 +69,7 @@ export class MetadataDeltaBuilder implements DeltaBuilder {
     this.#recordCount += 1
   }
 
-  /** `kraft.version` is finalized by control records; feature records that name it count for nothing. */
+  /** `kraft.version` is set by Raft control records. Feature records that name it are ignored. */
   setKraftVersion(level: number): void {
     this.#setLevel(KRAFT_VERSION, level)
   }
@@ -75,7 +78,7 @@ export class MetadataDeltaBuilder implements DeltaBuilder {
     if (name !== KRAFT_VERSION) this.#setLevel(name, level)
   }
 
-  /** `offset` and `leaderEpoch` are those of the last record (or control record) that went in. */
+  /** `offset` and `leaderEpoch` are those of the last replayed record or control record. */
   build(offset: Offset, leaderEpoch: LeaderEpoch): { image: MetadataImage; delta: MetadataDelta } {
     const { before } = this
     const topics = this.topics.isEmpty ? undefined : this.topics.build(offset)

@@ -1,4 +1,4 @@
-/** The next state of one of the image's maps; the same map as before where no record touches it. */
+/** Copy-on-write builder for one map of the metadata image. Returns the original map if no record changed it. */
 export class MapDeltaBuilder<Key, Value> {
   readonly #before: ReadonlyMap<Key, Value>
   #changed: Map<Key, Value> | undefined

@@ -41,7 +41,7 @@ import type { ConfigsDeltaBuilder } from './configs-delta-builder.ts'
 import type { MapDeltaBuilder } from './map-delta-builder.ts'
 import type { TopicsDeltaBuilder } from './topics-delta-builder.ts'
 
-/** The next image in the making, as far as records change it. */
+/** The parts of the next metadata image that records can change. */
 export interface DeltaBuilder {
   readonly topics: TopicsDeltaBuilder
   readonly cluster: ClusterDeltaBuilder
@@ -64,12 +64,12 @@ function on<Message>(
   return [schema.type ?? -1, replay as Replay<unknown>]
 }
 
-/** What transactions enclose is the caller's business: their records never come here. */
+/** The caller handles metadata transactions, so begin, end and abort records must never reach the builder. */
 function outsideOfBuilder(_builder: DeltaBuilder, _message: unknown, offset: number): never {
-  throw new MetadataReplayError(offset, 'a transaction record came where none is expected')
+  throw new MetadataReplayError(offset, 'unexpected metadata transaction record')
 }
 
-/** What each type of metadata record does, all 26 of them. */
+/** The replay function for each of the 26 metadata record types. */
 export const recordReplays: ReadonlyMap<number, Replay<unknown>> = new Map([
   on(registerBrokerRecordSchema, (builder, message) => builder.cluster.registerBroker(message)),
   on(unregisterBrokerRecordSchema, (builder, message) =>

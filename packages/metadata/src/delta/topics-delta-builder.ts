@@ -12,14 +12,14 @@ import type { PartitionImage, TopicImage } from '../image/image.ts'
 import type { ListInterner } from '../image/interner.ts'
 import type { SortedTopicsImage } from '../image/topics-image.ts'
 
-/** PartitionChangeRecord.leader: the leader and its epoch stay. */
+/** PartitionChangeRecord.leader value that keeps the leader and leader epoch. */
 export const NO_LEADER_CHANGE = -2
-/** PartitionChangeRecord.leaderRecoveryState: it stays. */
+/** PartitionChangeRecord.leaderRecoveryState value that keeps the current state. */
 export const NO_RECOVERY_CHANGE = -1
 
 const NO_NODES: readonly NodeId[] = []
 
-/** A topic that the delta touches: its partitions are copied once, here. */
+/** A topic changed by this delta. Its partition array is copied once, on construction. */
 class ChangedTopic {
   readonly name: string
   readonly id: Uuid
@@ -39,12 +39,15 @@ class ChangedTopic {
   }
 }
 
-/** Gathers what records do to topics. Methods throw `MetadataReplayError` on a contradiction. */
+/**
+ * Collects topic changes from metadata records. Methods throw `MetadataReplayError` if a record contradicts the
+ * current state.
+ */
 export class TopicsDeltaBuilder {
   readonly #before: SortedTopicsImage
   readonly #interner: ListInterner
   readonly #changed: Map<Uuid, ChangedTopic>
-  /** Ids of topics made by this delta, by name. */
+  /** Ids of the topics created by this delta, by name. */
   readonly #created: Map<string, Uuid>
   readonly #deleted: Map<Uuid, TopicImage>
 
@@ -63,10 +66,10 @@ export class TopicsDeltaBuilder {
   createTopic(record: TopicRecord, offset: number): void {
     const { name, topicId } = record
     if (this.#idOf(name) !== undefined) {
-      throw new MetadataReplayError(offset, `topic ${name} exists already`)
+      throw new MetadataReplayError(offset, `topic ${name} already exists`)
     }
     if (this.#changed.has(topicId) || this.#before.byId(topicId) !== undefined) {
-      throw new MetadataReplayError(offset, `topic id ${topicId} exists already`)
+      throw new MetadataReplayError(offset, `topic id ${topicId} already exists`)
     }
     this.#changed.set(topicId, new ChangedTopic(name, topicId, []))
     this.#created.set(name, topicId)
@@ -99,7 +102,7 @@ export class TopicsDeltaBuilder {
     topic.put(record.partitionId, this.#merged(before, record))
   }
 
-  /** Name of the topic that is gone. */
+  /** Removes a topic and returns its name. */
   removeTopic(topicId: Uuid, offset: number): string {
     const { name } = this.#topic(topicId, offset)
     this.#changed.delete(topicId)
@@ -109,7 +112,7 @@ export class TopicsDeltaBuilder {
     return name
   }
 
-  /** KIP-966: drops eligible and last known leaders of one topic, or with no name of all. */
+  /** Clears the ELR and last known leaders of one topic, or of all topics if the name is empty (KIP-966). */
   clearElr(record: ClearElrRecord, offset: number): void {
     if (record.topicName === '') {
       for (const topic of this.#before.values()) {
@@ -207,7 +210,7 @@ export class TopicsDeltaBuilder {
     return ids === null ? before : this.#nodes(ids)
   }
 
-  /** Records from before directories were assigned have none: one `MIGRATING` per replica. */
+  /** Records written before directory assignment have no directories, so each replica gets `MIGRATING_DIRECTORY`. */
   #directories(directories: readonly Uuid[], replicaCount: number): readonly Uuid[] {
     const isAssigned = directories.some((directory) => directory !== MIGRATING_DIRECTORY)
     if (isAssigned) return this.#interner.intern(directories)

@@ -4,12 +4,12 @@ import { type MetadataRecord, metadataRecord, readSnapshotFile, writeSnapshot } 
 import { METADATA_VERSION } from './features.ts'
 import { METADATA_VERSION_MAX } from './metadata-version.ts'
 
-/** What formatting leaves in a log directory for the first leader of an empty metadata log. */
+/** The file that formatting writes to a log directory. Its records initialize an empty metadata log. */
 const BOOTSTRAP_FILE = 'bootstrap.checkpoint'
 
 const BOOTSTRAP_ID = { offset: offset(0), epoch: leaderEpoch(0) }
 
-/** Feature levels as records: `metadata.version` first, then by name; level 0 needs no record. */
+/** Builds the feature level records: `metadata.version` first, then the others by name. Level 0 needs no record. */
 export function featureRecords(
   metadataVersion: number,
   features: ReadonlyMap<string, number>,
@@ -21,8 +21,8 @@ export function featureRecords(
 }
 
 /**
- * Records of `bootstrap.checkpoint`; without the file those of this release's newest level. Rejects
- * with `RaftFileFormatError`, `MetadataBatchError`, `DiskError`.
+ * Reads the records of `bootstrap.checkpoint`. Without the file, returns this release's latest `metadata.version`.
+ * Rejects with `RaftFileFormatError`, `MetadataBatchError` or `DiskError`.
  */
 export async function readBootstrap(
   disk: Disk,
@@ -34,7 +34,7 @@ export async function readBootstrap(
   return snapshot?.records ?? featureRecords(METADATA_VERSION_MAX, new Map())
 }
 
-/** On the platter when it resolves. */
+/** Writes `bootstrap.checkpoint`. The file is synced to disk when the promise resolves. */
 export function writeBootstrap(
   disk: Disk,
   directory: string,

@@ -15,7 +15,7 @@ export const BROKER_RESOURCE = 4
 
 const keyOf = (type: number, name: string): string => `${type}:${name}`
 
-/** Configs by resource; a change shares all but the paths to what it touched. */
+/** Immutable configs by resource. A modified copy shares all unchanged tree nodes. */
 export class SortedConfigsImage implements ConfigsImage {
   readonly #resources: SortedMap<ConfigResource>
 
@@ -35,7 +35,7 @@ export class SortedConfigsImage implements ConfigsImage {
     return this.#resources.values()
   }
 
-  /** With all entries of these resources replaced; one without entries is gone. */
+  /** Returns a copy with the entries of these resources replaced. A resource without entries is removed. */
   with(changed: readonly ConfigResource[]): SortedConfigsImage {
     let resources = this.#resources
     for (const resource of changed) {

@@ -1,19 +1,19 @@
 import type { NodeId, Uuid } from '@samsa/base'
 import type { MetadataImage, TopicImage } from './image.ts'
 
-/** What changed between two images, for publishers. */
+/** The changes between two metadata images, as passed to publishers. */
 export interface MetadataDelta {
   readonly before: MetadataImage
   readonly topics: TopicsDelta
-  /** Resources whose keys changed. */
+  /** Resources whose configs changed. */
   readonly configs: readonly { type: number; name: string }[]
   readonly brokers: ReadonlySet<NodeId>
   readonly featuresChanged: boolean
 }
 
 export interface TopicsDelta {
-  /** New or changed topics, as they are now, with the numbers of the partitions that changed. */
+  /** New or changed topics in their new state, with the indexes of the changed partitions. */
   readonly changed: readonly { topic: TopicImage; partitions: readonly number[] }[]
-  /** Topics that are gone; a topic deleted and made again is in both lists, with another id. */
+  /** Deleted topics. A recreated topic appears in both lists, with different ids. */
   readonly deleted: readonly { name: string; id: Uuid }[]
 }

@@ -4,8 +4,8 @@ import type { MetadataDelta, TopicsDelta } from './delta.ts'
 import type { ConfigsImage, MetadataImage, TopicImage, TopicsImage } from './image.ts'
 
 /**
- * The delta between two images, found by comparing them: for a snapshot, which says what is and not
- * what changed. Linear in the size of both.
+ * Computes the delta between two metadata images by comparing them. Used for snapshots, which contain state and not
+ * changes. Linear in the size of both images.
  */
 export function deltaBetween(before: MetadataImage, after: MetadataImage): MetadataDelta {
   return {

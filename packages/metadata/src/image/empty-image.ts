@@ -3,7 +3,7 @@ import { SortedConfigsImage } from './configs-image.ts'
 import type { MetadataImage } from './image.ts'
 import { SortedTopicsImage } from './topics-image.ts'
 
-/** The cluster before its first record. */
+/** The metadata image before the first record. */
 export const emptyImage: MetadataImage = {
   offset: NO_OFFSET,
   leaderEpoch: NO_LEADER_EPOCH,

@@ -1,6 +1,6 @@
 import { BrokerError } from '@samsa/base'
 
-/** A committed metadata record contradicts those before it: the log or a snapshot is damaged. */
+/** A committed metadata record contradicts earlier records, so the log or a snapshot is damaged. */
 export class MetadataReplayError extends BrokerError {
   override readonly name = 'MetadataReplayError'
   readonly code = 'METADATA_REPLAY'
@@ -8,15 +8,15 @@ export class MetadataReplayError extends BrokerError {
 
   constructor(offset: number, why: string, options?: ErrorOptions) {
     super(
-      `The metadata record at offset ${offset} cannot be applied: ${why}. The metadata log or a ` +
-        'snapshot is damaged: restore the directory from a copy.',
+      `The metadata record at offset ${offset} cannot be applied: ${why}. The metadata log or a snapshot ` +
+        'is damaged: restore the directory from a backup.',
       options,
     )
     this.offset = offset
   }
 }
 
-/** The directory is finalized at a feature level that this release does not have finished. */
+/** The metadata has a finalized feature level that this release does not support. */
 export class FeatureLevelError extends BrokerError {
   override readonly name = 'FeatureLevelError'
   readonly code = 'FEATURE_LEVEL'
@@ -27,7 +27,7 @@ export class FeatureLevelError extends BrokerError {
     super(
       `The metadata has ${feature} finalized at level ${level}, and this release supports ${
         min === max ? `level ${min} only` : `levels ${min} to ${max}`
-      }: start it with a release that has it, or set samsa.features.tolerate=true to keep the level ` +
+      }: run a release that supports this level, or set samsa.features.tolerate=true to keep the level ` +
         'without using it.',
     )
     this.feature = feature
@@ -35,7 +35,7 @@ export class FeatureLevelError extends BrokerError {
   }
 }
 
-/** `metadata.version` is outside of what any setting lets this release read. */
+/** `metadata.version` is outside the range that this release can read. No setting overrides this. */
 export class MetadataVersionError extends BrokerError {
   override readonly name = 'MetadataVersionError'
   readonly code = 'METADATA_VERSION'

@@ -20,9 +20,8 @@ export interface FeatureRange {
 }
 
 /**
- * The features that this release supports, as ApiVersions lists them. A
- * feature whose levels above 0 are not finished is not here (group.version, transaction.version,
- * share.version, streams.version).
+ * The features that this release supports, as listed in ApiVersions. Features whose levels above 0 are not
+ * implemented are omitted (group.version, transaction.version, share.version, streams.version).
  */
 export const supportedFeatures: readonly FeatureRange[] = [
   { name: ELIGIBLE_LEADER_REPLICAS_VERSION, min: 0, max: 1 },
@@ -31,8 +30,8 @@ export const supportedFeatures: readonly FeatureRange[] = [
 ]
 
 /**
- * Marks a node that takes part in unclean recovery. It is never finalized and not in ApiVersions; Apache
- * Kafka stores features that it does not know with a registration.
+ * Pseudo-feature that marks a node as supporting unclean recovery. It is never finalized and not listed in
+ * ApiVersions. Apache Kafka accepts and stores unknown features in a registration.
  */
 export const UNCLEAN_RECOVERY = 'samsa.unclean.recovery'
 
@@ -42,7 +41,7 @@ export const registeredFeatures: readonly FeatureRange[] = [
   { name: UNCLEAN_RECOVERY, min: 0, max: 1 },
 ]
 
-/** Of Kafka 4.3, besides `metadata.version`. */
+/** The features of Kafka 4.3, other than `metadata.version`. */
 export const knownFeatures: readonly string[] = [
   KRAFT_VERSION,
   'transaction.version',
@@ -52,15 +51,15 @@ export const knownFeatures: readonly string[] = [
   'streams.version',
 ]
 
-/** Levels that a new cluster of that `metadata.version` begins with, as Apache Kafka's has them. */
+/** Returns the default feature levels of a new cluster at this `metadata.version`, as in Apache Kafka. */
 export function defaultLevels(metadataVersion: number): ReadonlyMap<string, number> {
   const isEligible = metadataVersion >= NEW_CLUSTERS_HAVE_ELIGIBLE_LEADER_REPLICAS
   return new Map(isEligible ? [[ELIGIBLE_LEADER_REPLICAS_VERSION, 1]] : [])
 }
 
 /**
- * Throws `FeatureLevelError` for a finalized level that this release does not support, unless
- * `tolerates`, and `MetadataVersionError` for a `metadata.version` it cannot read whatever is set.
+ * Throws `FeatureLevelError` for an unsupported finalized level, unless `tolerates` is set. Always throws
+ * `MetadataVersionError` for an unsupported `metadata.version`.
  */
 export function checkFeatures(features: FeaturesImage, tolerates: boolean): void {
   for (const [name, level] of features.levels) {
@@ -73,7 +72,7 @@ export function checkFeatures(features: FeaturesImage, tolerates: boolean): void
 
 const NOT_SUPPORTED: { readonly min: number; readonly max: number } = { min: 0, max: 0 }
 
-/** Why a feature cannot have the level at that `metadata.version`, in Kafka's words; null when it can. */
+/** Returns Kafka's error message if the feature level needs a higher `metadata.version`, else null. */
 export function dependencyComplaint(
   feature: string,
   level: number,
@@ -85,12 +84,12 @@ export function dependencyComplaint(
   return `${feature} could not be set to ${level} because it depends on ${needed}`
 }
 
-/** KIP-966: partitions keep replicas that may lead although the ISR has lost them. */
+/** Whether ELR is enabled (KIP-966): partitions track replicas that have left the ISR but can still lead safely. */
 export function usesEligibleLeaderReplicas(features: FeaturesImage): boolean {
   return (features.levels.get(ELIGIBLE_LEADER_REPLICAS_VERSION) ?? 0) > 0
 }
 
-/** The levels that the cluster runs at, and the offset of the metadata log that they are as of. */
+/** Returns the finalized feature levels, with the metadata log offset as their epoch. */
 export function finalizedFeaturesOf({ offset, features }: MetadataImage): {
   readonly epoch: number
   readonly levels: ReadonlyMap<string, number>

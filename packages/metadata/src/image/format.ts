@@ -29,7 +29,7 @@ import { scramRecord } from './scram-record.ts'
 import { lookAtDirectory, METADATA_LOG_DIRECTORY } from './storage-info.ts'
 import { type StorageSurvey, surveyStorage } from './storage-survey.ts'
 
-/** The directory belongs to somebody already. */
+/** The log directory is already formatted. */
 export class AlreadyFormattedError extends BrokerError {
   override readonly name = 'AlreadyFormattedError'
   readonly code = 'STORAGE_ALREADY_FORMATTED'
@@ -37,14 +37,14 @@ export class AlreadyFormattedError extends BrokerError {
 
   constructor(path: string, { clusterId, nodeId }: MetaProperties) {
     super(
-      `${path} is formatted already (cluster ${clusterId}, node ${nodeId}). Use --ignore-formatted ` +
-        'to leave it as it is, or remove it first.',
+      `${path} is already formatted (cluster ${clusterId}, node ${nodeId}). Use --ignore-formatted to ` +
+        'leave it unchanged, or remove it first.',
     )
     this.path = path
   }
 }
 
-/** Something about the options of formatting is not possible. */
+/** The format options are invalid. */
 export class FormatOptionError extends BrokerError {
   override readonly name = 'FormatOptionError'
   readonly code = 'STORAGE_FORMAT_OPTION'
@@ -55,31 +55,31 @@ export interface FormatOptions {
   readonly random: Random
   readonly clock: Clock
   readonly tools: BatchTools
-  /** `log.dirs` and, where it is another, `metadata.log.dir`; made where they do not exist. */
+  /** `log.dirs`, plus `metadata.log.dir` if it is separate. Missing directories are created. */
   readonly directories: readonly string[]
-  /** `metadata.log.dir`, by default the first of `log.dirs`; one of `directories`. */
+  /** `metadata.log.dir`, by default the first of `log.dirs`. Must be one of `directories`. */
   readonly metadataDirectory: string
-  /** Somebody has written `metadata.log.dir`. */
+  /** True if `metadata.log.dir` is set explicitly. */
   readonly isMetadataChosen?: boolean
-  /** As the configuration suggests: a metadata log that was lost can be fetched again. */
+  /** True if the config suggests that other voters exist, from which a lost metadata log can be fetched again. */
   readonly hasOtherVoters?: boolean
   readonly clusterId: string
   readonly nodeId: NodeId
   readonly metadataVersion: number
-  /** Levels of other features; those left out are at 0. */
+  /** Levels of the other features. Omitted features are at level 0. */
   readonly features: ReadonlyMap<string, number>
-  /** Who can log in from the cluster's first moment: its own nodes, as a rule. */
+  /** SCRAM users that exist from the cluster's first start, typically for its own nodes. */
   readonly scramUsers?: readonly ScramUser[] | undefined
   /**
-   * Voters of a quorum whose log says who votes (KIP-853, `kraft.version` 1); null where the configuration
-   * names them (`kraft.version` 0), and for a node that finds the quorum by itself.
+   * The initial voters of a dynamic quorum (KIP-853, `kraft.version` 1). Null for a static quorum (`kraft.version`
+   * 0) and for a node that joins an existing quorum.
    */
   readonly initialVoters: readonly InitialVoter[] | null
-  /** Directories of this very cluster and node may be formatted already; they are left alone. */
+  /** If true, directories already formatted for this cluster and node are skipped. */
   readonly ignoresFormatted: boolean
-  /** Ids of directories that are lost for good: new ones may take their paths. */
+  /** Ids of permanently lost directories, whose paths new directories may reuse. */
   readonly givenUp?: readonly string[]
-  /** Told what is going to be formatted, before anything is written; may refuse it. */
+  /** Called with the paths to be formatted, before anything is written. May reject to abort. */
   readonly prepare?: (paths: readonly string[]) => Promise<void>
 }
 
@@ -87,25 +87,27 @@ export interface FormatResult {
   readonly formatted: readonly string[]
   readonly alreadyFormatted: readonly string[]
   /**
-   * Left alone: they were formatted when the node last ran and are empty now, as a folder is where a disk is
-   * not mounted; or they cannot be read. The node can do without them for a while.
+   * Directories that were skipped because they are unreadable, or were formatted at the last run and are now empty
+   * (as with an unmounted disk). The node can run without them for a while.
    */
   readonly away?: readonly string[]
 }
 
 /**
- * Makes directories that a node can start on, as kafka-storage format does: `meta.properties` with a
- * fresh directory id, `bootstrap.checkpoint` with the feature levels, and where the log is to say who votes a
- * first snapshot with the voters. `meta.properties` comes last: what a crash leaves is not formatted.
- * All of it is on the platter when it resolves. Rejects with `AlreadyFormattedError`,
- * `OwnerlessDataError`, `LogDirectoryIdentityError`, `MetadataPlaceError`, `FormatOptionError`,
- * `FeatureLevelError`, `MetadataVersionError`, and nothing was written; or with `DiskError`.
+ * Formats log directories like kafka-storage format. Writes `bootstrap.checkpoint` with the feature levels, an
+ * initial snapshot with the voters for a dynamic quorum, and `meta.properties` with a new directory id.
+ * `meta.properties` is written last, so a crash leaves the directory unformatted. Everything is synced to disk when
+ * the promise resolves.
+ *
+ * Rejects before writing anything with `AlreadyFormattedError`, `OwnerlessDataError`, `LogDirectoryIdentityError`,
+ * `MetadataPlaceError`, `FormatOptionError`, `FeatureLevelError` or `MetadataVersionError`. May also reject with
+ * `DiskError`.
  */
 export async function formatDirectories(options: FormatOptions): Promise<FormatResult> {
   checkOptions(options)
   const { disk, metadataDirectory, isMetadataChosen: isChosen = false, tools } = options
   const { givenUp = [] } = options
-  // Formatted as the only voter, the node would start an empty cluster instead of fetching the log.
+  // If formatted as the only voter, the node would start an empty cluster instead of fetching the log.
   const staysAlone =
     options.initialVoters?.length === 1 &&
     (await lookAtDirectory(disk, metadataDirectory)).meta === null
@@ -143,7 +145,10 @@ export async function formatDirectories(options: FormatOptions): Promise<FormatR
   return { formatted, alreadyFormatted, ...(away.length > 0 && { away }) }
 }
 
-/** An empty disk that is mounted in the place of another is a new one. */
+/**
+ * Whether a previously formatted directory appears to be unmounted. An empty disk mounted at its path counts as a
+ * new directory.
+ */
 async function isAway(
   path: string,
   { away }: StorageSurvey,
@@ -151,7 +156,7 @@ async function isAway(
 ): Promise<boolean> {
   const id = away.get(path)
   if (id === undefined || givenUp.includes(id) || givenUp.includes('*')) return false
-  // Of a link's target, not of the link.
+  // The status is that of a symlink's target, not of the link.
   const [folder, parent] = [await disk.status(path), await disk.status(`${path}/..`)]
   return folder === undefined || folder.device === parent?.device
 }
@@ -165,12 +170,12 @@ function checkOptions(options: FormatOptions): void {
   }
   if (!/^[\w.-]+$/.test(clusterId)) {
     throw new FormatOptionError(
-      `The cluster id ${JSON.stringify(clusterId)} is not one: use letters, digits, "_", "." and ` +
-        '"-", best what samsa storage random-uuid prints.',
+      `Invalid cluster id ${JSON.stringify(clusterId)}: use only letters, digits, "_", "." and "-". To ` +
+        'generate one, run samsa storage random-uuid.',
     )
   }
   if (new Set(directories).size < directories.length) {
-    throw new FormatOptionError('A log directory is named twice: correct log.dirs.')
+    throw new FormatOptionError('A log directory is listed twice: correct log.dirs.')
   }
   const levels = new Map([...features, [METADATA_VERSION, metadataVersion] as const])
   checkFeatures({ metadataVersion, levels }, false)
@@ -181,13 +186,16 @@ function checkOptions(options: FormatOptions): void {
   }
 }
 
-/** What a shell takes away or replaces would be part of the folder's name. */
+/**
+ * Rejects paths that start with a quote, `~` or `$`. No shell expands configs, so the character would become part
+ * of the directory name.
+ */
 function refuseMistyped(paths: readonly string[]): void {
   const path = paths.find((it) => /^["'~$]/.test(it))
   if (path === undefined) return
   throw new FormatOptionError(
-    `${path} would be a folder whose name begins with ${path[0]}: nothing is replaced in settings. Write the ` +
-      'whole path into log.dirs, without quotes.',
+    `${path} would create a directory whose name begins with ${path[0]}, because config values are not ` +
+      'expanded. Put the full path in log.dirs, without quotes.',
   )
 }
 
@@ -207,7 +215,7 @@ async function formatDirectory(path: string, options: FormatOptions): Promise<vo
   await makeDirectory(disk, path)
   if ((await readMetaProperties(disk, path)) !== undefined) {
     throw new FormatOptionError(
-      `A log directory is named twice: ${path} is another name of one that has just been formatted. Correct log.dirs.`,
+      `A log directory is listed twice: ${path} is another path to a directory that was just formatted. Correct log.dirs.`,
     )
   }
   const { initialVoters, metadataDirectory } = options
@@ -248,18 +256,18 @@ async function writeFirstSnapshot(
   await writeSnapshot(disk, directory, snapshot, tools, nowMs)
 }
 
-/** With the directories above it, and on the platter. */
+/** Creates a directory and its parents, and syncs them to disk. */
 async function makeDirectory(disk: Disk, path: string): Promise<void> {
   const status = await disk.status(path)
   if (status?.isDirectory === true) return
-  // The absolute path has `/` as its separator on Windows too.
+  // `absolutePath` uses `/` as the separator, even on Windows.
   const parent = dirname(path.includes('\\') ? disk.absolutePath(path) : path)
   await makeDirectory(disk, parent)
   await disk.makeDirectory(path)
   await disk.syncDirectory(parent)
 }
 
-/** What a relative path of one part lies in is `.`. */
+/** The parent of a relative path with a single component is `.`. */
 function dirname(path: string): string {
   const trimmed = path.replace(/\/+$/, '')
   const slash = trimmed.lastIndexOf('/')

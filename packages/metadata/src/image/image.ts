@@ -9,35 +9,35 @@ import type {
 } from '@samsa/protocol'
 
 /**
- * The cluster as records say it is: immutable, shared by all readers, swapped whole. One field per
- * group of record types, so that a delta shares what it does not touch.
+ * The cluster metadata at one log offset: immutable, shared by all readers, and replaced as a whole. There is one
+ * field per group of record types, so that successive images share unchanged parts.
  */
 export interface MetadataImage {
-  /** Offset and epoch of the last record in it; −1 for the empty image. */
+  /** Offset and leader epoch of the last record in the image; −1 for the empty image. */
   readonly offset: Offset
   readonly leaderEpoch: LeaderEpoch
   readonly features: FeaturesImage
   readonly cluster: ClusterImage
   readonly topics: TopicsImage
   readonly configs: ConfigsImage
-  /** First producer id that was not handed out in a block. */
+  /** The first producer id that has not been allocated in a block. */
   readonly nextProducerId: number
-  /** By id. */
+  /** ACLs by id. */
   readonly acls: ReadonlyMap<Uuid, AccessControlEntryRecord>
-  /** By `quotaKey`. */
+  /** Client quotas by `quotaKey`. */
   readonly clientQuotas: ReadonlyMap<string, ClientQuotaRecord>
-  /** By `scramKey`. */
+  /** SCRAM credentials by `scramKey`. */
   readonly scramCredentials: ReadonlyMap<string, UserScramCredentialRecord>
-  /** By token id. */
+  /** Delegation tokens by token id. */
   readonly delegationTokens: ReadonlyMap<string, DelegationTokenRecord>
-  /** Of a cluster that once had ZooKeeper: kept for Apache Kafka. */
+  /** Migration state of a cluster that once used ZooKeeper. Preserved only for Apache Kafka. */
   readonly zkMigration: ZkMigrationStateRecord | undefined
 }
 
 export interface FeaturesImage {
   /** `metadata.version`; 0 before the first feature record. */
   readonly metadataVersion: number
-  /** Finalized level by feature name, `metadata.version` among them; level 0 is absent. */
+  /** Finalized level by feature name, including `metadata.version`. Features at level 0 are omitted. */
   readonly levels: ReadonlyMap<string, number>
 }
 
@@ -52,22 +52,22 @@ export interface BrokerRegistrationImage {
   readonly id: NodeId
   readonly epoch: number
   readonly incarnationId: Uuid
-  /** Ascending by name, like `features`. */
+  /** Endpoints sorted by name, like `features`. */
   readonly endpoints: readonly EndpointImage[]
   readonly features: readonly { name: string; min: number; max: number }[]
   readonly rack: string | null
   readonly isFenced: boolean
   readonly inControlledShutdown: boolean
-  /** Those online, ascending; empty before metadata.version 17. */
+  /** Sorted ids of the online log directories; empty before metadata.version 17. */
   readonly directories: readonly Uuid[]
-  /** Online, but given no new replicas (KIP-1066). */
+  /** Log directories that are online but get no new replicas (KIP-1066). */
   readonly cordonedDirectories: readonly Uuid[]
 }
 
 export interface ControllerRegistrationImage {
   readonly id: NodeId
   readonly incarnationId: Uuid
-  /** Ascending by name, like `features`. */
+  /** Endpoints sorted by name, like `features`. */
   readonly endpoints: readonly EndpointImage[]
   readonly features: readonly { name: string; min: number; max: number }[]
 }
@@ -79,7 +79,7 @@ export interface ClusterImage {
 
 export interface PartitionImage {
   readonly replicas: readonly NodeId[]
-  /** One per replica, in their order; see `directory-ids.ts` for the reserved ones. */
+  /** One directory id per replica, in the order of `replicas`. See `directory-ids.ts` for reserved ids. */
   readonly directories: readonly Uuid[]
   readonly isr: readonly NodeId[]
   readonly removingReplicas: readonly NodeId[]
@@ -95,7 +95,7 @@ export interface PartitionImage {
 export interface TopicImage {
   readonly name: string
   readonly id: Uuid
-  /** Index = partition number; there are no holes. */
+  /** Indexed by partition number, without gaps. */
   readonly partitions: readonly PartitionImage[]
 }
 
@@ -103,13 +103,13 @@ export interface TopicsImage {
   readonly size: number
   byName(name: string): TopicImage | undefined
   byId(id: Uuid): TopicImage | undefined
-  /** Every topic, in no promised order. */
+  /** All topics, in unspecified order. */
   values(): Iterable<TopicImage>
-  /** Topics in ascending order of name, from the first ≥ `from`: for paged answers. */
+  /** Topics sorted by name, starting at the first name ≥ `from`. Used for paginated responses. */
   ascending(from: string): Iterable<TopicImage>
   /**
-   * A topic whose name differs from `name` at most in `.` and `_`, which metrics cannot tell apart;
-   * the topic itself counts. Undefined when there is none.
+   * Returns a topic whose name equals `name` when `.` and `_` are treated alike, as they are in metric names. An
+   * exact match counts. Returns undefined if there is none.
    */
   colliding(name: string): string | undefined
 }

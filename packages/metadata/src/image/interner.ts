@@ -1,9 +1,9 @@
-/** Lists kept at most; beyond it the interner starts afresh, which costs memory only. */
+/** Maximum number of interned lists. The cache is cleared at this size, which only costs memory. */
 const LISTS_MAX = 65_536
 
 /**
- * One array for equal lists: a cluster has far fewer lists of replicas and directories than it has
- * partitions. What it hands out is shared and never changed.
+ * Deduplicates equal arrays, because a cluster has far fewer distinct replica and directory lists than partitions.
+ * Returned arrays are shared and must not be modified.
  */
 export class ListInterner {
   readonly #lists: Map<string, readonly (number | string)[]>
@@ -12,9 +12,9 @@ export class ListInterner {
     this.#lists = new Map()
   }
 
-  /** An array equal to `list`; the same one for equal lists. */
+  /** Returns the shared array that equals `list`. */
   intern<Item extends number | string>(list: readonly Item[]): readonly Item[] {
-    // Ids of directories are 22 characters, ids of brokers are fewer: their lists never look alike.
+    // Directory ids have 22 characters and broker ids fewer, so their keys never collide.
     const key = list.join(',')
     const known = this.#lists.get(key)
     if (known !== undefined) return known as readonly Item[]

@@ -2,19 +2,19 @@ import { type Disk, DiskError, parseProperties, propertyText, type Uuid } from '
 import { readTextFile, replaceFile } from '@samsa/log'
 import { parseUuid } from '@samsa/protocol'
 
-/** `directories.properties`, in each log directory of a node that has several. */
+/** Written to each log directory of a node that has several. */
 const KNOWN_DIRECTORIES_FILE = 'directories.properties'
 const KNOWN_DIRECTORIES_BYTES_MAX = 1_048_576
 const METADATA_KEY = 'metadata.log.dir'
 
 /**
- * Where a node had its log directories when it last ran. What the metadata knows of them is an id; this
- * is how people are told which one is away, and where the metadata was when the settings have changed.
+ * The paths of a node's log directories at its last run. The cluster metadata has only their ids. The paths let
+ * messages name a missing directory, and locate the metadata log after a config change.
  */
 export interface KnownDirectories {
-  /** Absolute, as all paths here. */
+  /** All paths in this file are absolute. */
   readonly metadataLogDir: string
-  /** By `directory.id`. */
+  /** Paths by `directory.id`. */
   readonly paths: ReadonlyMap<Uuid, string>
 }
 
@@ -29,7 +29,7 @@ export function formatKnownDirectories({ metadataLogDir, paths }: KnownDirectori
   ].join('\n')
 }
 
-/** Undefined where it cannot be understood: it is a help, and nothing stands on it. */
+/** Returns undefined if the file cannot be parsed. It is only a hint, and correctness does not depend on it. */
 export function parseKnownDirectories(text: string): KnownDirectories | undefined {
   const parsed = parseProperties(text)
   const metadataLogDir = parsed.ok ? parsed.value.get(METADATA_KEY) : undefined
@@ -42,7 +42,7 @@ export function parseKnownDirectories(text: string): KnownDirectories | undefine
   return { metadataLogDir, paths }
 }
 
-/** Undefined where there is none, or none that can be read. */
+/** Returns undefined if the file is missing or unreadable. */
 export async function readKnownDirectories(
   disk: Disk,
   directory: string,
@@ -57,7 +57,7 @@ export async function readKnownDirectories(
   }
 }
 
-/** Nothing where it says so already. Rejects with `DiskError`. */
+/** Writes the file unless its content is unchanged. Rejects with `DiskError`. */
 export async function writeKnownDirectories(
   disk: Disk,
   directory: string,

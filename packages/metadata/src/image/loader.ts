@@ -13,42 +13,48 @@ import { ListInterner } from './interner.ts'
 import type { MetadataPublisher, MetadataReader } from './metadata-reader.ts'
 import { MetadataReplay, type MetadataStep } from './replay.ts'
 
-/** A slice of replaying ends after so many records or so much time, whatever comes first. */
+/** A replay slice ends after this many records or milliseconds, whichever comes first. */
 const SLICE_RECORDS_MAX = 1000
 const SLICE_MS_MAX = 5
-/** A slice ends with the batch that brings its delta to so many records: publishers take a delta in one turn. */
+/**
+ * A slice also ends after the batch that brings its delta to this many records, because publishers process a delta
+ * in one event loop turn.
+ */
 const DELTA_RECORDS = 500
-/** The clock is asked once for so many records. */
+/** The clock is read once per this many records. */
 const CLOCK_EVERY_RECORDS = 128
 
-/** What waits to be replayed: a batch, or a snapshot that replaces everything. */
+/** A queued item: a batch, a snapshot that replaces all state, or a leader change. */
 type Work =
   | { readonly kind: 'batch'; readonly batch: CommittedBatch }
   | {
       readonly kind: 'snapshot'
       readonly slices: Generator<void, MetadataStep, void>
       readonly timestampMs: number
-      /** Its records are needed no more. */
+      /** Called when the snapshot's records are no longer needed. */
       readonly release: () => void
     }
   | { readonly kind: 'leader'; readonly leader: LeaderAndEpoch }
 
-/** The controller of this node, which decides on what the loader has replayed. */
+/** This node's controller, which builds on the metadata that the loader has replayed. */
 export interface LoadedController {
-  /** The node's image has everything up to its offset, and all publishers know it. */
+  /** Called after all publishers have received the new metadata image. */
   published(image: MetadataImage): void
   /**
-   * Who leads the quorum now. `image` has all that earlier leaders committed, but what a transaction
-   * holds that was left open.
+   * Called when the quorum leader changes. `image` contains everything that earlier leaders committed, except the
+   * records of an open metadata transaction.
    */
   leaderChanged(leader: LeaderAndEpoch, image: MetadataImage, isInTransaction: boolean): void
 }
 
 export interface LoaderOptions {
   readonly clock: Clock
-  /** A record cannot be applied, or a publisher threw: the image stays where it is for good. */
+  /**
+   * Called if a record cannot be applied or a publisher throws. The metadata image then stops advancing
+   * permanently.
+   */
   onFailure(error: Error): void
-  /** Sees the single records and the snapshots before the publishers do. */
+  /** Receives each record and snapshot before the publishers do. */
   readonly observer?: {
     replay(record: MetadataRecord): void
     loadSnapshot(image: MetadataImage): void
@@ -56,9 +62,9 @@ export interface LoaderOptions {
 }
 
 /**
- * Follows the metadata log: replays what is committed in slices, makes the next image at the end of a
- * batch, swaps it whole and tells the publishers, in the order in which they subscribed. The first
- * slice runs at once, so a small change is in the image when `handleCommit` returns.
+ * Replays the committed metadata log in time slices. At a batch boundary it builds the next metadata image and
+ * notifies the publishers in subscription order. The first slice runs synchronously, so a small change is in the
+ * image when `handleCommit` returns.
  */
 export class MetadataLoader implements RaftListener, MetadataReader {
   readonly interner: ListInterner
@@ -67,12 +73,12 @@ export class MetadataLoader implements RaftListener, MetadataReader {
   readonly #publishers: MetadataPublisher[]
   #image: MetadataImage
   #queue: Work[]
-  /** Of the last batch that was replayed whole, and of the last one in the image. */
+  /** Append timestamps of the last fully replayed batch and of the last batch in the image. */
   #replayedTimestampMs: number
   #imageTimestampMs: number
-  /** Records of the first batch in the queue that were replayed in earlier slices. */
+  /** Number of records of the first queued batch that earlier slices have replayed. */
   #replayedOfFirst: number
-  /** Records that were replayed since the publishers were told last. */
+  /** Number of records replayed since the publishers were last notified. */
   #untoldRecords: number
   #isScheduled: boolean
   #failure: Error | undefined
@@ -100,12 +106,12 @@ export class MetadataLoader implements RaftListener, MetadataReader {
     return this.#image
   }
 
-  /** When the last batch in the image was appended, milliseconds since the Unix epoch. */
+  /** Append time of the last batch in the image, in milliseconds since the Unix epoch. */
   get lastAppendTimestampMs(): number {
     return this.#imageTimestampMs
   }
 
-  /** Inside a metadata transaction whose end has not come. */
+  /** True while a metadata transaction is open. */
   get isInTransaction(): boolean {
     return this.#replay.isInTransaction
   }
@@ -115,12 +121,12 @@ export class MetadataLoader implements RaftListener, MetadataReader {
     publisher.publish(deltaBetween(emptyImage, this.#image), this.#image)
   }
 
-  /** One at most, told after all publishers. Before the first leader is. */
+  /** Sets the single controller, which is notified after all publishers. Call this before the first leader change. */
   setController(controller: LoadedController): void {
     this.#controller = controller
   }
 
-  /** Resolves when all that came is replayed; rejects when it cannot be. */
+  /** Resolves when all queued work is replayed. Rejects if replay fails. */
   async whenIdle(): Promise<void> {
     if (this.#queue.length > 0 && this.#failure === undefined) {
       await new Promise<void>((resolve) => {
@@ -135,7 +141,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
     if (!this.#isScheduled) this.#drain()
   }
 
-  /** Resolves when it is replayed, or cannot be. */
+  /** Resolves when the snapshot has been replayed or replay has failed. */
   handleLoadSnapshot(snapshot: SnapshotStream): Promise<void> {
     if (this.#failure !== undefined) return Promise.resolve()
     return new Promise((release) => {
@@ -146,7 +152,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
     })
   }
 
-  /** Told once all that came before it is in the image. */
+  /** Queues a leader change. The controller is notified once all earlier records are in the image. */
   handleLeaderChange(leader: LeaderAndEpoch): void {
     this.#queue.push({ kind: 'leader', leader })
     if (!this.#isScheduled) this.#drain()
@@ -243,7 +249,7 @@ export class MetadataLoader implements RaftListener, MetadataReader {
   }
 }
 
-/** How much of a slice is left. */
+/** Tracks the records and time left in a replay slice. */
 class SliceBudget {
   readonly #clock: Clock
   readonly #endMs: number

@@ -2,11 +2,11 @@ import { BrokerError, type Disk, isoTime, ZERO_UUID } from '@samsa/base'
 import { partitionsIn } from '@samsa/log'
 import { METADATA_LOG_DIRECTORY, type MetadataLogInfo, type StorageInfo } from './storage-info.ts'
 
-/** Under these settings a node would lose sight of what its directories hold. */
+/** The directory configs would make the node miss its existing metadata log or data. */
 export class MetadataPlaceError extends BrokerError {
   override readonly name = 'MetadataPlaceError'
   readonly code = 'METADATA_PLACE'
-  /** Where the metadata lies, as far as that is known. */
+  /** The directories known to contain a metadata log. */
   readonly metadataLogDirs: readonly string[]
 
   constructor(message: string, metadataLogDirs: readonly string[] = []) {
@@ -18,7 +18,7 @@ export class MetadataPlaceError extends BrokerError {
 export interface MetadataSettings {
   /** `metadata.log.dir`, or the first of `log.dirs`. */
   readonly metadataDirectory: string
-  /** Somebody has written `metadata.log.dir`. */
+  /** True if `metadata.log.dir` is set explicitly. */
   readonly isChosen: boolean
   /** Other nodes have the metadata log, so this one can fetch it again. */
   readonly hasOtherVoters?: boolean
@@ -27,10 +27,10 @@ export interface MetadataSettings {
 }
 
 /**
- * Before anything is written: whether the metadata is where the settings look for it. A new disk in front
- * of `log.dirs`, a changed order, a directory that is not mounted would each begin an empty cluster, and
- * what the others hold would be nobody's. Returns the metadata logs that the settings pass over on
- * purpose. `found` are all directories of the settings. Rejects with `MetadataPlaceError` or `DiskError`.
+ * Checks, before anything is written, that the metadata log is in the configured directory. A new first entry in
+ * `log.dirs`, a changed order or an unmounted disk would otherwise start an empty cluster and orphan the data in
+ * the other directories. `found` lists all configured directories. Returns the other metadata logs that the config
+ * deliberately ignores. Rejects with `MetadataPlaceError` or `DiskError`.
  */
 export async function checkMetadataPlace(
   disk: Disk,
@@ -46,11 +46,11 @@ export async function checkMetadataPlace(
     return others
   }
   if (others.length > 1) throw severalLogs(others)
-  if (others.length === 1) throw isElsewhere('lies', others[0]!.path, settings)
+  if (others.length === 1) throw isElsewhere('is', others[0]!.path, settings)
 
   const here = disk.absolutePath(settings.metadataDirectory)
   const lastPlace = kin.find(({ known }) => known !== undefined)?.known?.metadataLogDir ?? here
-  if (lastPlace !== here) throw isElsewhere('lay', lastPlace, settings)
+  if (lastPlace !== here) throw isElsewhere('was', lastPlace, settings)
   for (const directory of kin) {
     if (!(await hasServed(disk, directory))) continue
     if (settings.hasOtherVoters !== true) throw isGone(directory, settings)
@@ -60,8 +60,8 @@ export async function checkMetadataPlace(
 }
 
 /**
- * A directory that is not formatted may only be unmounted. If its disk came back later, a voter would return to an
- * earlier state and forget what it had acknowledged since.
+ * An unformatted directory may just be unmounted. If its disk came back later, a voter would return to an earlier
+ * state and lose what it had acknowledged since.
  */
 async function checkDiskGivenUp(
   disk: Disk,
@@ -74,15 +74,18 @@ async function checkDiskGivenUp(
   if (givenUp.includes('*')) return
   if (id === undefined ? (await disk.status(folder)) !== undefined : givenUp.includes(id)) return
   const step =
-    id === undefined ? `create the empty folder ${folder}` : `set samsa.lost.log.dirs=${id}`
+    id === undefined ? `create the empty directory ${folder}` : `set samsa.lost.log.dirs=${id}`
   throw new MetadataPlaceError(
-    `${path} has served cluster ${meta!.clusterId}, and ${metadataDirectory}, which should have its metadata ` +
-      `log, is not formatted. Mount that disk. If it is permanently lost, ${step} and start the node with ` +
+    `${path} was used by cluster ${meta!.clusterId}, but its metadata log directory ${metadataDirectory} ` +
+      `is not formatted. Mount that disk. If it is permanently lost, ${step} and start the node with ` +
       '--format: it fetches the metadata from the other controllers.',
   )
 }
 
-/** Formatted for the same cluster and node; others are refused as what they are. */
+/**
+ * Whether a directory is formatted for the same cluster and node. Other directories are rejected by the identity
+ * check.
+ */
 function isKin({ meta }: StorageInfo, own: StorageInfo | undefined): boolean {
   if (meta === null) return false
   const wanted = own?.meta ?? meta
@@ -99,30 +102,30 @@ function refuseTwins(kin: readonly StorageInfo[]): void {
     if (twin === undefined) continue
     throw new MetadataPlaceError(
       `${twin} and ${path} have the same directory.id (${directoryId}): one is a copy of the other, or a ` +
-        'link to it. Name only one of them in log.dirs.',
+        'link to it. List only one of them in log.dirs.',
     )
   }
 }
 
-/** Whether a node has run on the directory, which it does only with a metadata log. */
+/** Whether a node has run with this directory, which implies that it had a metadata log. */
 export async function hasServed(disk: Disk, { path, known }: StorageInfo): Promise<boolean> {
   if (known !== undefined) return true
   const partitions = await partitionsIn(disk, path)
   if (partitions?.names.some((name) => name !== METADATA_LOG_DIRECTORY) === true) return true
-  // Written while a node runs, the first time after five seconds.
+  // A running node writes offset checkpoints, starting after five seconds.
   return (await disk.list(path)).some((name) => name.endsWith('-offset-checkpoint'))
 }
 
 function isElsewhere(
-  verb: 'lies' | 'lay',
+  verb: 'is' | 'was',
   there: string,
   { metadataDirectory, isChosen }: MetadataSettings,
 ): MetadataPlaceError {
-  const when = verb === 'lay' ? ' when it last ran' : ''
-  const key = isChosen ? 'metadata.log.dir' : 'the first of log.dirs'
+  const when = verb === 'was' ? ' when it last ran' : ''
+  const key = isChosen ? 'metadata.log.dir' : 'the first entry of log.dirs'
   return new MetadataPlaceError(
-    `The metadata of this node ${verb} in ${there}${when}, and the settings look for it in ` +
-      `${metadataDirectory} (${key}). To go on with all there is, write metadata.log.dir=${there}`,
+    `The metadata log of this node ${verb} in ${there}${when}, but the config expects it in ` +
+      `${metadataDirectory} (${key}). To keep the existing data, set metadata.log.dir=${there}`,
     [there],
   )
 }
@@ -132,8 +135,8 @@ function severalLogs(found: readonly StorageInfo[]): MetadataPlaceError {
   const told = found.map(({ path, metadataLog }) => `${path} (${sizeAndDate(metadataLog!)})`)
   const choices = paths.map((path) => `metadata.log.dir=${path}`)
   return new MetadataPlaceError(
-    `A node has one metadata log, and there is one in ${told.join(' and one in ')}. Choose: write ` +
-      `${choices.join(' or ')}; what the other has is left as it is.`,
+    `Found more than one metadata log: in ${told.join(' and in ')}. Choose one by setting ` +
+      `${choices.join(' or ')}; the other is left unchanged.`,
     paths,
   )
 }
@@ -148,13 +151,13 @@ function isGone(
 ): MetadataPlaceError {
   const where =
     known === undefined
-      ? 'no directory of the settings has the metadata log of that cluster'
-      : `its metadata log, which lay in ${metadataDirectory}, is not there`
+      ? "no configured directory has that cluster's metadata log"
+      : `its metadata log is missing from ${metadataDirectory}`
   return new MetadataPlaceError(
-    `${path} has served cluster ${meta!.clusterId}, and ${where}. Mount the disk that has ` +
-      `${METADATA_LOG_DIRECTORY}, restore it from a backup or from another node, or name its directory: ` +
-      `metadata.log.dir=DIR. Do not empty ${path}: its partitions can be served again with that log. The ` +
-      'configuration names no other controller from which to fetch it; if there are some, list them in ' +
-      'controller.quorum.bootstrap.servers. For a new, empty cluster, use other log.dirs.',
+    `${path} was used by cluster ${meta!.clusterId}, but ${where}. Mount the disk that has ` +
+      `${METADATA_LOG_DIRECTORY}, restore it from a backup or from another node, or set metadata.log.dir=DIR ` +
+      `to its location. Do not empty ${path}: its partitions can be served again with that log. The config ` +
+      'lists no other controller to fetch the log from; if there are any, list them in ' +
+      'controller.quorum.bootstrap.servers. For a new, empty cluster, use different log.dirs.',
   )
 }

@@ -1,15 +1,15 @@
 import type { MetadataImage } from './image.ts'
 import type { MetadataDelta } from './delta.ts'
 
-/** Told of every committed change, in order, on the node's event loop; must not block. */
+/** Receives every committed metadata change, in order, on the node's event loop. Must not block. */
 export interface MetadataPublisher {
   readonly name: string
   publish(delta: MetadataDelta, image: MetadataImage): void
 }
 
-/** Latest committed metadata as this node has replayed it. */
+/** Access to the latest committed metadata that this node has replayed. */
 export interface MetadataReader {
   image(): MetadataImage
-  /** The publisher first gets everything there is, as one delta from the empty image. */
+  /** Adds a publisher. It first receives the current state as one delta from the empty image. */
   subscribe(publisher: MetadataPublisher): void
 }

@@ -6,19 +6,20 @@ import { partitionsWithData } from './partitions-with-data.ts'
 import { METADATA_LOG_DIRECTORY } from './storage-info.ts'
 import type { StorageSurvey } from './storage-survey.ts'
 
-/** A directory has data in it, and no `meta.properties` that says whose. */
+/** A directory contains data but has no `meta.properties` to identify its cluster and node. */
 export class OwnerlessDataError extends BrokerError {
   override readonly name = 'OwnerlessDataError'
   readonly code = 'STORAGE_OWNERLESS_DATA'
   readonly path: string
 
   constructor(path: string, partition: string, lines: readonly string[] | undefined) {
-    const hint = lines?.includes(UNKNOWN_CLUSTER) === true ? " (ID is the cluster's id)" : ''
+    const hint =
+      lines?.includes(UNKNOWN_CLUSTER) === true ? ' (replace ID with the cluster id)' : ''
     const written =
       lines === undefined ? '' : `, or write these lines into it${hint}: ${lines.join(' ')}`
     super(
-      `${path} holds ${partition} but has no meta.properties, and formatting it anew would lose its ` +
-        `data. Restore ${path}/meta.properties from a copy${written}`,
+      `${path} contains ${partition} but has no meta.properties, and formatting it would lose its data. ` +
+        `Restore ${path}/meta.properties from a backup${written}`,
     )
     this.path = path
   }
@@ -35,8 +36,8 @@ export interface OwnerlessDataTools {
 }
 
 /**
- * Refuses a directory without `meta.properties` that has log segments in it: formatted anew it would get
- * another id, and nobody would know the data for this node's. What a crash left of formatting has none.
+ * Rejects a directory that has log segments but no `meta.properties`. Formatting would give it a new directory id,
+ * and its data would no longer be recognized as this node's. An interrupted format leaves no segments and passes.
  * Rejects with `OwnerlessDataError` or `DiskError`.
  */
 export async function refuseOwnerlessData(path: string, tools: OwnerlessDataTools): Promise<void> {
@@ -45,7 +46,10 @@ export async function refuseOwnerlessData(path: string, tools: OwnerlessDataTool
   throw new OwnerlessDataError(path, partition, await linesOf(path, tools))
 }
 
-/** As far as they are known: from the other directories, from an earlier start, from the voters. */
+/**
+ * Reconstructs the lines of `meta.properties` from the other directories, the last run and the voter set. Returns
+ * undefined if the node id is unknown.
+ */
 async function linesOf(
   path: string,
   { disk, metadataDirectory, random, survey, tools }: OwnerlessDataTools,
@@ -57,13 +61,17 @@ async function linesOf(
   const last = [...survey.lastPaths].find(([, at]) => at === disk.absolutePath(path))?.[0]
   const nodeId = kin?.nodeId ?? voter?.voterId
   if (nodeId === undefined) return undefined
-  // With a new id the partitions are used only if this is the metadata directory, or the old id is given up.
+  // With a new directory id, the partitions are used only if this is the metadata directory or the old id is
+  // declared lost.
   const id = [voter?.voterDirectoryId, last].find(isFree) ?? newDirectoryId(random)
   const cluster = kin === undefined ? UNKNOWN_CLUSTER : `cluster.id=${kin?.clusterId}`
   return ['version=1', cluster, `node.id=${nodeId}`, `directory.id=${id}`]
 }
 
-/** It names the one directory of the node that has the metadata log. */
+/**
+ * Returns the only voter of a single-voter quorum. Its entry has the id of the directory that holds the metadata
+ * log.
+ */
 async function loneVoterIn(disk: Disk, path: string, tools: BatchTools) {
   const directory = `${path}/${METADATA_LOG_DIRECTORY}`
   try {
@@ -72,14 +80,14 @@ async function loneVoterIn(disk: Disk, path: string, tools: BatchTools) {
     const voters = snapshot?.voters?.voters ?? []
     return voters.length === 1 ? voters[0] : undefined
   } catch {
-    // It is advice only: a snapshot that cannot be read gives none.
+    // The result is only a hint for the error message, so an unreadable snapshot is ignored.
     return undefined
   }
 }
 
 /**
- * Whether a directory without `meta.properties` holds the metadata log of this node and nothing else: somebody
- * has moved it there, to have it on a disk of its own. Rejects with `DiskError`.
+ * Whether a directory without `meta.properties` holds this node's metadata log and nothing else, because an
+ * operator moved the log to its own disk. Rejects with `DiskError`.
  */
 export async function holdsMovedMetadata(
   path: string,

@@ -1,11 +1,14 @@
 import type { Disk } from '@samsa/base'
 import { isNotFound } from '@samsa/log'
 
-/** What a partition's directory is called. */
+/** Matches the name of a partition directory. */
 const PARTITION_DIRECTORY = /^.+-\d{1,10}$/
 const SEGMENT_FILE = /^\d{20}\.log$/
 
-/** Partitions that have a log segment in this directory, whoever it belongs to. Rejects with `DiskError`. */
+/**
+ * Lists the partitions that have a log segment in this directory, regardless of which node owns it. Rejects with
+ * `DiskError`.
+ */
 export async function partitionsWithData(disk: Disk, path: string): Promise<readonly string[]> {
   const partitions: string[] = []
   for (const name of await namesIn(disk, path)) {
@@ -16,7 +19,7 @@ export async function partitionsWithData(disk: Disk, path: string): Promise<read
   return partitions
 }
 
-/** None where there is no directory. */
+/** Lists a directory; empty if the path is not a directory. */
 async function namesIn(disk: Disk, path: string): Promise<readonly string[]> {
   try {
     return (await disk.status(path))?.isDirectory === true ? await disk.list(path) : []

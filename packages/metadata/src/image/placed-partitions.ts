@@ -2,7 +2,7 @@ import type { NodeId, Uuid } from '@samsa/base'
 import type { PartitionPlaces, PlacedPartition } from '@samsa/log'
 import type { MetadataImage, PartitionImage, TopicImage } from './image.ts'
 
-/** Partitions of a node by the log directory that the metadata has them in. */
+/** A node's partitions, grouped by the log directory that the metadata assigns them to. */
 export type PartitionsByDirectory = ReadonlyMap<
   Uuid,
   readonly { readonly topic: string; readonly partition: number }[]
@@ -21,7 +21,7 @@ function* placedOn({ topics }: MetadataImage, nodeId: NodeId): Generator<PlacedP
   }
 }
 
-/** What one image says of a node's partitions. */
+/** The directory assignments of a node's partitions according to one metadata image. */
 export class PlacedPartitions implements PartitionPlaces {
   readonly missing: ReadonlyMap<Uuid, string>
   readonly dropped: ReadonlyMap<Uuid, string>
@@ -29,7 +29,7 @@ export class PlacedPartitions implements PartitionPlaces {
   readonly #nodeId: NodeId
   readonly #known: ReadonlySet<Uuid>
 
-  /** `known` are the directories that partitions lie in. */
+  /** `known` lists the directories that contain partitions. */
   constructor(
     image: MetadataImage,
     nodeId: NodeId,
@@ -51,14 +51,20 @@ export class PlacedPartitions implements PartitionPlaces {
     return placeOf(this.#image.topics.byName(name), partition, this.#nodeId)
   }
 
-  /** Before `metadata.version` 3.7 brokers told of no directories: those of one that is known are known. */
+  /**
+   * Before `metadata.version` 3.7, brokers registered no directories. For such a broker, every directory counts as
+   * known.
+   */
   knows(directoryId: Uuid): boolean {
     const broker = this.#image.cluster.brokers.get(this.#nodeId)
     return this.#known.has(directoryId) || broker?.directories.length === 0
   }
 }
 
-/** Others are in sync, and this node is not to lead before it has fetched from them. */
+/**
+ * Whether other replicas are in the ISR while this node is in neither the ISR nor the ELR, so it must fetch from
+ * them before it can lead.
+ */
 export function isHeldByOthers(partition: PartitionImage, nodeId: NodeId): boolean {
   const { eligibleLeaderReplicas, isr } = partition
   return isr.length > 0 && !isr.includes(nodeId) && !eligibleLeaderReplicas.includes(nodeId)

@@ -15,22 +15,22 @@ import type { ListInterner } from './interner.ts'
 
 const SNAPSHOT_SLICE_RECORDS = 512
 
-/** One step from image to image. */
+/** A new metadata image and its delta from the previous one. */
 export interface MetadataStep {
   readonly image: MetadataImage
   readonly delta: MetadataDelta
 }
 
 /**
- * From records to images, the same for committed records and for those that the controller has just
- * decided on. Metadata transactions (KIP-868):
+ * Replays records into metadata images. Used both for committed records and for those the controller has just
+ * generated. Metadata transactions (KIP-868):
  *
  * | state | Begin | End | Abort | any other record |
  * | --- | --- | --- | --- | --- |
- * | outside | inside; what came before is a step of its own | error | error | replayed |
- * | inside | error | outside, all of it in the next step | outside, all of it dropped | replayed |
+ * | outside | inside; earlier records form their own step | error | error | replayed |
+ * | inside | error | outside; the records go into the next step | outside; the records are dropped | replayed |
  *
- * Inside a transaction `step` answers undefined: nobody sees half of one.
+ * `steps` never exposes the records of an open transaction.
  */
 export class MetadataReplay {
   readonly #interner: ListInterner
@@ -39,10 +39,10 @@ export class MetadataReplay {
   #offset: Offset
   #leaderEpoch: LeaderEpoch
   #isInTransaction: boolean
-  /** Steps that ended inside a batch, where a transaction began. */
+  /** Steps that were completed mid-batch because a transaction began. */
   #earlierSteps: MetadataStep[]
 
-  /** `isInTransaction`: records up to `image` end inside a transaction that is not in it. */
+  /** `isInTransaction` is true if a transaction is open at `image`. Its records are not in the image. */
   constructor(image: MetadataImage, interner: ListInterner, isInTransaction: boolean = false) {
     this.#interner = interner
     this.#image = image
@@ -62,7 +62,7 @@ export class MetadataReplay {
     return this.#isInTransaction
   }
 
-  /** Throws `MetadataReplayError` when the record contradicts those before it. */
+  /** Replays one record. Throws `MetadataReplayError` if it contradicts earlier records. */
   record(record: MetadataRecord, recordOffset: number, epoch: number): void {
     switch (record.type) {
       case beginTransactionRecordSchema.type:
@@ -90,7 +90,7 @@ export class MetadataReplay {
     this.#leaderEpoch = leaderEpoch(epoch)
   }
 
-  /** All that was replayed since the last step; empty inside a transaction and when there is nothing. */
+  /** Returns the steps for all records replayed since the last call, except those of an open transaction. */
   steps(): readonly MetadataStep[] {
     const steps = this.#earlierSteps
     this.#earlierSteps = []
@@ -100,8 +100,8 @@ export class MetadataReplay {
   }
 
   /**
-   * Drops all and takes the snapshot's state, in slices of `SNAPSHOT_SLICE_RECORDS`; the step tells
-   * the difference to the last image. Nothing else is called before it is done.
+   * Replaces all state with the snapshot's, yielding every `SNAPSHOT_SLICE_RECORDS` records. The returned step has
+   * the delta from the previous image. No other method may be called until it finishes.
    */
   *snapshot(snapshot: SnapshotStream): Generator<void, MetadataStep, void> {
     const before = this.#image
@@ -125,7 +125,10 @@ export class MetadataReplay {
 
   #begin(recordOffset: number): void {
     if (this.#isInTransaction) {
-      throw new MetadataReplayError(recordOffset, 'a transaction begins inside another')
+      throw new MetadataReplayError(
+        recordOffset,
+        'a metadata transaction begins inside another transaction',
+      )
     }
     if (this.#builder !== undefined) this.#earlierSteps.push(this.#step())
     this.#isInTransaction = true
@@ -133,7 +136,10 @@ export class MetadataReplay {
 
   #expectTransaction(what: string, recordOffset: number): void {
     if (this.#isInTransaction) return
-    throw new MetadataReplayError(recordOffset, `the ${what} of a transaction that did not begin`)
+    throw new MetadataReplayError(
+      recordOffset,
+      `transaction ${what} record without an open transaction`,
+    )
   }
 
   #build(): MetadataDeltaBuilder {

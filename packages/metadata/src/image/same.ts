@@ -36,7 +36,7 @@ function sameItems<Item>(a: Iterable<Item>, b: Iterable<Item>, same: Same<Item>)
 
 const identical: Same<unknown> = (a, b) => a === b
 
-/** Keys and values, in whatever order. */
+/** Compares keys and values, ignoring order. */
 export function sameConfigs<Value>(
   a: ReadonlyMap<string, Value>,
   b: ReadonlyMap<string, Value>,
@@ -127,7 +127,7 @@ function sameResources(a: ConfigsImage, b: ConfigsImage): boolean {
   )
 }
 
-/** Messages are plain data: numbers, strings, bytes, lists and objects of these. */
+/** Deep equality for protocol messages, which contain only numbers, strings, bytes, arrays and objects. */
 function sameMessage(a: unknown, b: unknown): boolean {
   if (a === b) return true
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false
@@ -149,8 +149,8 @@ function sameMessage(a: unknown, b: unknown): boolean {
 }
 
 /**
- * Whether two images say the same in every field, whatever way they were made: what every admin test
- * asks of the live image and of a replay of the log.
+ * Whether two metadata images are equal in every field. Admin tests use this to compare the live image with a
+ * replay of the log.
  */
 export function sameImage(a: MetadataImage, b: MetadataImage): boolean {
   return (

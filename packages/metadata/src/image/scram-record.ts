@@ -2,7 +2,10 @@ import { userScramCredentialRecord, userScramCredentialRecordSchema } from '@sam
 import { type MetadataRecord, metadataRecord } from '@samsa/raft'
 import { scramCredential, type ScramUser } from '@samsa/security'
 
-/** Holds what verifies a login; the salted password, which would do for one, is not kept. */
+/**
+ * Builds a SCRAM credential record with only the keys that verify a login. The salted password would be enough to
+ * log in, so it is not stored.
+ */
 export function scramRecord(user: ScramUser): MetadataRecord {
   const { iterations, mechanism, name, salt, saltedPassword } = user
   const credential = scramCredential(mechanism, saltedPassword, salt, iterations)

@@ -1,6 +1,6 @@
-/** Entries of a node at most; one more splits it. */
+/** Maximum entries per tree node. A larger node is split. */
 const NODE_ENTRIES_MAX = 32
-/** A node with fewer is joined to a neighbour. */
+/** A node with fewer entries is merged with a neighbor. */
 const NODE_ENTRIES_MIN = 8
 
 interface Leaf<Value> {
@@ -11,7 +11,7 @@ interface Leaf<Value> {
 
 interface Branch<Value> {
   readonly isLeaf: false
-  /** Smallest key below each child; the first may be stale after a deletion, which does no harm. */
+  /** The smallest key under each child. The first may be stale after a deletion, which is harmless. */
   readonly keys: readonly string[]
   readonly children: readonly Node<Value>[]
 }
@@ -19,9 +19,9 @@ interface Branch<Value> {
 type Node<Value> = Leaf<Value> | Branch<Value>
 
 /**
- * An immutable map in ascending order of its keys (by UTF-16 unit, as Kafka compares names): a B+ tree
- * whose versions share what did not change. A change copies one node per level: four in a map of
- * 100,000 entries. ADR 0008 has the measurements.
+ * An immutable map sorted by key (by UTF-16 code unit, as Kafka compares names). It is a B+ tree whose versions
+ * share unchanged nodes. A change copies one node per level, four in a map of 100,000 entries. See ADR 0008 for
+ * measurements.
  */
 export class SortedMap<Value> {
   readonly size: number
@@ -61,7 +61,7 @@ export class SortedMap<Value> {
     return new SortedMap(this.size - 1, root)
   }
 
-  /** Every change in order; undefined deletes. */
+  /** Applies the changes in order. An undefined value deletes the key. */
   with(changes: Iterable<readonly [key: string, value: Value | undefined]>): SortedMap<Value> {
     let map: SortedMap<Value> = this
     for (const [key, value] of changes) {
@@ -70,7 +70,7 @@ export class SortedMap<Value> {
     return map
   }
 
-  /** Ascending, from the first key ≥ `from`. */
+  /** Iterates in ascending order, starting at the first key ≥ `from`. */
   *entries(from: string = ''): Generator<[key: string, value: Value], void, undefined> {
     yield* entriesOf(this.#root, from)
   }
@@ -80,7 +80,7 @@ export class SortedMap<Value> {
   }
 }
 
-/** Index of the first key that is not below `key`. */
+/** Returns the index of the first key ≥ `key`. */
 function firstNotBelow(keys: readonly string[], key: string): number {
   let low = 0
   let high = keys.length
@@ -92,7 +92,7 @@ function firstNotBelow(keys: readonly string[], key: string): number {
   return low
 }
 
-/** Index of the child that holds `key`, if any does. */
+/** Returns the index of the child that would contain `key`. */
 function childAt(keys: readonly string[], key: string): number {
   const index = firstNotBelow(keys, key)
   if (index < keys.length && keys[index] === key) return index
@@ -107,7 +107,7 @@ function branchOf<Value>(children: readonly Node<Value>[]): Branch<Value> {
   return { isLeaf: false, keys: children.map((child) => smallestKey(child)), children }
 }
 
-/** One node, or two when it had to be split. */
+/** Inserts a key. Returns one node, or two if the node was split. */
 function inserted<Value>(node: Node<Value>, key: string, value: Value): Node<Value>[] {
   if (node.isLeaf) {
     const index = firstNotBelow(node.keys, key)
@@ -137,7 +137,7 @@ function splitBranch<Value>(children: readonly Node<Value>[]): Node<Value>[] {
   return [branchOf(children.slice(0, half)), branchOf(children.slice(half))]
 }
 
-/** The node without `key`, which is there. */
+/** Returns a copy of the node without `key`, which must be present. */
 function removed<Value>(node: Node<Value>, key: string): Node<Value> {
   const index = node.isLeaf ? firstNotBelow(node.keys, key) : childAt(node.keys, key)
   if (node.isLeaf) {
@@ -156,7 +156,7 @@ function removed<Value>(node: Node<Value>, key: string): Node<Value> {
   return branchOf(node.children.toSpliced(left, 2, ...pair))
 }
 
-/** Two neighbours as one node, or as two of about equal size. */
+/** Merges two neighbors into one node, or rebalances them into two of about equal size. */
 function joined<Value>(left: Node<Value>, right: Node<Value>): Node<Value>[] {
   if (left.isLeaf && right.isLeaf) {
     return splitLeaf([...left.keys, ...right.keys], [...left.values, ...right.values])

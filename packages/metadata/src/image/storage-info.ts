@@ -3,38 +3,38 @@ import { isNotFound, type MetaProperties, readMetaProperties } from '@samsa/log'
 import { snapshotIdOf } from '@samsa/raft'
 import { type KnownDirectories, readKnownDirectories } from './known-directories.ts'
 
-/** Where the metadata log lies in a log directory, as the log package names it. */
+/** Name of the metadata log's partition directory within a log directory. */
 export const METADATA_LOG_DIRECTORY = '__cluster_metadata-0'
 const SEGMENT_FILE = /^\d{20}\.log$/
 
-/** A log directory as it is found. */
+/** The result of inspecting a log directory. */
 export interface StorageInfo {
   readonly path: string
   readonly exists: boolean
-  /** Null when it is not formatted. */
+  /** Null if the directory is not formatted. */
   readonly meta: MetaProperties | null
-  /** Undefined where there is none, or what formatting makes of one. */
+  /** Undefined if there is no metadata log, or only the initial files written by formatting. */
   readonly metadataLog: MetadataLogInfo | undefined
   readonly known: KnownDirectories | undefined
-  /** What keeps the disk from telling more. */
+  /** The I/O error that prevented further inspection. */
   readonly failure: DiskError | undefined
 }
 
 /** A metadata log that a node has written to. */
 export interface MetadataLogInfo {
   readonly sizeBytes: number
-  /** When its oldest and its newest file were last written to. */
+  /** Modification times of the log's oldest and newest file. */
   readonly firstMs: number
   readonly lastMs: number
 }
 
 export interface StorageReport {
   readonly directories: readonly StorageInfo[]
-  /** What keeps a node from starting on them; empty when nothing does. */
+  /** Problems that prevent a node from starting with these directories. */
   readonly problems: readonly string[]
 }
 
-/** What `samsa storage info` tells. Rejects with `MetaPropertiesError`. */
+/** Builds the report of `samsa storage info`. Rejects with `MetaPropertiesError`. */
 export async function inspectStorage(
   disk: Disk,
   directories: readonly string[],
@@ -44,7 +44,7 @@ export async function inspectStorage(
   return { directories: found, problems: problemsOf(found) }
 }
 
-/** Rejects with `MetaPropertiesError`. */
+/** Inspects one log directory. Rejects with `MetaPropertiesError`. */
 export async function lookAtDirectory(disk: Disk, path: string): Promise<StorageInfo> {
   const nothing = { path, meta: null, metadataLog: undefined, known: undefined, failure: undefined }
   try {
@@ -100,10 +100,14 @@ function problemsOf(directories: readonly StorageInfo[]): string[] {
     if (meta === null) continue
     first ??= { path, meta }
     if (meta.clusterId !== first.meta.clusterId) {
-      problems.push(`${path} belongs to cluster ${meta.clusterId}, ${first.path} to another.`)
+      problems.push(
+        `${path} belongs to cluster ${meta.clusterId}, but ${first.path} belongs to a different cluster.`,
+      )
     }
     if (meta.nodeId !== first.meta.nodeId) {
-      problems.push(`${path} belongs to node ${meta.nodeId}, ${first.path} to another.`)
+      problems.push(
+        `${path} belongs to node ${meta.nodeId}, but ${first.path} belongs to a different node.`,
+      )
     }
     if (meta.directoryId === ZERO_UUID) continue
     const twin = ids.get(meta.directoryId)

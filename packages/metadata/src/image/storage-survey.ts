@@ -4,26 +4,26 @@ import { partitionsWithData } from './partitions-with-data.ts'
 import { lookAtDirectory, type StorageInfo } from './storage-info.ts'
 
 export interface StorageSurvey {
-  /** Each directory of the settings. */
+  /** One entry per configured directory. */
   readonly found: readonly StorageInfo[]
   /**
-   * Directories that are not formatted, and were when the node last ran, with their `directory.id`: nobody
-   * knows whether their disk is lost or only not mounted.
+   * The `directory.id` by path of directories that were formatted at the node's last run but are not now. Their
+   * disks may be lost or just unmounted.
    */
   readonly away: ReadonlyMap<string, Uuid>
-  /** Metadata logs that the settings pass over on purpose. */
+  /** Metadata logs that the config deliberately ignores. */
   readonly passedOver: readonly StorageInfo[]
-  /** Where log directories were when the node last ran, by `directory.id`. */
+  /** Log directory paths at the node's last run, by `directory.id`. */
   readonly lastPaths: ReadonlyMap<Uuid, string>
-  /** `directory.id` of all that are here, or were when the node last ran. */
+  /** The `directory.id` of every directory that is present now or was at the node's last run. */
   readonly ids: ReadonlySet<Uuid>
-  /** The node has run before, and its metadata log is missing or empty. */
+  /** True if the node has run before and its metadata log is now missing or empty. */
   readonly hasLostMetadata: boolean
 }
 
 /**
- * What lies in the directories of a node's settings, before anything is written or renamed. Rejects where
- * the node would lose sight of data, with `MetadataPlaceError`, and with `MetaPropertiesError` or `DiskError`.
+ * Inspects a node's configured directories before anything is written or renamed. Rejects with `MetadataPlaceError`
+ * if the config would orphan data. May also reject with `MetaPropertiesError` or `DiskError`.
  */
 export async function surveyStorage(
   disk: Disk,
@@ -39,7 +39,7 @@ export async function surveyStorage(
   const away = new Map<string, Uuid>()
   for (const { path, meta, failure } of found) {
     if (meta !== null || failure !== undefined) continue
-    // That is here, and has lost its meta.properties.
+    // A directory with data is mounted. It has only lost its meta.properties.
     if ((await partitionsWithData(disk, path)).length > 0) continue
     for (const [id, lastPath] of lastPaths) {
       if (lastPath === disk.absolutePath(path) && !present.has(id)) away.set(path, id)

@@ -3,11 +3,11 @@ import type { Uuid } from '@samsa/base'
 import type { TopicImage, TopicsImage } from './image.ts'
 import { SortedMap } from './sorted-map.ts'
 
-/** Topics by name and by id; a change shares all but the paths to what it touched. */
+/** Immutable topics by name and by id. A modified copy shares all unchanged tree nodes. */
 export class SortedTopicsImage implements TopicsImage {
   readonly #byName: SortedMap<TopicImage>
   readonly #byId: SortedMap<TopicImage>
-  /** Names with `.` or `_` in them, by what they are with all of these alike. */
+  /** Topic names that contain `.` or `_`, keyed by the name with `.` replaced by `_`. */
   readonly #alike: SortedMap<readonly string[]>
 
   private constructor(
@@ -48,7 +48,7 @@ export class SortedTopicsImage implements TopicsImage {
     return hasCollisionCharacter(name) ? this.#alike.get(leveled(name))?.[0] : undefined
   }
 
-  /** Without `deleted`, then with `changed`: a topic made again under its name survives. */
+  /** Applies `deleted` first and then `changed`, so that a recreated topic is kept. */
   with(changed: readonly TopicImage[], deleted: readonly TopicImage[]): SortedTopicsImage {
     let byName = this.#byName
     let byId = this.#byId

@@ -8,14 +8,14 @@ import {
 import type { MetadataRecord } from '@samsa/raft'
 import type { MetadataImage } from './image.ts'
 
-/** `leaderRecoveryState`: whether the leader may have lost records by its election. */
+/** Values of `leaderRecoveryState`. RECOVERING means that the leader was elected uncleanly and may lack records. */
 export const RECOVERED = 0
 export const RECOVERING = 1
 
 /**
- * The partitions that may have had an unclean leader election since this node was last in their ISR. The image cannot
- * answer that, because a leader reports within moments that it has recovered. So this follows the records,
- * including those that a node replays after it was down.
+ * Tracks the partitions that may have had an unclean leader election since this node was last in their ISR. The
+ * metadata image does not show this, because a leader reports within moments that it has recovered. This class
+ * therefore watches the records, including those replayed after a restart.
  */
 export class UncleanElections {
   readonly #nodeId: NodeId

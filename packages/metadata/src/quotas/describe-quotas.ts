@@ -17,12 +17,12 @@ import {
 
 type Component = DescribeClientQuotasRequest['components'][number]
 
-/** By code. */
+/** Match type names, indexed by protocol code. */
 const matchTypes: readonly string[] = ['EXACT', 'DEFAULT', 'SPECIFIED']
 const EXACT = 0
 const SPECIFIED = 2
 
-/** The entities that match a filter, each with all of its quotas. */
+/** Returns the entities that match a filter, each with all of its quotas. */
 export function describeClientQuotas(
   { clientQuotas }: Pick<MetadataImage, 'clientQuotas'>,
   filter: DescribeClientQuotasRequest,
@@ -43,7 +43,7 @@ export function describeClientQuotas(
   return describeClientQuotasResponse({ errorMessage: '', entries })
 }
 
-/** As in Apache Kafka, a filter for any name finds the default too. */
+/** As in Apache Kafka, a filter for any name also matches the default entity. */
 function matches(
   entity: QuotaEntity,
   { components, strict }: DescribeClientQuotasRequest,

@@ -41,15 +41,16 @@ import {
 } from '../image/metadata-version.ts'
 
 /**
- * The records that lead from nothing to `image`, in Kafka's order: what features say comes before all
- * that depends on it. `kraft.version` is no record here, it goes by control records. What a
- * `metadata.version` has no fields for is not in them.
+ * Yields the records that rebuild `image` from scratch, in Kafka's order, with features first. `kraft.version` is
+ * omitted because control records carry it. Fields that the image's `metadata.version` does not support are
+ * omitted.
  */
 export function* imageRecords(image: MetadataImage): Generator<MetadataRecord> {
   const { cluster, features, nextProducerId, zkMigration } = image
   const level = features.metadataVersion
   yield* featureRecordsOf(features)
-  // By id: the place of a broker that was unregistered and is back depends on how records fell into deltas.
+  // Sort by id. Otherwise the position of a re-registered broker would depend on how records were grouped into
+  // deltas.
   const brokers = [...cluster.brokers.values()].sort((one, other) => one.id - other.id)
   for (const broker of brokers) yield brokerRecord(broker, level)
   if (hasControllerRegistration(level)) {
@@ -144,7 +145,7 @@ function partitionRecordOf(
   if (hasDirectoryAssignment(level)) record.directories = [...partition.directories]
   if (hasEligibleLeaderReplicas(level)) {
     const { eligibleLeaderReplicas: eligible, lastKnownLeaderReplicas: lastKnown } = partition
-    // Tagged fields: nothing takes no room.
+    // These are tagged fields, so leaving them unset saves space.
     if (eligible.length > 0) record.eligibleLeaderReplicas = [...eligible]
     if (lastKnown.length > 0) record.lastKnownElr = [...lastKnown]
   }
@@ -160,7 +161,7 @@ function* configRecordsOf(configs: ConfigsImage): Generator<MetadataRecord> {
   }
 }
 
-/** Who took the last block is forgotten, as in Kafka's snapshots. */
+/** As in Kafka's snapshots, the broker that received the last block is not recorded. */
 function producerIdsOf(nextProducerId: number) {
   return producerIdsRecord({ brokerId: -1, brokerEpoch: -1, nextProducerId })
 }

@@ -9,11 +9,11 @@ import type {
 import type { MetadataLoader } from '../image/loader.ts'
 import { imageRecords } from './image-records.ts'
 
-/** When a snapshot of the metadata is due. */
+/** Thresholds that trigger a metadata snapshot. */
 export interface SnapshotLimits {
   /** `metadata.log.max.record.bytes.between.snapshots` */
   readonly recordBytesMax: number
-  /** `metadata.log.max.snapshot.interval.ms`; 0 makes none because of time alone. */
+  /** `metadata.log.max.snapshot.interval.ms`; 0 disables time-based snapshots. */
   readonly intervalMsMax: number
 }
 
@@ -27,17 +27,17 @@ export interface SnapshotGeneratorOptions {
 }
 
 /**
- * Has the metadata written as a snapshot once so much was committed since the last one, or so much time
- * has gone by since it and anything was. To be registered behind the loader.
+ * Writes a metadata snapshot once enough bytes have been committed since the last one, or once the interval has
+ * passed and anything was committed. Must be registered after the loader.
  *
- * | state | committed | interval is over | snapshot is written, or could not be |
+ * | state | records are committed | interval ends | snapshot completes or fails |
  * | --- | --- | --- | --- |
- * | counting | writing, if that is enough | writing | – |
- * | writing | counted for the next | – | counting; writing, if that is enough |
+ * | counting | writing, if over the threshold | writing | – |
+ * | writing | counted toward the next snapshot | – | counting; writing, if over the threshold |
  */
 export class SnapshotGenerator implements RaftListener {
   readonly #options: SnapshotGeneratorOptions
-  /** Committed since what the last snapshot stands for. */
+  /** Bytes committed since the last snapshot. */
   #recordBytes: number
   #lastMs: number
   #timer: Timer | undefined
@@ -61,7 +61,7 @@ export class SnapshotGenerator implements RaftListener {
   }
 
   handleLoadSnapshot(_snapshot: SnapshotStream): void {
-    // It is on this node's disk: what is counted is what has come since.
+    // The loaded snapshot is on this node's disk, so restart counting from it.
     this.#recordBytes = 0
     this.#lastMs = this.#options.clock.monotonicMs()
     this.#timer?.cancel()
@@ -69,21 +69,21 @@ export class SnapshotGenerator implements RaftListener {
   }
 
   handleLeaderChange(_leader: LeaderAndEpoch): void {
-    // Snapshots are made of what is committed, whoever leads.
+    // Snapshots contain only committed records, so leader changes are irrelevant.
   }
 
-  /** From now on; what was committed before counts. */
+  /** Enables snapshots. Records committed earlier count toward the first one. */
   start(): void {
     this.#isStarted = true
     this.#consider()
   }
 
-  /** Writes one now, whether it is due or not. Call it before `start`. */
+  /** Writes a snapshot now, whether or not one is due. Call this before `start`. */
   async writeNow(): Promise<void> {
     await this.#write()
   }
 
-  /** Resolves when nothing is being written; nothing will be. */
+  /** Disables snapshots and waits for any write in progress. */
   async close(): Promise<void> {
     this.#isClosed = true
     this.#timer?.cancel()
@@ -114,12 +114,12 @@ export class SnapshotGenerator implements RaftListener {
     })
   }
 
-  /** Where there was none the log is still whole: the next commit asks again. */
+  /** Returns false if no snapshot was written. The log is still complete then, and the next commit checks again. */
   async #write(): Promise<boolean> {
     const { clock, loader, logger } = this.#options
     try {
       await loader.whenIdle()
-      // What a transaction holds is in no image yet.
+      // The records of an open metadata transaction are not in any image yet.
       if (loader.isInTransaction) return false
       this.#recordBytes = 0
       this.#lastMs = clock.monotonicMs()
@@ -131,7 +131,7 @@ export class SnapshotGenerator implements RaftListener {
       })
       return true
     } catch (error) {
-      logger.log('error', 'cannot write a snapshot of the metadata', { error })
+      logger.log('error', 'failed to write a metadata snapshot', { error })
       return false
     }
   }

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { alterConfigs } from '../../src/controller/operations/alter-configs.ts'
 import { ControllerBench } from '../support/controller-bench.ts'
 
-/** What the controller on node 1 answers and keeps when a broker's config is set. */
+/** Sets a broker config on the controller of node 1. Returns the error code and the stored value. */
 function setting(bench: ControllerBench, broker: string, name: string, value: string) {
   const alteration = () => success(new Map([[name, value]]))
   const errorCode = bench.run(
@@ -21,7 +21,7 @@ function setting(bench: ControllerBench, broker: string, name: string, value: st
   return [errorCode, kept]
 }
 
-test('the controller keeps what is set for another broker, under its id', () => {
+test('the controller stores another broker’s config under its normalized id', () => {
   const bench = new ControllerBench().addBrokers(3)
   expect(setting(bench, '2', 'log.retention.ms', '1000')).toEqual([ErrorCode.NONE, '1000'])
   expect(setting(bench, '03', 'log.retention.ms', '7')).toEqual([ErrorCode.NONE, '7'])
@@ -31,9 +31,9 @@ test('the controller keeps what is set for another broker, under its id', () => 
   ])
 })
 
-test('whether a value fits what a broker was started with is judged for the own node alone', () => {
+test('values are checked against the static config only for the controller’s own node', () => {
   const bench = new ControllerBench().addBrokers(2)
-  // More than twice as many threads as there are: another node may have more.
+  // More than twice this node's thread count. Another node may have more threads.
   expect(setting(bench, '1', 'num.io.threads', '16')).toEqual([
     ErrorCode.INVALID_REQUEST,
     undefined,

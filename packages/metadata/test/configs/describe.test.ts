@@ -26,7 +26,7 @@ function ask(
   return describeResources(request, { image: cluster.image, startup, loggers }, () => null)
 }
 
-test('keys of our own are told of only when they are asked for by name', () => {
+test('Samsa’s own configs are returned only if requested by name', () => {
   const [all, named] = ask(
     [
       [4, '1', null],
@@ -41,19 +41,19 @@ test('keys of our own are told of only when they are asked for by name', () => {
   ])
 })
 
-test('documentation says what a key means, or that it does nothing here', () => {
+test('documentation describes a config or says that Samsa does not use it', () => {
   const [broker] = ask(
     [[4, '1', ['num.io.threads', 'num.partitions', 'log.retention.hours']]],
     true,
   )
   expect(broker?.configs.map(({ documentation }) => documentation)).toEqual([
-    expect.stringMatching(/^For topics that do not set retention\.ms themselves\./),
-    'Threads that work on requests. This node accepts it and does not use it.',
-    'Partitions of a topic that is made without saying how many.',
+    expect.stringMatching(/^Default for the topic config retention\.ms\./),
+    'Threads that process requests. Samsa accepts this config but does not use it.',
+    'Partition count of topics created without one.',
   ])
 })
 
-test('every config of a topic is documented when that is asked for, and not otherwise', () => {
+test('topic configs include documentation only on request', () => {
   const cluster = new Cluster()
   cluster.createTopic('t')
   for (const isAsked of [true, false]) {
@@ -65,7 +65,7 @@ test('every config of a topic is documented when that is asked for, and not othe
   }
 })
 
-test('topics that set nothing themselves share the entries of one answer', () => {
+test('topics without overrides share the same entries in a response', () => {
   const cluster = new Cluster()
   for (const name of ['a', 'b', 'c']) cluster.createTopic(name)
   cluster.configure(2, 'c', { 'retention.ms': '5' })
@@ -85,7 +85,7 @@ test('topics that set nothing themselves share the entries of one answer', () =>
   })
 })
 
-test('a topic is told that it keeps records for ever in a way in which it can be set back', () => {
+test('unlimited retention is reported to topics as retention.ms=-1', () => {
   const cluster = new Cluster()
   cluster.createTopic('t')
   for (const [key, value] of [
@@ -98,7 +98,7 @@ test('a topic is told that it keeps records for ever in a way in which it can be
   }
 })
 
-test('a request for more than a response may carry is refused from there on', () => {
+test('resources beyond the response size limit are rejected', () => {
   const cluster = new Cluster()
   cluster.createTopic('t')
   const many = Array.from({ length: 100_000 }, (): Asked => [2, 't', null])
@@ -108,12 +108,12 @@ test('a request for more than a response may carry is refused from there on', ()
   expect(results.at(-1)).toMatchObject({
     errorCode: 42,
     errorMessage:
-      'The answer would be larger than 268435456 bytes: ask for fewer resources at a time.',
+      'The response would be larger than 268435456 bytes. Describe fewer resources per request.',
     configs: [],
   })
 })
 
-test('a config that only another release knows is not told of', () => {
+test('a config known only to another release is not returned', () => {
   const cluster = new Cluster()
   cluster.createTopic('t')
   cluster.configure(2, 't', { 'message.format.version': '3.0', 'retention.ms': '5' })

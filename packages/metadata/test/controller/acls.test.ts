@@ -41,13 +41,13 @@ const deleting = (count: number) =>
     }),
   )
 
-test('a request that would change more than 10,000 ACLs, or list them over and over, changes none', () => {
+test('a request that would change more than 10,000 ACLs, or match too many, changes none', () => {
   const bench = new ControllerBench()
   expect(bench.run(creating(10_001)).results[0]!.errorCode).toBe(ErrorCode.POLICY_VIOLATION)
   expect(bench.image.acls.size).toBe(0)
   bench.run(creating(10_000))
   expect(bench.run(deleting(11)).filterResults[0]!.errorMessage).toMatch(/too many broad filters/)
-  // Only one of these is new.
+  // Only one of these ACLs is new.
   bench.run(creating(10_001))
   expect(bench.run(deleting(1)).filterResults).toMatchObject([
     {

@@ -28,7 +28,7 @@ const { NOT_CONTROLLER } = ErrorCode
 const told = (errorCode: number): number => errorCode
 const abort = metadataRecord(abortTransactionRecordSchema, abortTransactionRecord({ reason: 'x' }))
 
-/** Writes what it is given, and answers with how many topics it saw. */
+/** Writes the given records and responds with the number of topics it saw. */
 function writing(
   records: readonly MetadataRecord[],
   isAtomic: boolean = true,
@@ -39,7 +39,7 @@ function writing(
   }
 }
 
-/** What an admission came to, in the order in which it did. */
+/** Logs an admission's effect and response in completion order. */
 function heard(label: string, admission: Admission<unknown>, log: string[]): void {
   admission.effect?.whenSettled(
     () => log.push(`${label} effect`),
@@ -54,7 +54,7 @@ function heard(label: string, admission: Admission<unknown>, log: string[]): voi
   } else log.push(`${label} ${String(response)} at once`)
 }
 
-test('an answer waits until its records are committed and in the image', () => {
+test('a response waits until its records are committed and in the metadata image', () => {
   const bench = new ControllerBench()
   const log: string[] = []
   const admission = bench.controller.submit(writing([topic('a', testUuid(1))]), unrefused)
@@ -66,7 +66,7 @@ test('an answer waits until its records are committed and in the image', () => {
   expect(log).toEqual(['create effect', 'create 0'])
 })
 
-test('a decision is made on what earlier ones decided, committed or not', () => {
+test('a decision sees the records of earlier decisions, even uncommitted ones', () => {
   const bench = new ControllerBench()
   const log: string[] = []
   for (const [index, name] of ['a', 'b', 'c'].entries()) {
@@ -82,14 +82,14 @@ test('a decision is made on what earlier ones decided, committed or not', () => 
   expect(log.filter((line) => !line.endsWith('effect'))).toEqual(['a 0', 'b 1', 'c 2'])
 })
 
-test('a decision without records is answered at once when nothing is pending', () => {
+test('a decision without records responds immediately if nothing is pending', () => {
   const bench = new ControllerBench()
   const log: string[] = []
   heard('read', bench.controller.submit(writing([]), unrefused), log)
   expect(log).toEqual(['read 0 at once'])
 })
 
-test('a decision without records waits for what it may have read: nothing uncommitted is told', () => {
+test('a decision without records waits until the state it read is committed', () => {
   const bench = new ControllerBench()
   const log: string[] = []
   heard('create', bench.controller.submit(writing([topic('a', testUuid(1))]), unrefused), log)
@@ -99,7 +99,7 @@ test('a decision without records waits for what it may have read: nothing uncomm
   expect(log).toEqual(['create effect', 'create 0', 'read effect', 'read 1'])
 })
 
-test('records that contradict the image never reach the log', () => {
+test('records that contradict the metadata image never reach the log', () => {
   const bench = new ControllerBench()
   const before = bench.raft.batches.length
   const image = bench.controller.image
@@ -111,7 +111,7 @@ test('records that contradict the image never reach the log', () => {
   expect(bench.image.topics.size).toBe(1)
 })
 
-test('what does not fit the log is refused, and the state is as before', () => {
+test('an oversized batch is rejected and leaves the state unchanged', () => {
   const bench = new ControllerBench()
   const append = bench.raft.append.bind(bench.raft)
   bench.raft.append = () => {
@@ -128,7 +128,7 @@ test('what does not fit the log is refused, and the state is as before', () => {
   bench.run(writing([topic('a', testUuid(1))]))
 })
 
-test('atomic decisions are one batch however many records; others are cut at 10,000', () => {
+test('atomic decisions use one batch, and others are split every 10,000 records', () => {
   const bench = new ControllerBench()
   const records = (id: number): MetadataRecord[] => [
     topic(`t${id}`, testUuid(id)),
@@ -140,7 +140,7 @@ test('atomic decisions are one batch however many records; others are cut at 10,
   expect(sizes).toEqual([15_000, 10_000, 5000])
 })
 
-test('a node that does not lead refuses, and says so', () => {
+test('an inactive controller returns NOT_CONTROLLER', () => {
   const controller = new ActiveController({
     clock: new StillClock(),
     random: new CountingRandom(),
@@ -155,7 +155,7 @@ test('a node that does not lead refuses, and says so', () => {
   expect(() => controller.lead(emptyImage, leaderEpoch(2), false)).toThrow(AssertionError)
 })
 
-test('who waits when another node is elected is told NOT_CONTROLLER, and nothing of it is kept', () => {
+test('pending operations get NOT_CONTROLLER on failover, and their state is discarded', () => {
   const bench = new ControllerBench()
   const log: string[] = []
   heard('create', bench.controller.submit(writing([topic('a', testUuid(1))]), told), log)
@@ -168,7 +168,7 @@ test('who waits when another node is elected is told NOT_CONTROLLER, and nothing
   expect(bench.controller.image?.topics.size).toBe(0)
 })
 
-test('a record of a later leader in the place of ours is not taken for ours', () => {
+test('a later leader’s record at the same offset does not complete a pending operation', () => {
   const bench = new ControllerBench()
   const log: string[] = []
   heard('create', bench.controller.submit(writing([topic('a', testUuid(1))]), told), log)
@@ -178,7 +178,7 @@ test('a record of a later leader in the place of ours is not taken for ours', ()
   expect(log).toEqual(['create effect', `create ${NOT_CONTROLLER}`])
 })
 
-test('a leader whose quorum has moved on refuses, though nobody has told it yet', () => {
+test('a deposed leader returns NOT_CONTROLLER even before it is notified', () => {
   const bench = new ControllerBench()
   bench.raft.append = () => {
     throw new RaftNotLeaderError(leaderEpoch(1), leaderEpoch(2))
@@ -187,7 +187,7 @@ test('a leader whose quorum has moved on refuses, though nobody has told it yet'
   expect(response).toBe(NOT_CONTROLLER)
 })
 
-test('a new leader first ends what an earlier one left open', () => {
+test('a new leader first aborts an open metadata transaction', () => {
   const bench = new ControllerBench()
   const begin = metadataRecord(beginTransactionRecordSchema, beginTransactionRecord({ name: 'x' }))
   const asked: boolean[] = []
@@ -210,7 +210,7 @@ test('a new leader first ends what an earlier one left open', () => {
   expect([asked, bench.loader.isInTransaction, bench.image.topics.size]).toEqual([[true], false, 0])
 })
 
-test('a decision is told the offset that its first record will have', () => {
+test('a decision gets the offset of its first record', () => {
   const bench = new ControllerBench()
   const offsets: number[] = []
   for (const [index, name] of ['a', 'b'].entries()) {

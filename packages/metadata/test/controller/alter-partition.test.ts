@@ -21,7 +21,7 @@ import { config, partition, topic } from '../support/records.ts'
 
 const TOPIC = testUuid(1)
 
-/** Three brokers, of which 1 leads a partition in its leader epoch 5 and partition epoch 9. */
+/** Three brokers. Broker 1 leads a partition in leader epoch 5 and partition epoch 9. */
 function scene(fields: Parameters<typeof partition>[2] = {}): ControllerBench {
   const bench = new ControllerBench().addBrokers(3)
   const replicas = [1, 2, 3]
@@ -40,7 +40,7 @@ interface Asked extends Partial<AlterPartitionRequestTopicPartition> {
   readonly topicId?: Uuid
 }
 
-/** What a leader hears that knows the present epochs and says who is in sync. */
+/** Sends AlterPartition with the current epochs and returns the partition's result. */
 function ask(bench: ControllerBench, asked: Asked): AlterPartitionResponseTopicPartition {
   const { isr = [1, 2, 3], from = 1, topicId = TOPIC, ...fields } = asked
   const request = alterPartitionRequest({
@@ -87,14 +87,14 @@ const refusals: readonly (readonly [string, Asked, keyof typeof ErrorCode])[] = 
   ['a recovery state that there is not', { leaderRecoveryState: 2 }, 'INVALID_REQUEST'],
 ]
 
-test.each(refusals)('%s is refused, and nothing is written', (_what, asked, code) => {
+test.each(refusals)('%s is rejected, and nothing is written', (_what, asked, code) => {
   const bench = scene()
   const { length } = bench.raft.batches
   expect(ask(bench, asked)).toMatchObject({ errorCode: ErrorCode[code], isr: [] })
   expect(bench.raft.batches).toHaveLength(length)
 })
 
-test('a replica is in sync only while its broker serves, in the life that the leader knows', () => {
+test('a replica may join the ISR only if its broker is active and its broker epoch matches', () => {
   const ineligible = { errorCode: ErrorCode.INELIGIBLE_REPLICA }
   const fenced = scene()
   fenced.run(fenceBroker(nodeId(3)))
@@ -110,13 +110,13 @@ test('a replica is in sync only while its broker serves, in the life that the le
     }),
   )
   expect(ask(replaced, { newIsrWithEpochs: known })).toMatchObject(ineligible)
-  // Before version 3, and where the leader has not heard of the life of a replica, its id counts.
+  // Before version 3, or if the leader does not know a replica's broker epoch, only its id is checked.
   known[2]!.brokerEpoch = -1
   expect(ask(replaced, { newIsrWithEpochs: known })).toMatchObject({ isr: [1, 2, 3] })
   expect(ask(scene(), { newIsrWithEpochs: [], newIsr: [1, 3] })).toMatchObject({ isr: [1, 3] })
 })
 
-test('a leader of an earlier life is refused as a whole', () => {
+test('a stale broker epoch fails the whole request with STALE_BROKER_EPOCH', () => {
   const bench = scene()
   const brokerEpoch = epochOf(bench, 1)
   bench.run(registerBroker(registrationOf(1, null, 2)))
@@ -128,7 +128,7 @@ test('a leader of an earlier life is refused as a whole', () => {
   }
 })
 
-test('a leader that recovers is alone in sync until it says that it has recovered', () => {
+test('a recovering leader stays alone in the ISR until it reports that it has recovered', () => {
   const bench = scene({ isr: [1], leaderRecoveryState: 1 })
   const recovering = { leaderRecoveryState: 1 }
   expect(ask(bench, recovering)).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST })
@@ -139,7 +139,7 @@ test('a leader that recovers is alone in sync until it says that it has recovere
   expect(bench.image.topics.byId(TOPIC)!.partitions[0]).toMatchObject(recovered)
 })
 
-test('the partition is as the answer says, whatever the topic allows', () => {
+test('the stored partition matches the response, even with unclean election enabled', () => {
   const bench = scene()
   bench.write([config(2, 'a', 'unclean.leader.election.enable', 'true')])
   const { isr, leaderId, leaderEpoch, partitionEpoch } = ask(bench, {})

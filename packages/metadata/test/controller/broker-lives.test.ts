@@ -34,7 +34,7 @@ const command = fc.record({
   incarnation: fc.integer({ min: 1, max: 2 }),
   wantFence: fc.nat(4).map((number) => number === 0),
   wantShutDown: fc.nat(4).map((number) => number === 0),
-  /** How many records of the log it lacks. */
+  /** How many metadata records the broker lacks. */
   behind: fc.constantFrom(0, 0, 0, 1, 5),
   lost: fc.constantFrom(0, 0, 0, 1, 2),
 })
@@ -56,7 +56,7 @@ function register(bench: ControllerBench, brokerId: number, incarnation: number)
   return bench.run(brokerRegistration(input)).refusal?.errorCode ?? ErrorCode.NONE
 }
 
-/** All replicas of the broker lie in one directory, which may be one that it has lost. */
+/** Assigns all of the broker's replicas to one directory, which may have failed. */
 function place(bench: ControllerBench, brokerId: number, index: number): void {
   const directoryId = directoriesOf(brokerId)[index] ?? LOST_DIRECTORY
   const assignments = [...bench.image.topics.values()].flatMap(({ id: topicId, partitions }) =>
@@ -78,7 +78,10 @@ function beat(bench: ControllerBench, given: Command) {
   return bench.run(brokerHeartbeat(request))
 }
 
-/** Nobody leads who cannot, and a replica in a lost directory is in sync only where no other is. */
+/**
+ * Checks that every leader is active, and that a replica in a failed directory is in the ISR only as its last
+ * member.
+ */
 function expectLeadersAlive({ cluster, topics }: MetadataImage): void {
   for (const { partitions } of topics.values()) {
     for (const partition of partitions) {
@@ -98,14 +101,14 @@ function expectBeatIsOver(bench: ControllerBench, given: Command): void {
   if (broker === undefined) return expect(answer.errorCode).toBe(ErrorCode.STALE_BROKER_EPOCH)
   expect(answer).toMatchObject({ errorCode: ErrorCode.NONE, isFenced: broker.isFenced })
   expect(answer.shouldShutDown && !answer.isFenced).toBe(false)
-  // A shutdown has two steps; then nothing is new.
+  // A shutdown takes two heartbeats. After that, nothing is written.
   beat(bench, given)
   const { length } = bench.raft.batches
   beat(bench, given)
   expect(bench.raft.batches).toHaveLength(length)
 }
 
-/** Topics with a replica on one, two and all brokers. */
+/** Creates topics with replicas on one, two and all brokers. */
 function withTopics(): ControllerBench {
   const bench = new ControllerBench().addBrokers(brokers.length)
   const topics = brokers.map((count) =>
@@ -125,7 +128,7 @@ function withTopics(): ControllerBench {
   return bench
 }
 
-test('whatever brokers say of themselves, only those lead that can, and nothing is said twice', () => {
+test('for any registrations and heartbeats, only active brokers lead and no record is written twice', () => {
   fc.assert(
     fc.property(fc.array(command, { maxLength: 40 }), (commands) => {
       const bench = withTopics()

@@ -17,7 +17,7 @@ const rules: DutyRules = {
   removeTokensEveryMs: 1000,
 }
 
-/** Partitions of one topic on the first brokers, led as `fields` say. */
+/** Creates partitions of one topic on the first brokers, with the state in `fields`. */
 function withPartitions(
   scene: TimedController,
   count: number,
@@ -32,7 +32,7 @@ function withPartitions(
 const leaders = (scene: TimedController): readonly number[] =>
   scene.image.topics.byId(TOPIC)!.partitions.map(({ leader }) => leader)
 
-/** Brokers stay alive meanwhile. */
+/** Advances time while the brokers keep sending heartbeats. */
 async function passAlive(scene: TimedController, ms: number): Promise<void> {
   for (let passedMs = 0; passedMs < ms; passedMs += SESSION_MS / 2) {
     await scene.pass(Math.min(SESSION_MS / 2, ms - passedMs))
@@ -40,7 +40,7 @@ async function passAlive(scene: TimedController, ms: number): Promise<void> {
   }
 }
 
-test('preferred replicas lead again when the time has come, however many partitions there are', async () => {
+test('preferred replicas are re-elected periodically, for any number of partitions', async () => {
   const scene = new TimedController(2, rules)
   withPartitions(scene, 1200, { isr: [2, 1], leader: 2 })
   await passAlive(scene, 59_000)
@@ -49,7 +49,7 @@ test('preferred replicas lead again when the time has come, however many partiti
   expect(new Set(leaders(scene))).toEqual(new Set([1]))
 })
 
-test('a preferred replica that is not in sync, or whose broker is fenced, is left alone', async () => {
+test('a preferred replica that is out of sync or fenced is not elected', async () => {
   const scene = new TimedController(3, rules)
   withPartitions(scene, 1, { isr: [2], leader: 2 })
   await passAlive(scene, 61_000)
@@ -61,7 +61,7 @@ test('a preferred replica that is not in sync, or whose broker is fenced, is lef
   expect([leaders(scene), scene.raft.batches.length]).toEqual([[2], length])
 })
 
-test('a new controller elects where nobody leads, since the one before may have ended amid elections', async () => {
+test('a new controller elects leaders for leaderless partitions immediately', async () => {
   const scene = new TimedController(2, rules)
   withPartitions(scene, 3, { isr: [2], leader: -1 })
   scene.elect(2)
@@ -70,7 +70,7 @@ test('a new controller elects where nobody leads, since the one before may have 
   expect(leaders(scene)).toEqual([2, 2, 2])
 })
 
-test('replicas out of sync are elected every so often where that is allowed', async () => {
+test('out-of-sync replicas are elected periodically if unclean election is enabled', async () => {
   const scene = new TimedController(2, rules)
   await scene.pass(0)
   scene.write([config(2, 'a', 'unclean.leader.election.enable', 'true')])
@@ -81,7 +81,7 @@ test('replicas out of sync are elected every so often where that is allowed', as
   expect(leaders(scene)).toEqual([2, 2])
 })
 
-test('a log in which nothing happens goes on, and one in which something does is left alone', async () => {
+test('no-op records are written only while the log is idle', async () => {
   const scene = new TimedController(2, { ...rules, idleMsMax: 500 })
   const noOps = (): number =>
     scene.raft.batches.filter(({ records }) => records[0]?.type === noOpRecordSchema.type).length
@@ -92,13 +92,13 @@ test('a log in which nothing happens goes on, and one in which something does is
   expect(noOps()).toBe(0)
   await scene.pass(1)
   expect(noOps()).toBe(1)
-  // The next one waits until this one is committed.
+  // The next no-op record waits until this one is committed.
   await scene.pass(500)
   await scene.pass(500)
   expect(noOps()).toBe(3)
 })
 
-test('a lone broker has no timers but that of its session, and a controller that resigned has none', async () => {
+test('a single broker has only its session timer, and a resigned controller has no timers', async () => {
   const alone = new TimedController(1, { ...rules, idleMsMax: 500 })
   expect(alone.clock.timerCount).toBe(1)
   const scene = new TimedController(2, { ...rules, idleMsMax: 500 })
@@ -110,7 +110,7 @@ test('a lone broker has no timers but that of its session, and a controller that
   expect(scene.clock.timerCount).toBe(0)
 })
 
-test('how often is read from the configuration of the node, and preferring can be switched off', () => {
+test('intervals come from the node config, and preferred leader election can be disabled', () => {
   const configOf = (given: Readonly<Record<string, string>>): BrokerValues => {
     const nothing: ReadonlyMap<string, string> = new Map()
     const layers = { perBroker: nothing, clusterDefault: nothing }

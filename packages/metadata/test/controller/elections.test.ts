@@ -11,7 +11,7 @@ const BROKER = 4
 const UNCLEAN = 'unclean.leader.election.enable'
 const MIN_IN_SYNC = 'min.insync.replicas'
 
-/** What becomes of a partition on two brokers, only the first in sync, when that one leaves. */
+/** Returns a two-replica partition's state after its only ISR member shuts down. */
 function afterTheLastInSyncLeft(bench: ControllerBench): PartitionImage {
   const id = testUuid(1)
   bench.write([topic('a', id), partition(id, 0, { replicas: [1, 2], isr: [1], leader: 1 })])
@@ -22,16 +22,16 @@ function afterTheLastInSyncLeft(bench: ControllerBench): PartitionImage {
 const withBrokers = (given: Readonly<Record<string, string>> = {}): ControllerBench =>
   new ControllerBench(30, given).addBrokers(2)
 
-test('without a word about it nobody out of sync is elected', () => {
+test('by default no out-of-sync replica is elected', () => {
   expect(afterTheLastInSyncLeft(withBrokers())).toMatchObject({ leader: -1, isr: [1] })
 })
 
-test('an unclean election that server.properties allows takes place', () => {
+test('an unclean election happens if server.properties enables it', () => {
   const left = afterTheLastInSyncLeft(withBrokers({ [UNCLEAN]: 'true' }))
   expect(left).toMatchObject({ leader: 2, isr: [2] })
 })
 
-test('the layers decide in their order: topic, this broker, all brokers, server.properties', () => {
+test('config precedence is topic, this broker, cluster default, server.properties', () => {
   const layers = [
     config(BROKER, '', UNCLEAN, 'true'),
     config(BROKER, '1', UNCLEAN, 'false'),
@@ -45,7 +45,7 @@ test('the layers decide in their order: topic, this broker, all brokers, server.
   expect(leaders).toEqual([2, -1, 2])
 })
 
-test('a replica stays eligible while fewer are in sync than min.insync.replicas asks for', () => {
+test('a replica stays in the ELR while the ISR is below min.insync.replicas', () => {
   const eligibleOf = (
     given: Readonly<Record<string, string>>,
     ...changes: ReturnType<typeof config>[]
@@ -61,6 +61,6 @@ test('a replica stays eligible while fewer are in sync than min.insync.replicas 
   expect(eligibleOf({ [MIN_IN_SYNC]: '2' })).toEqual([1])
   expect(eligibleOf({}, config(BROKER, '', MIN_IN_SYNC, '2'))).toEqual([1])
   expect(eligibleOf({ [MIN_IN_SYNC]: '2' }, config(TOPIC, 'a', MIN_IN_SYNC, '1'))).toEqual([])
-  // More than the topic has replicas is as many as it has.
+  // min.insync.replicas is capped at the replication factor.
   expect(eligibleOf({ [MIN_IN_SYNC]: '5' })).toEqual([1])
 })

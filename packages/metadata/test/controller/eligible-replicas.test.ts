@@ -16,7 +16,7 @@ import {
 import { ControllerBench, registrationOf } from '../support/controller-bench.ts'
 import { level, partition, topic } from '../support/records.ts'
 
-test('an eligible replica that begins anew in place of a lost directory is not elected', () => {
+test('an ELR replica that is recreated after a directory failure is not elected', () => {
   const bench = new ControllerBench(30, { 'min.insync.replicas': '2' }).addBrokers(2)
   const [topicId, lost] = [testUuid(1), testUuid(2)]
   const directories = [registrationOf(1).directories[0]!, lost]
@@ -30,7 +30,7 @@ test('an eligible replica that begins anew in place of a lost directory is not e
   ])
 })
 
-test('the feature needs a metadata.version whose records can name eligible replicas', () => {
+test('ELR requires a metadata.version whose records support it', () => {
   const bench = new ControllerBench(22)
   const raise = (levels: Record<string, number>): number => {
     const featureUpdates = Object.entries(levels).map(([feature, maxVersionLevel]) =>

@@ -17,7 +17,7 @@ import { partition, topic } from '../support/records.ts'
 const topicId = testUuid(1)
 const indexes = Array.from({ length: TURN_PARTITIONS_MAX + 1 }, (_, index) => index)
 
-/** One partition more than a turn decides on, all led by broker 1. */
+/** Creates one partition more than fits in one event loop turn, all led by broker 1. */
 function benchWith(replicas: number[]): ControllerBench {
   const bench = new ControllerBench().addBrokers(2)
   const fields = { replicas, isr: replicas, directories: [] }
@@ -25,7 +25,7 @@ function benchWith(replicas: number[]): ControllerBench {
   return bench
 }
 
-test('a smaller ISR is not acknowledged before it is committed, though the last turn writes nothing', async () => {
+test('an ISR shrink is not acknowledged before it commits, even if the last part writes nothing', async () => {
   const { clock, controller, image } = benchWith([1, 2])
   const partitions = indexes.map((partitionIndex) => {
     const newIsr = partitionIndex < TURN_PARTITIONS_MAX ? [1] : [1, 2]
@@ -45,7 +45,7 @@ test('a smaller ISR is not acknowledged before it is committed, though the last 
   expect(errorCode).toBe(ErrorCode.NOT_CONTROLLER)
 })
 
-test('a broker that is fenced while it is being elected is elected no further', () => {
+test('a broker that is fenced during its elections is not elected any further', () => {
   const bench = benchWith([1])
   bench.run(fenceBroker(nodeId(1)))
   bench.controller.submit(unfenceBroker(nodeId(1)), unrefused)

@@ -55,7 +55,7 @@ const step = fc.record({
 })
 type Step = typeof step extends fc.Arbitrary<infer It> ? It : never
 
-/** A topic for each count of replicas, with as many partitions as there are brokers. */
+/** Creates one topic per replication factor, each with one partition per broker. */
 function cluster(usesElr: boolean): ControllerBench {
   const bench = new ControllerBench().addBrokers(BROKERS.length)
   const topics = TOPICS.map((name, index) =>
@@ -82,7 +82,7 @@ function configuring(topic: string, name: string, value: string): ControllerOper
   return alterConfigs({ resources: [resource], ...terms })
 }
 
-/** The leader of the partition says that those are in sync. */
+/** Builds an AlterPartition request from the partition's leader. */
 function changingIsr({ cluster: { brokers }, topics }: MetadataImage, given: Step) {
   const topic = topics.byName(given.topic)!
   const partition = topic.partitions[given.partition]!
@@ -125,7 +125,7 @@ function moving({ topic, partition, ids: replicas, kind }: Step): ControllerOper
   return alterPartitionReassignments(alterPartitionReassignmentsRequest({ topics }))
 }
 
-/** Undefined where there is nobody to do it. */
+/** Returns undefined if no broker can perform the step. */
 function operationOf(image: MetadataImage, given: Step): ControllerOperation<unknown> | undefined {
   const id = nodeId(given.broker)
   const broker = image.cluster.brokers.get(id)
@@ -178,7 +178,7 @@ function expectSound({ cluster: { brokers }, topics }: MetadataImage, usesElr: b
       expect(new Set(replicas).size).toBe(replicas.length)
       expect(replicas).toEqual(expect.arrayContaining([...isr, ...elr]))
       expect(isr.filter((id) => elr.includes(id))).toEqual([])
-      // Such an ISR commits records that other replicas lack.
+      // An ISR of this size commits records that other replicas lack.
       if (isr.length >= MIN_IN_SYNC_MAX) expect(elr).toEqual([])
       if (!usesElr) expect([elr, isr.length > 0]).toEqual([[], true])
       if (leader === NO_NODE_ID) continue
@@ -188,7 +188,7 @@ function expectSound({ cluster: { brokers }, topics }: MetadataImage, usesElr: b
   }
 }
 
-/** Brokers tell by its epochs which of two states is the later one. */
+/** Checks that epochs increase, because brokers use them to order partition states. */
 function expectOnwards(before: PartitionImage, after: PartitionImage): void {
   if (after === before) return
   expect(after.partitionEpoch).toBeGreaterThan(before.partitionEpoch)
@@ -197,7 +197,7 @@ function expectOnwards(before: PartitionImage, after: PartitionImage): void {
 }
 
 test.each([false, true])(
-  'whatever happens to four brokers, leaders are alive and in sync, and epochs rise (ELR: %s)',
+  'for any events on four brokers, leaders are active and in the ISR, and epochs increase (ELR: %s)',
   (usesElr) => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
@@ -207,7 +207,7 @@ test.each([false, true])(
           const operation = operationOf(before, given)
           if (operation === undefined) continue
           expect(before.topics.size).toBe(TOPICS.length)
-          // Checks as well that a replay of the log is the image that was decided.
+          // `run` also checks that replaying the log gives the same metadata image.
           bench.run(operation)
           if (given.kind.startsWith('stale')) expect(bench.image.offset).toBe(before.offset)
           expectSound(bench.image, usesElr)
@@ -222,7 +222,7 @@ test.each([false, true])(
   },
 )
 
-test('a replica that a move removes is not eligible, even below min.insync.replicas', () => {
+test('a replica removed by a reassignment leaves the ELR, even below min.insync.replicas', () => {
   const bench = cluster(true)
   bench.run(configuring('on-2', 'min.insync.replicas', '2'))
   bench.run(moving({ kind: 'move', broker: 1, topic: 'on-2', partition: 1, ids: [3], number: 0 }))

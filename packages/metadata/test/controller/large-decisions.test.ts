@@ -18,7 +18,7 @@ const [BEGIN, END, ABORT] = [
   abortTransactionRecordSchema.type,
 ]
 
-/** The log takes so many partitions in a batch, and no config at all. */
+/** Limits the log to `partitionsMax` partitions per batch and makes any config record too large. */
 function withSmallBatches(partitionsMax: number, metadataVersion: number): ControllerBench {
   const bench = new ControllerBench(metadataVersion)
   const append = bench.raft.append.bind(bench.raft)
@@ -38,7 +38,7 @@ const creation: readonly MetadataRecord[] = [
   ...Array.from({ length: 20 }, (_, number) => partition(id, number)),
 ]
 
-/** The error code that it is refused with; 0 when it is done. */
+/** An operation that writes the records and responds with 0. */
 function creating(records: readonly MetadataRecord[] = creation): ControllerOperation<number> {
   return { name: 'create', decide: () => ({ records, response: 0 }) }
 }
@@ -50,7 +50,7 @@ function run(bench: ControllerBench, operation: ControllerOperation<number>): un
   return response.toPromise()
 }
 
-test('what has to commit at once and fits no batch is a transaction: readers see all of it or nothing', async () => {
+test('an atomic decision larger than a batch becomes a transaction that readers see all at once', async () => {
   const bench = withSmallBatches(8, 30)
   const before = bench.raft.batches.length
   const seen: number[] = []
@@ -67,14 +67,14 @@ test('what has to commit at once and fits no batch is a transaction: readers see
   bench.expectReplayed()
 })
 
-test('below metadata.version 13 there are no transactions: it is refused', async () => {
+test('below metadata.version 13, which has no transactions, an oversized decision is rejected', async () => {
   const bench = withSmallBatches(8, 12)
   const before = bench.raft.batches.length
   expect(await run(bench, creating())).toBe(ErrorCode.POLICY_VIOLATION)
   expect(bench.raft.batches).toHaveLength(before)
 })
 
-test('a transaction with a record that fits no batch by itself is taken back', async () => {
+test('a transaction with a single oversized record is aborted', async () => {
   const bench = withSmallBatches(8, 30)
   const endless = config(2, 'a', 'cleanup.policy', 'delete')
   expect(await run(bench, creating([...creation, endless]))).toBe(ErrorCode.POLICY_VIOLATION)

@@ -11,11 +11,11 @@ import { registrationOf } from '../support/controller-bench.ts'
 import { partition, registration, topic } from '../support/records.ts'
 import { FakeConnection, TimedController } from '../support/timed-controller.ts'
 
-/** Brokers of a cluster whose controller runs on node 1, each with one address unless there are more. */
+/** The brokers of a cluster whose controller runs on node 1. Each has one address by default. */
 class Scene {
   readonly clock = new ManualClock()
   readonly missing: MissingBrokers
-  /** By host; one that is not here listens. */
+  /** Probe results by host. Unlisted hosts accept connections. */
   readonly answers = new Map<string, DialAnswer | Promise<DialAnswer>>()
   readonly dialled: string[] = []
   readonly dead: string[] = []
@@ -33,7 +33,7 @@ class Scene {
     })
   }
 
-  /** Registers a broker that serves, unless `fields` say something else. */
+  /** Registers a broker, unfenced by default. */
   async register(
     id: number,
     epoch: number,
@@ -58,7 +58,7 @@ class Scene {
   }
 }
 
-/** Broker 2 serves, was reached, and sends heartbeats on one connection. */
+/** Broker 2 is unfenced, has been reached, and sends heartbeats on one connection. */
 async function present(): Promise<{ scene: Scene; connection: FakeConnection }> {
   const scene = new Scene()
   await scene.register(2, 20)
@@ -67,7 +67,7 @@ async function present(): Promise<{ scene: Scene; connection: FakeConnection }> 
   return { scene, connection }
 }
 
-test('only where all refuse, and one had answered before, a broker is proven dead', () => {
+test('a broker is proven dead only if it was reached before and all addresses refuse connections', () => {
   expect(isProvenDead(true, ['refused', 'refused'])).toBe(true)
   expect(isProvenDead(false, ['refused'])).toBe(false)
   expect(isProvenDead(true, ['refused', 'unknown'])).toBe(false)
@@ -75,8 +75,8 @@ test('only where all refuse, and one had answered before, a broker is proven dea
   expect(isProvenDead(true, [])).toBe(false)
 })
 
-describe('a broker whose last heartbeat connection has ended', () => {
-  test('is dead a tenth of a second later when its addresses refuse', async () => {
+describe('a broker whose last heartbeat connection has closed', () => {
+  test('is dead after 100 ms if its addresses refuse connections', async () => {
     const { scene, connection } = await present()
     scene.answers.set('host-2', 'refused')
     connection.close()
@@ -86,21 +86,21 @@ describe('a broker whose last heartbeat connection has ended', () => {
     expect(scene.dead).toEqual(['2 20'])
   })
 
-  test('is left to its session while its host says nothing, or somebody listens there', async () => {
+  test('is left to the session timeout if its host is unreachable or its port is open', async () => {
     for (const answer of ['unknown', 'reached'] as const) {
       const { scene, connection } = await present()
       scene.answers.set('host-2', answer)
       connection.close()
       await scene.clock.advance(3000)
       expect(scene.dead).toEqual([])
-      // The process may take a while to end.
+      // The process may take a while to exit.
       scene.answers.set('host-2', 'refused')
       await scene.clock.advance(500)
       expect(scene.dead).toEqual(['2 20'])
     }
   })
 
-  test('is alive when it connects anew in time, or before its host has answered', async () => {
+  test('is alive if it reconnects in time or before the probe completes', async () => {
     const { scene, connection } = await present()
     scene.answers.set('host-2', 'refused')
     connection.close()
@@ -118,7 +118,7 @@ describe('a broker whose last heartbeat connection has ended', () => {
     expect(scene.dead).toEqual([])
   })
 
-  test('is not taken for the one that has registered meanwhile', async () => {
+  test('is not confused with a newer incarnation', async () => {
     const { scene, connection } = await present()
     const answer = Promise.withResolvers<DialAnswer>()
     scene.answers.set('host-2', answer.promise)
@@ -132,7 +132,7 @@ describe('a broker whose last heartbeat connection has ended', () => {
   })
 })
 
-test('a broker whose port refuses lives for as long as one connection of it is open', async () => {
+test('a broker whose port refuses connections is alive while its heartbeat connection is open', async () => {
   const { scene, connection } = await present()
   const another = scene.connect(2, 20)
   scene.answers.set('host-2', 'refused')
@@ -144,7 +144,7 @@ test('a broker whose port refuses lives for as long as one connection of it is o
   expect(scene.dead).toEqual(['2 20'])
 })
 
-test('a connection that the network has left half open hides nobody’s death', async () => {
+test('a half-open connection does not hide a broker’s death', async () => {
   const { scene } = await present()
   const another = scene.connect(2, 20)
   scene.answers.set('host-2', 'refused')
@@ -153,7 +153,7 @@ test('a connection that the network has left half open hides nobody’s death', 
   expect(scene.dead).toEqual(['2 20'])
 })
 
-test('a connection that goes on in the next life of a broker counts for that one', async () => {
+test('a connection that is reused by a new broker incarnation counts for that incarnation', async () => {
   const { scene, connection } = await present()
   await scene.register(2, 30)
   scene.missing.heartbeat(connection, { brokerId: nodeId(2), brokerEpoch: 30 })
@@ -165,7 +165,7 @@ test('a connection that goes on in the next life of a broker counts for that one
   expect(scene.dead).toEqual(['2 30'])
 })
 
-test('one that this controller never reached is never proven dead', async () => {
+test('a broker that this controller never reached is never proven dead', async () => {
   const scene = new Scene()
   scene.answers.set('host-2', 'refused')
   await scene.register(2, 20)
@@ -174,7 +174,7 @@ test('one that this controller never reached is never proven dead', async () => 
   expect(scene.dead).toEqual([])
 })
 
-test('a broker that listens only after it has registered is tried again until it is reached', async () => {
+test('a broker that starts listening after it registers is probed until it is reached', async () => {
   const scene = new Scene()
   scene.answers.set('host-2', 'refused')
   await scene.register(2, 20, { isFenced: true })
@@ -191,7 +191,7 @@ test('a broker that listens only after it has registered is tried again until it
   expect(scene.dead).toEqual(['2 20'])
 })
 
-test('a new active controller dials at once who has not come to it, but never its own node', async () => {
+test('a new active controller immediately probes unconnected brokers, but never its own node', async () => {
   const scene = new Scene()
   for (const id of [1, 2, 3, 4]) await scene.register(id, id * 10)
   await scene.register(5, 50, { isFenced: true })
@@ -200,11 +200,11 @@ test('a new active controller dials at once who has not come to it, but never it
   for (const id of [1, 2, 4, 5]) scene.answers.set(`host-${id}`, 'refused')
   scene.lead()
   await scene.clock.advance(0)
-  // Once more where a host refuses.
+  // A host that refuses the connection is probed a second time.
   expect([scene.dialled, scene.dead]).toEqual([['host-2', 'host-3', 'host-2'], ['2 20']])
 })
 
-test('a broker that lets nobody in has time to find a new active controller', async () => {
+test('a broker that refuses connections gets time to find a new active controller', async () => {
   for (const afterMs of [50, 150]) {
     const scene = new Scene()
     await scene.register(2, 20)
@@ -221,7 +221,7 @@ test('a broker that lets nobody in has time to find a new active controller', as
   }
 })
 
-test('a controller that is not active fences nobody, and one that is closed has no timers', async () => {
+test('an inactive controller fences no broker, and a closed one has no timers', async () => {
   const { scene, connection } = await present()
   scene.answers.set('host-2', 'refused')
   scene.missing.resign()
@@ -235,7 +235,7 @@ test('a controller that is not active fences nobody, and one that is closed has 
   expect(scene.clock.timerCount).toBe(0)
 })
 
-test('a partition of a broker that died has another leader at once, and a new process may register', async () => {
+test('a dead broker’s partitions fail over immediately, and a new process may register', async () => {
   const scene = new TimedController(3)
   const id = testUuid(1)
   const replicas = { replicas: [2, 3], isr: [2, 3], leader: 2, directories: [] }
@@ -251,7 +251,7 @@ test('a partition of a broker that died has another leader at once, and a new pr
   expect(scene.image.cluster.brokers.get(nodeId(2))!.epoch).toBeGreaterThan(brokerEpoch)
 })
 
-test('a node without a vote dials nobody, since it cannot become the active controller', async () => {
+test('a non-voter probes no broker, because it cannot become the active controller', async () => {
   const scene = new TimedController(2)
   await scene.pass(0)
   expect(scene.dialled).toEqual(['host-2'])
@@ -263,7 +263,7 @@ test('a node without a vote dials nobody, since it cannot become the active cont
   expect(scene.dialled).toEqual(['host-2'])
 })
 
-test('a dial tells a host that refuses from one that listens and from one that says nothing', async () => {
+test('a probe distinguishes open, refusing and unreachable hosts', async () => {
   const simulation = new Simulation({ seed: 1 })
   const { clock, net } = simulation.host('controller').doors
   const broker = simulation.host('listening')
@@ -281,7 +281,7 @@ test('a dial tells a host that refuses from one that listens and from one that s
   expect(answers).toEqual(['reached', 'refused', 'unknown', 'unknown'])
 })
 
-test('an address that was never reached neither hides nor delays a death', async () => {
+test('an address that was never reached neither hides nor delays failure detection', async () => {
   const scene = new Scene()
   scene.answers.set('outside', 'unknown')
   await scene.register(2, 20, { hosts: ['inside', 'outside'] })
@@ -294,7 +294,7 @@ test('an address that was never reached neither hides nor delays a death', async
   expect(scene.dead).toEqual(['2 20'])
 })
 
-test('a broker that dies while its unfencing commits is dialled', async () => {
+test('a broker that dies while its unfencing commits is probed', async () => {
   const scene = new Scene()
   scene.lead()
   await scene.register(2, 20, { isFenced: true })

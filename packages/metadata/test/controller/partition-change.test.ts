@@ -25,7 +25,7 @@ function partitionOf(fields: Partial<PartitionImage> = {}): PartitionImage {
   }
 }
 
-/** What changes, by field; empty when nothing does. Brokers 1 to 3 are up unless `up` says so. */
+/** Returns the changed fields. Brokers 1 to 3 are active unless `up` is given. */
 function changed(
   partition: PartitionImage,
   fields: Partial<PartitionChange> & { readonly up?: readonly number[] } = {},
@@ -60,22 +60,22 @@ function changed(
 }
 
 describe('without eligible leader replicas', () => {
-  test('nothing changes while leader and ISR can stay', () => {
+  test('nothing changes if the leader and ISR are still valid', () => {
     expect(changed(partitionOf())).toEqual({})
   })
 
-  test('a leader that leaves is followed by the first replica of the ISR, in order of assignment', () => {
+  test('a departing leader is replaced by the first ISR member in assignment order', () => {
     const gone = { targetIsr: nodes(2, 3), up: [2, 3] }
     expect(changed(partitionOf(), gone)).toEqual({ isr: [2, 3], leader: 2 })
     const other = partitionOf({ replicas: nodes(1, 3, 2) })
     expect(changed(other, gone)).toEqual({ isr: [2, 3], leader: 3 })
   })
 
-  test('a follower that leaves changes the ISR alone', () => {
+  test('a departing follower changes only the ISR', () => {
     expect(changed(partitionOf(), { targetIsr: nodes(1, 3) })).toEqual({ isr: [1, 3] })
   })
 
-  test('below metadata.version 12 an ISR that shrinks makes a new leader epoch', () => {
+  test('below metadata.version 12 an ISR shrink bumps the leader epoch', () => {
     const record = partitionChange({
       topicId: testUuid(7),
       partitionId: 4,
@@ -93,24 +93,24 @@ describe('without eligible leader replicas', () => {
     expect(record).toMatchObject({ version: 0, message: { isr: [1, 3], leader: 1 } })
   })
 
-  test('the last of the ISR stays in it when it leaves, and nobody leads', () => {
+  test('the last ISR member stays in the ISR when it leaves, and the partition has no leader', () => {
     const alone = partitionOf({ isr: nodes(1) })
     expect(changed(alone, { targetIsr: [], up: [2, 3] })).toEqual({ leader: -1 })
   })
 
-  test('it leads again when it is back', () => {
+  test('the last ISR member is re-elected when it returns', () => {
     const orphan = partitionOf({ isr: nodes(1), leader: NO_NODE_ID })
     expect(changed(orphan)).toEqual({ leader: 1 })
   })
 
-  test('a replica from outside the ISR leads only where the topic allows it, and has to recover', () => {
+  test('a replica outside the ISR is elected only with unclean election enabled, and starts as RECOVERING', () => {
     const alone = partitionOf({ isr: nodes(1) })
     const gone = { targetIsr: [], up: [2, 3], allowsUncleanElection: true }
     expect(changed(alone, gone)).toEqual({ isr: [2], leader: 2, leaderRecoveryState: 1 })
     expect(changed(alone, { ...gone, up: [] })).toEqual({ leader: -1 })
   })
 
-  test('leftovers of eligible replicas are cleared', () => {
+  test('a leftover ELR is cleared', () => {
     expect(changed(partitionOf({ eligibleLeaderReplicas: nodes(2) }))).toEqual({
       eligibleLeaderReplicas: [],
     })
@@ -120,7 +120,7 @@ describe('without eligible leader replicas', () => {
 describe('with eligible leader replicas', () => {
   const elr = { usesEligibleLeaderReplicas: true, minInsyncReplicas: 2 }
 
-  test('who leaves an ISR at its minimum becomes eligible', () => {
+  test('a replica that leaves an ISR at min.insync.replicas joins the ELR', () => {
     const two = partitionOf({ isr: nodes(1, 2) })
     expect(changed(two, { ...elr, targetIsr: nodes(1), up: [1, 3] })).toEqual({
       isr: [1],
@@ -128,7 +128,7 @@ describe('with eligible leader replicas', () => {
     })
   })
 
-  test('the ISR may be empty; the last leader is remembered', () => {
+  test('the ISR may become empty, and the last leader is recorded', () => {
     const one = partitionOf({ isr: nodes(1), eligibleLeaderReplicas: nodes(2) })
     expect(changed(one, { ...elr, targetIsr: [], up: [] })).toEqual({
       isr: [],
@@ -138,7 +138,7 @@ describe('with eligible leader replicas', () => {
     })
   })
 
-  test('an eligible replica that is up leads, and is the ISR', () => {
+  test('an active ELR member is elected and becomes the ISR', () => {
     const none = partitionOf({
       isr: [],
       leader: NO_NODE_ID,
@@ -153,14 +153,14 @@ describe('with eligible leader replicas', () => {
     })
   })
 
-  test('who stopped uncleanly is not eligible', () => {
+  test('a replica that shut down uncleanly does not join the ELR', () => {
     const one = partitionOf({ isr: nodes(1), eligibleLeaderReplicas: nodes(2) })
     const gone = { ...elr, targetIsr: [], uncleanReplica: nodeId(1), up: [] }
     expect(changed(one, gone)).toMatchObject({ isr: [], leader: -1, lastKnownElr: [1] })
     expect(changed(one, gone)).not.toHaveProperty('eligibleLeaderReplicas')
   })
 
-  test('with nobody eligible the last known leader leads when it is up, and has to recover', () => {
+  test('with an empty ELR the last known leader is elected when it returns, and starts as RECOVERING', () => {
     const none = partitionOf({
       isr: [],
       leader: NO_NODE_ID,
@@ -175,13 +175,13 @@ describe('with eligible leader replicas', () => {
     expect(changed(none, { ...elr, up: [2, 3] })).toEqual({})
   })
 
-  test('a full ISR clears the eligible ones', () => {
+  test('an ISR at min.insync.replicas clears the ELR', () => {
     const two = partitionOf({ isr: nodes(1, 2), eligibleLeaderReplicas: nodes(3) })
     expect(changed(two, elr)).toEqual({ eligibleLeaderReplicas: [] })
   })
 })
 
-test('nobody is ever elected who may not lead, and only the ISR or the eligible without leave', () => {
+test('only acceptable replicas are elected, and a clean election uses only the ISR or ELR', () => {
   const ids = fc.uniqueArray(fc.integer({ min: 1, max: 4 }).map(nodeId), { maxLength: 4 })
   const given = fc.record({
     replicas: fc.constant(nodes(1, 2, 3, 4)),
@@ -206,7 +206,7 @@ test('nobody is ever elected who may not lead, and only the ISR or the eligible 
         leader: before,
       })
       const targetIsr = it.target.filter((id) => it.isr.includes(id))
-      // Who leaves the ISR is not up.
+      // A replica that leaves the ISR is not active.
       const up = it.up.filter((id) => !it.isr.includes(id) || targetIsr.includes(id))
       const record = changed(partition, {
         targetIsr,

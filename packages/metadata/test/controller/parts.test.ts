@@ -24,10 +24,10 @@ import { ControllerBench, registrationOf, unrefused } from '../support/controlle
 import { change, level, partition, topic } from '../support/records.ts'
 
 const TOPIC = testUuid(1)
-/** More than one turn decides on. */
+/** More partitions than fit in one event loop turn. */
 const COUNT = 1700
 
-/** Three brokers, all of them in sync with all partitions; 2 leads. */
+/** Three brokers that are in the ISR of all partitions. Broker 2 leads. */
 function withPartitions(): ControllerBench {
   const bench = new ControllerBench().addBrokers(3)
   const fields = { replicas: [2, 1, 3], isr: [2, 1, 3], leader: 2, directories: [] }
@@ -36,7 +36,10 @@ function withPartitions(): ControllerBench {
   return bench
 }
 
-/** Runs it turn by turn, with `meanwhile` after the first one; the most records that a turn has written. */
+/**
+ * Runs the operation turn by turn, calling `meanwhile` after the first. Returns the most records written in one
+ * turn.
+ */
 function recordsPerTurn(
   bench: ControllerBench,
   operation: ControllerOperation<unknown>,
@@ -71,16 +74,19 @@ describe('a broker with many partitions', () => {
   const leaving: readonly (readonly [string, (id: number) => ControllerOperation<unknown>])[] = [
     ['is fenced', (id) => fenceBroker(nodeId(id))],
     ['begins to shut down', (id) => beginControlledShutdown(nodeId(id))],
-    ['registers anew', (id) => registerBroker(registrationOf(id, null, 2))],
-    ['is forgotten', (id) => unregisterBroker(nodeId(id))],
+    ['registers again', (id) => registerBroker(registrationOf(id, null, 2))],
+    ['is unregistered', (id) => unregisterBroker(nodeId(id))],
   ]
-  test.each(leaving)('%s in turns, so that others are heard in between', (_what, operation) => {
-    const bench = withPartitions()
-    expect(recordsPerTurn(bench, operation(2))).toBeLessThan(COUNT / 2)
-    expectServedWithout(bench, 2)
-  })
+  test.each(leaving)(
+    '%s over several event loop turns, so that other requests can run',
+    (_what, operation) => {
+      const bench = withPartitions()
+      expect(recordsPerTurn(bench, operation(2))).toBeLessThan(COUNT / 2)
+      expectServedWithout(bench, 2)
+    },
+  )
 
-  test('leads nothing once it is fenced, even if it was given something in between', () => {
+  test('leads nothing once it is fenced, even if it gained a partition in between', () => {
     const bench = withPartitions()
     const giveBack = (): void => {
       const records = [change(TOPIC, 0, { isr: [1, 2], leader: 2 })]
@@ -92,7 +98,7 @@ describe('a broker with many partitions', () => {
     expect(bench.image.cluster.brokers.get(nodeId(2))?.isFenced).toBe(true)
   })
 
-  test('that registers anew in between is not taken for its earlier life', () => {
+  test('that registers again in between is not confused with its earlier incarnation', () => {
     const bench = withPartitions()
     const again = (): void => {
       bench.controller.submit(registerBroker(registrationOf(2, null, 2)), unrefused)
@@ -103,7 +109,7 @@ describe('a broker with many partitions', () => {
     expect(bench.image.cluster.brokers.get(nodeId(2))?.isFenced).toBe(false)
   })
 
-  test('that has lost everybody else leads again in turns when it is back', () => {
+  test('that was the last ISR member is re-elected over several turns when it returns', () => {
     const bench = withPartitions()
     for (const id of [1, 3, 2]) bench.run(fenceBroker(nodeId(id)))
     expect(new Set(partitionsOf(bench.image).map(({ leader }) => leader))).toEqual(new Set([-1]))
@@ -111,7 +117,7 @@ describe('a broker with many partitions', () => {
     expect(new Set(partitionsOf(bench.image).map(({ leader }) => leader))).toEqual(new Set([2]))
   })
 
-  test('may stop only when the others know of the last leader that has moved', () => {
+  test('may stop only after the other brokers have seen the last leader change', () => {
     const bench = withPartitions()
     const beat = (id: number, offset: number, wantShutDown: boolean = false) =>
       bench.run(
@@ -136,14 +142,14 @@ describe('a broker with many partitions', () => {
   })
 })
 
-test('eligible replicas that were stopped uncleanly are forgotten in turns, too', () => {
+test('ELR members that shut down uncleanly are also removed over several turns', () => {
   const bench = withPartitions()
   bench.write([level('eligible.leader.replicas.version', 1)])
   expect(recordsPerTurn(bench, registerBroker(registrationOf(2, null, 2)))).toBeLessThan(COUNT / 2)
   expectServedWithout(bench, 2)
 })
 
-test('a leader of many partitions is heard in turns, and answered for each of them', () => {
+test('a large AlterPartition request is handled over several turns, with a result per partition', () => {
   const bench = withPartitions()
   const partitions = Array.from({ length: COUNT }, (_, partitionIndex) =>
     alterPartitionRequestTopicPartition({ partitionIndex, newIsr: [2, 3] }),

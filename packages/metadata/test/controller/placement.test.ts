@@ -36,7 +36,7 @@ const broker = fc.record({
   isFenced: fc.nat(3).map((number) => number === 0),
 })
 
-/** Draws from a list of numbers, round and round. */
+/** Cycles through a list of numbers in place of random ones. */
 function drawFrom(numbers: readonly number[]): (below: number) => number {
   let next = 0
   return (below) => numbers[next++ % numbers.length]! % below
@@ -44,7 +44,7 @@ function drawFrom(numbers: readonly number[]): (below: number) => number {
 
 const draws = fc.array(fc.nat(1000), { minLength: 1, maxLength: 20 })
 
-describe('wherever replicas can be placed', () => {
+describe('for any feasible placement', () => {
   const placements = fc
     .tuple(fc.array(broker, { minLength: 1, maxLength: 9 }), draws, fc.integer({ min: 1, max: 40 }))
     .filter(([brokers]) => brokers.some(({ isFenced }) => !isFenced))
@@ -67,7 +67,7 @@ describe('wherever replicas can be placed', () => {
     return Array.from({ length: partitions }, () => placer.place(factor))
   }
 
-  test('a partition has as many replicas as asked for, no broker twice, an unfenced one first', () => {
+  test('a partition has the requested number of distinct replicas, with an unfenced one first', () => {
     fc.assert(
       fc.property(placements, ({ brokers, factor, replicas }) => {
         for (const ids of replicas) {
@@ -79,7 +79,7 @@ describe('wherever replicas can be placed', () => {
     )
   })
 
-  test('a partition lies in as many racks as it can', () => {
+  test('a partition spans as many racks as possible', () => {
     fc.assert(
       fc.property(placements, ({ brokers, factor, replicas }) => {
         const rackCount = new Set(brokers.map(({ rack }) => rack)).size
@@ -106,12 +106,12 @@ describe('wherever replicas can be placed', () => {
   })
 })
 
-test('one broker takes every partition', () => {
+test('a single broker gets every partition', () => {
   const placer = new StripedPlacer(clusterOf([{ rack: 'r', isFenced: false }]), () => 0)
   expect([placer.place(1), placer.place(1), placer.place(1)]).toEqual([[0], [0], [0]])
 })
 
-test('what cannot be placed is refused in the words of Apache Kafka', () => {
+test('an impossible placement is rejected with Apache Kafka’s message', () => {
   const one = new StripedPlacer(clusterOf([{ rack: null, isFenced: false }]), () => 0)
   expect(one.refusal(2)).toEqual({
     errorCode: 38,
@@ -129,7 +129,7 @@ test('what cannot be placed is refused in the words of Apache Kafka', () => {
   expect(new StripedPlacer(clusterOf([]), () => 0).refusal(1)?.errorCode).toBe(38)
 })
 
-test('brokers on their way down, or with all directories cordoned, get nothing', () => {
+test('brokers in controlled shutdown or with all directories cordoned get no replicas', () => {
   const { brokers } = clusterOf([
     { rack: null, isFenced: false },
     { rack: null, isFenced: false },
@@ -158,7 +158,7 @@ test('a client may choose a broker whose directories are all cordoned', () => {
   })
 })
 
-test('a broker that has been stopped in order gets replicas, one that is about to leave gets none', () => {
+test('a cleanly stopped broker gets replicas, but one in controlled shutdown does not', () => {
   const [serving, stopped] = [
     { rack: null, isFenced: false },
     { rack: null, isFenced: true, inControlledShutdown: true },

@@ -2,10 +2,10 @@ import { turn } from '@samsa/testkit/by-hand'
 import { expect, test } from 'vitest'
 import { SESSION_MS, TimedController } from '../support/timed-controller.ts'
 
-/** Sessions are looked at so often. */
+/** Interval between session checks. */
 const LOOK_MS = SESSION_MS / 8
 
-test('a broker that keeps silent is fenced as soon as its session is over, and opens when it is back', async () => {
+test('a broker without heartbeats is fenced when its session expires, and unfenced when it returns', async () => {
   const scene = new TimedController(2)
   for (let passedMs = 0; passedMs < SESSION_MS; passedMs += 1000) {
     await scene.clock.advance(1000)
@@ -19,7 +19,7 @@ test('a broker that keeps silent is fenced as soon as its session is over, and o
   expect(scene.fenced).toEqual([])
 })
 
-test('brokers are fenced one at a time, who has kept silent for longest first', async () => {
+test('brokers are fenced one at a time, oldest heartbeat first', async () => {
   const scene = new TimedController(3)
   for (const id of [3, 1, 2]) {
     await scene.clock.advance(10)
@@ -37,7 +37,7 @@ test('brokers are fenced one at a time, who has kept silent for longest first', 
   ])
 })
 
-test('a new controller gives every broker a whole session, and one that has resigned ends none', async () => {
+test('a new controller gives every broker a full session, and a resigned one expires none', async () => {
   const scene = new TimedController(1)
   await scene.clock.advance(SESSION_MS - 1000)
   scene.elect(2)
@@ -51,7 +51,7 @@ test('a new controller gives every broker a whole session, and one that has resi
   expect(scene.fenced).toEqual([1])
 })
 
-test('a process that stood still does not take that for the silence of others', async () => {
+test('a stalled controller does not count the stall against broker sessions', async () => {
   const scene = new TimedController(1)
   await scene.clock.advance(2000)
   scene.clock.standStill(60_000)
@@ -62,7 +62,7 @@ test('a process that stood still does not take that for the silence of others', 
   expect(scene.fenced).toEqual([1])
 })
 
-test('a heartbeat that has arrived and was not read yet counts', async () => {
+test('a heartbeat waiting in the socket buffer prevents fencing', async () => {
   const scene = new TimedController(1)
   const firstLookMs = SESSION_MS + 1
   scene.clock.setTimer(firstLookMs, () => setImmediate(() => scene.beat(1)))

@@ -8,7 +8,7 @@ import { ControllerBench, plainRules } from '../support/controller-bench.ts'
 
 const BROKERS = 3
 
-/** Topics as simply as can be: name and count of partitions. */
+/** A minimal model of topics: name and partition count. */
 class Model {
   readonly topics: Map<string, number> = new Map()
 
@@ -48,12 +48,12 @@ const command = fc.record({
 
 type Command = typeof command extends fc.Arbitrary<infer It> ? It : never
 
-/** Runs a command against both; answers codes by topic, ours and the model's. */
+/** Runs a command against the controller and the model. Returns both sets of error codes by topic. */
 function step(bench: ControllerBench, model: Model, given: Command) {
   const { kind, partitions, replicas, validateOnly } = given
   const expected = new Map<string, number>()
   if (kind === 'create') {
-    // All topics of a request are judged by the state before it.
+    // All topics of a request are validated against the state before the request.
     for (const name of given.names) expected.set(name, model.create(name, partitions, replicas))
     if (!validateOnly) {
       for (const [name, code] of expected) {
@@ -93,7 +93,7 @@ function step(bench: ControllerBench, model: Model, given: Command) {
   return { expected, ours: new Map(ours) }
 }
 
-test('whatever is asked in whatever order, answers and topics are those of a naive model', () => {
+test('for any sequence of requests, responses and topics match a naive model', () => {
   fc.assert(
     fc.property(fc.array(command, { maxLength: 30 }), (history) => {
       const bench = new ControllerBench().addBrokers(BROKERS)

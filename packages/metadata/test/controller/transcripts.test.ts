@@ -16,10 +16,7 @@ test.each([
   'reassignments',
   'update-features',
   'unregister-broker',
-])(
-  '%s: the controller writes the records and gives the answers that were read and found right',
-  (name) => {
-    const { recorded, run } = transcript(name)
-    expect(run).toBe(recorded)
-  },
-)
+])('%s: the controller’s records and responses match the reviewed transcript', (name) => {
+  const { recorded, run } = transcript(name)
+  expect(run).toBe(recorded)
+})

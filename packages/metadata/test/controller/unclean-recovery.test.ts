@@ -27,7 +27,10 @@ import { RECOVERING } from '../../src/image/unclean-elections.ts'
 import { ControllerBench, registrationOf } from '../support/controller-bench.ts'
 import { change, config, level, partition, topic } from '../support/records.ts'
 
-/** `EPOCH@OFFSET`, with `!` if it has lost records; `new` for a new disk, `down`, or `silent` if only unreported. */
+/**
+ * Parses replicas: `EPOCH@OFFSET` (with `!` if records were lost), `new` for a new disk, `down`, or `silent` if
+ * online but not reported.
+ */
 function replicasOf(text: string): RecoveryReplica[] {
   return text.split(' ').map((word, index) => {
     const id = nodeId(index + 1)
@@ -40,7 +43,7 @@ function replicasOf(text: string): RecoveryReplica[] {
   })
 }
 
-// Replicas, min ISR, and the leader before and after the timeout; 0 for none.
+// Columns: name, replicas, min ISR, and the leader before and after the timeout (0 for none).
 test.for([
   ['the longest log wins', '3@100 3@200 3@150', 2, 2, 2],
   ['a later epoch beats a longer log', '3@200 4@150 3@100', 2, 2, 2],
@@ -114,7 +117,7 @@ class Outage extends ControllerBench {
     this.run(registerBroker({ ...registrationOf(id, null, incarnation), features }))
   }
 
-  /** A heartbeat that unfences the broker and reports its logs, and the recovery that follows it. */
+  /** Sends a heartbeat that unfences the broker and reports its logs, then runs unclean recovery. */
   report(id: number, logEndOffset: number, timeoutMs: number): void {
     const logs: LeaderlessLog[] = Array.from({ length: this.#count }, (_, index) => ({
       topicId: TOPIC_ID,
@@ -153,7 +156,7 @@ describe('the controller', () => {
     expect(outage.partitions[0]).toMatchObject({ leader: 1, leaderRecoveryState: 0 })
   })
 
-  test('goes ahead without an absent member of the ELR after the timeout, which is then no longer eligible', () => {
+  test('elects without an absent ELR member after the timeout, and removes it from the ELR', () => {
     const outage = new Outage({ eligibleLeaderReplicas: [3] })
     outage.report(1, 100, NOW)
     outage.report(2, 200, NOW)
@@ -206,7 +209,7 @@ describe('the controller', () => {
     expect(outage.leader).toBe(2)
   })
 
-  test('gives ElectLeaders of type unclean the most complete replica that is online', () => {
+  test('picks the most complete online replica for an unclean ElectLeaders request', () => {
     const outage = new Outage()
     outage.report(1, 100, LATER)
     outage.report(2, 200, LATER)
@@ -243,7 +246,7 @@ describe('with a node that lacks unclean recovery', () => {
     expect(outage.leader).toBe(3)
   })
 
-  test('as a voter, likewise', () => {
+  test('as a voter, the last known leader is elected too', () => {
     const outage = new Outage()
     const { incarnationId, endpoints } = registrationOf(1)
     const features = supportedFeatures

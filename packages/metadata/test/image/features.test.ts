@@ -17,7 +17,7 @@ const features = (levels: Readonly<Record<string, number>>) => ({
 })
 
 describe('a directory', () => {
-  test('with the levels that this release has finished is taken', () => {
+  test('with only supported feature levels is accepted', () => {
     for (const level of [7, 20, 30]) {
       checkFeatures(features({ 'metadata.version': level, 'kraft.version': 1 }), false)
     }
@@ -40,18 +40,21 @@ describe('a directory', () => {
     'never.heard.of.version',
   ]
 
-  test.each(unfinished)('with %s above 0 is refused in one sentence that names it', (name) => {
-    const given = features({ 'metadata.version': 30, [name]: 1 })
-    expect(() => checkFeatures(given, false)).toThrow(FeatureLevelError)
-    expect(() => checkFeatures(given, false)).toThrow(
-      `The metadata has ${name} finalized at level 1, and this release supports level 0 only: ` +
-        'start it with a release that has it, or set samsa.features.tolerate=true to keep the level ' +
-        'without using it.',
-    )
-    checkFeatures(given, true)
-  })
+  test.each(unfinished)(
+    'with %s above 0 is rejected with a message that names the feature',
+    (name) => {
+      const given = features({ 'metadata.version': 30, [name]: 1 })
+      expect(() => checkFeatures(given, false)).toThrow(FeatureLevelError)
+      expect(() => checkFeatures(given, false)).toThrow(
+        `The metadata has ${name} finalized at level 1, and this release supports level 0 only: ` +
+          'run a release that supports this level, or set samsa.features.tolerate=true to keep the level ' +
+          'without using it.',
+      )
+      checkFeatures(given, true)
+    },
+  )
 
-  test('with a metadata.version that cannot be read is refused whatever is set', () => {
+  test('with an unsupported metadata.version is rejected regardless of settings', () => {
     for (const level of [6, 31, 1]) {
       for (const tolerates of [false, true]) {
         const given = features({ 'metadata.version': level })
@@ -61,7 +64,7 @@ describe('a directory', () => {
   })
 })
 
-test('versions of records follow the level, as in Apache Kafka 4.3', () => {
+test('record versions follow metadata.version, as in Apache Kafka 4.3', () => {
   const byLevel = [7, 8, 16, 17, 22, 23, 29, 30].map((level) => [
     level,
     registerBrokerRecordVersion(level),

@@ -17,7 +17,7 @@ interface Step {
   readonly delta: MetadataDelta
 }
 
-/** Replays in pieces of the given sizes, round and round. */
+/** Replays the records in chunks, cycling through the given sizes. */
 function replayed(records: readonly MetadataRecord[], sizes: readonly number[]): Step[] {
   const replay = new MetadataReplay(emptyImage, new ListInterner())
   const steps: Step[] = []
@@ -38,7 +38,7 @@ const pieceSizes = fc.array(fc.integer({ min: 1, max: 20 }), { minLength: 1, max
 
 const lastOf = (steps: readonly Step[]): MetadataImage => steps.at(-1)?.image ?? emptyImage
 
-/** Names and numbers alone, in one order. */
+/** Reduces a delta to sorted names and numbers. */
 function outline(delta: MetadataDelta) {
   const changed = delta.topics.changed.map(
     ({ topic, partitions }) => [topic.id, partitions] as const,
@@ -51,8 +51,8 @@ function outline(delta: MetadataDelta) {
   }
 }
 
-describe('whatever records were replayed', () => {
-  test('the image says what a naive replay says', () => {
+describe('for any sequence of records', () => {
+  test('the image matches a naive replay', () => {
     fc.assert(
       fc.property(commands, pieceSizes, (steps, sizes) => {
         const records = recordsOf(steps)
@@ -64,7 +64,7 @@ describe('whatever records were replayed', () => {
     )
   })
 
-  test('it makes no difference in which pieces', () => {
+  test('the image does not depend on how the records are chunked', () => {
     fc.assert(
       fc.property(commands, pieceSizes, pieceSizes, (steps, sizes, others) => {
         const records = recordsOf(steps)
@@ -75,7 +75,7 @@ describe('whatever records were replayed', () => {
     )
   })
 
-  test('an image once made never changes', () => {
+  test('an image never changes after it is built', () => {
     fc.assert(
       fc.property(commands, pieceSizes, (steps, sizes) => {
         const replay = new MetadataReplay(emptyImage, new ListInterner())
@@ -92,7 +92,7 @@ describe('whatever records were replayed', () => {
     )
   })
 
-  test('the delta names at least what a comparison of the images finds, and nothing untouched', () => {
+  test('the delta includes every difference between the images, and nothing untouched', () => {
     fc.assert(
       fc.property(commands, pieceSizes, (steps, sizes) => {
         let before = emptyImage
@@ -130,7 +130,7 @@ describe('whatever records were replayed', () => {
     )
   })
 
-  test('names that differ in dots and underscores only are found by one another', () => {
+  test('names that differ only in dots and underscores collide', () => {
     fc.assert(
       fc.property(commands, (steps) => {
         const { topics } = lastOf(replayed(recordsOf(steps), [7]))
@@ -147,7 +147,7 @@ describe('whatever records were replayed', () => {
   })
 })
 
-test('images that differ anywhere are told apart', () => {
+test('sameImage detects any difference', () => {
   fc.assert(
     fc.property(commands, (steps) => {
       const images = replayed(recordsOf(steps), [1]).map(({ image }) => image)

@@ -19,7 +19,7 @@ function imageOf(records: readonly MetadataRecord[]): MetadataImage {
   return replay.image
 }
 
-/** As they are after they were written. */
+/** Round-trips the records through their encoding. */
 function written(records: Iterable<MetadataRecord>): MetadataRecord[] {
   const writer = new Writer()
   return [...records].map(({ type, version, message }) =>
@@ -27,7 +27,7 @@ function written(records: Iterable<MetadataRecord>): MetadataRecord[] {
   )
 }
 
-test('the records of an image lead from nothing to that image', () => {
+test('replaying an image’s records rebuilds the image', () => {
   fc.assert(
     fc.property(commands, (steps) => {
       const image = imageOf([...recordsOf(steps), level('metadata.version', 30)])
@@ -38,7 +38,7 @@ test('the records of an image lead from nothing to that image', () => {
   )
 })
 
-test('at every metadata.version the records can be written, and lead to themselves', () => {
+test('at every metadata.version, snapshot records can be encoded and are stable under replay', () => {
   fc.assert(
     fc.property(commands, fc.integer({ min: 7, max: 30 }), (steps, version) => {
       const image = imageOf([...recordsOf(steps), level('metadata.version', version)])
@@ -49,7 +49,7 @@ test('at every metadata.version the records can be written, and lead to themselv
   )
 })
 
-test('metadata.version is the first record, and kraft.version is none', () => {
+test('metadata.version is the first record, and kraft.version has no record', () => {
   const levels = new Map([
     ['a.version', 1],
     ['kraft.version', 1],

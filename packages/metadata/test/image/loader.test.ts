@@ -30,7 +30,7 @@ class Heard implements MetadataPublisher {
   readonly name: string
   readonly #order: string[]
   readonly images: MetadataImage[] = []
-  /** Offsets told, with counts of changed and of deleted topics. */
+  /** The published offsets, with the counts of changed and deleted topics. */
   readonly told: [offset: number, changed: number, deleted: number][] = []
 
   constructor(name: string, order: string[] = []) {
@@ -54,7 +54,7 @@ function setUp() {
 
 const [A, B] = [testUuid(1), testUuid(2)]
 
-test('a small change is in the image, and told, when it is handed over', () => {
+test('a small change is published synchronously', () => {
   const { loader } = setUp()
   const heard = new Heard('one')
   loader.subscribe(heard)
@@ -67,7 +67,7 @@ test('a small change is in the image, and told, when it is handed over', () => {
   expect(heard.images[1]).toBe(loader.image())
 })
 
-test('publishers are told in the order in which they came, and who waits for the change last', () => {
+test('publishers are notified in subscription order, and the controller last', () => {
   const { loader } = setUp()
   const order: string[] = []
   loader.setController({ published: () => order.push('waiting'), leaderChanged: () => {} })
@@ -77,7 +77,7 @@ test('publishers are told in the order in which they came, and who waits for the
   expect(order).toEqual(['one', 'two', 'waiting'])
 })
 
-test('whoever subscribes late first gets all there is, as one delta', () => {
+test('a late subscriber first gets the current state as one delta', () => {
   const { loader } = setUp()
   loader.handleCommit([batch(0, [topic('a', A), topic('b', B), removal(A)])])
   const heard = new Heard('late')
@@ -85,7 +85,7 @@ test('whoever subscribes late first gets all there is, as one delta', () => {
   expect(heard.told).toEqual([[2, 1, 0]])
 })
 
-test('a large batch is replayed in slices, and seen only when all of it is', async () => {
+test('a large batch is replayed in slices and published only when complete', async () => {
   const { clock, loader } = setUp()
   const heard = new Heard('one')
   loader.subscribe(heard)
@@ -111,7 +111,7 @@ test('a large batch is replayed in slices, and seen only when all of it is', asy
   ])
 })
 
-test('batches that come while a large one is replayed keep their order', () => {
+test('batches that arrive during a large replay keep their order', () => {
   const { clock, loader } = setUp()
   const records = [topic('a', A)]
   for (let number = 0; number < 1500; number++) records.push(partition(A, number))
@@ -151,7 +151,7 @@ test('a snapshot is replayed in slices too', async () => {
   ])
 })
 
-test('a transaction over several batches is told when it ends', () => {
+test('a transaction across several batches is published when it ends', () => {
   const { loader } = setUp()
   const heard = new Heard('one')
   loader.subscribe(heard)
@@ -165,7 +165,7 @@ test('a transaction over several batches is told when it ends', () => {
   expect(heard.told.slice(1)).toEqual([[3, 2, 0]])
 })
 
-test('a record that cannot be applied stops the image where it is and fails the node', async () => {
+test('a record that cannot be applied stops the image and fails the node', async () => {
   const { failures, loader } = setUp()
   loader.handleCommit([batch(0, [topic('a', A)])])
   const image = loader.image()
@@ -194,7 +194,7 @@ test('a publisher that throws fails the node', () => {
   expect(failures).toEqual([reason])
 })
 
-test('publishers hear of a long run of batches piece by piece, one piece in a turn', () => {
+test('a long run of batches is published in chunks, one per event loop turn', () => {
   const { clock, loader } = setUp()
   loader.handleCommit([batch(0, [topic('a', A)])])
   const heard = new Heard('one')

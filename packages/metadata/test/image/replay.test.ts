@@ -43,7 +43,7 @@ class Replayed {
   readonly replay: MetadataReplay = new MetadataReplay(emptyImage, new ListInterner())
   #next = 0
 
-  /** Names of topics in the image after each step that these records make. */
+  /** Replays the records and returns the image's topic names after each step. */
   take(...records: MetadataRecord[]): string[][] {
     for (const record of records) {
       this.replay.record(record, this.#next, 1)
@@ -55,14 +55,14 @@ class Replayed {
   }
 }
 
-test('every type of metadata record has a meaning', () => {
+test('every metadata record type has a replay function', () => {
   for (const { type, name } of metadataSchemas)
     expect([name, recordReplays.has(type!)]).toEqual([name, true])
   expect(recordReplays.size).toBe(26)
 })
 
 describe('a transaction', () => {
-  test('is seen at its end, all of it at once', () => {
+  test('becomes visible atomically at its end', () => {
     const it = new Replayed()
     expect(it.take(topic('before', A))).toEqual([['before']])
     expect(it.take(begin)).toEqual([])
@@ -72,7 +72,7 @@ describe('a transaction', () => {
     expect(it.replay.image.offset).toBe(3)
   })
 
-  test('that is aborted leaves nothing but a later offset', () => {
+  test('that is aborted only advances the offset', () => {
     const it = new Replayed()
     it.take(topic('before', A))
     it.take(begin, topic('inside', B), partition(B, 0), config(2, 'inside', 'k', 'v'))
@@ -81,20 +81,20 @@ describe('a transaction', () => {
     expect(it.take(topic('inside', B))).toEqual([['before', 'inside']])
   })
 
-  test('within one batch makes a step of what came before it', () => {
+  test('that begins mid-batch ends the step of the earlier records', () => {
     const it = new Replayed()
     const steps = it.take(topic('before', A), begin, topic('inside', B), end)
     expect(steps).toEqual([['before'], ['before', 'inside']])
   })
 
-  test('ends, aborts and begins only where it may', () => {
+  test('with misplaced begin, end or abort records is rejected', () => {
     for (const records of [[end], [abort], [begin, begin], [begin, end, end]]) {
       expect(() => new Replayed().take(...records)).toThrow(MetadataReplayError)
     }
   })
 })
 
-describe('records that contradict those before them are refused', () => {
+describe('records that contradict earlier ones are rejected', () => {
   const broken: readonly [string, MetadataRecord[]][] = [
     ['a topic that exists', [topic('a', A), topic('a', B)]],
     ['a topic id that exists', [topic('a', A), topic('b', A)]],
@@ -124,7 +124,7 @@ describe('records that contradict those before them are refused', () => {
   })
 })
 
-test('a topic deleted and made again within one step is another topic, and the delta says both', () => {
+test('a topic deleted and recreated in one step appears as both deleted and changed', () => {
   const it = new Replayed()
   it.take(topic('a', A), partition(A, 0), config(2, 'a', 'k', 'v'))
   const before = it.replay.image
@@ -143,7 +143,7 @@ test('a topic deleted and made again within one step is another topic, and the d
   expect([...before.configs.of(2, 'a')]).toEqual([['k', 'v']])
 })
 
-test('a topic made and deleted within one step was never there', () => {
+test('a topic created and deleted in one step does not appear in the delta', () => {
   const it = new Replayed()
   it.take(level('metadata.version', 30))
   for (const [index, record] of [topic('a', A), partition(A, 0), removal(A)].entries()) {
@@ -154,7 +154,7 @@ test('a topic made and deleted within one step was never there', () => {
   expect(step!.image.topics.size).toBe(0)
 })
 
-test('a leader named again counts as an election: the leader epoch moves on', () => {
+test('a change record that names the current leader bumps the leader epoch', () => {
   const it = new Replayed()
   it.take(topic('a', A), partition(A, 0, { leader: 1 }))
   it.take(change(A, 0, { leader: 1 }))
@@ -163,7 +163,7 @@ test('a leader named again counts as an election: the leader epoch moves on', ()
   expect([first!.leader, first!.leaderEpoch, first!.partitionEpoch]).toEqual([1, 1, 2])
 })
 
-test('partitions from before directories were assigned have one "migrating" per replica', () => {
+test('partitions without directories get MIGRATING for each replica', () => {
   const it = new Replayed()
   it.take(topic('a', A), partition(A, 0, { replicas: [1, 2], directories: [] }))
   const migrating = 'AAAAAAAAAAAAAAAAAAAAAA'
@@ -173,7 +173,7 @@ test('partitions from before directories were assigned have one "migrating" per 
   ])
 })
 
-test('equal lists of replicas are one list, in all partitions', () => {
+test('equal replica lists are shared across partitions', () => {
   const it = new Replayed()
   it.take(
     topic('a', A),
@@ -188,7 +188,7 @@ test('equal lists of replicas are one list, in all partitions', () => {
   expect(three!.isr).toBe(one!.replicas)
 })
 
-test('kraft.version comes from control records; a feature record of that name counts for nothing', () => {
+test('kraft.version comes from control records, and a feature record for it is ignored', () => {
   const it = new Replayed()
   it.take(level('kraft.version', 9))
   expect(it.replay.image.features.levels.has('kraft.version')).toBe(false)
@@ -202,7 +202,7 @@ test('kraft.version comes from control records; a feature record of that name co
   expect(it.replay.image.offset).toBe(1)
 })
 
-test('records of old releases still mean what they meant', () => {
+test('records of old releases are still applied', () => {
   const it = new Replayed()
   it.take(registration(1, 5))
   const unfence = metadataRecord(
@@ -218,7 +218,7 @@ test('records of old releases still mean what they meant', () => {
   expect(it.replay.image.zkMigration?.zkMigrationState).toBe(3)
 })
 
-test('a snapshot replaces everything, and its delta tells what is gone', () => {
+test('a snapshot replaces all state, and its delta lists what was deleted', () => {
   const it = new Replayed()
   it.take(topic('a', A), partition(A, 0), registration(1, 5), config(4, '', 'k', 'v'))
   const snapshot = {

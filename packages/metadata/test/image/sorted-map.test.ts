@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { SortedMap } from '../../src/image/sorted-map.ts'
 
-/** Few enough keys that deletions hit, enough for three levels. */
+/** Few enough keys that deletions find some, and enough for a tree of three levels. */
 const key = fc.oneof(
   fc.nat(3000).map((number) => `key-${number}`),
   fc.string({ maxLength: 3 }),
@@ -14,7 +14,7 @@ const changes = fc.array(fc.tuple(key, fc.option(fc.nat(), { nil: undefined })),
 const sorted = (map: ReadonlyMap<string, number>): [string, number][] =>
   [...map].sort(([a], [b]) => (a < b ? -1 : 1))
 
-test('it holds what a plain map holds, in ascending order', () => {
+test('a sorted map has the same entries as a plain map, in ascending order', () => {
   fc.assert(
     fc.property(changes, key, (list, from) => {
       const plain = new Map<string, number>()
@@ -32,7 +32,7 @@ test('it holds what a plain map holds, in ascending order', () => {
   )
 })
 
-test('a change leaves earlier versions as they were', () => {
+test('a change leaves earlier versions unchanged', () => {
   fc.assert(
     fc.property(changes, (list) => {
       let map = SortedMap.empty<number>()
@@ -47,7 +47,7 @@ test('a change leaves earlier versions as they were', () => {
   )
 })
 
-test('ten thousand keys go in and out again, and every look-up on the way is right', () => {
+test('lookups stay correct while ten thousand keys are inserted and deleted', () => {
   const names = Array.from({ length: 10_000 }, (_, index) => `topic-${(index * 7919) % 10_000}`)
   let map = SortedMap.empty<string>()
   for (const name of names) map = map.set(name, name)
@@ -62,7 +62,7 @@ test('ten thousand keys go in and out again, and every look-up on the way is rig
   expect([map.size, ...map.entries()]).toEqual([0])
 })
 
-test('setting a value that is there replaces it; deleting what is not there changes nothing', () => {
+test('setting an existing key replaces its value, and deleting a missing key changes nothing', () => {
   const map = SortedMap.empty<number>().set('a', 1)
   expect([...map.set('a', 2).entries()]).toEqual([['a', 2]])
   expect(map.delete('b')).toBe(map)

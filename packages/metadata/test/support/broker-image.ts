@@ -1,7 +1,7 @@
 import { nodeId, ZERO_UUID } from '@samsa/base'
 import type { BrokerRegistrationImage } from '../../src/image/image.ts'
 
-/** A broker that serves, in epoch 1 of its own, unless `changes` say something else. */
+/** An unfenced broker with epoch 1, with optional overrides. */
 export function brokerImage(
   id: number,
   changes: Partial<BrokerRegistrationImage> = {},

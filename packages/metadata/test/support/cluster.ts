@@ -18,7 +18,7 @@ import { ListInterner } from '../../src/image/interner.ts'
 import type { MetadataPublisher } from '../../src/image/metadata-reader.ts'
 import { MetadataReplay } from '../../src/image/replay.ts'
 
-/** Metadata that grows by records, and whoever is told of it. */
+/** In-memory metadata that replays records and notifies its publishers. */
 export class Cluster {
   readonly #replay = new MetadataReplay(emptyImage, new ListInterner())
   readonly #publishers: MetadataPublisher[] = []
@@ -32,7 +32,7 @@ export class Cluster {
     this.#publishers.push(publisher)
   }
 
-  /** All of it in one committed change. */
+  /** Commits the records as one change. */
   commit(records: readonly MetadataRecord[]): void {
     for (const record of records) this.#replay.record(record, this.#offset++, 1)
     for (const { delta, image } of this.#replay.steps()) {
@@ -40,7 +40,7 @@ export class Cluster {
     }
   }
 
-  /** Broker 1, reached as localhost:9092, at the newest level of features. */
+  /** Registers broker 1 at localhost:9092, with the latest feature levels. */
   registerBroker(): void {
     const endpoint = { name: 'PLAINTEXT', host: 'localhost', port: 9092, securityProtocol: 0 }
     const endPoints = [{ ...endpoint, unknownTaggedFields: null }]
@@ -58,7 +58,7 @@ export class Cluster {
     this.commit([metadataRecord(removeTopicRecordSchema, removeTopicRecord({ topicId }))])
   }
 
-  /** Null removes. */
+  /** Sets a resource's configs. A null value deletes the key. */
   configure(type: number, name: string, values: Readonly<Record<string, string | null>>): void {
     this.commit(
       Object.entries(values).map(([key, value]) =>
@@ -76,7 +76,7 @@ export class Cluster {
   }
 }
 
-/** A valid topic id, made of the name. */
+/** Derives a valid topic id from the name. */
 function idOf(name: string): ReturnType<typeof uuid> {
   return uuid(Buffer.from(name.padEnd(16, '.').slice(0, 16)).toString('base64url'))
 }

@@ -37,7 +37,7 @@ import {
   topic,
 } from './records.ts'
 
-/** A step of a history; what it comes to depends on the steps before it. */
+/** One step of a generated history. Its record depends on the earlier steps. */
 export interface Command {
   readonly kind: number
   readonly a: number
@@ -50,7 +50,7 @@ export const commands: fc.Arbitrary<Command[]> = fc.array(
   { maxLength: 120 },
 )
 
-/** What is needed of a history to go on with it validly. */
+/** The state needed to continue a history with valid records. */
 class History {
   readonly topics: { name: string; id: Uuid; partitionCount: number }[] = []
   readonly brokers: Map<number, number> = new Map()
@@ -207,7 +207,7 @@ const other: Make = (_history, { a, b }) => {
   }
 }
 
-/** How often each kind comes, in parts of a hundred. */
+/** The frequency of each kind of record, in percent. */
 const makers: readonly (readonly [share: number, make: Make])[] = [
   [15, createTopic],
   [20, addPartition],
@@ -225,7 +225,7 @@ const makers: readonly (readonly [share: number, make: Make])[] = [
   [7, other],
 ]
 
-/** The records that a history of commands comes to; each is valid after those before it. */
+/** Converts commands to records, each of which is valid after the earlier ones. */
 export function recordsOf(steps: readonly Command[]): MetadataRecord[] {
   const history = new History()
   const records: MetadataRecord[] = []

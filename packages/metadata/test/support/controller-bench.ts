@@ -20,19 +20,19 @@ import { CountingRandom, StillClock, testUuid } from '@samsa/testkit/by-hand'
 import { MemoryRaft } from './memory-raft.ts'
 import { level } from './records.ts'
 
-/** For operations that the active controller takes in any case. */
+/** The error handler for operations that a test expects the controller to accept. */
 export function unrefused(errorCode: number): never {
-  throw new Error(`refused with error ${errorCode}`)
+  throw new Error(`the operation was rejected with error ${errorCode}`)
 }
 
-/** A controller on a metadata log in memory, its node's image, and what holds after each step. */
+/** A controller with an in-memory metadata log, which checks its invariants after each operation. */
 export class ControllerBench {
   readonly raft: MemoryRaft
   readonly loader: MetadataLoader
   readonly controller: ActiveController
   readonly clock: StillClock
 
-  /** `given` is what stands in the controller's server.properties. */
+  /** `given` is the content of the controller's server.properties. */
   constructor(metadataVersion: number = 30, given: Readonly<Record<string, string>> = {}) {
     this.raft = new MemoryRaft()
     this.clock = new StillClock()
@@ -61,16 +61,19 @@ export class ControllerBench {
     return this.loader.image()
   }
 
-  /** Records as a decision of their own, committed. */
+  /** Writes and commits the records as one decision. */
   write(records: readonly MetadataRecord[]): void {
     this.run({ name: 'write', decide: () => ({ records, response: undefined }) })
   }
 
-  /** Decides, commits, and checks that the log says what the live image says. */
+  /** Runs and commits an operation, then checks that the log matches the live metadata image. */
   run<Response>(operation: ControllerOperation<Response>): Response {
     const { response } = this.controller.submit(operation, unrefused)
     this.commit()
-    assert(!(response instanceof Completion) || response.isSettled, 'a committed answer is given')
+    assert(
+      !(response instanceof Completion) || response.isSettled,
+      'a committed operation must have responded',
+    )
     let answer: unknown = response
     if (response instanceof Completion) {
       response.whenSettled(
@@ -90,7 +93,7 @@ export class ControllerBench {
     }
   }
 
-  /** A replay of the whole log into a fresh image is the live one; so is the controller's own. */
+  /** Checks that a replay of the whole log, the live image and the controller's image are all equal. */
   expectReplayed(): void {
     const replay = new MetadataReplay(emptyImage, new ListInterner())
     for (const { baseOffset, leaderEpoch, records, controlRecords } of this.raft.batches) {
@@ -102,11 +105,14 @@ export class ControllerBench {
       }
     }
     replay.steps()
-    assert(sameImage(replay.image, this.image), 'a replay of the log is the live image')
-    assert(sameImage(this.image, this.controller.image!), 'the controller is where its node is')
+    assert(sameImage(replay.image, this.image), 'a replay of the log must equal the live image')
+    assert(
+      sameImage(this.image, this.controller.image!),
+      'the controller’s image must equal the node’s',
+    )
   }
 
-  /** Registers and opens brokers 1 … `count`. */
+  /** Registers and unfences brokers 1 … `count`. */
   addBrokers(count: number, rackOf: (id: number) => string | null = () => null): this {
     for (let id = 1; id <= count; id++) {
       this.run(registerBroker(registrationOf(id, rackOf(id))))
@@ -132,7 +138,7 @@ export function registrationOf(
   }
 }
 
-/** Defaults of a node without configuration; configs are all fine, but `bad` is not. */
+/** Default topic rules. Every config is valid except `bad`. */
 export const plainRules: NewTopicRules = {
   partitionCount: 1,
   replicationFactor: 1,

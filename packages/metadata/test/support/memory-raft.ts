@@ -20,7 +20,7 @@ import type {
   VoterEndpoint,
 } from '@samsa/raft'
 
-/** A metadata log in memory that this node leads; batches commit when the test says so. */
+/** An in-memory metadata log that this node leads. Batches commit when the test calls `commit`. */
 export class MemoryRaft implements RaftClient {
   readonly nodeId: NodeId = nodeId(1)
   readonly epoch: LeaderEpoch = leaderEpoch(1)

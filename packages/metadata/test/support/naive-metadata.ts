@@ -21,7 +21,7 @@ import type { PlainImage } from './plain-image.ts'
 
 type Fields = Record<string, unknown>
 
-/** Records applied one by one to plain maps, as simply as can be: what the image is compared with. */
+/** A naive reference model that applies records to plain maps, for comparison with the metadata image. */
 export class NaiveMetadata {
   readonly #levels = new Map<string, number>()
   readonly #brokers = new Map<string, Fields>()

@@ -5,7 +5,7 @@ const byKey = <Value>(map: Iterable<readonly [string, Value]>): Record<string, V
 
 export type PlainImage = Readonly<Record<string, unknown>>
 
-/** An image as plain data in one order, to compare it or to see that it does not change. */
+/** Converts a metadata image to sorted plain data, for comparisons. */
 export function plainImage(image: MetadataImage): PlainImage {
   const { cluster, configs, features, topics } = image
   return {

@@ -20,7 +20,7 @@ import { level } from './records.ts'
 
 export const SESSION_MS = 9000
 
-/** The test ends it. */
+/** A heartbeat connection that the test closes. */
 export class FakeConnection implements HeartbeatConnection {
   close: () => void = () => {}
 
@@ -29,24 +29,24 @@ export class FakeConnection implements HeartbeatConnection {
   }
 }
 
-/** A controller with all that it does by itself, on a clock that the test moves. */
+/** A controller with its timers and periodic tasks, on a manual clock. */
 export class TimedController {
   readonly clock: ManualClock = new ManualClock()
   readonly raft: MemoryRaft = new MemoryRaft()
   readonly loader: MetadataLoader
   readonly controller: ActiveController
-  /** Brokers that were fenced for their silence, in order. */
+  /** Brokers that were fenced by heartbeat timeout, in order. */
   readonly silent: number[] = []
 
-  /** By host; one that is not here listens. */
+  /** Probe results by host. Unlisted hosts accept connections. */
   readonly answers: Map<string, DialAnswer> = new Map()
-  /** Hosts, in order. */
+  /** The probed hosts, in order. */
   readonly dialled: string[] = []
   readonly missing: MissingBrokers
-  /** On which the heartbeats of a broker come. */
+  /** Each broker's heartbeat connection. */
   readonly connections: Map<number, FakeConnection> = new Map()
 
-  /** Brokers 1 … `brokerCount` serve. */
+  /** Registers and unfences brokers 1 … `brokerCount`. */
   constructor(brokerCount: number, duties?: DutyRules) {
     const onFailure = (error: Error): never => {
       throw error
@@ -89,7 +89,7 @@ export class TimedController {
     return this.loader.image()
   }
 
-  /** This node is 1. */
+  /** Makes `leaderId` the quorum leader. This node has id 1. */
   elect(leaderId: number): void {
     this.loader.handleLeaderChange({ leaderId: nodeId(leaderId), epoch: leaderEpoch(1) })
   }
@@ -121,13 +121,13 @@ export class TimedController {
     return brokers.filter(({ isFenced }) => isFenced).map(({ id }) => id)
   }
 
-  /** Time passes, and what comes of it is committed. */
+  /** Advances time and commits the resulting records. */
   async pass(ms: number): Promise<void> {
     await this.clock.advance(ms)
     await this.settle()
   }
 
-  /** Until nothing more comes by itself without time. */
+  /** Runs until nothing more happens without advancing time. */
   async settle(): Promise<void> {
     for (let quietTurns = 0; quietTurns < 4; quietTurns++) {
       const before = this.raft.batches.length

@@ -55,10 +55,10 @@ import { updateFeatures } from '../../src/controller/operations/update-features.
 import { level } from './records.ts'
 import { ControllerBench, plainRules, registrationOf } from './controller-bench.ts'
 
-/*
- * A transcript is a text file. A line that begins with `>` is a command, its name and then JSON; what
- * follows it is written by the run: records with `+`, the answer with `<`. Lines with `#` and empty
- * lines are the author's. `UPDATE_GOLDEN=1` writes the file anew; a person reads the difference.
+/**
+ * A transcript is a text file. A line starting with `>` is a command: a name followed by JSON. The run generates
+ * the lines after it: records (`+`) and the response (`<`). Comments (`#`) and empty lines are written by hand.
+ * `UPDATE_GOLDEN=1` regenerates the file; review the diff.
  */
 
 type Fields = Readonly<Record<string, unknown>>
@@ -94,7 +94,7 @@ function newTopic({ name, partitions, replicas, assignment, configs }: NewTopic)
   })
 }
 
-/** What stands behind each topic's name; undefined where all are meant. */
+/** Returns the items per topic name; undefined means all topics. */
 function byTopic<Item>(value: unknown): [topic: string, items: Item[]][] | undefined {
   return value === undefined ? undefined : Object.entries(value as Record<string, Item[]>)
 }
@@ -144,7 +144,7 @@ const operations: Readonly<Record<string, (fields: Fields) => ControllerOperatio
           ) ?? null,
       }),
     ),
-  /** Of a topic, or of all brokers where no topic is named. */
+  /** Alters a topic's configs, or broker configs if no topic is named. */
   alterConfigs: ({ broker, topic, values }) =>
     alterConfigs({
       resources: [
@@ -159,7 +159,7 @@ const operations: Readonly<Record<string, (fields: Fields) => ControllerOperatio
       respond: (responses) =>
         responses.map(({ errorCode, errorMessage }) => [errorCode, errorMessage]),
     }),
-  /** What is asked by topic id; ISRs of pairs have broker epochs. */
+  /** Partitions are keyed by topic id. An ISR entry may be a pair of broker id and broker epoch. */
   alterPartition: ({ id, epoch, topics }) =>
     alterPartition(
       alterPartitionRequest({
@@ -293,7 +293,7 @@ const operations: Readonly<Record<string, (fields: Fields) => ControllerOperatio
   }),
 }
 
-/** Messages without what says nothing: null tags, and fields at their defaults are kept. */
+/** Strips the unknown tagged fields from a message. Fields with default values are kept. */
 function shown(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(shown)
   if (typeof value !== 'object' || value === null) return value
@@ -319,7 +319,7 @@ function runCommand(bench: ControllerBench, line: string): string[] {
   return [...records, ...(answer === undefined ? [] : [`< ${JSON.stringify(shown(answer))}`])]
 }
 
-/** Runs the commands of a transcript; its text as the run makes it. */
+/** Runs a transcript's commands and returns the regenerated text. */
 export function runTranscript(text: string): string {
   const bench = new ControllerBench()
   const lines: string[] = []
@@ -331,7 +331,7 @@ export function runTranscript(text: string): string {
   return lines.join('\n')
 }
 
-/** The text of a transcript and what a run makes of it, the same when all is as it was. */
+/** Returns a transcript's recorded and regenerated text, which are equal if behavior is unchanged. */
 export function transcript(name: string): { readonly recorded: string; readonly run: string } {
   const path = fileURLToPath(new URL(`../transcripts/${name}.txt`, import.meta.url))
   const recorded = readFileSync(path, 'utf8')

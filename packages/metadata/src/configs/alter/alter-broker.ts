@@ -32,8 +32,8 @@ const brokerLists: ListRules = {
 }
 
 /**
- * Name under which a broker's values are stored: '' for all, else the id of this node or of another broker
- * that is registered.
+ * Returns the resource name that stores a broker's dynamic configs: '' for the cluster default, else the id of this
+ * node or of another registered broker.
  */
 export function brokerResource(
   { cluster }: MetadataImage,
@@ -58,7 +58,10 @@ function readAll(values: ReadonlyMap<string, string>): [string, ConfigValue][] {
   })
 }
 
-/** What does not fit together. Sentences that come from Scala's `require` begin with its own words. */
+/**
+ * Returns a message if broker configs conflict with each other. Messages that Kafka produces with Scala's `require`
+ * get the same prefix.
+ */
 function conflictOf(startup: StaticConfig, layers: ConfigLayers): string | undefined {
   const { clusterDefault, perBroker } = layers
   const together = [...startup.parsed, ...readAll(clusterDefault), ...readAll(perBroker)]
@@ -72,8 +75,8 @@ const NOTHING: ReadonlyMap<string, string> = new Map()
 const CORDONED = 'cordoned.log.dirs'
 
 /**
- * For a request that no broker has seen. Only a broker knows its paths, so cordons may be lifted that way and
- * none added (KIP-1066).
+ * Restricts a request that was sent directly to a controller. Only a broker knows its log directory paths, so such
+ * a request may remove cordons but not add them (KIP-1066).
  */
 export function addingNoCordon(alteration: Alteration): Alteration {
   const pathsOf = (text?: string | null): string[] => text?.trim().split(/\s*,\s*/) ?? []
@@ -82,14 +85,14 @@ export function addingNoCordon(alteration: Alteration): Alteration {
     if (!values.ok) return values
     const before = new Set(['', ...pathsOf(current.get(CORDONED))])
     if (pathsOf(values.value.get(CORDONED)).every((path) => before.has(path))) return values
-    const message = `A controller can only take entries out of ${CORDONED}: ask a broker to add one.`
+    const message = `A request sent to a controller can only remove entries from ${CORDONED}. To add one, send the request to a broker.`
     return failure(invalidConfig(message))
   }
 }
 
 /**
- * What the levels of the cluster's features do not allow. With eligible leader replicas,
- * min.insync.replicas lives at the cluster level alone (KIP-966).
+ * Rejects config changes that the cluster's feature levels do not allow. With ELR enabled, min.insync.replicas can
+ * be set only as a cluster-wide default, not per broker (KIP-966).
  */
 function levelRefusal(image: MetadataImage, resource: string, changes: NewValues): Refusal | null {
   if (changes.has(CORDONED) && !hasCordonedDirectories(image.features.metadataVersion)) {
@@ -106,9 +109,9 @@ function levelRefusal(image: MetadataImage, resource: string, changes: NewValues
 }
 
 /**
- * What the dynamic values of a broker, or of all, become. Kept even where nothing differs: brokers read
- * files anew when a value is set again. Whether the values fit what a broker was started with is known of
- * this node alone.
+ * Computes the new dynamic configs of one broker or of the cluster default. Unchanged values are kept in the
+ * result, because brokers reload files when a value is set again. Conflicts with the static config can be checked
+ * only for this node.
  */
 export function alterBroker(
   image: MetadataImage,

@@ -17,7 +17,7 @@ import type { Refusal } from '../../controller/refusal.ts'
 const INTERVAL_MS_MIN = 100
 const INTERVAL_MS_MAX = 3_600_000
 
-/** What of a client a subscription may match (KIP-714). */
+/** The client properties that a metrics subscription can match on (KIP-714). */
 const matched: readonly string[] = [
   'client_instance_id',
   'client_id',
@@ -69,7 +69,7 @@ function refusalOf(configs: ReadonlyMap<string, string>): Refusal | null {
   return null
 }
 
-/** What the configs of a client metrics subscription become: only those whose value differs. */
+/** Computes the new configs of a client metrics subscription. Returns only the values that change. */
 export function alterClientMetrics(
   image: MetadataImage,
   name: string,

@@ -44,7 +44,7 @@ function sessionComplaint(numbers: Numbers): string | undefined {
   return undefined
 }
 
-/** Kafka's sentence about what a group would set itself; undefined when that is fine. */
+/** Validates a group's config overrides. Returns Kafka's error message, or undefined if they are valid. */
 function groupComplaint(
   own: ReadonlyMap<string, string>,
   layers: ConfigLayers,
@@ -62,7 +62,7 @@ function groupComplaint(
   return boundComplaint(numbers, own, layers) ?? sessionComplaint(numbers)
 }
 
-/** What the configs of a group become, whether there is such a group or not: only what differs. */
+/** Computes the new configs of a group, which need not exist. Returns only the values that change. */
 export function alterGroup(
   image: MetadataImage,
   layers: ConfigLayers,

@@ -9,23 +9,23 @@ import type { Alteration, NewValues } from './operations.ts'
 import { invalidConfig, invalidRequest } from './refusal.ts'
 import type { Refusal } from '../../controller/refusal.ts'
 
-/** Longest text of a metadata record. */
+/** Maximum size of a string in a metadata record. */
 const VALUE_BYTES_MAX = 32_767
 
-/** A resource whose configs live in the metadata log. */
+/** A resource whose configs are stored in the metadata log. */
 export interface ConfigResource {
   readonly resourceType: number
   readonly resourceName: string
 }
 
-/** One whose `outcome` is there is done with; the controller decides about the others. */
+/** A resource in an alter-configs request. If `outcome` is already set, the controller skips the resource. */
 export interface AlteredResource extends ConfigResource {
   readonly alteration: Alteration
-  /** Null when done, else why not. */
+  /** Null on success, else the error. */
   readonly outcome?: Refusal | null
 }
 
-/** Appending to a list may make it longer than a request could have it. */
+/** Checks value sizes, because APPEND can make a list longer than a request could carry. */
 function sizeRefusal(values: NewValues): Refusal | null {
   for (const value of values.values()) {
     if (value === null || value.length * 3 <= VALUE_BYTES_MAX) continue
@@ -36,7 +36,7 @@ function sizeRefusal(values: NewValues): Refusal | null {
   return null
 }
 
-/** What the configs of a resource become, or why they stay as they are. */
+/** Computes the new configs of a resource, or returns a validation error. */
 export function alterResource(
   image: MetadataImage,
   startup: StaticConfig,

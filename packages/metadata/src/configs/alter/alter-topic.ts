@@ -16,7 +16,7 @@ import type { Refusal } from '../../controller/refusal.ts'
 
 const topicLists: ListRules = { ...noLists, keyOf: (name) => topicKeys.get(name) }
 
-/** What a topic's configs become: only those whose value differs. */
+/** Computes the new configs of a topic. Returns only the values that change. */
 export function alterTopic(
   image: MetadataImage,
   layers: ConfigLayers,

@@ -1,10 +1,13 @@
-/** The bounds that a broker sets to what a group may set. */
+/** The broker configs that limit the value of a group config. */
 interface GroupBound {
   readonly name: string
-  /** Broker keys. */
+  /** Names of the broker configs that hold the limits. */
   readonly min: string | null
   readonly max: string
-  /** Checked only where the group sets it: the broker's own value may change under it. */
+  /**
+   * If true, checked only when the group overrides the config, because the broker's own value can change
+   * dynamically.
+   */
   readonly isOptional: boolean
 }
 
@@ -15,11 +18,14 @@ const bound = (name: string, min: string | null, max: string): GroupBound => ({
   isOptional: name.endsWith('.assignment.interval.ms'),
 })
 
-/** `consumer` and `heartbeat.interval.ms` → at least `group.consumer.min.heartbeat.interval.ms`. */
+/**
+ * Derives the limit names: `consumer` and `heartbeat.interval.ms` give `group.consumer.min.heartbeat.interval.ms`
+ * and its `max` counterpart.
+ */
 const between = (type: string, setting: string): GroupBound =>
   bound(`${type}.${setting}`, `group.${type}.min.${setting}`, `group.${type}.max.${setting}`)
 
-/** In the order in which Kafka complains. */
+/** Limits on group configs, in the order in which Kafka checks them. */
 export const groupBounds: readonly GroupBound[] = [
   between('consumer', 'heartbeat.interval.ms'),
   between('consumer', 'session.timeout.ms'),
@@ -36,5 +42,5 @@ export const groupBounds: readonly GroupBound[] = [
   between('streams', 'assignment.interval.ms'),
 ]
 
-/** Types of groups whose session must outlast a heartbeat. */
+/** Group types whose session timeout must be greater than their heartbeat interval. */
 export const heartbeatingTypes: readonly string[] = ['consumer', 'share', 'streams']

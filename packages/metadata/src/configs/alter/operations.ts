@@ -11,33 +11,33 @@ export const alterOperation: {
   readonly subtract: 3
 } = { set: 0, delete: 1, append: 2, subtract: 3 }
 
-/** One change of one config. */
+/** A change to one config. */
 export interface ConfigChange {
   readonly name: string
-  /** An `alterOperation`; others are refused. */
+  /** An `alterOperation` code. Other values are rejected. */
   readonly configOperation: number
-  /** Null only where it says nothing (DELETE). */
+  /** May be null only for DELETE. */
   readonly value: string | null
 }
 
-/** What a config is to become; null removes it. */
+/** New config values by name. Null deletes the config. */
 export type NewValues = ReadonlyMap<string, string | null>
 
-/** How a kind of resource reads and refuses list changes. */
+/** How a resource type handles APPEND and SUBTRACT. */
 export interface ListRules {
   readonly keyOf: (name: string) => ConfigKey | undefined
-  /** `APPEND` or `SUBTRACT` on something that is no list. */
+  /** Builds the error for `APPEND` or `SUBTRACT` on a config that is not a list. */
   readonly refuse: (name: string, operation: 'APPEND' | 'SUBTRACT') => Refusal
 }
 
-/** Of resources whose lists can only be set as a whole, and of what is no list. */
+/** List rules for resource types that do not support APPEND or SUBTRACT. */
 export const noLists: ListRules = {
   keyOf: () => undefined,
   refuse: (name, operation) =>
     invalidConfig(`Can't ${operation} to key ${name} because its type is not LIST.`),
 }
 
-/** Entries as they stand between the commas; blanks around them are theirs. */
+/** Splits a list at commas. Whitespace around entries is preserved. */
 function entriesOf(text: string): string[] {
   return javaSplit(text, ',').filter((entry) => entry !== '')
 }
@@ -47,7 +47,7 @@ function appended(current: string, value: string): string {
   return [...new Set([...entries, ...javaSplit(value, ',')])].join(',')
 }
 
-/** Takes away one entry for each one named, the first ones. */
+/** Removes the first occurrence of each named entry, once per mention. */
 function subtracted(current: string, value: string): string {
   const counts = new Map<string, number>()
   for (const entry of javaSplit(value, ',')) counts.set(entry, (counts.get(entry) ?? 0) + 1)
@@ -91,8 +91,8 @@ function newValueOf(
 }
 
 /**
- * What the configs named in `changes` become. A list that is not set counts as its key's default.
- * Refused as a whole: a change that does not fit its key, an unknown operation.
+ * Computes the new values of the configs in `changes`. An unset list starts from its default. One invalid change or
+ * unknown operation rejects all changes.
  */
 export function incrementalAlter(
   current: ReadonlyMap<string, string>,
@@ -108,18 +108,18 @@ export function incrementalAlter(
   return success(values)
 }
 
-/** What a request makes of the configs that a resource has, before anybody says whether they are good. */
+/** Computes new config values from a resource's current ones, before validation. */
 export type Alteration = (
   current: ReadonlyMap<string, string>,
   rules: ListRules,
 ) => Result<NewValues, Refusal>
 
-/** IncrementalAlterConfigs: what is not named stays. */
+/** IncrementalAlterConfigs: configs that the request does not name are kept. */
 export function stepwise(changes: readonly ConfigChange[]): Alteration {
   return (current, rules) => incrementalAlter(current, changes, rules)
 }
 
-/** AlterConfigs: what is not named goes back to what the resource inherits. */
+/** AlterConfigs: configs that the request does not name revert to their inherited values. */
 export function inFull(changes: readonly ConfigChange[]): Alteration {
   return (current) => {
     const named = new Map(changes.map(({ name, value }) => [name, value]))
@@ -128,7 +128,7 @@ export function inFull(changes: readonly ConfigChange[]): Alteration {
   }
 }
 
-/** `current` with the new values in place. */
+/** Returns a copy of `current` with the changes applied. */
 export function applied(
   current: ReadonlyMap<string, string>,
   changes: NewValues,
@@ -141,12 +141,12 @@ export function applied(
   return after
 }
 
-/** Those of the new values that are new indeed. */
+/** Returns only the changes that differ from the current values. */
 export function differing(current: ReadonlyMap<string, string>, changes: NewValues): NewValues {
   return new Map([...changes].filter(([name, value]) => (current.get(name) ?? null) !== value))
 }
 
-/** What is wrong with a list of changes before anything is looked at. */
+/** Rejects duplicate keys and null values in a list of changes. */
 export function changesComplaint(changes: readonly ConfigChange[]): Refusal | null {
   if (new Set(changes.map(({ name }) => name)).size < changes.length) {
     return invalidRequest('Error due to duplicate config keys')

@@ -6,7 +6,10 @@ import {
   staticKeys,
 } from '@samsa/config'
 
-/** Kafka's pools grow and shrink by a factor of two at most. There are none here; the rule holds. */
+/**
+ * Kafka lets a thread pool grow or shrink by at most a factor of two. Samsa has no such pools but enforces the same
+ * rule.
+ */
 const threadPools: readonly string[] = [
   'background.threads',
   'num.io.threads',
@@ -35,7 +38,7 @@ function poolComplaint(name: string, before: number, after: number): string | un
   return `${what}, value should ${limit} the current value ${before}`
 }
 
-/** What stays on the broker of a tiered log is no more than what is kept at all. */
+/** Checks that the local retention of a tiered log does not exceed its total retention. */
 function localRetentionComplaint(unit: 'ms' | 'bytes', valueOf: ValueOf): string | undefined {
   const [local, whole] = [`log.local.retention.${unit}`, `log.retention.${unit}`]
   const limit = valueOf(whole)
@@ -70,7 +73,10 @@ function complaintOf(before: ValueOf, after: ValueOf): string | undefined {
   return localRetentionComplaint('ms', after) ?? localRetentionComplaint('bytes', after)
 }
 
-/** What Kafka's parts say to a change of the broker's dynamic values; its sentence, or undefined. */
+/**
+ * Applies Kafka's reconfiguration checks to a change of dynamic broker configs. Returns Kafka's error message, or
+ * undefined if the change is valid.
+ */
 export function reconfigurationComplaint(
   before: ConfigLayers,
   after: ConfigLayers,

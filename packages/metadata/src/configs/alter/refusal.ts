@@ -11,7 +11,7 @@ export const invalidConfig = (message: string): Refusal => ({
   message,
 })
 
-/** What Apache Kafka says of INVALID_REQUEST when it has nothing to add; operators look for the words. */
+/** Apache Kafka's default message for INVALID_REQUEST, copied because operators search for it. */
 export const INVALID_REQUEST_MESSAGE: string =
   'This most likely occurs because of a request being malformed by the client library or the message ' +
   'was sent to an incompatible broker. See the broker logs for more details.'

@@ -8,7 +8,7 @@ import {
 import { invalidConfig } from './refusal.ts'
 import type { Refusal } from '../../controller/refusal.ts'
 
-/** A topic's value, its own or the inherited one. */
+/** Looks up a topic's effective config value: its override or the inherited value. */
 type ValueOf = (name: string) => ConfigValue | null
 
 function compactionLagComplaint(valueOf: ValueOf): string | null {
@@ -18,7 +18,7 @@ function compactionLagComplaint(valueOf: ValueOf): string | null {
   return `conflict topic config setting min.compaction.lag.ms (${min.text}) > max.compaction.lag.ms (${max.text})`
 }
 
-/** Tiered storage is not built, which is to Kafka a node on which it is switched off. */
+/** Samsa has no tiered storage and behaves like a Kafka broker that has it disabled. */
 function remoteStorageComplaint(
   valueOf: ValueOf,
   existing: ReadonlyMap<string, string>,
@@ -38,9 +38,8 @@ function remoteStorageComplaint(
 const nothing: ReadonlyMap<string, string> = new Map()
 
 /**
- * All that a topic is to set itself (CreateTopics, or what an alteration comes to), against what it
- * inherits from `layers` and what it had before. Null when it is fine, else INVALID_CONFIG and
- * Kafka's sentence about the first thing that is wrong.
+ * Validates a topic's complete set of config overrides against the values it inherits from `layers` and its
+ * previous overrides. Returns null if valid, else INVALID_CONFIG with Kafka's message for the first problem.
  */
 export function validateTopicConfigs(
   configs: ReadonlyMap<string, string | null>,

@@ -11,7 +11,10 @@ import {
 } from '@samsa/config'
 import { describeEntry, selected, type Described, type DescribeOptions } from './entry.ts'
 
-/** From the value on that has this very name: what stands before it is another name's. */
+/**
+ * Returns the config's values starting at the first one with exactly this name. Earlier entries belong to
+ * higher-priority synonyms.
+ */
 function valuesFrom(layers: ConfigLayers, name: string): SetValue[] {
   const values = valuesOf(layers, name)
   const start = values.findIndex((value) => value.name === name)
@@ -30,7 +33,10 @@ function describeBrokerConfig(layers: ConfigLayers, name: string): Described {
   }
 }
 
-/** Kafka's keys, and whatever else was set; our own only where somebody asks for them by name. */
+/**
+ * Lists Kafka's config names and any others that are set. Samsa's own configs are included only if requested by
+ * name.
+ */
 function namesOf(layers: ConfigLayers, keys: readonly string[] | null): string[] {
   const set = [layers.given, layers.clusterDefault, layers.perBroker].flatMap((layer) => [
     ...layer.keys(),
@@ -41,7 +47,7 @@ function namesOf(layers: ConfigLayers, keys: readonly string[] | null): string[]
   return isAsked ? names : names.filter((name) => staticKeys.get(name)?.isOurs !== true)
 }
 
-/** What DescribeConfigs tells of this broker, in order of name. */
+/** Builds the DescribeConfigs entries for this broker, sorted by name. */
 export function describeBroker(
   layers: ConfigLayers,
   options: DescribeOptions,
@@ -51,7 +57,10 @@ export function describeBroker(
   )
 }
 
-/** What it tells of the values set for all brokers: those alone, as they were written. */
+/**
+ * Builds the DescribeConfigs entries for the cluster-wide defaults: only the values that are set, exactly as
+ * written.
+ */
 export function describeClusterDefault(
   layers: ConfigLayers,
   options: DescribeOptions,

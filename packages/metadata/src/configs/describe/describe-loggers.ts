@@ -6,7 +6,10 @@ import {
 import { configSource } from '@samsa/config'
 import { selected } from './entry.ts'
 
-/** Levels in force of a node's loggers (KIP-412). They have no type, no synonyms and no documentation. */
+/**
+ * Describes the effective levels of a node's loggers (KIP-412). The entries have no type, synonyms or
+ * documentation.
+ */
 export function describeLoggers(
   { levels }: NamedLoggers,
   keys: readonly string[] | null,

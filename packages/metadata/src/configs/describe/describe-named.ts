@@ -13,18 +13,18 @@ import {
 } from '@samsa/config'
 import { describeEntry, selected, type DescribeOptions } from './entry.ts'
 
-/** A type of resources that need not exist to have configs. */
+/** A resource type that can have configs even if the resource does not exist. */
 export interface NamedKind {
-  /** As Kafka calls it. */
+  /** Kafka's name for the resource type in error messages. */
   readonly noun: string
   readonly keys: ReadonlyMap<string, TopicKey>
-  /** Source of what a resource sets itself. */
+  /** The config source reported for the resource's own overrides. */
   readonly source: number
-  /** Where the setting behind a config has values besides, best first. */
+  /** Returns a config's other values (its synonyms), highest priority first. */
   others(layers: ConfigLayers, key: TopicKey): readonly SetValue[]
 }
 
-/** What stands behind a group's config is the broker's key, or a default of its own. */
+/** A group config falls back to the corresponding broker config or to its own default. */
 export const groupKind: NamedKind = {
   noun: 'Group',
   keys: groupKeys,
@@ -46,7 +46,7 @@ export const clientMetricsKind: NamedKind = {
   others: () => [],
 }
 
-/** What DescribeConfigs tells of a resource that sets `own`: every config, in order of name. */
+/** Builds the DescribeConfigs entries for a resource with the overrides `own`: all configs, sorted by name. */
 export function describeNamed(
   kind: NamedKind,
   layers: ConfigLayers,

@@ -24,18 +24,18 @@ import type { Refusal } from '../../controller/refusal.ts'
 
 export type Configs = DescribeConfigsResponseResultConfig[]
 
-/** Where a node finds what it tells of. */
+/** The node state that DescribeConfigs reads. */
 export interface DescribedNode {
   readonly image: MetadataImage
   readonly startup: StaticConfig
   readonly loggers: NamedLoggers
 }
 
-/** What the answers of one request are made of. */
+/** State shared by all resources of one DescribeConfigs request. */
 export interface Describing extends DescribedNode {
   readonly layers: ConfigLayers
   readonly request: DescribeConfigsRequest
-  /** Resources of a type that set nothing and are asked for everything share one answer. */
+  /** Cached result per resource type, for resources that have no overrides and no key filter. */
   readonly shared: Map<number, Configs>
   bytesLeft: number
 }
@@ -49,8 +49,8 @@ function optionsFor(
 }
 
 /**
- * What `describe` makes of a resource that sets `own`; made once for all that set nothing, since a
- * request may ask for any number of them.
+ * Calls `describe` for a resource with the overrides `own`. The result for resources without overrides is cached,
+ * because a request may name any number of them.
  */
 function described(
   describing: Describing,
@@ -101,7 +101,7 @@ function brokerConfigs(
     return failure(invalidRequest(`Broker id must be an integer, but it is: ${name}`))
   }
   if (Number(id) === startup.nodeId) {
-    // One broker may be written in many ways.
+    // Use the cache here too, because a request can spell the same broker id in many ways.
     const configs = described(describing, resource, nothing, (options) =>
       describeBroker(layers, options),
     )
@@ -111,7 +111,7 @@ function brokerConfigs(
   return failure(invalidRequest(message))
 }
 
-/** Groups and client metrics subscriptions have configs whether they are there or not. */
+/** Describes a group or client metrics subscription, which has configs even if it does not exist. */
 function namedConfigs(
   describing: Describing,
   resource: DescribeConfigsRequestResource,
@@ -140,7 +140,7 @@ function loggerConfigs(
   return failure(invalidRequest(message))
 }
 
-/** What there is to tell of one resource, or why it is refused. */
+/** Returns the config entries of one resource, or an error. */
 export function configsOf(
   describing: Describing,
   resource: DescribeConfigsRequestResource,

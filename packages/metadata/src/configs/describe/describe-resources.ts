@@ -17,12 +17,12 @@ import {
 } from './describe-resource.ts'
 import type { Refusal } from '../../controller/refusal.ts'
 
-/** Most bytes, by estimate, of the configs in one response; a request asks for any number of them. */
+/** Limit on the estimated size of the configs in one response, because a request may name any number of resources. */
 const DESCRIBED_BYTES_MAX = 268_435_456
 
 const kinds: ReadonlySet<number> = new Set(Object.values(resourceType))
 
-/** Bytes that the configs take in a response, near enough. */
+/** Estimates the encoded size of the configs in a response. */
 function estimatedBytes(configs: Configs): number {
   let bytes = 0
   for (const { name, value, documentation, synonyms } of configs) {
@@ -35,7 +35,7 @@ function estimatedBytes(configs: Configs): number {
 function bounded(describing: Describing, configs: Configs): Result<Configs, Refusal> {
   describing.bytesLeft -= estimatedBytes(configs)
   if (describing.bytesLeft >= 0) return success(configs)
-  const message = `The answer would be larger than ${DESCRIBED_BYTES_MAX} bytes: ask for fewer resources at a time.`
+  const message = `The response would be larger than ${DESCRIBED_BYTES_MAX} bytes. Describe fewer resources per request.`
   return failure(invalidRequest(message))
 }
 
@@ -53,8 +53,8 @@ function resultOf(
 }
 
 /**
- * Answers each resource of a DescribeConfigs request, in order; `refusalOf` says who may not see one.
- * A type that Kafka does not have fails the request as a whole, so every resource of it.
+ * Describes each resource of a DescribeConfigs request, in order. `authorize` returns an error for resources that
+ * the client may not see. An unknown resource type fails every resource in the request.
  */
 export function describeResources(
   request: DescribeConfigsRequest,

@@ -13,7 +13,7 @@ import { describeEntry, selected, type Described, type DescribeOptions } from '.
 
 type Overrides = ReadonlyMap<string, string>
 
-/** Kafka tells of the broker's values from the one on that has the first name. */
+/** Like Kafka, reports the broker's values starting at the first one that has the primary fallback name. */
 function inheritedFrom(layers: ConfigLayers, key: TopicKey): SetValue[] {
   const first = key.fallbacks[0]?.name
   if (first === undefined) return []
@@ -22,7 +22,10 @@ function inheritedFrom(layers: ConfigLayers, key: TopicKey): SetValue[] {
   return start < 0 ? [] : values.slice(start)
 }
 
-/** Hours and minutes below 0 are for ever as well, which a topic is told, and may be set to, as −1. */
+/**
+ * Negative retention hours or minutes also mean unlimited. For a topic this is reported as `retention.ms=-1`, a
+ * value that can be set again.
+ */
 function inheritedText(layers: ConfigLayers, key: TopicKey): string | null {
   const value = inheritedValue(layers, key)
   if (value === null) return null
@@ -43,7 +46,7 @@ function describeTopicConfig(layers: ConfigLayers, overrides: Overrides, name: s
   return { name, key, value: own ?? fallback, isReadOnly: false, values }
 }
 
-/** What DescribeConfigs tells of a topic that sets `overrides`: every config, in order of name. */
+/** Builds the DescribeConfigs entries for a topic with the given overrides: all configs, sorted by name. */
 export function describeTopic(
   layers: ConfigLayers,
   overrides: Overrides,
@@ -56,10 +59,10 @@ export function describeTopic(
   )
 }
 
-/** A config of a topic that was just made, as CreateTopics tells of it (KIP-525). */
+/** A config of a new topic, as reported in the CreateTopics response (KIP-525). */
 export interface CreatedTopicConfig {
   readonly name: string
-  /** As it was set, in the unit of the topic's config. */
+  /** The value as it was set, converted to the unit of the topic config. */
   readonly value: string | null
   readonly readOnly: boolean
   readonly configSource: number
@@ -87,7 +90,7 @@ function createdTopicConfig(
   return tell(inheritedValue(layers, key)?.text ?? null, best.source)
 }
 
-/** All configs of a topic that sets `overrides`, in order of name, for the answer to CreateTopics. */
+/** Returns all configs of a new topic for the CreateTopics response, sorted by name. */
 export function createdTopicConfigs(
   layers: ConfigLayers,
   overrides: Overrides,

@@ -12,26 +12,26 @@ import {
   type SetValue,
 } from '@samsa/config'
 
-/** How much is told of each config. */
+/** Options that select what a DescribeConfigs response includes. */
 export interface DescribeOptions {
-  /** Names asked for; null for all. */
+  /** The requested config names; null for all. */
   readonly keys: readonly string[] | null
   readonly includeSynonyms: boolean
   readonly includeDocumentation: boolean
 }
 
-/** One config to be told of. */
+/** One config to include in a DescribeConfigs response. */
 export interface Described {
   readonly name: string
-  /** Undefined for a name that no table has: then it is kept secret, as nobody knows what it is. */
+  /** Undefined for an unknown config name. Its value is then treated as sensitive. */
   readonly key: ConfigKey | undefined
   readonly value: string | null
   readonly isReadOnly: boolean
-  /** Where the setting has values, best first. */
+  /** The config's values from all sources, highest priority first. */
   readonly values: readonly SetValue[]
 }
 
-const NOT_USED = 'This node accepts it and does not use it.'
+const NOT_USED = 'Samsa accepts this config but does not use it.'
 const UNKNOWN_TYPE = 0
 
 function documentationOf(key: ConfigKey | undefined): string | null {
@@ -48,7 +48,7 @@ function synonymsOf(
   )
 }
 
-/** A config as DescribeConfigs tells of it (KIP-133, KIP-226, KIP-569). */
+/** Builds one DescribeConfigs entry (KIP-133, KIP-226, KIP-569). */
 export function describeEntry(
   { name, key, value, isReadOnly, values }: Described,
   options: DescribeOptions,
@@ -66,7 +66,7 @@ export function describeEntry(
   })
 }
 
-/** Names to tell of, in ascending order: of those there are the ones asked for. */
+/** Returns the sorted config names that match the request's key filter. */
 export function selected(names: Iterable<string>, keys: readonly string[] | null): string[] {
   const asked = keys === null || keys.length === 0 ? null : new Set(keys)
   const chosen = new Set<string>()

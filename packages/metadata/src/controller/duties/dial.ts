@@ -1,14 +1,14 @@
 import { type Address, type Clock, type Net, type NetError } from '@samsa/base'
 
-/** `refused`: its host is there, and nobody listens. `unknown`: nothing can be told from it. */
+/** `refused`: the host is up but no process listens on the port. `unknown`: the attempt was inconclusive. */
 export type DialAnswer = 'reached' | 'refused' | 'unknown'
 
 export type Dial = (address: Address) => Promise<DialAnswer>
 
-/** A host that does not answer within this time proves nothing. */
+/** A connection attempt that takes longer than this is inconclusive. */
 const ANSWER_MS_MAX = 1000
 
-/** Connects, and hangs up when that is done. */
+/** Creates a probe that opens a connection and closes it immediately. */
 export function dialThrough(net: Pick<Net, 'connect'>, clock: Clock): Dial {
   return (address) =>
     new Promise((resolve) => {

@@ -5,16 +5,13 @@ import { removeExpiredTokens } from '../operations/delegation-tokens.ts'
 import { writeNoOp } from '../operations/no-op.ts'
 import { electWhereNobodyLeads, preferLeaders } from '../operations/tend-leaders.ts'
 
-/** How often the active controller does what nobody asks it for. */
+/** Intervals of the active controller's periodic tasks. */
 export interface DutyRules {
-  /**
-   * `leader.imbalance.check.interval.seconds`; undefined where `auto.leader.rebalance.enable` is
-   * false.
-   */
+  /** `leader.imbalance.check.interval.seconds`; undefined if `auto.leader.rebalance.enable` is false. */
   readonly preferLeadersEveryMs: number | undefined
   /** `unclean.leader.election.interval.ms` */
   readonly electEveryMs: number
-  /** `metadata.max.idle.interval.ms`; 0 lets the log rest for ever. */
+  /** `metadata.max.idle.interval.ms`; 0 disables no-op records. */
   readonly idleMsMax: number
   /** `delegation.token.expiry.check.interval.ms` */
   readonly removeTokensEveryMs: number
@@ -23,35 +20,35 @@ export interface DutyRules {
 export interface DutiesOptions {
   readonly clock: Clock
   readonly rules: DutyRules
-  /** When something was last written to the metadata log, on the monotonic clock. */
+  /** Returns the monotonic time of the last write to the metadata log. */
   lastWriteMs(): number
-  /** Others replicate the metadata log, although no broker or controller of them is registered. */
+  /** Whether other nodes replicate the metadata log, even if they have not registered. */
   hasFollowers(): boolean
-  /** Decides as for somebody who asks; `done` once that is committed, or will not be. */
+  /** Submits an operation. Calls `done` once it has committed or failed. */
   run(operation: ControllerOperation<void>, done: () => void): void
 }
 
 interface Duty {
   readonly operation: ControllerOperation<void>
   readonly everyMs: number
-  /** 0 for one that begins with a look. */
+  /** Delay before the first run; 0 runs the task immediately. */
   readonly firstMs: number
-  /** Time that still has to pass when the timer goes off. */
+  /** Returns how much longer to wait when the timer fires; the task runs if this is not positive. */
   leftMs(): number
 }
 
 /**
- * What the active controller does by itself while it leads several nodes, each of it again when it is done
- * and its time has passed:
+ * The active controller's periodic tasks. Each task is rescheduled after it completes:
  *
- * | what | when |
+ * | task | when |
  * | --- | --- |
- * | `electWhereNobodyLeads` | at once, since the controller before may have ended amid elections; then every `unclean.leader.election.interval.ms` |
- * | `preferLeaders` | every `leader.imbalance.check.interval.seconds` |
- * | `writeNoOp` | when nothing was written for `metadata.max.idle.interval.ms`: followers tell by it how far behind they are |
- * | `removeExpiredTokens` | every `delegation.token.expiry.check.interval.ms`, once there is a token; also on a node alone |
+ * | `electLeaderless` | immediately, because the previous controller may have stopped during elections; then every
+ * `unclean.leader.election.interval.ms` |
+ * | `electPreferredLeaders` | every `leader.imbalance.check.interval.seconds` |
+ * | `writeNoOp` | after `metadata.max.idle.interval.ms` without a write, so that followers can measure their lag |
+ * | `removeExpiredTokens` | every `delegation.token.expiry.check.interval.ms`, once a token exists |
  *
- * A node alone has no other leaders to choose from and nobody who follows it, so it has no other timers.
+ * A single-node cluster has no other leader candidates and no followers, so it runs only `removeExpiredTokens`.
  */
 export class Duties {
   readonly #options: DutiesOptions
@@ -68,7 +65,7 @@ export class Duties {
     this.#isOver = false
   }
 
-  /** Begins each duty once it has something to look after. */
+  /** Starts each periodic task once the metadata shows that it is needed. */
   follow({ cluster, delegationTokens }: MetadataImage): void {
     if (!this.#hasSeenTokens && delegationTokens.size > 0) {
       this.#hasSeenTokens = true

@@ -3,17 +3,17 @@ import type { NodeConfig } from '@samsa/config'
 import type { DutyRules } from './duties.ts'
 import type { RecoveryRules } from './recovery-runner.ts'
 
-/** When brokers are fenced because they keep silent. */
+/** Settings for fencing brokers whose heartbeats time out. */
 export interface SilenceRules {
   /** `broker.session.timeout.ms` */
   readonly sessionTimeoutMs: number
   readonly logger: Logger
 }
 
-/** Longest time that a timer takes. */
+/** The longest delay that a timer supports. */
 const EVERY_MS_MAX = 2 ** 31 - 1
 
-/** As the controller's node is configured. */
+/** Reads the periodic task intervals from the controller node's config. */
 export function dutyRules(config: Pick<NodeConfig, 'flag' | 'number'>): DutyRules {
   const balanceMs = config.number('leader.imbalance.check.interval.seconds') * 1000
   const electMs = config.number('unclean.leader.election.interval.ms')

@@ -9,67 +9,71 @@ import {
 import type { BrokerRegistrationImage, ClusterImage } from '../../image/image.ts'
 import type { Dial, DialAnswer } from './dial.ts'
 
-/** A broker may connect anew for so long before it is missed. */
+/** How long a broker may take to reconnect before it counts as missing. */
 const RETURN_MS_MAX = 100
-/** One that is missed is dialled again after so long, until it is back or fenced. */
+/** Interval between probes of a missing broker, until it reconnects or is fenced. */
 const DIAL_AGAIN_MS = 500
-/** A living broker has found a new active controller, and told it so, in the time that so many dials take. */
+/**
+ * After a controller failover, a live broker gets this many probe durations to find and contact the new active
+ * controller.
+ */
 const FINDING_DIALS = 3
-/** Pauses before a broker that was never reached is tried again: it may register before it listens. */
+/** Backoff for probing a broker that has never been reached. A broker may register before it listens. */
 const TRY_AGAIN_MS: readonly number[] = [1000, 2000, 4000, 8000, 16_000]
 
 export interface MissingBrokersOptions {
   readonly clock: Clock
-  /** This node: a broker in this very process is never missed. */
+  /** This node's id. The broker in this process is never treated as missing. */
   readonly self: NodeId
   readonly dial: Dial
   readonly logger: Logger
 }
 
-/** One life of a broker. */
+/** One incarnation of a broker, identified by its broker epoch. */
 export interface BrokerLife {
   readonly brokerId: NodeId
   readonly brokerEpoch: number
 }
 
-/** On which heartbeats come: a connection of the controller's listener. */
+/** A connection on the controller listener that carries a broker's heartbeats. */
 export interface HeartbeatConnection {
   onClose(callback: () => void): unknown
 }
 
 /**
- * Where nobody listens any more who was there before, the broker is dead: its process is gone, and its host
- * says so. Silence proves nothing, nor does a host that is not found or not reached.
+ * A broker is proven dead if it was reachable before and all probed addresses now refuse connections. Timeouts, DNS
+ * failures and unreachable hosts prove nothing.
  */
 export function isProvenDead(wasReached: boolean, answers: readonly DialAnswer[]): boolean {
   return wasReached && answers.length > 0 && answers.every((answer) => answer === 'refused')
 }
 
 /**
- * Finds out at once that a broker has died, where `broker.session.timeout.ms` takes seconds. Every
- * controller follows the registrations and tries their addresses, so that it knows whom it can reach. The
- * active one misses a broker that has no connection to it:
+ * Detects a dead broker process immediately, without waiting for `broker.session.timeout.ms`. Every controller
+ * probes the addresses of registered brokers to learn which are reachable. The active controller treats a broker
+ * without a heartbeat connection as missing:
  *
- * | state | it connects | the connection of its last heartbeat ends | time passes | all addresses that were reached refuse | another answer |
+ * | state | broker connects | heartbeat connection closes | time passes | all previously reached addresses refuse |
+ * other probe result |
  * | --- | --- | --- | --- | --- | --- |
  * | present | – | expected | – | – | – |
- * | expected | present | – | missed after 100 ms, and dialled | – | – |
- * | missed | present | – | dialled again every 500 ms | dead, if it was ever reached | missed |
+ * | expected | present | – | missing after 100 ms, and probed | – | – |
+ * | missing | present | – | probed every 500 ms | dead, if it was ever reached | missing |
  *
- * A new active controller misses everybody who has not come to it. Registered anew, a broker is present in
- * its next life. Whoever stops the node calls `close`.
+ * A new active controller treats every broker that has not connected to it as missing. A broker that registers
+ * again starts as present. The node must call `close` when it stops.
  */
 export class MissingBrokers {
   readonly #options: MissingBrokersOptions
   readonly #registered: Map<NodeId, RegisteredBroker>
   /**
-   * On which the last heartbeat came, by broker and epoch. Older ones say nothing: where the network has failed
-   * they may stay half open for long.
+   * The connection of the latest heartbeat, by broker id and epoch. Older connections are ignored, because after a
+   * network failure they can stay half open for a long time.
    */
   readonly #connections: Map<string, HeartbeatConnection>
   readonly #lives: Map<HeartbeatConnection, BrokerLife>
   #cluster: ClusterImage | undefined
-  /** Only while this controller is active. */
+  /** Callback for dead brokers; set only while this controller is active. */
   #died: ((life: BrokerLife) => void) | undefined
 
   constructor(options: MissingBrokersOptions) {
@@ -81,7 +85,7 @@ export class MissingBrokers {
     this.#died = undefined
   }
 
-  /** Each image of the node, whether its controller is active or not. */
+  /** Tracks broker registrations. Called for every metadata image, whether or not this controller is active. */
   follow(cluster: ClusterImage): void {
     if (cluster === this.#cluster) return
     this.#cluster = cluster
@@ -93,7 +97,7 @@ export class MissingBrokers {
     }
   }
 
-  /** This controller is active: `died` is told of every broker that is proven dead. */
+  /** Starts detection when this controller becomes active. Calls `died` for every broker that is proven dead. */
   lead(died: (life: BrokerLife) => void): void {
     this.#died = died
     for (const broker of this.#registered.values()) {
@@ -111,7 +115,7 @@ export class MissingBrokers {
     for (const broker of this.#registered.values()) this.#forget(broker)
   }
 
-  /** A heartbeat of that life of a broker has come on the connection. */
+  /** Records the connection on which a broker incarnation's heartbeat arrived. */
   heartbeat(connection: HeartbeatConnection, life: BrokerLife): void {
     const key = keyOf(life)
     if (this.#connections.get(key) === connection) return
@@ -147,9 +151,9 @@ export class MissingBrokers {
     broker.isFenced = isFenced
     broker.addresses = endpoints
     if (!opens) return
-    // Its connection may have ended while it was still fenced.
+    // The broker's connection may have closed while it was still fenced.
     if (broker.wasReached) return this.#expect(broker, RETURN_MS_MAX)
-    // It listens by now.
+    // An unfenced broker is listening, so probe it again.
     broker.tries = 0
     this.#dialIn(broker, 0)
   }
@@ -159,7 +163,7 @@ export class MissingBrokers {
     this.#registered.delete(broker.brokerId)
   }
 
-  /** Unless it connects within that time it is missed. */
+  /** Probes the broker unless it connects within `withinMs`. */
   #expect(broker: RegisteredBroker, withinMs: number): void {
     if (this.#isAbsent(broker)) this.#dialIn(broker, withinMs)
   }
@@ -174,8 +178,8 @@ export class MissingBrokers {
   }
 
   /**
-   * Dials all addresses, and answers for those that were reached before, if there are any. An address for
-   * clients outside may never answer here.
+   * Probes all addresses, but returns only the results of previously reached ones, if there are any. An address for
+   * external clients may never be reachable from the controller.
    */
   #dialAddresses({ addresses, reached }: RegisteredBroker): Promise<readonly DialAnswer[]> {
     const answers = addresses.map(async (address) => {
@@ -196,7 +200,8 @@ export class MissingBrokers {
     const sinceMs = clock.monotonicMs()
     const answers = await this.#dialAddresses(broker)
     const isForgotten = this.#registered.get(broker.brokerId) !== broker
-    // What happened meanwhile has it dialled anew: these answers may be older than its absence.
+    // Discard the results if the broker was removed or a newer probe was scheduled. They may predate its
+    // disconnect.
     if (isForgotten || broker.timer !== undefined || broker.dials !== dials) return
     if (this.#isAbsent(broker)) {
       if (!isProvenDead(broker.wasReached, answers)) return this.#dialIn(broker, DIAL_AGAIN_MS)
@@ -205,7 +210,7 @@ export class MissingBrokers {
         return this.#dialIn(broker, FINDING_DIALS * (clock.monotonicMs() - sinceMs))
       }
       const { brokerId } = broker
-      this.#options.logger.log('warn', 'a broker has died: its host refuses', { brokerId })
+      this.#options.logger.log('warn', 'broker fenced: connection refused', { brokerId })
       this.#died!(broker)
     } else if (!broker.wasReached && broker.tries < TRY_AGAIN_MS.length) {
       this.#dialIn(broker, TRY_AGAIN_MS[broker.tries]!)
@@ -214,17 +219,17 @@ export class MissingBrokers {
   }
 }
 
-/** The present life of a broker, as the metadata has it and as this controller has seen it. */
+/** A broker's current incarnation: its registration and this controller's probe state. */
 class RegisteredBroker implements BrokerLife {
   readonly brokerId: NodeId
   readonly brokerEpoch: number
   addresses: readonly Address[]
   isFenced: boolean
-  /** This controller is active only since a moment ago: a living broker needs longer to find it than a dial takes. */
+  /** This controller has only just become active. A live broker needs longer to find it than one probe takes. */
   isOnItsWay: boolean
-  /** The addresses on which it has answered, as `host:port`. */
+  /** The addresses that have accepted a connection, as `host:port`. */
   readonly reached: Set<string>
-  /** To reach it for the first time, after the first one. */
+  /** Number of retries so far to reach the broker for the first time. */
   tries: number
   dials: number
   timer: Timer | undefined

@@ -13,16 +13,16 @@ export interface RecoveryRules {
 export interface RecoveryRunnerOptions {
   readonly clock: Clock
   readonly rules: RecoveryRules
-  /** Submits the operation; the outcomes are undefined if this node is no longer the active controller. */
+  /** Submits the operation. The outcomes are undefined if this node is no longer the active controller. */
   run(
     operation: ControllerOperation<readonly RecoveryOutcome[]>,
     done: (outcomes: readonly RecoveryOutcome[] | undefined) => void,
   ): void
 }
 
-/** Partitions that one log line names. */
+/** Maximum number of partitions named in one log line. */
 const PARTITIONS_LOGGED_MAX = 10
-/** Brokers that start together report within moments of each other, which is not worth a warning. */
+/** Shorter waits are not logged, because brokers that start together report within moments of each other. */
 const QUIET_WAIT_MS = 1500
 const REPEAT_WARNING_MS = 60_000
 
@@ -34,7 +34,7 @@ export class RecoveryRunner {
   readonly #options: RecoveryRunnerOptions
   /** The latest report of each broker that no pass has covered yet. */
   readonly #due: Map<NodeId, readonly LeaderlessLog[]>
-  /** When each kind of wait was last logged, by its message. */
+  /** When each distinct wait message was last logged. */
   readonly #warnedMs: Map<string, number>
   #isRunning: boolean
 
@@ -101,9 +101,10 @@ export class RecoveryRunner {
 
 function allReplacedMessage(brokers: string): string {
   return (
-    `partitions stay offline: ${brokers} have no log of them, because disks were replaced or folders renamed. ` +
-    "The brokers' logs name the directory or folder: put one back. If all disks are lost for good, restart one of these " +
-    'brokers with samsa.lost.log.dirs set to that directory.id, and the partitions start empty'
+    `partitions stay offline: ${brokers} have no log for them, because disks were replaced or directories ` +
+    "renamed. The brokers' logs name the missing directory: restore one. If all disks are permanently " +
+    'lost, restart one of these brokers with samsa.lost.log.dirs set to that directory.id, and the ' +
+    'partitions start empty'
   )
 }
 
@@ -112,12 +113,16 @@ function waitMessage(absent: string, isOverdue: boolean): string {
     ? `partitions stay offline: unclean recovery needs the replicas on ${absent}, which may have the only copy of acknowledged records`
     : `partitions have no leader: unclean recovery waits for the replicas on ${absent}`
   return (
-    `${state}. Bring those replicas back online. If they are lost for good, compare the other logs with ` +
-    '"samsa partition elect --all --unclean --dry-run"; without --dry-run it elects leaders now and can lose records'
+    `${state}. Bring those replicas back online. If they are permanently lost, compare the other logs with ` +
+    '"samsa partition elect --all --unclean --dry-run"; without --dry-run it elects leaders now and can ' +
+    'lose records'
   )
 }
 
-/** Groups by a text such as "broker 3" or "brokers 2, 3"; it is empty if no replica is absent. */
+/**
+ * Groups recovery outcomes by their absent brokers, keyed as "broker 3" or "brokers 2, 3". The key is empty if no
+ * replica is absent.
+ */
 function byAbsentBrokers(outcomes: readonly RecoveryOutcome[]): Map<string, RecoveryOutcome[]> {
   return Map.groupBy(outcomes, ({ absent }) => {
     const ids = absent.toSorted((a, b) => a - b).join(', ')

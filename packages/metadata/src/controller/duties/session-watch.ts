@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '@samsa/base'
 import type { BrokerSession, BrokerSessions } from '../broker-sessions.ts'
 
-/** Looks within the length of a session: one that comes late shows that this process stood still. */
+/** Number of checks per session timeout. A check that runs late shows that this process stalled. */
 const LOOKS_PER_SESSION = 8
 
 export interface SessionWatchOptions {
@@ -9,13 +9,13 @@ export interface SessionWatchOptions {
   readonly sessions: BrokerSessions
   /** `broker.session.timeout.ms`. */
   readonly timeoutMs: number
-  /** A session has ended: one at a time, the longest silence first, with a turn of I/O between them. */
+  /** Called for each expired session, oldest first, with one I/O turn between calls. */
   ended(session: BrokerSession): void
 }
 
 /**
- * Ends the sessions of brokers that have kept silent. Before it does, one turn of I/O passes, since a
- * heartbeat may lie in a socket's buffer; time in which this process itself stood still does not count.
+ * Expires the sessions of brokers whose heartbeats have timed out. It first lets one I/O turn pass, because a
+ * heartbeat may be waiting in a socket buffer. Time during which this process was stalled does not count.
  */
 export class SessionWatch {
   readonly #options: SessionWatchOptions
@@ -37,7 +37,10 @@ export class SessionWatch {
     this.#timer?.cancel()
   }
 
-  /** After a period, or as soon as a session ends: its broker's partitions wait for that. */
+  /**
+   * Schedules the next check after one period, or earlier if a session expires sooner, because partition failover
+   * waits for it.
+   */
   #lookLater(): void {
     const { clock, sessions, timeoutMs } = this.#options
     const nowMs = clock.monotonicMs()
@@ -56,7 +59,7 @@ export class SessionWatch {
     this.#endAfterIo()
   }
 
-  /** Ends one session after another for as long as one is due. */
+  /** Expires sessions one at a time until none is overdue. */
   #endAfterIo(): void {
     const { clock, sessions, timeoutMs } = this.#options
     if (sessions.silent(timeoutMs, clock.monotonicMs()) === undefined) return this.#lookLater()

@@ -16,18 +16,21 @@ import { hasMetadataTransactions } from '../../image/metadata-version.ts'
 import { minInsyncRecords } from './min-insync-records.ts'
 
 export interface ActivationInput {
-  /** `metadata.version` of the replayed log; 0 when it has none: the log is as good as empty. */
+  /** `metadata.version` of the replayed log; 0 if it has none, in which case the log counts as empty. */
   readonly metadataVersion: number
-  /** The log ends inside a transaction that an earlier leader began. */
+  /** True if the log ends inside a metadata transaction that an earlier leader began. */
   readonly isInTransaction: boolean
-  /** What formatting left for an empty log; a FeatureLevelRecord of `metadata.version` first. */
+  /**
+   * The records from `bootstrap.checkpoint` for an empty log, starting with the FeatureLevelRecord for
+   * `metadata.version`.
+   */
   readonly bootstrapRecords: readonly MetadataRecord[]
   readonly electionConfigs: ElectionConfigs
 }
 
 /**
- * What a new leader writes before anything else: the end of a transaction that was left open, and
- * into an empty log what formatting asked for, all of it or nothing.
+ * Returns the records that a new active controller writes first: an abort for any open metadata transaction and, if
+ * the log is empty, the bootstrap records as one atomic write.
  */
 export function activationRecords(input: ActivationInput): MetadataRecord[] {
   const records = input.isInTransaction ? [abort()] : []
@@ -53,7 +56,7 @@ function abort(): MetadataRecord {
   return metadataRecord(abortTransactionRecordSchema, record)
 }
 
-/** Level that the records finalize the feature at; 0 when they do not. */
+/** Returns the level at which the records finalize a feature; 0 if they do not mention it. */
 export function featureLevel(records: readonly MetadataRecord[], name: string): number {
   for (const { type, message } of records) {
     if (type !== featureLevelRecordSchema.type) continue

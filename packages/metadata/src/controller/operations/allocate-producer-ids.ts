@@ -5,7 +5,7 @@ import type { ControllerOperation } from '../controller.ts'
 
 /** A block of producer ids: `first` … `first + size − 1`. */
 export interface ProducerIdsBlock {
-  /** NONE, STALE_BROKER_EPOCH or, once all are given out, UNKNOWN_SERVER_ERROR; NOT_CONTROLLER elsewhere. */
+  /** NONE, STALE_BROKER_EPOCH, NOT_CONTROLLER, or UNKNOWN_SERVER_ERROR once all producer ids are used up. */
   readonly errorCode: number
   readonly first: number
   readonly size: number
@@ -20,7 +20,10 @@ export const noProducerIds = (errorCode: number): ProducerIdsBlock => ({
   size: 0,
 })
 
-/** The next block of producer ids for a broker (KIP-730). What a broker does not use up is lost. */
+/**
+ * Allocates the next block of producer ids to a broker (KIP-730). Ids that the broker does not use are never
+ * reissued.
+ */
 export function allocateProducerIds(
   brokerId: NodeId,
   brokerEpoch: number,

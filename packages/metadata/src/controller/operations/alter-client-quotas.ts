@@ -25,10 +25,10 @@ type Change = AlterClientQuotasRequest['entries'][number]['ops'][number]
 type Outcome = AlterClientQuotasResponse['entries'][number]
 
 const IP_KEY = 'connection_creation_rate'
-/** A whole number that travels as a double may be off by so much. */
+/** Tolerance for an integer quota that is sent as a double. */
 const FRACTION_MAX = 1e-6
 
-/** Apache Kafka refuses a whole request with the standard text of the error. */
+/** Apache Kafka uses the error code's default message when it rejects a whole request. */
 const standardTexts: Readonly<Record<number, string>> = {
   [ErrorCode.CLUSTER_AUTHORIZATION_FAILED]: 'Cluster authorization failed.',
   [ErrorCode.NOT_CONTROLLER]: 'This is not the correct controller for this cluster.',
@@ -37,8 +37,8 @@ const standardTexts: Readonly<Record<number, string>> = {
 }
 
 /**
- * Sets and removes quotas: all changes of an entity or none, each entity for itself. An entity that is
- * named twice is reported as an error although its first changes are made, as in Apache Kafka.
+ * Sets and removes client quotas. Each entity succeeds or fails independently, with all its changes or none. As in
+ * Apache Kafka, an entity that appears twice is reported as an error although its first entry is applied.
  */
 export function alterClientQuotas(
   request: AlterClientQuotasRequest,
@@ -73,7 +73,7 @@ export function alterClientQuotas(
   }
 }
 
-/** Every entity of a request with the same error. */
+/** Builds a response with the same error for every entity. */
 export function alterClientQuotasRefusal(
   { entries }: AlterClientQuotasRequest,
   errorCode: number,
@@ -89,7 +89,7 @@ export function alterClientQuotasRefusal(
   })
 }
 
-/** Sorted by type; of two parts of one type the last counts. */
+/** Sorts an entity's parts by type. If a type appears twice, the last one wins. */
 function normalized(parts: QuotaEntity): QuotaEntity {
   const names = new Map(parts.map(({ entityType, entityName }) => [entityType, entityName]))
   return [...names]
@@ -111,11 +111,14 @@ function entityProblem(entity: QuotaEntity): string | null {
     if (entityName === '') return `Empty ${entityType} not supported`
   }
   if (entityNameOf(entity, 'ip') === undefined || entity.length === 1) return null
-  // The missing space is Apache Kafka's.
+  // The missing space is copied from Apache Kafka's message.
   return 'Invalid quota entity combination, IP entity shouldnot be combined with User or ClientId'
 }
 
-/** Host names are not resolved. A quota that Apache Kafka has stored under one can still be removed. */
+/**
+ * Validates an IP entity. Host names are not resolved, but a quota that Apache Kafka stored under a host name can
+ * still be removed.
+ */
 function ipProblem(
   entity: QuotaEntity,
   changes: readonly Change[],
@@ -143,7 +146,7 @@ function changesProblem(entity: QuotaEntity, changes: readonly Change[]): string
   return null
 }
 
-/** None where nothing would change. */
+/** Returns the record for a quota change, or none if the value is unchanged. */
 function recordsOf(
   entity: QuotaEntity,
   { key, remove, value }: Change,

@@ -24,13 +24,13 @@ import { answeringWith } from '../parts.ts'
 import { excessiveRecords, REQUEST_RECORDS_MAX, type Refusal } from '../refusal.ts'
 import { electWhereNobodyLeads } from './tend-leaders.ts'
 
-/** What each resource of either API is answered. */
+/** The per-resource result of AlterConfigs and IncrementalAlterConfigs. */
 export type AlterOutcome = AlterConfigsResponseResource
 
 export interface AlterConfigsInput<Response> {
   readonly resources: readonly AlteredResource[]
   readonly validateOnly: boolean
-  /** Of this node: broker values are checked against it. */
+  /** This node's static config, against which broker configs are validated. */
   readonly startup: StaticConfig
   respond(responses: AlterOutcome[]): Response
 }
@@ -42,7 +42,7 @@ function recordsOf(
   values: NewValues,
 ): MetadataRecord[] {
   const isOneBroker = type === resourceType.broker && name !== ''
-  // As a number is written, whatever the request has before it.
+  // Normalize the broker id, removing any leading zeros or sign.
   const resourceName = isOneBroker ? String(Number(name)) : name
   return [...values].map(([key, value]) =>
     metadataRecord(
@@ -80,7 +80,10 @@ function respond<Response>(
   return input.respond(outcomes)
 }
 
-/** The answer where this node cannot decide. Resources that have an outcome keep it. */
+/**
+ * Builds the error response for a request that this node cannot process. Resources that already have an outcome
+ * keep it.
+ */
 export function refuseToAlter<Response>(
   input: AlterConfigsInput<Response>,
   errorCode: number,
@@ -92,9 +95,8 @@ export function refuseToAlter<Response>(
 }
 
 /**
- * AlterConfigs and IncrementalAlterConfigs (KIP-339). Each resource stands for itself: those that are
- * fine change, even where others of the request are refused. Where an unclean election is allowed now,
- * partitions that nobody leads get a leader before the answer leaves.
+ * Handles AlterConfigs and IncrementalAlterConfigs (KIP-339). Each resource succeeds or fails independently. If the
+ * change enables unclean leader election, leaderless partitions get a leader before the response is sent.
  */
 export function alterConfigs<Response>(
   input: AlterConfigsInput<Response>,
@@ -119,7 +121,7 @@ export function alterConfigs<Response>(
   }
 }
 
-/** Who may lead was decided by another min.insync.replicas (KIP-966). */
+/** Clears ELRs when min.insync.replicas changes, because they were computed from the old value (KIP-966). */
 function clearedElrs(
   { features }: MetadataImage,
   changes: readonly MetadataRecord[],

@@ -17,10 +17,10 @@ import { excessiveRecords, type Refusal, REQUEST_RECORDS_MAX } from '../refusal.
 type Request = AlterPartitionReassignmentsRequest
 type Response = AlterPartitionReassignmentsResponse
 type Asked = AlterPartitionReassignmentsRequestTopicPartition
-/** The record that begins or ends a move; undefined where nothing changes. */
+/** The record that starts or cancels a reassignment; undefined if nothing changes. */
 type Change = Result<MetadataRecord | undefined, Refusal>
 
-/** Begins moves of partitions, or cancels them (KIP-455), each partition for itself. */
+/** Starts or cancels partition reassignments (KIP-455). Each partition succeeds or fails independently. */
 export function alterPartitionReassignments(request: Request): ControllerOperation<Response> {
   return {
     name: 'alterPartitionReassignments',
@@ -40,7 +40,7 @@ export function alterPartitionReassignments(request: Request): ControllerOperati
   }
 }
 
-/** The request and every partition in it with the same error. */
+/** Builds a response with the same error at the top level and for every partition. */
 export function reassignmentsRefusal(request: Request, refusal: Refusal): Response {
   const { errorCode, message: errorMessage } = refusal
   return { ...answered(request, () => refusal), errorCode, errorMessage }
@@ -102,7 +102,7 @@ function changeOf(
   return success(partitionChange({ ...ruled(topic, partitionIndex), targetAssignment }))
 }
 
-/** Replicas that there will be when the move under way is over. */
+/** Returns the replica count after the current reassignment completes. */
 function settledCount({ replicas, removingReplicas }: PartitionImage): number {
   return replicas.length - removingReplicas.length
 }

@@ -22,28 +22,28 @@ import { isActive } from '../placement/new-partition.ts'
 type Asked = AlterPartitionRequestTopicPartition
 type Answered = AlterPartitionResponseTopicPartition
 
-/** A replica that is to be in sync, in the life that the leader knows; −1 when it knows none. */
+/** A proposed ISR member, with the broker epoch that the leader knows for it, or −1. */
 interface InSyncReplica {
   readonly id: NodeId
   readonly brokerEpoch: number
 }
 
-/** A broker epoch that is not compared: the request comes from before KIP-903. */
+/** Disables the broker epoch check, for requests from before KIP-903. */
 const ANY_EPOCH = -1
 
 /**
- * A leader says who is in sync with it (KIP-497), each partition for itself. What is refused:
+ * Handles a partition leader's ISR update (KIP-497). Each partition succeeds or fails independently.
  *
- * | | |
+ * | error | cause |
  * | --- | --- |
- * | STALE_BROKER_EPOCH | the broker has registered anew, or is not registered: all of the request |
- * | UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION | deleted meanwhile |
- * | NOT_CONTROLLER | the leader knows a later state: another controller is active |
- * | FENCED_LEADER_EPOCH | there has been an election |
- * | INVALID_UPDATE_VERSION | the partition has changed otherwise |
- * | INELIGIBLE_REPLICA | a replica is fenced, stops, or lives again since the leader has heard of it |
- * | INVALID_REQUEST | not the leader, or an ISR that there cannot be |
- * | NEW_LEADER_ELECTED | done: it has ended a move, after which another replica leads |
+ * | STALE_BROKER_EPOCH | the broker has registered again or is not registered; fails the whole request |
+ * | UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION | the topic was deleted |
+ * | NOT_CONTROLLER | the leader has newer state, so another controller is active |
+ * | FENCED_LEADER_EPOCH | a leader election has happened |
+ * | INVALID_UPDATE_VERSION | the partition epoch has changed |
+ * | INELIGIBLE_REPLICA | a replica is fenced, is shutting down, or has restarted since its last fetch |
+ * | INVALID_REQUEST | the sender is not the leader, or the ISR is invalid |
+ * | NEW_LEADER_ELECTED | the update was applied and completed a reassignment that changed the leader |
  */
 export function alterPartition(
   request: AlterPartitionRequest,
@@ -59,7 +59,7 @@ interface AskedOfTopic {
   readonly partition: Asked
 }
 
-/** `answered` are the answers of those that earlier turns have decided on, the first ones of `asked`. */
+/** `results` holds the responses for the first partitions of `requested`, handled in earlier event loop turns. */
 function altering(
   request: AlterPartitionRequest,
   asked: readonly AskedOfTopic[],
@@ -108,7 +108,7 @@ class Altering {
   readonly #cluster: ClusterImage
   readonly #leaderId: NodeId
   readonly #ruled: RuledPartition
-  /** By the state that was theirs: a request may name a partition twice. */
+  /** The previous states of the partitions changed so far. Needed because a request may name a partition twice. */
   readonly #changed: Set<PartitionImage>
 
   constructor(image: MetadataImage, context: DecisionContext, leaderId: NodeId) {
@@ -144,10 +144,10 @@ class Altering {
       : refused(partitionIndex, ErrorCode.NEW_LEADER_ELECTED)
   }
 
-  /** Why the request is not about the partition as it is. */
+  /** Returns an error code if the request's leader or epochs do not match the partition's current state. */
   #stateRefusal(partition: PartitionImage, asked: Asked): number | null {
     const { leader, leaderEpoch, partitionEpoch } = partition
-    // The broker has it from a controller that this one has not heard of yet.
+    // The broker got this state from a newer controller that this node does not know about yet.
     if (asked.leaderEpoch > leaderEpoch || asked.partitionEpoch > partitionEpoch) {
       return ErrorCode.NOT_CONTROLLER
     }
@@ -165,7 +165,7 @@ class Altering {
 
 const UNKNOWN_PARTITION = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
 
-/** Versions before KIP-903 have ids alone. */
+/** Request versions before KIP-903 carry only broker ids, without epochs. */
 function inSyncReplicasOf({ newIsr, newIsrWithEpochs }: Asked): readonly InSyncReplica[] {
   return [
     ...newIsr.map((id) => ({ id: nodeId(id), brokerEpoch: ANY_EPOCH })),
@@ -173,7 +173,7 @@ function inSyncReplicasOf({ newIsr, newIsrWithEpochs }: Asked): readonly InSyncR
   ]
 }
 
-/** Why no partition could have such an ISR, whoever is alive. */
+/** Returns INVALID_REQUEST if the proposed ISR or recovery state is invalid, regardless of broker liveness. */
 function isrRefusal(
   { leader, leaderRecoveryState, replicas }: PartitionImage,
   asked: Asked,
@@ -184,7 +184,7 @@ function isrRefusal(
   const isLeaderInSync = ids.has(leader)
   const isRecovering = asked.leaderRecoveryState === RECOVERING
   const isStateKnown = isRecovering || asked.leaderRecoveryState === RECOVERED
-  // Only an election begins a recovery, and nobody is in sync before it has ended.
+  // Only an election can start leader recovery, and the ISR contains only the leader until recovery ends.
   const isStatePossible = !isRecovering || (leaderRecoveryState === RECOVERING && ids.size === 1)
   return areReplicas && isLeaderInSync && isStateKnown && isStatePossible
     ? null
@@ -195,7 +195,7 @@ function refused(partitionIndex: number, errorCode: number): Answered {
   return alterPartitionResponseTopicPartition({ partitionIndex, errorCode })
 }
 
-/** The state of a partition, after `change` where there is one; the leader stays. */
+/** Builds the response from the partition's state after applying `change`, if any. The leader is unchanged. */
 function stateOf(
   partitionIndex: number,
   partition: PartitionImage,

@@ -30,7 +30,10 @@ const alteredTwice: Refusal = {
   message: 'A user credential cannot be altered twice in the same request',
 }
 
-/** KIP-554. As in Apache Kafka a request changes one credential of a user, not one of each mechanism. */
+/**
+ * Handles AlterUserScramCredentials (KIP-554). As in Apache Kafka, a request may change only one credential per
+ * user, not one per mechanism.
+ */
 export function alterScramCredentials(
   request: AlterUserScramCredentialsRequest,
 ): ControllerOperation<AlterUserScramCredentialsResponse> {
@@ -53,7 +56,7 @@ export function alterScramCredentials(
   }
 }
 
-/** The same error for every user of the request. */
+/** Builds a response with the same error for every user. */
 export function scramAlterationRefusal(
   request: AlterUserScramCredentialsRequest,
   refusal: Refusal,
@@ -94,7 +97,7 @@ function validate(change: Change, { features, scramCredentials }: MetadataImage)
   }
   if (change.iterations < SCRAM_ITERATIONS_MIN) return unacceptable('Too few iterations')
   if (change.iterations > SCRAM_ITERATIONS_MAX) return unacceptable('Too many iterations')
-  // Keys made of nothing are known to everybody.
+  // Anyone could derive the keys of an empty salted password.
   return change.saltedPassword.length === 0
     ? unacceptable('Salted password must not be empty')
     : null

@@ -15,7 +15,7 @@ import type { ControllerOperation, DecisionContext, MetadataRecord } from '../co
 import { partitionChange } from '../partition-change.ts'
 import { partitionRules, type RuledPartition } from '../partition-rules.ts'
 
-/** A replica of a broker, and the log directory that it lies in. */
+/** A broker's replica and the log directory that stores it. */
 export interface DirectoryAssignment {
   readonly topicId: Uuid
   readonly partition: number
@@ -23,9 +23,9 @@ export interface DirectoryAssignment {
 }
 
 /**
- * A broker says where its replicas lie (KIP-858): it may have chosen the directory itself, or moved them.
- * A replica in a directory that is lost leaves the ISR and leads nothing; where a partition has no leader
- * for that reason, a replica that has moved elsewhere can lead it again.
+ * Records which log directories hold a broker's replicas (KIP-858), after the broker has placed or moved them. A
+ * replica in a failed directory leaves the ISR and loses leadership. A replica that has moved to an online
+ * directory can lead its leaderless partition again.
  */
 export function assignDirectories(
   brokerId: NodeId,
@@ -44,7 +44,7 @@ export function assignDirectories(
   }
 }
 
-/** The same as a request that others send, each replica with its outcome. */
+/** Handles an AssignReplicasToDirs request like `assignDirectories`, with a result per replica. */
 export function assignReplicasToDirs(
   request: AssignReplicasToDirsRequest,
 ): ControllerOperation<AssignReplicasToDirsResponse> {
@@ -88,7 +88,7 @@ function refusalOf(
   return isCurrent ? ErrorCode.NONE : ErrorCode.STALE_BROKER_EPOCH
 }
 
-/** Gathers the changes that the assignments of one broker come to. */
+/** Collects the partition change records for one broker's directory assignments. */
 class Assigning {
   readonly records: MetadataRecord[]
   readonly #image: MetadataImage
@@ -102,7 +102,7 @@ class Assigning {
     this.#ruled = partitionRules(image, context)
   }
 
-  /** An error code where the broker has no such replica. */
+  /** Returns an error code if the broker has no such replica. */
   add({ topicId, partition: partitionId, directoryId }: DirectoryAssignment): number {
     const topic = this.#image.topics.byId(topicId)
     if (topic === undefined) return ErrorCode.UNKNOWN_TOPIC_ID
@@ -126,8 +126,8 @@ class Assigning {
   }
 
   /**
-   * The replica's directory was lost, and others have the committed records. The broker may have begun the
-   * replica anew, so it is no eligible leader any more, however cleanly the broker had stopped.
+   * Whether the replica's directory was lost while other replicas have the committed records. The broker may have
+   * recreated the replica empty, so it must leave the ELR even after a clean shutdown.
    */
   #mayBeEmpty(partition: PartitionImage): boolean {
     if (isReplicaOnDisk(this.#image.cluster.brokers.get(this.#brokerId), partition)) return false

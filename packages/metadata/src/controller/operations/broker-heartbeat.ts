@@ -16,22 +16,22 @@ import { beginControlledShutdown, fenceBroker, unfenceBroker } from './broker-st
 import { cordonDirectories } from './cordon-directories.ts'
 import { loseDirectories } from './lose-directories.ts'
 
-/** Kafka's BrokerControlState, as far as a broker can be in one when its heartbeat comes. */
+/** The values of Kafka's BrokerControlState that a broker can be in when its heartbeat arrives. */
 type BrokerState = 'controlled shutdown' | 'fenced' | 'unfenced'
-/** What the heartbeat makes of it. */
+/** The broker's state after the heartbeat. */
 type NextState = BrokerState | 'shutdown now'
 
 /**
- * A broker says that it is alive, how far it has applied the metadata, what it wants to be and what
- * became of its log directories:
+ * Handles a broker heartbeat, which reports the broker's metadata offset, desired state and log directory changes:
  *
  * | state | wants to serve | wants to be fenced | wants to shut down | wants both |
  * | --- | --- | --- | --- | --- |
- * | fenced | unfenced, once it knows its own registration | – | may stop | may stop |
- * | unfenced | – | fenced | leaderships move away; without any it may stop | may stop |
- * | controlled shutdown | ← | ← | may stop once it leads nothing and all others know that | ← |
+ * | fenced | unfenced, once it has applied its own registration | – | may stop | may stop |
+ * | unfenced | – | fenced | controlled shutdown; may stop if it leads nothing | may stop |
  *
- * Who may stop is fenced, and so is a broker that has lost all of its log directories. STALE_BROKER_EPOCH where the broker has registered anew, or is not registered.
+ * In controlled shutdown, a broker may stop once it leads nothing and all other brokers have seen that, whatever it
+ * requests. A broker that may stop is fenced, as is one that has lost all its log directories. Returns
+ * STALE_BROKER_EPOCH if the broker has registered again or is not registered.
  */
 export function brokerHeartbeat(
   request: BrokerHeartbeatRequest,
@@ -48,7 +48,7 @@ export function brokerHeartbeat(
       }
       const state = stateOf(context.sessions, broker)
       const lost = lostDirectories(broker, request)
-      // Without any it can serve nothing; Apache Kafka's brokers end themselves then.
+      // A broker without log directories cannot serve anything. Apache Kafka's brokers exit in this case.
       const hasLostAll = lost.length > 0 && lost.length === broker.directories.length
       const wanted = hasLostAll ? { ...request, wantFence: true } : request
       const next = nextState(state, image, context.sessions, broker, wanted)
@@ -66,7 +66,7 @@ export function brokerHeartbeat(
         isLast: next === 'shutdown now',
         leaderlessLogs: leaderlessLogsTag.decode(request.unknownTaggedFields) ?? [],
       }
-      // Directories first: a broker that opens leads nothing that it has just lost.
+      // Handle directories first, so that an unfenced broker is not elected for a replica it has just lost.
       const steps = inSequence(image, context, [
         ...(lost.length > 0 ? [loseDirectories(brokerId, lost)] : []),
         ...(cordoned === null ? [] : [cordonDirectories(brokerId, cordoned)]),
@@ -80,7 +80,7 @@ export function brokerHeartbeat(
   }
 }
 
-/** Every part counts as heard, for as long as that life of the broker is the present one. */
+/** Makes every part of a multi-part decision renew the broker's session, as long as the broker epoch is unchanged. */
 function heardAs<Response>(
   heartbeat: Heartbeat,
   decision: Decision<Response> | PartialDecision<Response>,
@@ -106,7 +106,7 @@ const enter: Readonly<Record<NextState, (brokerId: NodeId) => ControllerOperatio
   unfenced: unfenceBroker,
 }
 
-/** The epoch of a broker is the offset of its registration. */
+/** A broker's epoch is the offset of its registration record. */
 function isCaughtUp(
   { epoch }: BrokerRegistrationImage,
   { currentMetadataOffset }: BrokerHeartbeatRequest,
@@ -134,13 +134,13 @@ function nextState(
   switch (state) {
     case 'fenced':
       if (wantShutDown) return 'shutdown now'
-      // No record takes a shutdown back: the broker opens again in its next life.
+      // No record cancels a controlled shutdown, so the broker can be unfenced only after it registers again.
       if (wantFence || broker.inControlledShutdown) return 'fenced'
       return isCaughtUp(broker, request) ? 'unfenced' : 'fenced'
     case 'unfenced':
       if (wantFence) return wantShutDown ? 'shutdown now' : 'fenced'
       if (!wantShutDown) return 'unfenced'
-      // A controller before this one has begun with it: others may not know yet who leads now.
+      // If a previous controller started the controlled shutdown, other brokers may not know the new leaders yet.
       return broker.inControlledShutdown || isLeading(image, broker.id)
         ? 'controlled shutdown'
         : 'shutdown now'
@@ -158,7 +158,7 @@ function isLeading({ topics }: MetadataImage, brokerId: NodeId): boolean {
   return false
 }
 
-/** Every active broker has applied the changes that took the leaderships from this one. */
+/** Whether every active broker has applied the changes that moved leadership off this broker. */
 function othersKnow(
   { cluster }: MetadataImage,
   sessions: BrokerSessionsReader,
@@ -173,7 +173,10 @@ function othersKnow(
   )
 }
 
-/** Of those that it is registered with, which are none before the metadata version that knows them. */
+/**
+ * Returns the registered directories that the heartbeat reports as offline. None are registered before
+ * `metadata.version` supports directory assignment.
+ */
 function lostDirectories(
   { directories }: BrokerRegistrationImage,
   { offlineLogDirs }: BrokerHeartbeatRequest,

@@ -20,24 +20,24 @@ import {
 } from '../registration-parts.ts'
 import { type BrokerRegistration, registerBroker } from './register-broker.ts'
 
-/** A living broker sends its first heartbeat to a new controller within Kafka's interval, 2 s. */
+/** A live broker sends its first heartbeat to a new controller within Kafka's heartbeat interval of 2 s. */
 const HEARD_WITHIN_MS = 2500
 
 export interface BrokerRegistrationInput {
   readonly request: BrokerRegistrationRequest
-  /** Of the controller. */
+  /** The controller's cluster id. */
   readonly clusterId: string
-  /** `samsa.features.tolerate`: a broker may lack what the cluster has finalized. */
+  /** `samsa.features.tolerate`: accept a broker that does not support a finalized feature level. */
   readonly toleratesFeatures: boolean
 }
 
-/** Either of them; `brokerEpoch` is −1 where the broker is refused. */
+/** The new broker epoch or an error. `brokerEpoch` is −1 if the registration was rejected. */
 export interface BrokerRegistrationResult {
   readonly brokerEpoch: number
   readonly refusal: Refusal | null
 }
 
-/** `registerBroker` for a broker of which nothing is taken for granted. */
+/** Validates a BrokerRegistration request, then runs `registerBroker`. */
 export function brokerRegistration(
   input: BrokerRegistrationInput,
 ): ControllerOperation<BrokerRegistrationResult> {
@@ -82,26 +82,26 @@ function identityRefusal(
 ): Refusal | null {
   const { brokerId, incarnationId } = request
   if (request.clusterId !== clusterId) {
-    const message = `it is of cluster ${request.clusterId}, this is ${clusterId}`
+    const message = `the broker has cluster id ${request.clusterId}, but the controller has ${clusterId}`
     return { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID, message }
   }
   const before = brokers.get(nodeId(brokerId))
   if (before !== undefined && before.incarnationId !== incarnationId) {
     if (isAlive(before, request, context)) {
       const message =
-        'another process with that node id is alive, or was until a moment ago: ' +
-        'its session ends after broker.session.timeout.ms of silence'
+        'another process with this node id is running or has just stopped; its session expires after ' +
+        'broker.session.timeout.ms without a heartbeat'
       return { errorCode: ErrorCode.DUPLICATE_BROKER_REGISTRATION, message }
     }
   }
   if (request.isMigratingZkBroker) {
-    const message = 'it comes from ZooKeeper, which this cluster does not know'
+    const message = 'the broker is migrating from ZooKeeper, which this cluster does not support'
     return { errorCode: ErrorCode.BROKER_ID_NOT_REGISTERED, message }
   }
-  return brokerId < 0 ? invalidRegistration(`${brokerId} is no node id`) : null
+  return brokerId < 0 ? invalidRegistration(`${brokerId} is not a valid node id`) : null
 }
 
-/** Whether an earlier process with that id may still be there. */
+/** Whether an earlier process with this broker id may still be running. */
 function isAlive(
   before: BrokerRegistrationImage,
   { logDirs, previousBrokerEpoch }: BrokerRegistrationRequest,
@@ -109,27 +109,28 @@ function isAlive(
 ): boolean {
   const session = sessions.get(before.id, before.epoch)
   if (session === undefined || session.isReplaceable) return false
-  // The marker of a clean stop is the last thing that a process leaves.
+  // The clean shutdown marker is the last thing a process writes, so the earlier process has exited.
   if (previousBrokerEpoch === before.epoch) return false
-  // After a power cut nobody sends heartbeats for the old lives. Whoever holds their directories now is their
-  // successor, unless these are copies: then the living one has been heard of by now.
+  // After a power outage, the old incarnations send no heartbeats. A broker with the same directory ids is their
+  // successor, unless the directories are copies. In that case the original broker would have sent a heartbeat by
+  // now.
   const isSuccessor = logDirs.some((id) => before.directories.includes(id))
   return session.isHeard || !isSuccessor || monotonicMs - session.heardMs < HEARD_WITHIN_MS
 }
 
-/** From the metadata version on that knows directories; before it their ids are not kept. */
+/** Validates the broker's directory ids. They are not stored until `metadata.version` supports directory assignment. */
 function directoriesRefusal(
   { brokerId, directories }: BrokerRegistration,
   { cluster, features }: MetadataImage,
 ): Refusal | null {
   if (!hasDirectoryAssignment(features.metadataVersion)) return null
-  if (directories.length === 0) return invalidRegistration('it names no log directory')
+  if (directories.length === 0) return invalidRegistration('the broker lists no log directory')
   if (new Set(directories).size < directories.length) {
-    return invalidRegistration('two of its log directories have the same directory.id')
+    return invalidRegistration("two of the broker's log directories have the same directory.id")
   }
   const reserved = directories.find(isReservedDirectory)
   if (reserved !== undefined) {
-    return invalidRegistration(`directory.id ${reserved} stands for no directory`)
+    return invalidRegistration(`directory.id ${reserved} is reserved`)
   }
   return foreignDirectoryRefusal(brokerId, new Set(directories), cluster)
 }
@@ -144,14 +145,14 @@ function foreignDirectoryRefusal(
       other.id === brokerId ? undefined : other.directories.find((id) => directories.has(id))
     if (shared !== undefined) {
       return invalidRegistration(
-        `directory.id ${shared} is broker ${other.id}'s: the directory is a copy, or was moved from there`,
+        `directory.id ${shared} belongs to broker ${other.id}: the directory was copied or moved from that broker`,
       )
     }
   }
   return null
 }
 
-/** Every level that is finalized has to be in the broker's range, and 0 in that of all others. */
+/** The broker must support every finalized feature level, and level 0 of every feature that is not finalized. */
 function featuresRefusal(
   { features }: BrokerRegistration,
   { levels }: FeaturesImage,
@@ -159,13 +160,13 @@ function featuresRefusal(
 ): Refusal | null {
   const ranges = new Map(features.map((range) => [range.name, range]))
   if (!ranges.has(METADATA_VERSION)) {
-    return invalidRegistration(`it does not say which levels of ${METADATA_VERSION} it supports`)
+    return invalidRegistration(`the broker does not list its supported ${METADATA_VERSION} levels`)
   }
   for (const name of new Set([...ranges.keys(), ...levels.keys()])) {
     const level = levels.get(name) ?? 0
     const { min, max } = ranges.get(name) ?? NOT_SUPPORTED
     if ((level >= min && level <= max) || (tolerates && name !== METADATA_VERSION)) continue
-    const message = `it supports levels ${min} to ${max} of ${name}, which is at level ${level} here`
+    const message = `the broker supports ${name} levels ${min} to ${max}, but the cluster is at level ${level}`
     return { errorCode: ErrorCode.UNSUPPORTED_VERSION, message }
   }
   return null

@@ -15,8 +15,8 @@ import {
 } from '../broker-partitions.ts'
 import type { ControllerOperation, Decision, MetadataRecord } from '../controller.ts'
 
-/*
- * A broker's way, each step an operation (Kafka's BrokerControlState):
+/**
+ * Broker state transitions (Kafka's BrokerControlState). Each is a controller operation:
  *
  * | state | unfence | begin shutdown | fence |
  * | --- | --- | --- | --- |
@@ -24,13 +24,13 @@ import type { ControllerOperation, Decision, MetadataRecord } from '../controlle
  * | unfenced | – | shutting down | fenced |
  * | shutting down | – | – | fenced |
  *
- * One that was unregistered meanwhile has nothing more to say.
+ * Fencing and controlled shutdown do nothing for a broker that has been unregistered.
  */
 
-/** BrokerRegistrationChangeRecord's three-valued fields. */
+/** Values of BrokerRegistrationChangeRecord's three-valued fields; 0 means unchanged. */
 const NO = -1
 const YES = 1
-/** Versions that first had a field: fenced, inControlledShutdown. */
+/** Record versions that introduced `fenced` and `inControlledShutdown`. */
 const FENCED_VERSION = 0
 const SHUTDOWN_VERSION = 1
 
@@ -47,7 +47,7 @@ function change(
   return metadataRecord(brokerRegistrationChangeRecordSchema, record, version)
 }
 
-/** One life of a broker: what is decided about it in parts never meets the next one. */
+/** One incarnation of a broker. A multi-part operation never affects a later incarnation. */
 interface Life {
   readonly id: NodeId
   readonly epoch: number
@@ -63,16 +63,16 @@ function registrationOf(
 
 const nothing: Decision<void> = { records: [], response: undefined }
 
-/** Opens a fenced broker to clients and elects it where nobody leads and it may. */
+/** Unfences a broker and elects it for the leaderless partitions that it is eligible to lead. */
 export function unfenceBroker(brokerId: NodeId): ControllerOperation<void> {
   const name = 'unfenceBroker'
   return {
     name,
     decide(image, context) {
       const broker = image.cluster.brokers.get(brokerId)
-      assert(broker !== undefined, `broker ${brokerId} is registered`)
+      assert(broker !== undefined, `broker ${brokerId} must be registered before it is unfenced`)
       if (!broker.isFenced) return nothing
-      // In later parts the image alone says who may lead: the broker may have been fenced again.
+      // In later parts, rely on the metadata image alone, because the broker may have been fenced again.
       const eventIn = (latest: MetadataImage): PartitionsEvent => ({
         event: latest === image ? { joining: brokerId } : {},
         concerns: isLeaderless,
@@ -86,7 +86,7 @@ export function unfenceBroker(brokerId: NodeId): ControllerOperation<void> {
   }
 }
 
-/** Takes all leaderships from a broker that is going to stop, and takes it out of every ISR. */
+/** Moves all leaderships off a broker that is shutting down and removes it from every ISR. */
 export function beginControlledShutdown(brokerId: NodeId): ControllerOperation<void> {
   const name = 'beginControlledShutdown'
   return {
@@ -107,7 +107,7 @@ export function beginControlledShutdown(brokerId: NodeId): ControllerOperation<v
   }
 }
 
-/** Closes a broker to clients; where an epoch is given, in that life only. */
+/** Fences a broker. If `brokerEpoch` is given, only that incarnation is fenced. */
 export function fenceBroker(brokerId: NodeId, brokerEpoch?: number): ControllerOperation<void> {
   const name = 'fenceBroker'
   return {

@@ -7,7 +7,7 @@ import type { Refusal } from '../refusal.ts'
 import { endpointsOf, endpointsRefusal, featuresOf } from '../registration-parts.ts'
 import { registerController } from './register-controller.ts'
 
-/** `registerController` for a controller of which nothing is taken for granted; null when it is done. */
+/** Validates a ControllerRegistration request, then runs `registerController`. Responds with null on success. */
 export function controllerRegistration(
   request: ControllerRegistrationRequest,
 ): ControllerOperation<Refusal | null> {

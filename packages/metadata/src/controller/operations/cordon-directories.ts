@@ -8,8 +8,8 @@ import { hasCordonedDirectories } from '../../image/metadata-version.ts'
 import type { ControllerOperation } from '../controller.ts'
 
 /**
- * A broker says which of its log directories are cordoned (KIP-1066): replicas are placed by that.
- * Nothing is written where it is known already, or where the metadata version has no word for it.
+ * Records which of a broker's log directories are cordoned (KIP-1066), for replica placement. Writes nothing if the
+ * set is unchanged or `metadata.version` does not support cordons.
  */
 export function cordonDirectories(
   brokerId: NodeId,

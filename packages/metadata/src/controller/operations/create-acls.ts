@@ -24,10 +24,10 @@ type Acl = AccessControlEntryRecord
 /** Apache Kafka fails the whole request with this code. */
 const filterCodes: Refusal = {
   errorCode: ErrorCode.UNKNOWN_SERVER_ERROR,
-  message: 'ANY and MATCH are for filters: no ACL of the request was created.',
+  message: 'No ACLs were created: ANY and MATCH are valid only in filters.',
 }
 
-/** Creates the valid ACLs, all at once. One that exists already is a success and writes nothing. */
+/** Creates all valid ACLs atomically. An ACL that already exists succeeds without writing a record. */
 export function createAcls(request: CreateAclsRequest): ControllerOperation<CreateAclsResponse> {
   return {
     name: 'createAcls',
@@ -62,7 +62,7 @@ export function createAcls(request: CreateAclsRequest): ControllerOperation<Crea
   }
 }
 
-/** The same error for every ACL of the request. */
+/** Builds a response with the same error for every ACL. */
 export function createAclsRefusal(
   { creations }: CreateAclsRequest,
   { errorCode, message }: Refusal,
@@ -98,7 +98,7 @@ function problemOf(acl: Acl): string | null {
     if (aclCodeName<string>(codes, acl[field]) === undefined) return `Invalid ${field} UNKNOWN`
   }
   if (acl.principal.includes(':')) return null
-  // The whole of a principal may not fit into a string of the answer.
+  // Truncate the principal, because it may not fit in a response string.
   const shown = acl.principal.slice(0, 1000)
   return `Could not parse principal from \`${shown}\` (no colon is present separating the principal type from the principal name)`
 }

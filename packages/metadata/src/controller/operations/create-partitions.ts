@@ -17,19 +17,19 @@ import { excessivePartitions, type Refusal, REQUEST_RECORDS_MAX } from '../refus
 import { placeAll } from './new-topic-replicas.ts'
 
 export interface CreatePartitionsInput {
-  /** Each name once. */
+  /** The requested topics, without duplicate names. */
   readonly topics: readonly CreatePartitionsRequestTopic[]
-  /** Decide, but make nothing. */
+  /** Validate the request without creating partitions. */
   readonly validateOnly: boolean
   readonly quota?: MutationQuota | undefined
-  /** Results of topics that were refused before, told before the others. */
+  /** Results of topics that were already rejected. They come first in the response. */
   readonly refused: readonly CreatePartitionsResponseResult[]
 }
 
 type Topic = CreatePartitionsRequestTopic
 type Records = Result<readonly MetadataRecord[], Refusal>
 
-/** Adds partitions to topics, each topic for itself. */
+/** Adds partitions to topics. Each topic succeeds or fails independently. */
 export function createPartitions(
   input: CreatePartitionsInput,
 ): ControllerOperation<CreatePartitionsResponse> {
@@ -64,7 +64,10 @@ function refuse(errorCode: number, message: string | null): Result<never, Refusa
   return failure({ errorCode, message })
 }
 
-/** Where Kafka makes what fits and answers UNKNOWN_SERVER_ERROR, too many are refused as a whole. */
+/**
+ * Builds the records of a topic's new partitions. Too many partitions are rejected as a whole, whereas Kafka
+ * creates as many as fit and returns UNKNOWN_SERVER_ERROR.
+ */
 function addedPartitions(
   request: Topic,
   image: MetadataImage,

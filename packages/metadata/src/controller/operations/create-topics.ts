@@ -28,31 +28,31 @@ import {
 } from '../refusal.ts'
 import { newTopicReplicas } from './new-topic-replicas.ts'
 
-/** Partitions that one request may make. */
+/** Maximum number of partitions that one request may create. */
 const REQUEST_PARTITIONS_MAX = 10_000
 
 export interface CreateTopicsInput {
-  /** Each name once. */
+  /** The requested topics, without duplicate names. */
   readonly topics: readonly CreateTopicsRequestTopic[]
-  /** Decide, but make nothing. */
+  /** Validate the request without creating topics. */
   readonly validateOnly: boolean
   readonly rules: NewTopicRules
   /** Whether the client may see the configs of a topic (KIP-525). */
   mayDescribe(topic: string): boolean
   readonly quota?: MutationQuota | undefined
-  /** Results of topics that were refused before, told after the others. */
+  /** Results of topics that were already rejected. They come last in the response. */
   readonly refused: readonly CreateTopicsResponseTopic[]
 }
 
 type Topic = CreateTopicsRequestTopic
 
-/** A topic to be made. */
+/** The records and the response entry for one requested topic. */
 interface NewTopic {
   readonly records: readonly MetadataRecord[]
   readonly result: CreateTopicsResponseTopic
 }
 
-/** Makes topics, each for itself: those that are refused do not keep the others from being made. */
+/** Creates topics. Each topic succeeds or fails independently. */
 export function createTopics(input: CreateTopicsInput): ControllerOperation<CreateTopicsResponse> {
   return {
     name: 'createTopics',
@@ -71,7 +71,7 @@ export function createTopics(input: CreateTopicsInput): ControllerOperation<Crea
   }
 }
 
-/** Every topic of a request with the same error. */
+/** Builds a response with the same error for every topic. */
 export function createTopicsRefusal(
   topics: readonly Topic[],
   { errorCode, message }: Refusal,

@@ -1,4 +1,4 @@
-/** The life of a delegation token (KIP-48, KIP-373). Principals are written `User:alice`, as in its record. */
+/** Operations on delegation tokens (KIP-48, KIP-373). Principals have the form `User:alice`, as in the token record. */
 import { failure, type Result, success } from '@samsa/base'
 import {
   type DelegationTokenRecord,
@@ -13,22 +13,25 @@ import { hasDelegationTokens } from '../../image/metadata-version.ts'
 import type { ControllerOperation, Decision } from '../controller.ts'
 import type { TokenIssuer } from '../token-issuer.ts'
 
-/** The token as it is afterwards, or an error code. */
+/** The token after the operation, or an error code. */
 export type TokenResult = Result<DelegationTokenRecord, number>
 
 export interface NewToken extends Pick<DelegationTokenRecord, 'owner' | 'renewers' | 'requester'> {
-  /** The longest that is allowed unless positive. */
+  /** Requested token lifetime. Zero or negative selects the maximum. */
   readonly lifetimeMs: bigint
 }
 
 export interface TokenChange {
   readonly hmac: Uint8Array
   readonly requester: string
-  /** From now on. */
+  /** Renewal or expiry period, counted from now. */
   readonly periodMs: bigint
 }
 
-/** Of all principals of a token: each fits a string of a record, and any user may have the cluster store them. */
+/**
+ * Limit on the total size of a token's principals. Each must fit in a record string, and any user can make the
+ * cluster store them.
+ */
 const PRINCIPALS_BYTES_MAX = 32_767
 const TURN_REMOVALS_MAX = 1000
 
@@ -59,7 +62,7 @@ export function createToken(
   }
 }
 
-/** A period that is not positive is the longest that is allowed. */
+/** Renews a delegation token. A zero or negative period selects the maximum. */
 export function renewToken(
   issuer: TokenIssuer,
   change: TokenChange,
@@ -71,7 +74,7 @@ export function renewToken(
   })
 }
 
-/** A negative period removes the token at once. */
+/** Sets a delegation token's expiry. A negative period removes the token immediately. */
 export function expireToken(
   issuer: TokenIssuer,
   change: TokenChange,

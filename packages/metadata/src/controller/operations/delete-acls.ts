@@ -21,15 +21,16 @@ import { type AclFilter, matchesAclFilter } from '../../acls/acl-filter.ts'
 import type { ControllerOperation, Decision } from '../controller.ts'
 import { type Refusal, REQUEST_RECORDS_MAX } from '../refusal.ts'
 
-/** In one answer, which lists an ACL once for every filter that matches it. */
+/** Maximum matches per response. An ACL is listed once for every filter that matches it. */
 const MATCHES_MAX = 10 * REQUEST_RECORDS_MAX
-/** Of a filter with an ACL: the controller does nothing else meanwhile. */
+/** Maximum filter-to-ACL comparisons per request, because they block the controller. */
 const COMPARISONS_MAX = 20_000_000
 
 const TOO_MANY_ACLS = `Cannot remove more than ${REQUEST_RECORDS_MAX} acls in a single delete operation.`
-const TOO_MANY_FILTERS = 'The request has too many broad filters: send them in several requests.'
+const TOO_MANY_FILTERS =
+  'The request has too many broad filters. Split them across several requests.'
 
-/** Removes the ACLs that match any valid filter, all at once. */
+/** Atomically removes the ACLs that match any valid filter. */
 export function deleteAcls(request: DeleteAclsRequest): ControllerOperation<DeleteAclsResponse> {
   const refused = (message: string): Decision<DeleteAclsResponse> => ({
     records: [],
@@ -78,7 +79,7 @@ export function deleteAcls(request: DeleteAclsRequest): ControllerOperation<Dele
   }
 }
 
-/** The same error for every filter of the request. */
+/** Builds a response with the same error for every filter. */
 export function deleteAclsRefusal(
   { filters }: DeleteAclsRequest,
   { errorCode, message }: Refusal,

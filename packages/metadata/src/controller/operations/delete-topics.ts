@@ -14,26 +14,26 @@ import type { ControllerOperation, MetadataRecord } from '../controller.ts'
 import { type MutationQuota, quotaExceeded } from '../mutation-quota.ts'
 import type { Refusal } from '../refusal.ts'
 
-/** A topic by name or by id; the other one is null. */
+/** Identifies a topic by name or by id. The other field is null. */
 export interface TopicReference {
   readonly name: string | null
   readonly topicId: Uuid | null
 }
 
 export interface DeleteTopicsInput {
-  /** Each name and each id once. */
+  /** The requested topics, without duplicate names or ids. */
   readonly topics: readonly TopicReference[]
-  /** Ids that were asked for more than once: their topics stay, even when named as well. */
+  /** Topic ids that the request lists more than once. These topics are not deleted, even if also listed by name. */
   readonly repeatedIds: ReadonlySet<Uuid>
-  /** Why the client may not delete a topic; undefined when it may. */
+  /** Returns an error if the client is not authorized to delete the topic. */
   accessRefusal(topic: string, by: 'id' | 'name'): AccessRefusal | undefined
   readonly quota?: MutationQuota | undefined
-  /** Results of what was refused before, told before the others. */
+  /** Results of topics that were already rejected. They come first in the response. */
   readonly refused: readonly DeleteTopicsResponseTopic[]
 }
 
 export interface AccessRefusal extends Refusal {
-  /** The client may not even know that there is a topic of that name. */
+  /** True if the client is not authorized to learn that the topic exists. */
   readonly hidesName: boolean
 }
 
@@ -52,7 +52,7 @@ const namedTwice: Refusal = {
   message: 'The provided topic name maps to an ID that was already supplied.',
 }
 
-/** Deletes topics, all that can be. */
+/** Deletes topics. Each topic succeeds or fails independently. */
 export function deleteTopics(input: DeleteTopicsInput): ControllerOperation<DeleteTopicsResponse> {
   return {
     name: 'deleteTopics',

@@ -35,8 +35,8 @@ const noLeader: Refusal = {
 }
 
 /**
- * Elects preferred leaders, or the most complete replica for partitions that have none (KIP-460), each
- * partition for itself. The response to a request for all partitions omits those that need no election.
+ * Elects preferred leaders, or the most complete replica for leaderless partitions (KIP-460). Each partition
+ * succeeds or fails independently. The response to a request for all partitions omits those that need no election.
  */
 export function electLeaders(
   request: ElectLeadersRequest,
@@ -69,7 +69,7 @@ export function electLeaders(
   }
 }
 
-/** The request and every partition in it with the same error. */
+/** Builds a response with the same error at the top level and for every partition. */
 export function electLeadersRefusal(
   { topicPartitions }: ElectLeadersRequest,
   { errorCode, message }: Refusal,
@@ -133,7 +133,10 @@ class Elections {
   }
 }
 
-/** The administrator does not wait, so a replica whose log has not been reported is the last resort. */
+/**
+ * A manual unclean election does not wait for log reports, so a replica that has not reported is chosen as a last
+ * resort.
+ */
 function uncleanCandidate(replicas: readonly RecoveryReplica[]): NodeId | undefined {
   const candidates = replicas.filter(({ canLead }) => canLead)
   return (mostCompleteReplicas(candidates)[0] ?? candidates[0])?.id

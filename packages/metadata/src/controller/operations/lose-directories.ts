@@ -12,8 +12,8 @@ import type { ControllerOperation } from '../controller.ts'
 const DIRECTORIES_VERSION = 2
 
 /**
- * A broker says that log directories of it are lost (KIP-858): the replicas in them lead nothing any more
- * and leave the ISR, those in other directories stay. Nothing is written where it is known already.
+ * Handles failed log directories of a broker (KIP-858). Replicas in them lose leadership and leave the ISR; other
+ * replicas are unaffected. Writes nothing if the failure is already known.
  */
 export function loseDirectories(
   brokerId: NodeId,
@@ -26,7 +26,7 @@ export function loseDirectories(
       const broker = image.cluster.brokers.get(brokerId)
       if (broker === undefined) return { records: [], response: undefined }
       const { epoch: brokerEpoch } = broker
-      /** Those that are left; undefined where there is nothing new, or another life of the broker. */
+      /** Returns the remaining directories; undefined if nothing changed or the broker epoch differs. */
       const leftIn = ({ cluster }: MetadataImage): Uuid[] | undefined => {
         const latest = cluster.brokers.get(brokerId)
         if (latest?.epoch !== brokerEpoch) return undefined
@@ -44,7 +44,7 @@ export function loseDirectories(
         (latest) => {
           const left = leftIn(latest) ?? []
           const record = brokerRegistrationChangeRecord({ brokerId, brokerEpoch, logDirs: left })
-          // To a record an empty list is no change: a broker without any directory cannot be told of.
+          // An empty list means "no change" in this record, so it cannot express a broker without directories.
           const records =
             left.length === 0
               ? []

@@ -5,13 +5,12 @@ import { BROKER_RESOURCE, SortedConfigsImage } from '../../image/configs-image.t
 import type { ConfigsImage } from '../../image/image.ts'
 
 const KEY = 'min.insync.replicas'
-/** Configs of this resource hold for all brokers. */
+/** The resource name of the cluster-wide default broker config. */
 const WHOLE_CLUSTER = ''
 
 /**
- * Brokers may not differ in `min.insync.replicas` where eligible leader replicas are used (KIP-966): it
- * becomes the cluster's, by the configuration of the active controller unless the cluster has one, and
- * brokers lose their own.
+ * With ELR (KIP-966), all brokers must have the same `min.insync.replicas`. Returns records that remove per-broker
+ * values and, if no cluster-wide value exists, set one from the active controller's config.
  */
 export function minInsyncRecords(
   configs: ConfigsImage,

@@ -7,12 +7,15 @@ import { isActive } from '../placement/new-partition.ts'
 import type { StripedPlacer } from '../placement/striped-placer.ts'
 import type { Refusal } from '../refusal.ts'
 
-/** Replicas by partition, or why there can be none. */
+/** The replica list of each partition, or an error. */
 type Replicas = Result<readonly (readonly NodeId[])[], Refusal>
 
 const refuse = (errorCode: number, message: string): Replicas => failure({ errorCode, message })
 
-/** Replicas of a new topic's partitions: as the client chose them, or placed. */
+/**
+ * Returns the replicas of a new topic's partitions, from the client's manual assignment or from automatic
+ * placement.
+ */
 export function newTopicReplicas(
   topic: CreateTopicsRequestTopic,
   rules: NewTopicRules,
@@ -39,7 +42,7 @@ export function newTopicReplicas(
 const unplaceable = (factor: number): string =>
   `Unable to replicate the partition ${factor} time(s)`
 
-/** Replicas of `count` partitions. A partition that nobody could lead is refused. */
+/** Places the replicas of `count` partitions. Fails if a partition would have no active broker to lead it. */
 export function placeAll(
   count: number,
   replicationFactor: number,

@@ -15,9 +15,9 @@ import { TURN_PARTITIONS_MAX } from '../parts.ts'
 import { isActive } from '../placement/new-partition.ts'
 import { planRecovery, type RecoveryPlan, type RecoveryReplica } from '../unclean-recovery.ts'
 
-/** What unclean recovery did with a partition, for the controller's log. */
+/** The result of unclean recovery for one partition, for logging. */
 export interface RecoveryOutcome extends RecoveryPlan {
-  /** `topic-partition`. */
+  /** The partition name, as `topic-partition`. */
   readonly name: string
   readonly replicas: readonly RecoveryReplica[]
   /** The time since the first replica was reported. */
@@ -65,12 +65,13 @@ export function recoverPartitions(
   return from(0, [])
 }
 
-/** Each skipped epoch takes a record, so a damaged log must not be able to ask for any number. */
+/** Each skipped leader epoch takes a record, so limit how many a damaged log can cause. */
 const SKIPPED_EPOCHS_MAX = 1000
 
 /**
- * Records that raise a leaderless partition's epoch to the last one in its logs. That is higher only after the
- * quorum has lost metadata; followers reject batches of a later epoch than their leader's.
+ * Returns records that raise a leaderless partition's leader epoch to the highest epoch in its replicas' logs. A
+ * log's epoch is higher only after the quorum has lost metadata. Followers reject batches with a higher epoch than
+ * their leader's.
  */
 export function skipUsedEpochs(
   { metadataVersion, partition, partitionId, topicId }: PartitionChange,
@@ -89,7 +90,10 @@ interface ReportedReplica extends RecoveryReplica {
   readonly log: ReportedLog | undefined
 }
 
-/** A report counts only while its broker is active, and in the leader epoch in which it was made. */
+/**
+ * Returns each replica with its reported log. A report counts only while its broker is active, and only in the
+ * leader epoch in which it was sent.
+ */
 export function reportedReplicas(
   { cluster }: MetadataImage,
   { sessions }: DecisionContext,
@@ -104,7 +108,8 @@ export function reportedReplicas(
     return {
       id,
       log: log?.leaderEpoch === partition.leaderEpoch ? log : undefined,
-      // The metadata may not know the replica's directory, and so not that it is gone.
+      // Also check the report: the metadata may not know the replica's directory, and so cannot show that it has
+      // failed.
       canLead: rules.isAcceptableLeader(id) && log?.logEndOffset !== NO_OFFSET,
     }
   })
@@ -139,7 +144,10 @@ function recover(
   return { ...plan, replicas, waitedMs }
 }
 
-/** The only replica that a reassignment adds would have completed it by joining the ISR. */
+/**
+ * If a reassignment adds a single replica, that replica has never been in the ISR, because joining it would have
+ * completed the reassignment.
+ */
 function isNeverInSync({ addingReplicas, removingReplicas }: PartitionImage, id: NodeId): boolean {
   return addingReplicas.length === 1 && addingReplicas[0] === id && removingReplicas.length <= 1
 }

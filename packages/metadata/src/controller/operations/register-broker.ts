@@ -18,21 +18,20 @@ import type { ControllerOperation, MetadataRecord } from '../controller.ts'
 
 export interface BrokerRegistration {
   readonly brokerId: NodeId
-  /** Fresh at every start of the process. */
+  /** A new id for every start of the broker process. */
   readonly incarnationId: Uuid
   readonly endpoints: readonly EndpointImage[]
   readonly features: readonly FeatureRange[]
   readonly rack: string | null
   readonly directories: readonly Uuid[]
-  /** From the marker of a clean stop; −1 when there was none (KIP-966). */
+  /** The broker epoch from the clean shutdown marker; −1 if there was none (KIP-966). */
   readonly previousBrokerEpoch: number
 }
 
 /**
- * A broker comes up: it is registered anew and fenced; its epoch is the offset of its registration, so
- * that whoever has applied the metadata up to its epoch knows it. What an earlier incarnation led or had
- * in sync is taken from it first, so that it leads again only once it is unfenced. Answers with the
- * broker epoch.
+ * Registers a starting broker as fenced and responds with its broker epoch. The epoch is the offset of the
+ * registration record, so a node that has applied metadata up to that offset knows the registration. An earlier
+ * incarnation first loses its leaderships and ISR memberships, so the broker leads again only once it is unfenced.
  */
 export function registerBroker(registration: BrokerRegistration): ControllerOperation<number> {
   const { brokerId, incarnationId } = registration
@@ -53,7 +52,7 @@ export function registerBroker(registration: BrokerRegistration): ControllerOper
   )
 }
 
-/** `same` is what is registered of this very incarnation. */
+/** `same` is the existing registration of this same incarnation, if any. */
 function registrationRecord(
   registration: BrokerRegistration,
   brokerEpoch: number,
@@ -71,13 +70,13 @@ function registrationRecord(
     inControlledShutdown: same?.inControlledShutdown ?? false,
   })
   if (hasDirectoryAssignment(level)) record.logDirs = [...registration.directories]
-  // What it has said since it started still holds.
+  // Keep the cordons that this incarnation has already reported.
   const cordoned = hasCordonedDirectories(level) ? (same?.cordonedDirectories ?? []) : []
   if (cordoned.length > 0) record.cordonedLogDirs = [...cordoned]
   return metadataRecord(registerBrokerRecordSchema, record, registerBrokerRecordVersion(level))
 }
 
-/** A feature as both kinds of registration have it. */
+/** Converts a feature range to the form used in broker and controller registration records. */
 export function featureRecord({ name, min, max }: FeatureRange): RegisterBrokerRecordFeature {
   return {
     name,

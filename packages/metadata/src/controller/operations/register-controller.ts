@@ -14,7 +14,7 @@ export interface ControllerRegistration {
   readonly features: readonly FeatureRange[]
 }
 
-/** A controller says who it is (KIP-919); nothing before metadata.version 15. */
+/** Registers a controller (KIP-919). Does nothing below metadata.version 15. */
 export function registerController(
   registration: ControllerRegistration,
 ): ControllerOperation<void> {

@@ -3,7 +3,7 @@ import { beforePartitions, isLeaderless } from '../broker-partitions.ts'
 import type { ControllerOperation } from '../controller.ts'
 import { isActive } from '../placement/new-partition.ts'
 
-/** Has the first replica of each partition lead again, where that is in sync and alive. */
+/** Moves leadership back to each partition's preferred replica, if that replica is active and in the ISR. */
 export const preferLeaders: ControllerOperation<void> = beforePartitions(
   'preferLeaders',
   [],
@@ -14,8 +14,8 @@ export const preferLeaders: ControllerOperation<void> = beforePartitions(
 )
 
 /**
- * Elects a leader where there is none and one can be: a replica from outside the ISR only where
- * `unclean.leader.election.enable` says so.
+ * Elects leaders for leaderless partitions. A replica outside the ISR is elected only if
+ * `unclean.leader.election.enable` allows it.
  */
 export const electWhereNobodyLeads: ControllerOperation<void> = beforePartitions(
   'electWhereNobodyLeads',

@@ -12,8 +12,8 @@ import { afterLeaving, isServedBy } from '../broker-partitions.ts'
 import type { ControllerOperation } from '../controller.ts'
 
 /**
- * Forgets a broker: it leads nothing any more and leaves every ISR that has others in it. One that
- * runs is forgotten all the same, and is back when it starts anew.
+ * Unregisters a broker. It loses all leaderships and leaves every ISR that has other members. This also works for a
+ * running broker, which registers again when it restarts.
  */
 export function unregisterBroker(brokerId: NodeId): ControllerOperation<UnregisterBrokerResponse> {
   return {

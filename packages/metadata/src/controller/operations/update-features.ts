@@ -26,15 +26,15 @@ import { minInsyncRecords } from './min-insync-records.ts'
 export interface UpdateFeaturesInput {
   readonly request: UpdateFeaturesRequest
   readonly nodeId: NodeId
-  /** Outcomes by feature are told (v0-1). */
+  /** True if the response lists a result per feature (v0-1). */
   readonly tellsFeatures: boolean
-  /** A static voter has not told the leader its directory yet, so `kraft.version` cannot rise. */
+  /** True if a static voter has not yet sent its directory id to the leader, which blocks a `kraft.version` upgrade. */
   readonly hasUndescribedVoter?: boolean
-  /** The voters of the quorum; this node alone where absent. */
+  /** The quorum's voters. Defaults to this node alone. */
   readonly voterIds?: readonly NodeId[]
 }
 
-/** What a client allows (KIP-584). */
+/** Values of the request's upgrade type (KIP-584). */
 const UPGRADE = 1
 const SAFE_DOWNGRADE = 2
 const UNSAFE_DOWNGRADE = 3
@@ -45,7 +45,7 @@ interface Update {
   readonly upgradeType: number
 }
 
-/** Finalizes other levels of features, all that are asked for or none. */
+/** Finalizes new feature levels atomically: all requested updates or none. */
 export function updateFeatures(
   input: UpdateFeaturesInput,
 ): ControllerOperation<UpdateFeaturesResponse> {
@@ -72,7 +72,7 @@ export function updateFeatures(
   }
 }
 
-/** A feature that is named twice counts as it is named last. */
+/** If a feature appears twice, its last update wins. */
 function updatesOf({ featureUpdates }: UpdateFeaturesRequest): Iterable<Update> {
   const updates = new Map<string, Update>()
   for (const { feature, maxVersionLevel: level, upgradeType } of featureUpdates) {
@@ -81,7 +81,7 @@ function updatesOf({ featureUpdates }: UpdateFeaturesRequest): Iterable<Update> 
   return updates.values()
 }
 
-/** Why a feature cannot have the level, in Kafka's words; null when it can. */
+/** Validates one feature update. Returns Kafka's error message, or null if it is valid. */
 function complaintAbout(
   update: Update,
   image: MetadataImage,
@@ -124,20 +124,20 @@ function generalComplaint(
     return "Can't downgrade the version of this feature."
   }
   if (feature === KRAFT_VERSION && level > current && endpointsOf(image, nodeId) === undefined) {
-    return 'The active controller has not registered yet, which needs metadata.version 15: raise that first.'
+    return 'The active controller has not registered yet, which requires metadata.version 15. Upgrade metadata.version first.'
   }
   const isKnown = feature === METADATA_VERSION || knownFeatures.includes(feature)
   return isKnown ? null : `Feature ${feature} not found.`
 }
 
-/** What the level needs and the cluster lacks, even with the other updates of the request. */
+/** Returns a message if a prerequisite of the level is not met, even with the request's other updates applied. */
 function unmetCondition(
   update: Update,
   image: MetadataImage,
   { hasUndescribedVoter = false, request }: UpdateFeaturesInput,
 ): string | null {
   if (hasUndescribedVoter && raisesKraftVersion(update, image)) {
-    return 'Not every voter has told the active controller its directory: start all controllers and ask again.'
+    return 'Not every voter has reported its directory id to the active controller. Start all controllers and try again.'
   }
   const asked = request.featureUpdates.findLast(({ feature }) => feature === METADATA_VERSION)
   const metadataVersion = asked?.maxVersionLevel ?? image.features.metadataVersion
@@ -148,7 +148,7 @@ function raisesKraftVersion({ feature, level }: Update, { features }: MetadataIm
   return feature === KRAFT_VERSION && level > (features.levels.get(feature) ?? 0)
 }
 
-/** Where this node is reached as a controller; undefined below `metadata.version` 15. */
+/** Returns this node's controller endpoints; undefined below `metadata.version` 15. */
 function endpointsOf(
   { cluster }: MetadataImage,
   nodeId: NodeId,
@@ -161,7 +161,7 @@ function recordsOf({ feature, level, upgradeType }: Update): MetadataRecord[] {
     const record = featureLevelRecord({ name: feature, featureLevel: level })
     return [metadataRecord(featureLevelRecordSchema, record)]
   }
-  // The quorum has the level; the answer waits for this to be committed.
+  // `kraft.version` is stored in Raft control records. The no-op record makes the response wait for their commit.
   return upgradeType === UPGRADE ? [metadataRecord(noOpRecordSchema, noOpRecord())] : []
 }
 

@@ -10,9 +10,9 @@ const refused = (message: string): Refusal => ({
 })
 
 /**
- * What is wrong with replicas that a client chose for a partition; undefined when nothing is. A broker whose
- * directories are all cordoned may be chosen: cordons hold for what the controller places (KIP-1066).
- * `replicationFactor` is that of the topic's other partitions, undefined for the first.
+ * Validates a client's manual replica assignment for one partition; undefined if valid. A broker whose directories
+ * are all cordoned is allowed, because cordons apply only to automatic placement (KIP-1066). `replicationFactor` is
+ * that of the topic's other partitions, or undefined for the first.
  */
 export function manualAssignmentRefusal(
   cluster: ClusterImage,
@@ -37,7 +37,7 @@ export function manualAssignmentRefusal(
   )
 }
 
-/** A chosen partition that nobody could lead; undefined when somebody can. */
+/** Returns an error if none of the manually assigned brokers is active. */
 export function nobodyActiveRefusal(
   cluster: ClusterImage,
   brokerIds: readonly NodeId[],

@@ -5,13 +5,16 @@ import { directoryForNewReplica } from '../../image/directory-ids.ts'
 import type { ClusterImage, MetadataImage } from '../../image/image.ts'
 import { hasDirectoryAssignment, partitionRecordVersion } from '../../image/metadata-version.ts'
 
-/** Registered, not fenced and not on its way down: may be in an ISR, may lead. */
+/**
+ * An active broker is registered, unfenced and not in controlled shutdown. Only active brokers may join an ISR or
+ * lead.
+ */
 export function isActive(cluster: ClusterImage, id: NodeId): boolean {
   const broker = cluster.brokers.get(id)
   return broker !== undefined && !broker.isFenced && !broker.inControlledShutdown
 }
 
-/** Record of a partition's birth: the ISR is its active replicas, the first of them leads. */
+/** Builds a new partition's record. The ISR is its active replicas, and the first of them is the leader. */
 export function newPartitionRecord(
   image: MetadataImage,
   topicId: Uuid,

@@ -4,13 +4,13 @@ import { hasUncordonedDirectory } from '../../image/directory-ids.ts'
 import type { BrokerRegistrationImage, ClusterImage } from '../../image/image.ts'
 import type { Refusal } from '../refusal.ts'
 
-/** Draws an integer in `0 … below − 1`. */
+/** Returns a random integer in `0 … below − 1`. */
 export type Draw = (below: number) => number
 
 /**
- * Spreads replicas as Kafka does (KIP-631's striped placement): over racks first, in turn, each
- * partition beginning one rack further; within a rack over its brokers in turn, the unfenced before
- * the fenced. The first replica is unfenced, since it leads. Where to begin is drawn.
+ * Kafka's striped replica placement (KIP-631). Replicas go round-robin over racks, each partition starting one rack
+ * further. Within a rack they go round-robin over brokers, unfenced before fenced. The first replica is the leader,
+ * so it is always unfenced. The starting point is random.
  */
 export class StripedPlacer {
   readonly #racks: Rack[]
@@ -18,13 +18,14 @@ export class StripedPlacer {
   readonly #unfencedCount: number
   readonly #draw: Draw
   #firstRack: number
-  /** Partitions placed; each is a round of its own. */
+  /** Number of partitions placed so far. Each partition is one round. */
   #round: number
   #roundsSinceShuffle: number
 
   constructor(cluster: ClusterImage, draw: Draw) {
     const usable = [...cluster.brokers.values()].filter(
-      // One that has left in order stays so until it registers anew: it will be back like any fenced one.
+      // A broker stays marked as in controlled shutdown until it registers again. Once it is fenced, treat it like
+      // any other fenced broker.
       (broker) =>
         (broker.isFenced || !broker.inControlledShutdown) && hasUncordonedDirectory(broker),
     )
@@ -37,7 +38,7 @@ export class StripedPlacer {
     this.#roundsSinceShuffle = 0
   }
 
-  /** Why so many replicas cannot be placed; undefined when they can. */
+  /** Returns an error if this many replicas cannot be placed, else undefined. */
   refusal(replicationFactor: number): Refusal | undefined {
     if (replicationFactor <= 0) {
       const what = `Invalid replication factor ${replicationFactor}`
@@ -54,10 +55,13 @@ export class StripedPlacer {
     return refused('All brokers are currently fenced, or have all their log directories cordoned.')
   }
 
-  /** Replicas of the next partition, the leader first. Asserts that `refusal` has none. */
+  /** Returns the next partition's replicas, leader first. The replication factor must pass `validate`. */
   place(replicationFactor: number): NodeId[] {
-    assert(this.refusal(replicationFactor) === undefined, 'what is placed was found possible')
-    // As many partitions as brokers: the same lists of replicas would come again.
+    assert(
+      this.refusal(replicationFactor) === undefined,
+      'the replication factor must be validated before placement',
+    )
+    // Shuffle after one partition per unfenced broker, or the same replica lists would repeat.
     if (this.#roundsSinceShuffle === this.#unfencedCount) this.#shuffle()
     const first = this.#firstRack % this.#racks.length
     const leaderRack = this.#leaderRack(first)
@@ -78,7 +82,7 @@ export class StripedPlacer {
     return replicas
   }
 
-  /** The first rack from `first` on that has an unfenced broker. */
+  /** Returns the first rack at or after `first` that has an unfenced broker. */
   #leaderRack(first: number): number {
     let rack = first
     while (!this.#racks[rack]!.hasUnfenced) rack = (rack + 1) % this.#racks.length
@@ -96,7 +100,7 @@ function refused(message: string): Refusal {
   return { errorCode: ErrorCode.INVALID_REPLICATION_FACTOR, message }
 }
 
-/** Brokers of a rack, in turn: each round begins one further. */
+/** Hands out a rack's brokers round-robin. Each round starts one broker further. */
 class BrokerRing {
   readonly #brokers: NodeId[]
   #start: number
@@ -114,7 +118,7 @@ class BrokerRing {
     return this.#brokers.length === 0
   }
 
-  /** Undefined when all were taken in this round. */
+  /** Returns the next broker; undefined once all have been used in this round. */
   next(round: number): NodeId | undefined {
     const count = this.#brokers.length
     if (count === 0) return undefined
@@ -163,7 +167,7 @@ class Rack {
   }
 }
 
-/** By name of the rack, brokers without one together and first. */
+/** Groups brokers into racks, sorted by rack name. Brokers without a rack form the first group. */
 function racksOf(brokers: readonly BrokerRegistrationImage[], draw: Draw): Rack[] {
   const byName = Map.groupBy(brokers, ({ rack }) => rack)
   const names = [...byName.keys()].sort(compareRacks)
