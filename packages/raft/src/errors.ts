@@ -1,6 +1,6 @@
 import { BrokerError } from '@samsa/base'
 
-/** A reason within a sentence: it may be the message of another error, with an end of its own. */
+/** Strips trailing punctuation, so that another error's message can be embedded in a sentence. */
 const reason = (why: string): string => why.replace(/[.?]$/, '')
 
 /** A record of the metadata log that this release cannot read or write. */
@@ -17,7 +17,7 @@ export class MetadataRecordError extends BrokerError {
   }
 }
 
-/** A batch of the metadata log or of a snapshot that is not what its format says. */
+/** A malformed batch in the metadata log or a snapshot. */
 export class MetadataBatchError extends BrokerError {
   override readonly name = 'MetadataBatchError'
   readonly code = 'METADATA_BATCH'
@@ -26,8 +26,8 @@ export class MetadataBatchError extends BrokerError {
 
   constructor(source: string, baseOffset: number, why: string, options?: ErrorOptions) {
     super(
-      `${source}: the batch at offset ${baseOffset} cannot be read: ${reason(why)}. Restore the ` +
-        'file from a copy, or from another node of the quorum.',
+      `${source}: the batch at offset ${baseOffset} cannot be read: ${reason(why)}. Restore the file from ` +
+        'a backup or from another node of the quorum.',
       options,
     )
     this.source = source
@@ -35,37 +35,37 @@ export class MetadataBatchError extends BrokerError {
   }
 }
 
-/** Whether the batch is sound, and holds what this release does not know: to read it again is of no use. */
+/** Whether the batch is intact but has records unknown to this release, so that reading it again cannot help. */
 export function isOfNewerRelease(error: unknown): error is MetadataBatchError {
   return error instanceof MetadataBatchError && error.cause instanceof MetadataRecordError
 }
 
-/** More records than one batch holds, where they must be in one. */
+/** Records that must be appended atomically do not fit in one batch. */
 export class RaftBatchTooLargeError extends BrokerError {
   override readonly name = 'RaftBatchTooLargeError'
   readonly code = 'RAFT_BATCH_TOO_LARGE'
 
   constructor(sizeBytes: number, sizeBytesMax: number) {
     super(
-      `${sizeBytes} bytes of metadata records do not fit one batch of ${sizeBytesMax}: split the ` +
+      `${sizeBytes} bytes of metadata records exceed the batch limit of ${sizeBytesMax} bytes: split the ` +
         'request.',
     )
   }
 }
 
-/** A file of the quorum (`quorum-state`, a `.checkpoint`) is not what its format says. */
+/** A quorum file (`quorum-state` or a `.checkpoint`) is malformed. */
 export class RaftFileFormatError extends BrokerError {
   override readonly name = 'RaftFileFormatError'
   readonly code = 'RAFT_FILE_FORMAT'
   readonly path: string
 
   constructor(path: string, why: string, options?: ErrorOptions) {
-    super(`${path} cannot be read: ${reason(why)}. Restore it from a copy.`, options)
+    super(`${path} cannot be read: ${reason(why)}. Restore it from a backup.`, options)
     this.path = path
   }
 }
 
-/** The node is not the only voter of the quorum that its directory or configuration names. */
+/** This node does not match the voters named in its directory or config. */
 export class RaftVotersError extends BrokerError {
   override readonly name = 'RaftVotersError'
   readonly code = 'RAFT_VOTERS'
@@ -73,34 +73,35 @@ export class RaftVotersError extends BrokerError {
   constructor(self: string, voters: readonly string[], remedy: string) {
     const are =
       voters.length === 1 ? 'voter of the metadata quorum is' : 'voters of the metadata quorum are'
-    super(`The ${are} ${voters.join(', ')}, and this node is ${self}. ${remedy}.`)
+    super(`The ${are} ${voters.join(', ')}, but this node is ${self}. ${remedy}.`)
   }
 }
 
-/** Records were to be appended by a node that does not lead the quorum (any more). */
+/** An append was attempted on a node that is not the quorum leader. */
 export class RaftNotLeaderError extends BrokerError {
   override readonly name = 'RaftNotLeaderError'
   readonly code = 'RAFT_NOT_LEADER'
 
   constructor(epoch: number, currentEpoch: number) {
     super(
-      `This node does not lead the metadata quorum in epoch ${epoch}; the quorum is in epoch ` +
-        `${currentEpoch}. Send the request to the controller that leads now.`,
+      `This node is not the metadata quorum leader in epoch ${epoch}; the current epoch is ` +
+        `${currentEpoch}. Send the request to the active controller.`,
     )
   }
 }
 
-/** What was committed is gone from a majority of the voters, or they have used an epoch twice. */
+/** A majority of the voters has lost committed records, or an epoch was used twice. */
 export class RaftDataLostError extends BrokerError {
   override readonly name = 'RaftDataLostError'
   readonly code = 'RAFT_DATA_LOST'
 
   constructor(path: string, why: string, markName: string, options?: ErrorOptions) {
     super(
-      `${path}: ${reason(why)}. A controller was probably restored from an older copy, and this node stops ` +
-        'because it has metadata that the leader lacks. To go on without that metadata, move this folder out ' +
-        'of the log directory and start the node: it fetches the log again. To go back to it instead, stop all ' +
-        `nodes, remove ${path}/${markName}, and replace the folder on every other node with a copy of this one.`,
+      `${path}: ${reason(why)}. A controller was probably restored from an older backup, and this node is ` +
+        'stopping because it has metadata that the leader lacks. To continue without that metadata, move ' +
+        'this directory out of the log directory and start the node: it fetches the log again. To restore ' +
+        `that metadata instead, stop all nodes, remove ${path}/${markName}, and replace the directory on ` +
+        'every other node with a copy of this one.',
       options,
     )
   }
@@ -113,8 +114,8 @@ export class RaftLogFailedError extends BrokerError {
 
   constructor(path: string, why: string, options?: ErrorOptions) {
     super(
-      `${path}: the metadata log cannot be written (${why}); the node stops. Mend the disk and ` +
-        'start it again.',
+      `${path}: the metadata log cannot be written (${why}), so the node is stopping. Repair the disk and ` +
+        'restart the node.',
       options,
     )
   }

@@ -4,111 +4,113 @@ import type { ControlRecord } from './record/control-record.ts'
 import type { MetadataRecord } from './record/metadata-record.ts'
 import type { SnapshotStream } from './snapshot/snapshot.ts'
 
-/** Who leads the quorum, in which epoch. */
+/** The quorum leader and its epoch. */
 export interface LeaderAndEpoch {
-  /** −1 when there is no leader (known). */
+  /** −1 if there is no known leader. */
   readonly leaderId: NodeId
   readonly epoch: LeaderEpoch
 }
 
-/** One batch of the metadata log: either records or control records. All of it commits, or none. */
+/** One batch of the metadata log, with either metadata records or control records. A batch commits atomically. */
 export interface CommittedBatch {
   readonly baseOffset: Offset
   readonly lastOffset: Offset
   readonly leaderEpoch: LeaderEpoch
-  /** When the leader appended it, milliseconds since the Unix epoch. */
+  /** When the leader appended the batch, in milliseconds since the Unix epoch. */
   readonly appendTimestampMs: number
   readonly sizeBytes: number
   /** Record i has offset `baseOffset + i`. Empty in a control batch. */
   readonly records: readonly MetadataRecord[]
-  /** LeaderChange, KRaftVersion, Voters, …; empty in a batch of records. */
+  /** Control records such as LeaderChange, KRaftVersion and Voters. Empty in a data batch. */
   readonly controlRecords: readonly ControlRecord[]
 }
 
-/** A replica as the leader knows it. */
+/** A replica's progress as seen by the leader. */
 export interface ReplicaState {
   readonly id: NodeId
-  /** Zero where voters are static: they are known by their ids alone. */
+  /** The zero id for static voters, which are identified by node id alone. */
   readonly directoryId: Uuid
-  /** Everything below it is on the replica's disk; −1 when not known. */
+  /** The replica has all records below this offset on disk; −1 if unknown. */
   readonly logEndOffset: Offset
-  /** When it last fetched, milliseconds since the Unix epoch; −1 when it has not. The leader itself: now. */
+  /**
+   * Time of the replica's last fetch, in milliseconds since the Unix epoch; −1 if it never fetched. For the leader,
+   * the current time.
+   */
   readonly lastFetchMs: number
-  /** When it last had all that the leader had; likewise. */
+  /** When the replica was last fully caught up, in the same form as `lastFetchMs`. */
   readonly lastCaughtUpMs: number
 }
 
 /**
- * Follows the committed metadata log. Everything committed is told exactly once, in order, beginning
- * with the newest snapshot where there is one. Calls are synchronous, on the node's event loop.
+ * Receives the committed metadata log exactly once and in order, starting with the newest snapshot if there is one.
+ * Calls are synchronous, on the node's event loop.
  */
 export interface RaftListener {
-  /** Batches in order; the first one begins where the last call ended. */
+  /** Receives committed batches in order. The first one starts where the previous call ended. */
   handleCommit(batches: readonly CommittedBatch[]): void
   /**
-   * Drop all state, and take it from the snapshot; commits go on after its last offset. Its records are read
-   * from their file: during the call, or until the promise that it answers has settled.
+   * Replaces all state with the snapshot's. Commits continue after its last offset. Its records are read from the
+   * file and are available during the call, or until the returned promise settles.
    */
   handleLoadSnapshot(snapshot: SnapshotStream): Promise<void> | void
   /**
-   * The leader has changed. The node that became leader is told only after it was handed every
-   * batch of earlier epochs, so it may decide on what it has replayed.
+   * Reports a leader change. The new leader itself is notified only after it has received every batch of earlier
+   * epochs, so its replayed state is complete.
    */
   handleLeaderChange(leader: LeaderAndEpoch): void
 }
 
-/** How a replica stands in the quorum. */
+/** A replica's role and vote in the quorum. */
 export interface Standing {
   readonly role: 'candidate' | 'follower' | 'leader' | 'prospective' | 'resigned' | 'unattached'
-  /** Whom it gave its vote in this epoch; −1 for nobody. */
+  /** The candidate that the replica voted for in this epoch; −1 if none. */
   readonly votedId: NodeId
 }
 
 /**
- * A node's part in the metadata quorum, whatever it is made of. Kafka's RaftClient in shape: the
- * controller appends through it, and every node follows the committed log through a listener.
+ * A node's interface to the metadata quorum, modeled on Kafka's RaftClient. The controller appends through it, and
+ * every node follows the committed log through a listener.
  */
 export interface RaftClient {
   readonly nodeId: NodeId
   leaderAndEpoch(): LeaderAndEpoch
-  /** Where the leader is reached; undefined while that is not known. */
+  /** Returns the leader's address; undefined while it is unknown. */
   leaderAddress(): Address | undefined
   standing(): Standing
-  /** Everything below it is committed: on disk at a majority of voters. */
+  /** All records below this offset are committed, that is, on disk on a majority of voters. */
   highWatermark(): Offset
-  /** Offset that the next appended record gets, appends that wait included. */
+  /** The offset that the next appended record will get, counting queued appends. */
   nextOffset(): Offset
   /** Finalized `kraft.version`: 0 for static voters, 1 for KIP-853. */
   kraftVersion(): number
   /** Ids of the voters, ascending. */
   voters(): readonly NodeId[]
-  /** The same, and how far each has got; none while this node does not lead. */
+  /** The progress of each voter; empty unless this node is the leader. */
   voterStates(): readonly ReplicaState[]
-  /** Replicas without a vote that have fetched in the last minutes. */
+  /** The progress of non-voting replicas that have fetched in the last five minutes. */
   observerStates(): readonly ReplicaState[]
 
-  /** The listener is first told all that is committed. */
+  /** Adds a listener. It first receives all committed records. */
   register(listener: RaftListener): void
 
   /**
-   * Queues the records as one batch and answers the offset of the last one; `handleCommit` tells when
-   * they are committed. Asserts that there are records. Throws, and then nothing was queued:
-   * `RaftNotLeaderError` when this node does not lead `epoch` (any more), `RaftBatchTooLargeError` when
-   * they do not fit one batch, `RaftLogFailedError` when the log can no longer be written.
+   * Queues a non-empty list of records as one batch and returns the last offset. `handleCommit` reports the commit.
+   * Nothing is queued if it throws: `RaftNotLeaderError` if this node is not the leader of `epoch`,
+   * `RaftBatchTooLargeError` if the records do not fit in one batch, or `RaftLogFailedError` if the log can no
+   * longer be written.
    */
   append(epoch: LeaderEpoch, records: readonly MetadataRecord[]): Offset
 
-  /** Whether this node leads static voters that have all described themselves. */
+  /** Whether this node leads a static quorum whose voters have all reported their details. */
   canFinalizeVoters(): boolean
 
   /**
-   * Raises `kraft.version` from 0 to 1: from then on the log says who votes, beginning with this node
-   * at these addresses (KIP-853). Answers the offset of the last record that says so. Asserts that the
-   * version is 0 and that all voters have described themselves (`canFinalizeVoters`). Throws
-   * `RaftNotLeaderError` and `RaftLogFailedError` as `append` does.
+   * Upgrades `kraft.version` from 0 to 1, after which the log defines the voters (KIP-853). This node is recorded
+   * with the given endpoints. Returns the offset of the last record written. Requires version 0 and
+   * `canFinalizeVoters`. Throws `RaftNotLeaderError` and `RaftLogFailedError` like `append`.
    */
   finalizeVoters(epoch: LeaderEpoch, endpoints: readonly VoterEndpoint[]): Offset
 
-  /** Waits for what is in flight; afterwards nothing is appended. Does not close the log. */
+  /** Waits for appends in flight and stops appending. Does not close the log. */
   close(): Promise<void>
 }

@@ -1,6 +1,9 @@
 import type { Clock } from '@samsa/base'
 
-/** Long work is written as generators: a step takes a millisecond or so, and who runs them sets the pace. */
+/**
+ * Long-running work written as a generator. Each step takes about a millisecond, and the caller decides when to run
+ * the next.
+ */
 export type Steps<Result> = Generator<void, Result, void>
 
 export function atOnce<Result>(steps: Steps<Result>): Result {
@@ -10,7 +13,7 @@ export function atOnce<Result>(steps: Steps<Result>): Result {
   }
 }
 
-/** A step a turn of the event loop. */
+/** Runs one step per event loop turn. */
 export async function inTurns<Result>(clock: Clock, steps: Steps<Result>): Promise<Result> {
   for (;;) {
     const { done, value } = steps.next()
@@ -19,7 +22,7 @@ export async function inTurns<Result>(clock: Clock, steps: Steps<Result>): Promi
   }
 }
 
-/** Lets everything else have its turn. */
+/** Yields to the event loop. */
 export function turn(clock: Clock): Promise<void> {
   return new Promise((resolve) => {
     clock.afterIo(resolve)

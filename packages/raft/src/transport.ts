@@ -6,22 +6,22 @@ export type RaftOutcome =
   | { readonly failure: SendFailure; readonly response?: never }
 
 /**
- * Carries requests to other replicas of the metadata log. Requests to one replica may overtake each
- * other; `done` is called once for each, never inside `send`, and after the request timeout at the latest.
- * `unsupported` tells that the other side has no version in which the request can be said.
+ * Sends requests to other replicas of the metadata log. Requests to one replica may be reordered. `done` is called
+ * once per request, never synchronously, and no later than the request timeout. The failure `unsupported` means
+ * that the peer has no API version that can express the request.
  */
 export interface RaftTransport {
   send(to: Peer, request: RaftRequest, done: (outcome: RaftOutcome) => void): void
-  /** Ends the connections; what is under way fails. */
+  /** Closes the connections. Requests in flight fail. */
   close(): void
 }
 
-/** The other side: a replica that is asked. `answer` is called once, perhaps much later, or never. */
+/** Handles requests from other replicas. `respond` is called at most once, possibly much later. */
 export interface RaftService {
   handle(request: RaftRequest, answer: (response: RaftResponse) => void): void
 }
 
-/** For a node that needs no others. */
+/** A transport for a single-node quorum. Every request fails as unreachable. */
 export function unconnected(clock: Clock): RaftTransport {
   return {
     send: (_to, _request, done) => clock.afterIo(() => done({ failure: 'unreachable' })),

@@ -30,7 +30,7 @@ const files = {
     '0000000002b41d41fb002000000000000001a2122dce10000001a2122dce10ffffffffffffffffffffffffffff00' +
     '0000011a000000080000000406' +
     '00000000',
-  /** First batch of the metadata log of a quorum of one: LeaderChange, KRaftVersion, Voters. */
+  /** The first batch of a single-voter metadata log: LeaderChange, KRaftVersion, Voters. */
   startOfEpoch:
     '0000000000000000000000a2000000010241640104002000000002000001a2066af7c0000001a2066af7c0ffffff' +
     'ffffffffffffffffffffff000000033a0000000800000002260000000000010200000001000200000001000000' +
@@ -47,7 +47,7 @@ const voters = standaloneVoters(nodeId(1), uuid('7WJ-YhEzT66Lqf3izY_5PQ'), [
 describe.each(Object.keys(files) as (keyof typeof files)[])(
   '%s, as Apache Kafka wrote it',
   (name) => {
-    test('every batch is built again byte for byte from what was read of it', () => {
+    test('every decoded batch is re-encoded to identical bytes', () => {
       const bytes = bytesOf(name)
       const walker = new BatchWalker(bytes)
       let count = 0
@@ -68,7 +68,7 @@ describe.each(Object.keys(files) as (keyof typeof files)[])(
   },
 )
 
-test('the snapshot of a standalone quorum has its voter, and stands for no part of the log', () => {
+test('the snapshot of a standalone quorum has its voter and covers no log records', () => {
   const id = { offset: offset(0), epoch: leaderEpoch(0) }
   expect(decodeSnapshot(bytesOf('standalone'), 'x', id, tools)).toEqual({
     id,

@@ -31,7 +31,7 @@ function rebuilt(batch: CommittedBatch): Uint8Array {
     : buildControlRecordBatch(tools, place, controlRecords)
 }
 
-/** `TOPIC_RECORD` of TopicRecord. */
+/** Converts `TopicRecord` to `TOPIC_RECORD`. */
 const constantOf = (name: string): string =>
   name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase()
 
@@ -43,7 +43,7 @@ const kinds: Readonly<Record<string, string>> = {
   voters: 'KRaftVoters',
 }
 
-/** As the dump has it, but for the fields of the message. */
+/** Lists the records as the dump does, without the message fields. */
 function listed(batches: readonly CommittedBatch[]) {
   return batches.flatMap(({ baseOffset, records, controlRecords }) => [
     ...records.map(({ type, version }, index) => {
@@ -58,7 +58,7 @@ function listed(batches: readonly CommittedBatch[]) {
   ])
 }
 
-/** Fields of a message that the dump prints are those of the message; bytes are base64 there. */
+/** Checks that the fields in the dump match the message. The dump prints bytes as base64. */
 function expectFields(data: Readonly<Record<string, unknown>>, message: object): void {
   for (const [key, value] of Object.entries(data)) {
     const ours = (message as Readonly<Record<string, unknown>>)[key]
@@ -81,8 +81,8 @@ function expectAsDumped(log: SampleLog, file: string): void {
   for (const [index, { data }] of dumped.entries()) expectFields(data, messages[index]!)
 }
 
-describe.each(sampleLogs())('the metadata log of $sample/$node, by Apache Kafka', (log) => {
-  test('has the very records that kafka-dump-log prints, field by field', () => {
+describe.each(sampleLogs())('the metadata log of $sample/$node, written by Apache Kafka', (log) => {
+  test('has exactly the records that kafka-dump-log prints, field by field', () => {
     const segments = readdirSync(log.directory).filter((name) => name.endsWith('.log'))
     expect(segments.length).toBeGreaterThan(0)
     for (const segment of segments) expectAsDumped(log, segment)
@@ -102,7 +102,7 @@ describe.each(sampleLogs())('the metadata log of $sample/$node, by Apache Kafka'
     }
   })
 
-  test('has batches and snapshots that are written to the same bytes', () => {
+  test('has batches and snapshots that re-encode to identical bytes', () => {
     const files = readdirSync(log.directory).filter((name) => /\.(log|checkpoint)$/.test(name))
     for (const name of files) {
       const bytes = readFileSync(join(log.directory, name))
@@ -111,7 +111,7 @@ describe.each(sampleLogs())('the metadata log of $sample/$node, by Apache Kafka'
     }
   })
 
-  test('has a quorum-state that is read, and written to the same text', () => {
+  test('has a quorum-state that round-trips to identical text', () => {
     const path = join(log.directory, 'quorum-state')
     const text = readFileSync(path, 'utf8')
     const state = parseQuorumState(text, path)
@@ -120,7 +120,7 @@ describe.each(sampleLogs())('the metadata log of $sample/$node, by Apache Kafka'
   })
 })
 
-test('metadata logs of Apache Kafka are there to be read', ({ skip }) => {
+test('the Apache Kafka sample logs are present', ({ skip }) => {
   skip(samplesMissing !== undefined, samplesMissing)
   expect(sampleLogs().length).toBeGreaterThanOrEqual(8)
 })

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { checkFetched } from '../src/log/fetched-batches.ts'
 import { tools } from './support/workshop.ts'
 
-/** Batches of one record each from offset 10 on, in these epochs. */
+/** Builds one-record batches starting at offset 10, in the given epochs. */
 function batches(epochs: readonly number[]): Uint8Array[] {
   return epochs.map((epoch, index) => {
     const records = [metadataRecord(topicRecordSchema, topicRecord({ name: `t${index}` }))]
@@ -18,7 +18,7 @@ function batches(epochs: readonly number[]): Uint8Array[] {
 const check = (bytes: Uint8Array) =>
   checkFetched(bytes, offset(10), leaderEpoch(2), leaderEpoch(5), tools)
 
-test('batches that continue the log are taken, with the epochs that begin in them', () => {
+test('batches that continue the log are accepted, with the epochs that start in them', () => {
   const bytes = Buffer.concat(batches([2, 2, 4]))
   expect(check(bytes)).toEqual({
     bytes,
@@ -28,7 +28,7 @@ test('batches that continue the log are taken, with the epochs that begin in the
   })
 })
 
-test('a batch of another offset, an earlier epoch or a later one than the leader’s ends them', () => {
+test('validation stops at a batch with a wrong offset, an earlier epoch or an epoch above the leader’s', () => {
   const [first, second, third] = batches([2, 3, 3]) as [Uint8Array, Uint8Array, Uint8Array]
   expect(check(Buffer.concat([first, third])).endOffset).toBe(11)
   expect(check(second).bytes).toHaveLength(0)
@@ -36,7 +36,7 @@ test('a batch of another offset, an earlier epoch or a later one than the leader
   expect(check(Buffer.concat(batches([2, 6]))).endOffset).toBe(11)
 })
 
-test('whatever a leader sends, nothing but whole and sound batches is taken', () => {
+test('for any bytes from the leader, only whole and intact batches are accepted', () => {
   const sound = batches([2, 3, 3, 5])
   const bytes = Buffer.concat(sound)
   const ends = sound.map((_, index) => Buffer.concat(sound.slice(0, index + 1)).length)
@@ -51,7 +51,7 @@ test('whatever a leader sends, nothing but whole and sound batches is taken', ()
       const isEdited = at < cut && sent[at] !== to
       if (at < cut) sent[at] = to
       const taken = check(sent)
-      // Offset and leader epoch of a batch are not covered by its checksum: they are judged by themselves.
+      // The checksum does not cover a batch's offset and leader epoch, so those are validated separately.
       const whole = ends.findLastIndex((end) => end <= (isEdited ? at : cut)) + 1
       expect(taken.endOffset).toBeGreaterThanOrEqual(10 + whole)
       expect([0, ...ends]).toContain(taken.bytes.length)
@@ -61,7 +61,7 @@ test('whatever a leader sends, nothing but whole and sound batches is taken', ()
   )
 })
 
-test('arbitrary bytes are refused, never thrown at', () => {
+test('arbitrary bytes are rejected without throwing', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
       expect(check(bytes).bytes).toHaveLength(0)
@@ -70,7 +70,7 @@ test('arbitrary bytes are refused, never thrown at', () => {
   )
 })
 
-test('a control record that only a newer release knows is told, not asked for again for ever', () => {
+test('a control record from a newer release throws instead of being refetched forever', () => {
   const record = { key: controlKey(99), value: Buffer.alloc(2), timestamp: 5 }
   const place = { baseOffset: 10, leaderEpoch: 3, isControl: true }
   expect(() => check(buildBatch(tools, place, [record]))).toThrow('If a newer release wrote it')

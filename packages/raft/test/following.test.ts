@@ -31,7 +31,7 @@ const leader = {
 const topic = (name: string): MetadataRecord =>
   metadataRecord(topicRecordSchema, topicRecord({ name }))
 
-/** A leader that says what `answer` makes of a request; nothing, where that is undefined. */
+/** A fake leader that responds with the callback's result, or not at all if that is undefined. */
 function leading(
   clock: Clock,
   answer: (request: RaftRequest) => RaftResponse | undefined,
@@ -45,7 +45,7 @@ function leading(
   }
 }
 
-/** A clock whose turns of I/O pass one at a time, when the test says so. */
+/** A clock whose I/O turns the test advances one at a time. */
 class SlowTurns {
   readonly clock: Clock
   isSlow: boolean
@@ -80,11 +80,11 @@ const fetched = {
   records: new Uint8Array(0),
 } as const
 
-test('a log that begins anew while its listeners are still told of it goes on with the snapshot', async () => {
+test('if a snapshot replaces the log during delivery, listeners continue from the snapshot', async () => {
   await using workshop = new Workshop()
   const before = await workshop.lead()
   const { epoch: own } = before.raft.leaderAndEpoch()
-  // Many times what is read and told in one go.
+  // Write many times more than is read and delivered in one slice.
   for (let index = 0; index < 100; index++) {
     before.raft.append(
       own,
@@ -109,7 +109,7 @@ test('a log that begins anew while its listeners are still told of it goes on wi
     return fetches === 2 ? { ...fetched, highWatermark: offset(-1), snapshot: id } : undefined
   })
   const staticVoters = [1, 2, 3].map((voter) => staticVoter(nodeId(voter)))
-  // The listeners are told a slice a turn: the snapshot is there long before they have heard it all.
+  // Listeners get one slice per turn, so the snapshot arrives long before they have the whole log.
   const turns = new SlowTurns(workshop.doors.clock)
   const options = { staticVoters, transport, clock: turns.clock }
   const started = await workshop.load(workshop.doors.disk, options)
@@ -124,12 +124,12 @@ test('a log that begins anew while its listeners are still told of it goes on wi
   await vi.waitFor(isTold, { timeout: 60_000, interval: 20 })
   expect(started.failures).toEqual([])
   expect(started.listener.snapshots[0]!.records).toEqual([topic('kept')])
-  // Else nothing was under way.
+  // Make sure that delivery really was in progress.
   expect(started.listener.records.length).toBeGreaterThan(0)
   expect(started.listener.records.length).toBeLessThan(10_000)
 })
 
-test('a follower that starts again says at once whom it follows', async () => {
+test('a restarted follower reports its leader immediately', async () => {
   await using workshop = new Workshop()
   const staticVoters = [1, 2, 3].map((voter) => staticVoter(nodeId(voter)))
   const silent = leading(workshop.doors.clock, () => undefined)
@@ -148,7 +148,7 @@ test('a follower that starts again says at once whom it follows', async () => {
   await workshop.stop(second)
 })
 
-test('a follower is told when the leader cannot read its log, and need not ask again at once', async () => {
+test('a follower gets an error if the leader cannot read its log, so it does not retry immediately', async () => {
   await using workshop = new Workshop()
   const before = await workshop.lead()
   before.raft.append(before.raft.leaderAndEpoch().epoch, [topic('a')])
@@ -170,7 +170,10 @@ test('a follower is told when the leader cannot read its log, and need not ask a
   expect(await fetch()).toMatchObject({ error: 'NONE' })
 })
 
-/** Elects whoever asks, and says nothing else; `onVote` is told before the candidate is. */
+/**
+ * A transport that grants every vote and ignores other requests. `onVote` runs before the candidate gets the
+ * response.
+ */
 function electing(clock: Clock, onVote: () => void): RaftTransport {
   return leading(clock, (request) => {
     if (request.api !== 'Vote') return undefined
@@ -186,7 +189,7 @@ const threeVoters = [1, 2, 3].map((id) => ({
   endpoints: [{ name: 'CONTROLLER', host: `n${id}`, port: 9093 }],
 }))
 
-/** The other voters say that their logs are new, too: one that is new itself votes then. */
+/** Makes the other voters report empty logs, so that a replica with a new log may vote. */
 function hearOthers(raft: RaftNode): void {
   for (const { id } of threeVoters) {
     if (id === SELF) continue
@@ -197,7 +200,7 @@ function hearOthers(raft: RaftNode): void {
   }
 }
 
-test('who was elected and is not leading any more when that is written down leads nobody', async () => {
+test('a replica that loses leadership while its election is being persisted does not lead', async () => {
   await using workshop = new Workshop()
   const failing = new FailingDisk(workshop.doors.disk)
   let held: HeldCalls | undefined
@@ -220,7 +223,7 @@ test('who was elected and is not leading any more when that is written down lead
   await raft.close()
 })
 
-test('a closed node has nothing on its way to its directory any more', async () => {
+test('a closed node has no pending writes to its directory', async () => {
   await using workshop = new Workshop()
   const failing = new FailingDisk(workshop.doors.disk)
   const silent = leading(workshop.doors.clock, () => undefined)
@@ -241,7 +244,7 @@ test('a closed node has nothing on its way to its directory any more', async () 
   expect(readFileSync(`${workshop.logDirectory}/quorum-state`, 'utf8')).toContain('"leaderEpoch":5')
 })
 
-test('what goes wrong behind a vote or an epoch that is written down fails the node, not the process', async () => {
+test('an exception after persisting a vote or epoch fails the node, not the process', async () => {
   await using workshop = new Workshop()
   const staticVoters = [1, 2, 3].map((voter) => staticVoter(nodeId(voter)))
   const transport = leading(workshop.doors.clock, () => {
@@ -253,7 +256,7 @@ test('what goes wrong behind a vote or an epoch that is written down fails the n
   await expect.poll(() => failures).toMatchObject([{ message: 'a bug' }])
 })
 
-test('a voter that starts again stands by its vote, though static voters are known by their ids alone', async () => {
+test('a restarted voter keeps its vote, although static voters have no directory ids', async () => {
   await using workshop = new Workshop()
   const transport = leading(workshop.doors.clock, () => undefined)
   const options = { staticVoters: threeVoters, transport }
@@ -283,7 +286,7 @@ test('a voter that starts again stands by its vote, though static voters are kno
   }
 })
 
-test('who has what the others lost does not start again before a person has looked', async () => {
+test('a node with records that the others lost does not restart until an operator intervenes', async () => {
   await using workshop = new Workshop()
   const before = await workshop.lead()
   before.raft.append(before.raft.leaderAndEpoch().epoch, [topic('a')])
@@ -319,7 +322,7 @@ test('who has what the others lost does not start again before a person has look
   await workshop.stop(emptied)
 })
 
-test('a snapshot is fetched and loaded without being in memory as a whole', async () => {
+test('a snapshot is fetched and loaded without holding all of it in memory', async () => {
   await using workshop = new Workshop()
   const id = { offset: offset(90_000), epoch }
   // Batches of several sizes, the first one larger than a slice.

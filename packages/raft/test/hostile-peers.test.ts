@@ -18,7 +18,7 @@ import { configOf, formattedFor } from './core/support/memory-config.ts'
 
 const config = configOf(1)
 
-/** Leads the only voter, with its first records committed. */
+/** A single-voter leader whose first records are committed. */
 class LoneLeader {
   state: RaftState
   nowMs: number
@@ -45,7 +45,7 @@ class LoneLeader {
   }
 }
 
-/** What one of three replicas becomes when it is asked that. */
+/** Returns the state of one of three replicas after it receives the request. */
 function asked(request: RaftRequest): RaftState {
   const { kraftVersion, voters } = formattedFor([1, 2, 3], 0)
   const history = initialVoters(voters, kraftVersion)
@@ -54,7 +54,7 @@ function asked(request: RaftRequest): RaftState {
   return step(config, state, { kind: 'request', from: 1, request }, 0).state
 }
 
-test('an epoch that would leave none for later elections is not believed', () => {
+test('an epoch that would leave none for later elections is rejected', () => {
   const epoch = leaderEpoch(0x7fffffff)
   const leader = { epoch, leaderId: nodeId(2), leaderEndpoints: configOf(2).endpoints }
   const candidate = configOf(2).self
@@ -67,7 +67,7 @@ test('an epoch that would leave none for later elections is not believed', () =>
   for (const request of requests) expect(asked(request).epoch).toBe(0)
 })
 
-test('endpoints that fit no record of the log are believed by nobody', () => {
+test('endpoints too large for a log record are rejected', () => {
   const [endpoint] = configOf(2).endpoints
   const unsayable = [
     [{ ...endpoint!, host: '\ufffd'.repeat(12_000) }],
@@ -80,7 +80,7 @@ test('endpoints that fit no record of the log are believed by nobody', () => {
   }
 })
 
-test('a voter that says it is reached there changes nothing', () => {
+test('a voter that reports oversized endpoints changes nothing', () => {
   const quorum = new LoneLeader()
   const [endpoint] = configOf(1).endpoints
   const request = (host: string): RaftRequest => ({
@@ -99,7 +99,7 @@ test('a voter that says it is reached there changes nothing', () => {
   expect(ask('elsewhere')).toContainEqual(expect.objectContaining({ kind: 'appendVoters' }))
 })
 
-test('a leader that hands over to a thousand others first does not silence a replica', () => {
+test('a list of over a thousand successors does not stop a replica from starting an election', () => {
   const others = Array.from({ length: 1100 }, (_, index) => nodeId(index + 2))
   const successors = [...others, nodeId(1)].map((id) => ({ id, directoryId: ZERO_UUID }))
   const leader = { epoch: leaderEpoch(5), leaderId: nodeId(2), leaderEndpoints: [] }
@@ -115,7 +115,7 @@ const place = (end: number, epoch: number): OffsetAndEpoch => ({
 })
 
 const snapshots = { oldestSnapshot: place(100, 3), newestSnapshot: place(100, 3) }
-/** Some of what the snapshot stands for, and more behind it. */
+/** A log with some records that the snapshot covers, and more after it. */
 const keptLog: LogView = {
   startOffset: offset(80),
   endOffset: offset(150),
@@ -123,7 +123,7 @@ const keptLog: LogView = {
   epochs: [{ epoch: leaderEpoch(3), startOffset: offset(80) }],
   ...snapshots,
 }
-/** Nothing but the snapshot. */
+/** A log with only the snapshot. */
 const begunLog: LogView = {
   ...keptLog,
   startOffset: offset(100),
@@ -134,13 +134,13 @@ const begunLog: LogView = {
 
 test.each([
   ['nothing is shared', keptLog, { diverging: place(0, 0) }],
-  ['the logs part before the snapshot', begunLog, { diverging: place(90, 2) }],
+  ['the logs diverge before the snapshot', begunLog, { diverging: place(90, 2) }],
   ['an older epoch went further', begunLog, { diverging: place(120, 2) }],
   ['it begins with less', keptLog, { snapshot: place(90, 4) }],
   ['it begins with as much and another record', keptLog, { snapshot: place(100, 4) }],
   ['it begins with more, written in an older epoch', keptLog, { snapshot: place(500, 2) }],
 ])(
-  'a leader that lost what was committed takes it from nobody that starts again: %s',
+  'a restarted replica fails instead of following a leader that lost committed records: %s',
   (_, log, answer) => {
     expect(afterAnswer(log, answer)[0]).toMatchObject({ kind: 'fail' })
   },
@@ -150,16 +150,16 @@ test.each([
   ['all is shared', { diverging: place(150, 3) }],
   ['more is shared than there is', { diverging: place(200, 4) }],
   ['it begins with what is there', { snapshot: place(120, 3) }],
-])('a leader that makes no sense is not asked again at once: %s', (_, answer) => {
+])('a nonsensical fetch response causes a backoff: %s', (_, answer) => {
   expect(afterAnswer(keptLog, answer)).toEqual([])
 })
 
-/** Nobody else has what epoch 4 wrote. */
+/** No other replica has the records of epoch 4. */
 const withTail: LogView = {
   ...keptLog,
   epochs: [...keptLog.epochs, { epoch: leaderEpoch(4), startOffset: offset(140) }],
 }
-/** Elected in epoch 4, this replica could not write a thing before the next leader was there. */
+/** This replica was elected in epoch 4 but wrote nothing before the next leader took over. */
 const withoutRecords: LogView = {
   ...keptLog,
   epochs: [...keptLog.epochs, { epoch: leaderEpoch(4), startOffset: offset(150) }],
@@ -168,11 +168,14 @@ const withoutRecords: LogView = {
 test.each([
   ['records that the snapshot of the leader lacks', withTail, { snapshot: place(150, 3) }, 140],
   ['an epoch without a record', withoutRecords, { diverging: place(150, 3) }, 150],
-])('what nobody else has does not keep a replica from following: %s', (_, log, answer, end) => {
-  expect(afterAnswer(log, answer)).toEqual([{ kind: 'truncate', endOffset: end }])
-})
+])(
+  'a replica truncates what no other replica has, so that it can follow: %s',
+  (_, log, answer, end) => {
+    expect(afterAnswer(log, answer)).toEqual([{ kind: 'truncate', endOffset: end }])
+  },
+)
 
-test('people who name any number of replicas that are not there leave nothing behind', () => {
+test('AddRaftVoter requests for any number of unreachable replicas do not accumulate state', () => {
   const quorum = new LoneLeader()
   const terms = { timeoutMs: 1000, isAnsweredWhenCommitted: true }
   for (let id = 2; id < 1000; id++) {

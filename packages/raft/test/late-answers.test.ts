@@ -16,9 +16,9 @@ import { configOf } from './core/support/memory-config.ts'
 
 const { endpoints: leaderEndpoints } = configOf(2)
 const leader = { epoch: leaderEpoch(5), leaderId: nodeId(2), leaderEndpoints }
-/** Lets it ask first whom it knows by configuration. */
+/** With this seed the replica contacts its bootstrap server first. */
 const SEED = 2
-/** Knows by configuration, too, where the leader is. */
+/** The leader is also this replica's bootstrap server. */
 const config = configOf(1, 0, [2])
 
 function fetched(diverging: OffsetAndEpoch | null, records: number): FetchResponse {
@@ -27,12 +27,12 @@ function fetched(diverging: OffsetAndEpoch | null, records: number): FetchRespon
   return { api: 'Fetch', error: 'NONE', ...leader, ...answer, records: new Uint8Array(records) }
 }
 
-test('what a leader said of a log that was cut since does not cut it again', () => {
+test('a late diverging response does not truncate an already truncated log again', () => {
   const log: LogView = { ...emptyLog, endOffset: offset(50), flushedOffset: offset(50) }
   const found = { election: undefined, log, isNew: false, voters: initialVoters([], 1) }
   let state = initialState(config, found, 0, SEED)
   const sent: Extract<RaftEffect, { readonly kind: 'send' }>[] = []
-  /** Its disk does at once what it is told; a byte is a record. */
+  /** The disk completes operations immediately, and each byte is one record. */
   const happens = (event: RaftEvent, nowMs: number): void => {
     const taken = step(config, state, event, nowMs)
     state = taken.state
@@ -52,10 +52,10 @@ test('what a leader said of a log that was cut since does not cut it again', () 
   const begun = { api: 'BeginQuorumEpoch', ...leader, voter: null } as const
   happens({ kind: 'request', from: 1, request: begun }, 0)
   fails()
-  // It looks around for a leader, and asks the one it has by another name.
+  // The replica searches for a leader and reaches its current one as a bootstrap server.
   happens({ kind: 'tick' }, 2000)
   const first = sent.at(-1)!
-  // It stood still: the leader was perhaps not silent at all.
+  // After a stall, the leader may not have timed out after all.
   happens({ kind: 'stalled', forMs: 4000 }, 4000)
   const second = sent.at(-1)!
   expect([first.to.id, second.to.id]).toEqual([-2, 2])

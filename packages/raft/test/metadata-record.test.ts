@@ -32,13 +32,13 @@ test('a record is framed as Apache Kafka frames it', () => {
   expect(decodeMetadataRecord(Buffer.from(hex, 'hex'))).toEqual(record)
 })
 
-test('every type of metadata record is known, under a number of its own', () => {
+test('every metadata record type is registered under a unique id', () => {
   expect(metadataSchemas).toHaveLength(26)
   for (const schema of metadataSchemas) expect(metadataRecordSchema(schema.type!)).toBe(schema)
   expect(metadataRecordSchema(6)).toBeUndefined()
 })
 
-test('a record that only a newer release knows is refused, not skipped', () => {
+test('a record from a newer release is rejected, not skipped', () => {
   const writer = new Writer()
   for (const unknown of [
     [1, 99, 0],
@@ -52,12 +52,12 @@ test('a record that only a newer release knows is refused, not skipped', () => {
   expect(() => decodeMetadataRecord(newer)).toThrow(MetadataRecordError)
 })
 
-test('bytes behind the message are an error', () => {
+test('trailing bytes after the message are an error', () => {
   const bytes = encode(metadataRecord(topicRecordSchema, topicRecord({ name: 'a' })))
   expect(() => decodeMetadataRecord(Buffer.concat([bytes, Buffer.of(0)]))).toThrow(DecodeError)
 })
 
-test('arbitrary bytes are read or refused in one of two known ways', () => {
+test('arbitrary bytes either decode or throw one of two known errors', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
       try {

@@ -14,7 +14,7 @@ const staticVoters = [1, 2, 3].map((id) => ({
 }))
 const leader = { epoch, leaderId: nodeId(2), leaderEndpoints: staticVoters[1]!.endpoints }
 
-/** Another voter asks; its log ends at `end`, written in epoch 5 where it is not empty. */
+/** Sends a vote request from another voter whose log ends at `end`, in epoch 5 unless it is empty. */
 async function asks(
   raft: RaftNode,
   id: number,
@@ -29,7 +29,7 @@ async function asks(
   return response.api === 'Vote' && response.isGranted
 }
 
-/** Three records, one with each fetch up to `end`; the leader has committed all three. */
+/** A leader with three committed records that serves one per fetch, up to `end`. */
 function leadingUpTo({ doors: { clock } }: Workshop, end: number): RaftTransport {
   return {
     send(_to, request, done) {
@@ -53,7 +53,7 @@ function leadingUpTo({ doors: { clock } }: Workshop, end: number): RaftTransport
   }
 }
 
-test('a first start needs all voters, and the node says which are missing', async () => {
+test('a first start needs all voters, and the node reports which are missing', async () => {
   await using workshop = new Workshop()
   const mark = `${workshop.logDirectory}/new-log`
   const transport = leadingUpTo(workshop, 0)
@@ -70,7 +70,7 @@ test('a first start needs all voters, and the node says which are missing', asyn
   await raft.close()
 })
 
-test('a voter with a new disk that stops half way does not vote before it has caught up', async () => {
+test('a voter with a new disk that restarts while catching up does not vote until it has caught up', async () => {
   await using workshop = new Workshop()
   const mark = `${workshop.logDirectory}/new-log`
   const isVoting = (raft: RaftNode): Promise<boolean> =>
@@ -97,7 +97,7 @@ test('a voter with a new disk that stops half way does not vote before it has ca
   await workshop.stop(second)
 })
 
-test('a lone voter has nobody to ask', async () => {
+test('a single voter waits for no other voter', async () => {
   await using workshop = new Workshop()
   const { raft } = await workshop.load()
   expect(existsSync(`${workshop.logDirectory}/new-log`)).toBe(false)

@@ -19,7 +19,7 @@ const STATIC =
 
 const path = 'quorum-state'
 
-test('the texts that Apache Kafka writes are read, and written again letter for letter', () => {
+test('Apache Kafka’s quorum-state files round-trip to identical text', () => {
   const voted = parseQuorumState(VOTED, path)
   expect(voted).toEqual({
     leaderId: 1,
@@ -31,7 +31,7 @@ test('the texts that Apache Kafka writes are read, and written again letter for 
   expect(formatQuorumState(parseQuorumState(STATIC, path), 0, [nodeId(1)])).toBe(STATIC)
 })
 
-test('whatever state is written, the same is read', () => {
+test('any state round-trips', () => {
   const id = fc.integer({ min: -1, max: 0x7fffffff })
   const state = fc.record({
     leaderEpoch: id.map(leaderEpoch),
@@ -46,7 +46,7 @@ test('whatever state is written, the same is read', () => {
   )
 })
 
-test('anything else is refused by name, and never read as some epoch', () => {
+test('a malformed file throws RaftFileFormatError and is never read as an epoch', () => {
   const broken = [
     '',
     '{',
@@ -70,7 +70,7 @@ test('anything else is refused by name, and never read as some epoch', () => {
   )
 })
 
-test('the file is synced before it takes the place of the old one, and its directory after', async () => {
+test('the file is synced before it replaces the old one, and its directory afterwards', async () => {
   await using workshop = new Workshop()
   const { directory, doors } = workshop
   const held = new HeldDisk(doors.disk)
@@ -85,7 +85,7 @@ test('the file is synced before it takes the place of the old one, and its direc
   expect(await readQuorumState(doors.disk, directory)).toEqual(state)
 })
 
-test('a directory without the file has no state, and a leftover of a crash is not taken for one', async () => {
+test('a directory without the file has no state, and a leftover temporary file is ignored', async () => {
   await using workshop = new Workshop()
   writeFileSync(`${workshop.directory}/quorum-state.tmp`, VOTED.slice(0, 20))
   expect(await readQuorumState(workshop.doors.disk, workshop.directory)).toBeUndefined()

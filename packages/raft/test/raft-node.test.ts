@@ -37,7 +37,7 @@ async function committed({ raft }: Started, end: number): Promise<void> {
   await expect.poll(() => raft.highWatermark()).toBeGreaterThanOrEqual(end)
 }
 
-test('a fresh directory gets epoch 1, and LeaderChange is the first thing in its log', async () => {
+test('a fresh directory gets epoch 1, and its log starts with LeaderChange', async () => {
   await using workshop = new Workshop()
   const { raft, log, listener } = await workshop.lead()
   expect(raft.leaderAndEpoch()).toEqual({ leaderId: SELF, epoch: 1 })
@@ -51,7 +51,7 @@ test('a fresh directory gets epoch 1, and LeaderChange is the first thing in its
   )
 })
 
-test('quorum-state names the epoch before any batch of it is in the log', async () => {
+test('quorum-state has the epoch before any batch of that epoch is in the log', async () => {
   await using workshop = new Workshop()
   const held = new HeldDisk(workshop.doors.disk)
   const started = await workshop.load(held.disk)
@@ -64,7 +64,7 @@ test('quorum-state names the epoch before any batch of it is in the log', async 
   expect(appended).toBeGreaterThan(renamed)
 })
 
-test('what was committed comes back after a restart, in a later epoch', async () => {
+test('committed records are replayed after a restart, in a later epoch', async () => {
   await using workshop = new Workshop()
   const first = await workshop.lead()
   const { epoch } = first.raft.leaderAndEpoch()
@@ -88,7 +88,7 @@ test('what was committed comes back after a restart, in a later epoch', async ()
   expect(second.log.endOffsetForEpoch(leaderEpoch(1))).toEqual({ leaderEpoch: 1, endOffset: 4 })
 })
 
-test('a segment whose name outlived the batches before it does not make the log longer', async () => {
+test('an empty segment file that outlived earlier batches does not extend the log', async () => {
   await using workshop = new Workshop()
   const first = await workshop.lead()
   first.raft.append(first.raft.leaderAndEpoch().epoch, [topic('a')])
@@ -101,7 +101,7 @@ test('a segment whose name outlived the batches before it does not make the log 
   expect(second.log.logEndOffset).toBe(3)
 })
 
-test('nothing counts before its own sync has resolved', async () => {
+test('a record is not committed before its own sync completes', async () => {
   await using workshop = new Workshop()
   const held = new HeldDisk(workshop.doors.disk)
   const started = await workshop.lead(held.disk)
@@ -118,7 +118,7 @@ test('nothing counts before its own sync has resolved', async () => {
   expect(namesOf(listener.records)).toEqual(['a'])
 })
 
-test('what comes while a group is written makes the next group, with one sync for all of it', async () => {
+test('batches appended during a write form the next group and share one sync', async () => {
   await using workshop = new Workshop()
   const held = new HeldDisk(workshop.doors.disk)
   const started = await workshop.lead(held.disk)
@@ -137,7 +137,7 @@ test('what comes while a group is written makes the next group, with one sync fo
   expect(namesOf(listener.records)).toEqual(Array.from({ length: 100 }, (_, index) => `t${index}`))
 })
 
-test('a sync that fails fails the node, and nothing of it or after it commits', async () => {
+test('a failed sync fails the node, and no later record commits', async () => {
   await using workshop = new Workshop()
   const held = new HeldDisk(workshop.doors.disk)
   const { raft, listener, failures } = await workshop.lead(held.disk)
@@ -155,7 +155,7 @@ test('a sync that fails fails the node, and nothing of it or after it commits', 
   expect(failures).toHaveLength(1)
 })
 
-test('behind a batch that a full disk did not take nothing is written', async () => {
+test('nothing is written after a batch that failed on a full disk', async () => {
   await using workshop = new Workshop()
   const failing = new FailingDisk(workshop.doors.disk)
   const first = await workshop.lead(failing.disk)
@@ -163,7 +163,7 @@ test('behind a batch that a full disk did not take nothing is written', async ()
   const syncs = failing.hold(['datasync'], /\.log$/)
   first.raft.append(epoch, [topic('before')])
   await expect.poll(() => syncs.paths.size).toBe(1)
-  // Both wait, and are more than one write takes.
+  // Both batches are queued, and together they exceed one write.
   first.raft.append(
     epoch,
     Array.from({ length: 40 }, () => topic('x'.repeat(30_000))),
@@ -183,7 +183,7 @@ test('behind a batch that a full disk did not take nothing is written', async ()
   expect(namesOf(second.listener.records)).toEqual(['before'])
 })
 
-test('where too many files are open the metadata waits, also where a segment begins', async () => {
+test('metadata writes wait while too many files are open, even at a segment roll', async () => {
   await using workshop = new Workshop()
   const failing = new FailingDisk(workshop.doors.disk)
   let asked = 0
@@ -207,7 +207,7 @@ test('where too many files are open the metadata waits, also where a segment beg
   expect(started.log.segmentCount).toBeGreaterThan(1)
 })
 
-test('a listener that cannot take a batch fails the node', async () => {
+test('a listener that throws fails the node', async () => {
   await using workshop = new Workshop()
   const { raft, listener, failures } = await workshop.lead()
   const reason = new Error('cannot apply')
@@ -218,7 +218,7 @@ test('a listener that cannot take a batch fails the node', async () => {
   await expect.poll(() => failures).toEqual([reason])
 })
 
-test('a tail torn by a crash is cut off, and what came before it stays', async () => {
+test('a torn tail is truncated after a crash, and earlier records are kept', async () => {
   await using workshop = new Workshop()
   const first = await workshop.lead()
   const { epoch } = first.raft.leaderAndEpoch()
@@ -235,7 +235,7 @@ test('a tail torn by a crash is cut off, and what came before it stays', async (
   expect(second.listener.batches.at(-1)).toMatchObject({ baseOffset: 2, leaderEpoch: 2 })
 })
 
-test('close waits for what was appended', async () => {
+test('close waits for pending appends', async () => {
   await using workshop = new Workshop()
   const { raft, listener } = await workshop.lead()
   const { epoch } = raft.leaderAndEpoch()
@@ -245,7 +245,7 @@ test('close waits for what was appended', async () => {
   expect(() => raft.append(epoch, [topic('d')])).toThrow(AssertionError)
 })
 
-test('metadata that cannot be read for a moment is read a little later', async () => {
+test('a transient metadata read failure is retried', async () => {
   await using workshop = new Workshop()
   const first = await workshop.lead()
   first.raft.append(first.raft.leaderAndEpoch().epoch, [topic('a')])
@@ -269,7 +269,7 @@ test('metadata that cannot be read for a moment is read a little later', async (
   expect([refusals, names]).toEqual([0, ['a']])
 })
 
-test('records that do not fit one batch are refused before anything is queued', async () => {
+test('records that do not fit in one batch are rejected before anything is queued', async () => {
   await using workshop = new Workshop()
   const started = await workshop.lead()
   const { raft } = started
@@ -289,7 +289,7 @@ test('only the leader of the epoch appends', async () => {
   expect(() => raft.append(leaderEpoch(1), [])).toThrow(AssertionError)
 })
 
-test('the newest snapshot is handed out first, then the log behind it', async () => {
+test('the newest snapshot is delivered first, then the log after it', async () => {
   await using workshop = new Workshop()
   const first = await workshop.lead()
   const { epoch } = first.raft.leaderAndEpoch()
@@ -307,12 +307,12 @@ test('the newest snapshot is handed out first, then the log behind it', async ()
 
   const { listener } = await workshop.load()
   expect(listener.snapshots).toEqual([snapshot])
-  // The snapshot ends inside the batch of c and d: d alone is left of it.
+  // The snapshot ends inside the batch of c and d, so only d is delivered from it.
   expect(namesOf(listener.records)).toEqual(['d', 'e'])
   expect(listener.batches[0]).toMatchObject({ baseOffset: 4, lastOffset: 4 })
 })
 
-test('a snapshot that is ahead of the log counts, and the log goes on behind it', async () => {
+test('a snapshot that is ahead of the log is used, and the log continues after it', async () => {
   await using workshop = new Workshop()
   const first = await workshop.lead()
   await workshop.stop(first)
@@ -330,7 +330,7 @@ test('a snapshot that is ahead of the log counts, and the log goes on behind it'
   expect(raft.highWatermark()).toBe(1001)
 })
 
-test('a log that begins behind the newest snapshot is refused: records are missing', async () => {
+test('a log that starts after the newest snapshot is rejected, because records are missing', async () => {
   await using workshop = new Workshop()
   const first = await workshop.lead()
   const { epoch } = first.raft.leaderAndEpoch()
@@ -371,7 +371,7 @@ test('the voters of a standalone quorum are copied into the log once, by its fir
   expect(second.raft.voters()).toEqual([1])
 })
 
-test('a directory whose only vote is another directory’s is told and not written to', async () => {
+test('a directory whose only voter has another directory id is reported and not written to', async () => {
   await using workshop = new Workshop()
   const expectOnly = ({ raft, log }: Started): void =>
     checkOnlyVote(raft.state, { id: SELF, directoryId: log.directoryId })
@@ -392,7 +392,7 @@ test('a directory whose only vote is another directory’s is told and not writt
   await writeSnapshot(workshop.doors.disk, workshop.logDirectory, snapshot, tools, 8)
   const foreign = await workshop.load()
   expect(() => expectOnly(foreign)).toThrow(RaftVotersError)
-  // A new disk that has begun to fetch may find later voters.
+  // A new disk that has started fetching may still find later voter sets.
   const { state } = foreign.raft
   const fetching = { ...state, log: { ...state.log, endOffset: offset(3) } }
   expect(() =>

@@ -8,7 +8,7 @@ import { endOf } from '../src/core/index.ts'
 import { MetadataLog } from '../src/log/metadata-log.ts'
 import { type Started, tools, Workshop } from './support/workshop.ts'
 
-/** Some ten batches of `records`. */
+/** About ten batches of `records`. */
 const SEGMENT_BYTES = 4096
 const NEVER: SnapshotRetention = { bytesMax: -1, msMax: -1 }
 
@@ -22,7 +22,7 @@ async function lead(workshop: Workshop, retention: SnapshotRetention): Promise<S
   return workshop.lead(workshop.doors.disk, { retention }, config)
 }
 
-/** Appends so many batches, and waits until they are committed. */
+/** Appends `count` batches and waits until they are committed. */
 async function append({ raft, listener }: Started, count: number): Promise<void> {
   const { epoch } = raft.leaderAndEpoch()
   for (let index = 0; index < count; index++) raft.append(epoch, records(`t-${index}`))
@@ -31,7 +31,7 @@ async function append({ raft, listener }: Started, count: number): Promise<void>
   expect(listener.records.length).toBeGreaterThanOrEqual(count)
 }
 
-/** Of everything that is committed. */
+/** Creates a snapshot at the high watermark. */
 async function createSnapshot({ raft }: Started, state: MetadataRecord[] = []): Promise<void> {
   await raft.createSnapshot({
     id: { offset: raft.highWatermark(), epoch: raft.leaderAndEpoch().epoch },
@@ -46,7 +46,7 @@ const filesOf = (workshop: Workshop, suffix: string): string[] =>
 const snapshotsOf = (workshop: Workshop): number[] =>
   filesOf(workshop, '.checkpoint').map((name) => Number(name.slice(0, 20)))
 
-test('a start goes on from the newest snapshot with what the log has behind it', async () => {
+test('startup loads the newest snapshot and the log after it', async () => {
   await using workshop = new Workshop()
   const first = await lead(workshop, NEVER)
   await append(first, 5)
@@ -65,7 +65,7 @@ test('a start goes on from the newest snapshot with what the log has behind it',
   expect(raft.nextOffset()).toBe(log.logEndOffset)
 })
 
-test('within the retention nothing goes: neither snapshots nor segments', async () => {
+test('within retention, no snapshots or segments are deleted', async () => {
   await using workshop = new Workshop()
   const started = await lead(workshop, { bytesMax: 10_000_000, msMax: 3_600_000 })
   for (let round = 0; round < 3; round++) {
@@ -77,13 +77,13 @@ test('within the retention nothing goes: neither snapshots nor segments', async 
   await workshop.stop(started)
 })
 
-test('beyond the size the oldest go, each snapshot with the segments that only it needs', async () => {
+test('above the size limit, the oldest snapshots are deleted with the segments that only they need', async () => {
   await using workshop = new Workshop()
   const started = await lead(workshop, { bytesMax: 3 * SEGMENT_BYTES, msMax: -1 })
   const { log } = started
   await append(started, 40)
   await createSnapshot(started)
-  // Too much already, but what is newest stays, and it needs the log behind it only.
+  // The limit is already exceeded, but the newest snapshot is always kept.
   expect([snapshotsOf(workshop), log.logStartOffset]).toEqual([[41], 0])
   await append(started, 40)
   await createSnapshot(started)
@@ -101,7 +101,7 @@ test('beyond the size the oldest go, each snapshot with the segments that only i
   expect(next.raft.leaderAndEpoch().epoch).toBe(2)
 })
 
-test('a snapshot that is too old goes when there is a newer one', async () => {
+test('an expired snapshot is deleted once there is a newer one', async () => {
   await using workshop = new Workshop()
   const started = await lead(workshop, { bytesMax: -1, msMax: 60_000 })
   await append(started, 40)
@@ -116,7 +116,7 @@ test('a snapshot that is too old goes when there is a newer one', async () => {
   await workshop.stop(started)
 })
 
-test('what a crash left half done goes with the next snapshot', async () => {
+test('partial files from a crash are deleted with the next snapshot', async () => {
   await using workshop = new Workshop()
   const started = await lead(workshop, NEVER)
   for (const suffix of ['part', 'deleted']) {
@@ -132,7 +132,7 @@ test('what a crash left half done goes with the next snapshot', async () => {
   await workshop.stop(started)
 })
 
-test('a snapshot that is on its way from the leader stays when one is written here', async () => {
+test('a snapshot download in progress is kept when a local snapshot is written', async () => {
   await using workshop = new Workshop()
   const started = await lead(workshop, NEVER)
   const arriving = '00000000000000000900-0000000004.checkpoint.part'
@@ -143,7 +143,7 @@ test('a snapshot that is on its way from the leader stays when one is written he
   await workshop.stop(started)
 })
 
-test('a snapshot that came while older ones were listed still says what the log ends with', async () => {
+test('a snapshot fetched while older ones were being listed still determines the log end', async () => {
   await using workshop = new Workshop()
   const log = new MetadataLog(await workshop.openLog(), [], tools)
   const older = { offset: offset(10), epoch: leaderEpoch(1) }
@@ -153,7 +153,7 @@ test('a snapshot that came while older ones were listed still says what the log 
   expect(endOf(log.view)).toEqual(fetched)
 })
 
-test('what is not committed is in no snapshot', async () => {
+test('a snapshot cannot include uncommitted records', async () => {
   await using workshop = new Workshop()
   const started = await lead(workshop, NEVER)
   const { raft } = started

@@ -47,7 +47,7 @@ function snapshotOf(names: readonly string[]): Snapshot {
   }
 }
 
-test('a snapshot file that is cut short, goes on behind its footer or has a wrong length is refused', async () => {
+test('a snapshot file that is truncated, has data after its footer or has a wrong length is rejected', async () => {
   await using workshop = new Workshop()
   const path = `${workshop.directory}/snapshot`
   const whole = Buffer.from(buildSnapshot(tools, snapshotOf(['a']), 5))
@@ -61,7 +61,7 @@ test('a snapshot file that is cut short, goes on behind its footer or has a wron
   }
 })
 
-test('a snapshot that is cut short after its check does not pass for a smaller one', async () => {
+test('a snapshot truncated after its check is not mistaken for a smaller one', async () => {
   await using workshop = new Workshop()
   const path = `${workshop.directory}/snapshot`
   const whole = buildSnapshot(tools, snapshotOf(['a']), 5)
@@ -75,7 +75,7 @@ test('a snapshot that is cut short after its check does not pass for a smaller o
   await expect(read).rejects.toThrow(RaftFileFormatError)
 })
 
-test('what is built is read again: id, time, voters and records', () => {
+test('a snapshot round-trips with its id, time, voters and records', () => {
   const topicNames = fc.array(fc.string({ minLength: 1, maxLength: 20 }), { maxLength: 50 })
   fc.assert(
     fc.property(topicNames, (names) => {
@@ -93,14 +93,14 @@ test('a snapshot of more records than a batch holds has several batches', () => 
   expect(decodeSnapshot(bytes, 'x', snapshot.id, tools).records).toHaveLength(20_001)
 })
 
-test('without voters there are no control records but header and footer', () => {
+test('without voters, the header and footer are the only control records', () => {
   const snapshot = { ...snapshotOf([]), id, kraftVersion: 0, voters: null, records: [] }
   const bytes = buildSnapshot(tools, snapshot, 5)
   expect(bytes).toHaveLength(83 + 75)
   expect(decodeSnapshot(bytes, 'x', id, tools)).toEqual(snapshot)
 })
 
-test('a snapshot that is cut short anywhere is refused by name', () => {
+test('a snapshot truncated at any position throws RaftFileFormatError', () => {
   const bytes = buildSnapshot(tools, snapshotOf(['a', 'b']), 5)
   for (let length = 0; length < bytes.length; length++) {
     expect(() => decodeSnapshot(bytes.subarray(0, length), 'x', id, tools)).toThrow(
@@ -109,7 +109,7 @@ test('a snapshot that is cut short anywhere is refused by name', () => {
   }
 })
 
-test('a flipped bit is refused, or changes nothing of what is read', () => {
+test('a flipped bit is either rejected or does not change the result', () => {
   const snapshot = snapshotOf(['a', 'b'])
   const bytes = buildSnapshot(tools, snapshot, 5)
   fc.assert(
@@ -127,7 +127,7 @@ test('a flipped bit is refused, or changes nothing of what is read', () => {
   )
 })
 
-test('what stands behind the footer is refused', () => {
+test('data after the footer is rejected', () => {
   const bytes = buildSnapshot(tools, snapshotOf([]), 5)
   expect(() => decodeSnapshot(Buffer.concat([bytes, bytes]), 'x', id, tools)).toThrow(BrokerError)
   expect(() => decodeSnapshot(Buffer.concat([bytes, Buffer.alloc(40)]), 'x', id, tools)).toThrow(
@@ -135,7 +135,7 @@ test('what stands behind the footer is refused', () => {
   )
 })
 
-test('names of snapshots are 20 and 10 digits; parts and deleted ones are no snapshots', () => {
+test('snapshot names have 20 and 10 digits, and .part and .deleted files are not snapshots', () => {
   const given = { offset: offset(138), epoch: leaderEpoch(1) }
   const name = '00000000000000000138-0000000001.checkpoint'
   expect(snapshotFileName(given)).toBe(name)
@@ -145,7 +145,7 @@ test('names of snapshots are 20 and 10 digits; parts and deleted ones are no sna
   }
 })
 
-test('the newest snapshot of a directory is found, among leftovers of others', async () => {
+test('the newest snapshot of a directory is found among leftover files', async () => {
   await using workshop = new Workshop()
   const { directory, doors } = workshop
   expect(await latestSnapshotIn(doors.disk, directory)).toBeUndefined()

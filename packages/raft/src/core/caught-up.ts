@@ -2,8 +2,8 @@ import { hasCommitted } from './leadership.ts'
 import type { RaftState } from './state.ts'
 
 /**
- * Whether this replica knows all that was committed a moment ago: as a leader whose own epoch has begun, or
- * as a follower that has what the leader told it. An observer that has found no leader never is.
+ * Whether this replica has all recently committed records: it is a leader that has committed in its own epoch, or a
+ * follower that has reached the leader's high watermark. False for a replica without a leader.
  */
 export function isCaughtUp({ highWatermark, role }: RaftState): boolean {
   if (role.name === 'leader') return hasCommitted(role, highWatermark)

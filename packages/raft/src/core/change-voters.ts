@@ -20,13 +20,13 @@ import { isReachableAt, type Voter, voterOf, withoutVoter, withVoter } from './v
 /**
  * Voters are added and removed one at a time (KIP-853).
  *
- * | stage | of an addition | of a removal |
+ * | stage | addition | removal |
  * | --- | --- | --- |
- * | asked | the new voter says which `kraft.version` it can run | – |
- * | appending | the record with the new voters is on its way into the leader's log | the same |
- * | appended | the new voters are what majorities are made of | the same |
+ * | asked | waiting for the new voter's supported `kraft.version` range | – |
+ * | appending | the voters record is being written to the leader's log | same |
+ * | appended | majorities are computed from the new voter set | same |
  *
- * It ends when the record is committed; a leader that is no voter any more resigns then.
+ * The change ends when the record is committed. A leader that removed itself then resigns.
  */
 
 type ChangeResult = Pick<ChangeVotersResponse, 'error' | 'message'>
@@ -46,7 +46,7 @@ export function onAddRaftVoter(turn: Turn, from: InboundId, request: AddRaftVote
     return refuse({ error: 'INVALID_REQUEST', message })
   }
   if (voterOf(voters, key.id) !== undefined) {
-    const message = `Node ${key.id} is a voter already; remove it first if its directory is another.`
+    const message = `Node ${key.id} is already a voter. If its directory id has changed, remove it first.`
     return refuse({ error: 'DUPLICATE_VOTER', message })
   }
   if (!send(turn, peer, { api: 'ApiVersions' })) {
@@ -65,7 +65,7 @@ export function onAddRaftVoter(turn: Turn, from: InboundId, request: AddRaftVote
   })
 }
 
-/** The new voter has said what it can run, or could not be asked (`response` undefined). */
+/** Handles the new voter's supported `kraft.version` range. `response` is undefined if the request failed. */
 export function onApiVersionsResponse(
   turn: Turn,
   peerId: number,
@@ -78,19 +78,19 @@ export function onApiVersionsResponse(
   if (voter.id !== peerId) return
   const { kraftVersion } = latestVoters(history)
   if (response?.error !== 'NONE') {
-    const message = `The new voter ${voter.id} did not say which kraft.version it can run.`
+    const message = `The new voter ${voter.id} did not report its supported kraft.version range.`
     return endChange(turn, { error: 'REQUEST_TIMED_OUT', message })
   }
   const { kraftVersionMax, kraftVersionMin } = response
   if (kraftVersion < kraftVersionMin || kraftVersion > kraftVersionMax) {
     const range = `${kraftVersionMin} to ${kraftVersionMax}`
-    const message = `The new voter ${voter.id} can run kraft.version ${range}, not ${kraftVersion}.`
+    const message = `The new voter ${voter.id} supports kraft.version ${range}, but the cluster is at ${kraftVersion}.`
     return endChange(turn, { error: 'INVALID_REQUEST', message })
   }
   if (!isCaughtUp(turn, role, voter)) {
     const message =
-      `The new voter ${voter.id} has not caught up with the metadata log. Start it with this ` +
-      'cluster as its quorum, wait until it has, and ask again.'
+      `The new voter ${voter.id} has not caught up with the metadata log. Start it with this cluster as ` +
+      'its quorum, wait until it has caught up, and try again.'
     return endChange(turn, { error: 'REQUEST_TIMED_OUT', message })
   }
   const added: Voter = { ...voter, kraftVersionMin, kraftVersionMax }
@@ -99,8 +99,8 @@ export function onApiVersionsResponse(
 }
 
 /**
- * It once had all there was, and fetches. Kafka is content with a fetch within the last hour: a replica
- * whose disk is gone since would become a voter that everybody waits for.
+ * Whether the observer has caught up at least once and is still fetching. Kafka accepts any fetch within the last
+ * hour, which could make a replica that has since lost its disk a voter that stalls the quorum.
  */
 function isCaughtUp({ config, nowMs }: Turn, { observers }: Leader, voter: ReplicaKey): boolean {
   const known = observers.find(
@@ -123,8 +123,8 @@ export function onRemoveRaftVoter(
   if (voter === undefined || voter.directoryId !== key.directoryId || voters.length === 1) {
     const why =
       voters.length === 1
-        ? 'There is one voter, and it cannot be removed.'
-        : `There is no voter ${key.id} with the directory ${key.directoryId}.`
+        ? 'The only voter cannot be removed.'
+        : `There is no voter ${key.id} with directory id ${key.directoryId}.`
     return turn.reply(from, { api, error: 'VOTER_NOT_FOUND', message: why })
   }
   setChange(turn, {
@@ -140,29 +140,33 @@ export function onRemoveRaftVoter(
   turn.emit({ kind: 'appendVoters', voters: remaining, kraftVersion: null })
 }
 
-/** Why the voters cannot be changed now; undefined when they can. */
+/** Returns an error if the voter set cannot be changed now, else undefined. */
 export function changeRefusal(turn: Turn, key: ReplicaKey): ChangeResult | undefined {
   const { epoch, highWatermark, role, voters } = turn.state
   const error: RaftError = leaderError(turn.state, epoch)
   if (role.name !== 'leader' || error !== 'NONE') {
-    return { error, message: 'This node does not lead the metadata quorum.' }
+    return { error, message: 'This node is not the leader of the metadata quorum.' }
   }
   if (key.id < 0 || key.directoryId === ZERO_UUID) {
-    const message = 'The voter is to be named by its node id and the directory of its metadata log.'
+    const message =
+      "The request must specify the voter's node id and the directory id of its metadata log."
     return { error: 'INVALID_REQUEST', message }
   }
   const { kraftVersion, offset: changedAt } = latestVoters(voters)
   if (kraftVersion === 0) {
-    const message = 'Voters are fixed while kraft.version is 0: finalize kraft.version 1 first.'
+    const message =
+      'Voters cannot be changed while kraft.version is 0. Upgrade kraft.version to 1 first.'
     return { error: 'UNSUPPORTED_VERSION', message }
   }
-  // Only then does it know that no earlier leader's change is left that it has not heard of.
+  // A leader must commit in its own epoch first. Only then can it rule out a pending voter change from an earlier
+  // leader.
   if (!hasCommitted(role, highWatermark)) {
-    const message = 'This leader was elected a moment ago and has committed nothing yet; ask again.'
+    const message =
+      'The quorum leader was just elected and has not committed anything yet. Try again.'
     return { error: 'REQUEST_TIMED_OUT', message }
   }
   if (role.change === null && changedAt < highWatermark) return undefined
-  const message = 'An earlier change of the voters is not committed yet; ask again.'
+  const message = 'An earlier voter change is not committed yet. Try again.'
   return { error: 'REQUEST_TIMED_OUT', message }
 }
 
@@ -171,7 +175,7 @@ function setChange(turn: Turn, change: VotersChangeUnderWay | null): void {
   if (role.name === 'leader') turn.update({ role: { ...role, change } })
 }
 
-/** Begins a change that nobody waits for. */
+/** Starts a voter change that has no request waiting for a response. */
 export function beginUnawaited(turn: Turn, voter: Voter): void {
   setChange(turn, {
     api: 'UpdateRaftVoter',
@@ -198,7 +202,7 @@ function endChange(turn: Turn, refusal: ChangeResult): void {
   setChange(turn, null)
 }
 
-/** The record with the new voters is in the log at `offset`: they count from now on. */
+/** Called when the new voters record is in the log at `offset`. The new voter set takes effect immediately. */
 export function onVotersAppended(turn: Turn, offset: Offset): void {
   const { role } = turn.state
   if (role.name !== 'leader' || role.change?.stage !== 'appending') return
@@ -206,18 +210,18 @@ export function onVotersAppended(turn: Turn, offset: Offset): void {
   if (!role.change.isAnsweredWhenCommitted) answerChange(turn, accepted)
 }
 
-/** Ends what is committed, and answers who has waited for too long. */
+/** Completes a committed voter change, or responds to its request on timeout. */
 export function proceedWithChange(turn: Turn, { change }: Leader): void {
   if (change === null) return
   if (change.stage === 'appended' && turn.state.highWatermark > change.offset) {
-    // What its old directory refused must not keep the same node from being added with a new one.
+    // Clear the backoff caused by the node's old directory, so that it can be added again with a new one.
     if (change.api === 'RemoveRaftVoter') dropLink(turn, change.voter.id)
     return endChange(turn, accepted)
   }
   if (change.deadlineMs > turn.nowMs) return
-  const message = 'The new voters were not committed in time; they may still be.'
+  const message = 'The voter change was not committed in time. It may still be committed.'
   const late: ChangeResult = { error: 'REQUEST_TIMED_OUT', message }
-  // What is in the log stays there, and bars the next change until it is committed.
+  // An appended voters record stays in the log and blocks further changes until it is committed.
   if (change.stage === 'asked') endChange(turn, late)
   else answerChange(turn, late)
 }

@@ -2,43 +2,52 @@ import type { NodeId } from '@samsa/base'
 import type { ReplicaKey } from './replica-key.ts'
 import type { VoterEndpoint } from './voter-set.ts'
 
-/** Whom a request goes to. Members found by configuration alone have ids from −2 downwards. */
+/** The destination of a request. Bootstrap servers have no known node id and get ids from −2 downward. */
 export interface Peer {
   readonly id: NodeId
   readonly host: string
   readonly port: number
 }
 
-/** What a replica is and how patient; the same for its whole life. Times in milliseconds. */
+/** A replica's identity and timeouts, which are fixed while it runs. Times are in milliseconds. */
 export interface RaftConfig {
   readonly self: ReplicaKey
-  /** Where this replica is reached by others. */
+  /** The endpoints at which other replicas reach this one. */
   readonly endpoints: readonly VoterEndpoint[]
-  /** Listener on which others are dialled; the first endpoint where a replica has none of that name. */
+  /**
+   * The listener used to connect to other replicas. If a replica has none with this name, its first endpoint is
+   * used.
+   */
   readonly listenerName: string
-  /** Highest `kraft.version` that this release can run; the lowest is 0. */
+  /** Highest `kraft.version` that this release supports. The lowest is 0. */
   readonly kraftVersionMax: number
-  /** `controller.quorum.bootstrap.servers`: asked who leads while no voter is known, or none of them says. */
+  /** `controller.quorum.bootstrap.servers`: contacted to find the leader if no voter is known or no voter names one. */
   readonly bootstrap: readonly Peer[]
-  /** The others of `controller.quorum.voters`, by address alone: without `bootstrap` they are asked in its place. */
+  /** Addresses of the other nodes in `controller.quorum.voters`. Used as bootstrap servers if `bootstrap` is empty. */
   readonly staticPeers?: readonly Peer[]
-  /** The node has run before and has no metadata log. It votes for no empty log, which would start an empty cluster. */
+  /**
+   * True if the node has run before but has no metadata log. It then never votes for an empty log, which would
+   * start an empty cluster.
+   */
   readonly hasLostLog?: boolean
   /** `controller.quorum.auto.join.enable`, on a controller. */
   readonly isJoining: boolean
-  /** `controller.quorum.election.timeout.ms`; each wait is one to two of them. */
+  /** `controller.quorum.election.timeout.ms`. Each wait is randomized between one and two times this value. */
   readonly electionTimeoutMs: number
   /** `controller.quorum.election.backoff.max.ms`. */
   readonly electionBackoffMsMax: number
-  /** `controller.quorum.fetch.timeout.ms`: so long a follower believes in a silent leader. */
+  /**
+   * `controller.quorum.fetch.timeout.ms`: how long a follower waits for a fetch response before it suspects the
+   * leader.
+   */
   readonly fetchTimeoutMs: number
   /** `controller.quorum.request.timeout.ms`. */
   readonly requestTimeoutMs: number
-  /** `controller.quorum.retry.backoff.ms`, doubled by every further failure. */
+  /** `controller.quorum.retry.backoff.ms`, doubled after each consecutive failure. */
   readonly retryBackoffMs: number
 }
 
-/** How patient a replica is unless it is told otherwise: Kafka's defaults of `controller.quorum.*`. */
+/** Kafka's defaults for the `controller.quorum.*` timeouts. */
 export const defaultTimeouts: Pick<
   RaftConfig,
   | 'electionBackoffMsMax'
@@ -54,9 +63,9 @@ export const defaultTimeouts: Pick<
   retryBackoffMs: 20,
 }
 
-/** Longest pause between two tries to reach a replica. */
+/** Maximum backoff between attempts to reach a replica. */
 export const RETRY_BACKOFF_MS_MAX = 500
-/** How long a leader holds a fetch back that finds nothing new. */
+/** Maximum time that a leader parks a fetch that has no new data. */
 export const FETCH_WAIT_MS_MAX = 500
-/** Of a fetch and of a piece of a snapshot; the largest batch fits. */
+/** Maximum size of a fetch response or snapshot chunk. Large enough for the largest batch. */
 export const FETCH_BYTES_MAX = 8_388_608

@@ -18,7 +18,7 @@ import {
 } from './voter-set.ts'
 import type { RaftConfig } from './config.ts'
 
-/** Replicas say of themselves where they are reached and what they can run; or that they want to vote. */
+/** Handles UpdateRaftVoter, with which a voter reports its endpoints and supported `kraft.version` range. */
 
 export function onUpdateRaftVoter(
   turn: Turn,
@@ -72,8 +72,9 @@ function keepDescription(turn: Turn, voter: Voter): void {
 }
 
 /**
- * The static voters as the log could say them; undefined while one has not described itself or could not
- * read that, or this replica does not lead, or the log says them already.
+ * Returns the static voters in the form needed to upgrade to `kraft.version` 1. Returns undefined if a voter has
+ * not reported its details or does not support version 1, if this replica is not the leader, or if the upgrade is
+ * already done.
  */
 export function finalizableVoters(config: RaftConfig, state: RaftState): VoterSet | undefined {
   const { role } = state
@@ -96,17 +97,20 @@ function selfOf({ endpoints, kraftVersionMax, self }: RaftConfig): Voter {
   return { ...self, endpoints, kraftVersionMin: 0, kraftVersionMax }
 }
 
-/** Between two looks at whether the leader knows this replica as it is. */
+/** Interval, in fetch timeouts, between checks that the leader has this replica's current details. */
 const PERIOD_FETCH_TIMEOUTS = 3
 
-/** Tells the leader what it has wrong, or asks to become a voter. False when there is nothing to say. */
+/**
+ * Sends this replica's details to the leader if they are outdated, or requests to join the voters. Returns false if
+ * nothing was sent.
+ */
 export function describeSelf(turn: Turn, role: Follower): boolean {
   const { config, nowMs } = turn
   if (role.updateDeadlineMs > nowMs || isToCatchUp(turn)) return false
   const request = descriptionDue(turn)
   if (request !== undefined) {
     const peer = leaderPeer(turn)
-    // A fetch is under way nearly always: its answer comes first.
+    // A fetch is almost always in flight, so this request has to wait for its response.
     if (peer === undefined || !send(turn, peer, request)) return false
   }
   const updateDeadlineMs = nowMs + PERIOD_FETCH_TIMEOUTS * config.fetchTimeoutMs
@@ -114,7 +118,10 @@ export function describeSelf(turn: Turn, role: Follower): boolean {
   return request !== undefined
 }
 
-/** It would become a voter that does not vote yet, and the others may need it at once. */
+/**
+ * An observer with a new log must catch up before joining. It cannot vote yet, and the quorum may need its vote
+ * immediately.
+ */
 function isToCatchUp({ isVoter, state }: Turn): boolean {
   return state.newLog !== null && !isVoter
 }
@@ -131,15 +138,16 @@ function descriptionDue(turn: Turn) {
     return { api: 'UpdateRaftVoter', epoch, voter: self, endpoints, ...range } as const
   }
   if (!config.isJoining || kraftVersion === 0) return undefined
-  // The same node with a directory that is gone: only without it may the new one vote.
+  // The voter set has this node with an old directory id. That entry must be removed before the new directory can
+  // join.
   if (known !== undefined) return { api: 'RemoveRaftVoter', voter: known } as const
   const terms = { timeoutMs: requestTimeoutMs, isAnsweredWhenCommitted: false }
   return { api: 'AddRaftVoter', voter: self, endpoints, ...terms } as const
 }
 
 /**
- * The log says something new of voters: it is looked at once whether it is right about this one, unless
- * more is still to come.
+ * After fetching a voter set change, checks this replica's own entry immediately, unless the replica is still
+ * catching up.
  */
 export function onVotersFetched(turn: Turn): void {
   const { log, role } = turn.state

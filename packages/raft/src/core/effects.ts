@@ -5,22 +5,22 @@ import type { OffsetAndEpoch } from './log-view.ts'
 import type { FetchResponse, FetchSnapshotResponse, RaftRequest, RaftResponse } from './messages.ts'
 import type { VoterSet } from './voter-set.ts'
 
-/** What must be remembered over a crash (`quorum-state`). */
+/** The election state that must survive a crash, stored in `quorum-state`. */
 export interface Election {
   readonly epoch: LeaderEpoch
-  /** −1 when not known. */
+  /** −1 if the leader is unknown. */
   readonly leaderId: NodeId
-  /** −1 when this replica has not voted in the epoch. */
+  /** −1 if this replica has not voted in the epoch. */
   readonly votedId: NodeId
   readonly votedDirectoryId: Uuid
 }
 
 /**
- * What is to be done about an event, in this order. Effects of later events come after them. Those
- * marked with * leave the log busy until `settled`: until then no other one of them is asked for.
+ * An action that the driver performs for the Raft core. Effects run in order, also across events. Those marked with
+ * * keep the log busy until the `settled` event; no other marked effect is emitted before then.
  */
 export type RaftEffect =
-  /** All that follows waits until it is on the platter. */
+  /** Writes the election state. All later effects wait until it is synced to disk. */
   | { readonly kind: 'persist'; readonly election: Election }
   | {
       readonly kind: 'send'
@@ -29,7 +29,7 @@ export type RaftEffect =
       readonly request: RaftRequest
     }
   | { readonly kind: 'reply'; readonly to: InboundId; readonly response: RaftResponse }
-  /** Answers a fetch with what the log has from `from` up to `upTo`. */
+  /** Responds to a fetch with the log's records from `from` up to `upTo`. */
   | {
       readonly kind: 'replyRecords'
       readonly to: InboundId
@@ -38,7 +38,7 @@ export type RaftEffect =
       readonly upTo: Offset
       readonly bytesMax: number
     }
-  /** Answers with a piece of a snapshot, or SNAPSHOT_NOT_FOUND, or POSITION_OUT_OF_RANGE. */
+  /** Responds with a snapshot chunk, SNAPSHOT_NOT_FOUND or POSITION_OUT_OF_RANGE. */
   | {
       readonly kind: 'replySnapshot'
       readonly to: InboundId
@@ -46,8 +46,8 @@ export type RaftEffect =
       readonly bytesMax: number
     }
   /**
-   * This replica leads from now on: its first batch says so, and who votes (with `kraft.version`) where
-   * `voters` is set.
+   * Starts a leader epoch by appending a LeaderChange record. If `voters` is set, the batch also has the voter set
+   * and `kraft.version`.
    */
   | {
       readonly kind: 'lead'
@@ -58,23 +58,23 @@ export type RaftEffect =
       readonly voters: VoterSet | null
       readonly kraftVersion: number
     }
-  /** The leader appends who votes; with `kraft.version` where that changes. */
+  /** The leader appends a new voter set, and `kraft.version` if that changes. */
   | {
       readonly kind: 'appendVoters'
       readonly voters: VoterSet
       readonly kraftVersion: number | null
     }
-  /** * It leads no more: what was not written yet is dropped, the rest is brought to an end. */
+  /** * Ends leadership. Drops unwritten batches and finishes the writes in flight. */
   | { readonly kind: 'stepDown' }
-  /** * Checks and appends what the leader sent, and syncs it. */
+  /** * Validates, appends and syncs batches fetched from the leader. */
   | {
       readonly kind: 'appendFetched'
       readonly epoch: LeaderEpoch
       readonly records: Uint8Array
     }
-  /** * */
+  /** * Truncates the log to `endOffset`. */
   | { readonly kind: 'truncate'; readonly endOffset: Offset }
-  /** * Keeps a piece of a snapshot; with the last one the log begins anew behind it. */
+  /** * Stores a snapshot chunk. After the last chunk, the log restarts at the snapshot's end offset. */
   | {
       readonly kind: 'storeSnapshot'
       readonly snapshot: OffsetAndEpoch
@@ -82,14 +82,14 @@ export type RaftEffect =
       readonly bytes: Uint8Array
       readonly isLast: boolean
     }
-  /** The log does not count as new any more, after a restart either. */
+  /** Removes the persistent marker that flags the log as new. */
   | { readonly kind: 'caughtUp' }
-  /** Everything below it is committed. It never falls. */
+  /** All records below `highWatermark` are committed. The value never decreases. */
   | { readonly kind: 'commit'; readonly highWatermark: Offset }
   | {
       readonly kind: 'leaderChange'
       readonly leaderId: NodeId
       readonly epoch: LeaderEpoch
     }
-  /** What others say cannot be true of a sound quorum: this replica must not go on. */
+  /** Stops this replica, because another replica's response is impossible in a healthy quorum. */
   | { readonly kind: 'fail'; readonly reason: string }

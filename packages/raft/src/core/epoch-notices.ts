@@ -15,7 +15,7 @@ import type { Turn } from './turn.ts'
 import { toFollower } from './transitions.ts'
 import { areSayable, sameEndpoints } from './voter-set.ts'
 
-/** A leader makes itself known to voters that do not fetch, and takes its leave of all of them. */
+/** Handles BeginQuorumEpoch, with which a leader announces itself to voters that are not fetching. */
 
 export function onBeginQuorumEpoch(
   turn: Turn,
@@ -32,7 +32,7 @@ export function onBeginQuorumEpoch(
   answer(isMeant ? 'NONE' : 'INVALID_VOTER_KEY')
 }
 
-/** The leader has moved since others told of it, and says so itself. */
+/** Adopts the leader's own endpoints if they differ from those learned from other replicas. */
 function followElsewhere(
   turn: Turn,
   { epoch, leaderEndpoints, leaderId }: BeginQuorumEpochRequest,
@@ -43,7 +43,10 @@ function followElsewhere(
   toFollower(turn, epoch, leaderId, leaderEndpoints)
 }
 
-/** The leader goes: its successors stand in the order that it names, without waiting for its silence. */
+/**
+ * Handles EndQuorumEpoch from a resigning leader. Its successors start elections in the listed order, without
+ * waiting for the fetch timeout.
+ */
 export function onEndQuorumEpoch(
   turn: Turn,
   from: InboundId,
@@ -69,12 +72,15 @@ function noticeError(
   if (epoch < own) return 'FENCED_LEADER_EPOCH'
   if (leaderId < 0 || leaderId === turn.config.self.id) return 'INVALID_REQUEST'
   if (!isBelievable(own, epoch) || !areSayable(leaderEndpoints)) return 'INVALID_REQUEST'
-  // An epoch has one leader; whoever says otherwise is not believed.
+  // An epoch has only one leader, so reject a conflicting claim.
   if (epoch === own && known >= 0 && known !== leaderId) return 'INVALID_REQUEST'
   return 'NONE'
 }
 
-/** The first at once, each further one twice as late as the one before it; who is not named last. */
+/**
+ * Returns the delay before this replica starts an election. The first successor starts immediately, the delay
+ * doubles for each later one, and unlisted replicas wait longest.
+ */
 function turnToStandMs(turn: Turn, successors: readonly ReplicaKey[]): number {
   const { electionBackoffMsMax, self } = turn.config
   const position = successors.findIndex((successor) => isReplica(successor, self))
@@ -83,7 +89,7 @@ function turnToStandMs(turn: Turn, successors: readonly ReplicaKey[]): number {
   return electionBackoffMsMax * 2 ** (position - successors.length)
 }
 
-/** Tells the voters that have neither fetched nor been told for half a fetch timeout. */
+/** Sends BeginQuorumEpoch to voters that have neither fetched nor been notified for half a fetch timeout. */
 export function tellVoters(turn: Turn, role: Leader): void {
   const { config, nowMs, state } = turn
   const told = role.voters.map((voter) => {
@@ -135,7 +141,10 @@ export function onEndQuorumEpochResponse(
   onToldOfEnd(turn, voterId)
 }
 
-/** The voter knows, or no process of it runs: in its next life it looks for a leader in any case. */
+/**
+ * Stops sending EndQuorumEpoch to a voter that has acknowledged it or is not running. A restarted voter looks for
+ * the leader anyway.
+ */
 export function onToldOfEnd(turn: Turn, voterId: NodeId): void {
   const { role } = turn.state
   if (role.name !== 'resigned') return

@@ -3,52 +3,56 @@ import type { LogBeginning, LogView } from './log-view.ts'
 import type { RaftRequest, RaftResponse } from './messages.ts'
 import type { VotersChange } from './voter-history.ts'
 
-/** Names a request that came in, until it is answered. */
+/** Identifies an inbound request until it gets a response. */
 export type InboundId = number
-/** Names a request that went out, until it is answered or has failed. */
+/** Identifies an outbound request until it completes or fails. */
 export type OutboundId = number
 
-/** `refused`: nobody listens there, so no process of that replica runs. */
+/** Why a request failed. `refused` means that the connection was refused, so the replica's process is not running. */
 export type SendFailure = 'refused' | 'unreachable' | 'unsupported'
 
-/** What can happen to a replica. */
+/** An input event for the Raft core. */
 export type RaftEvent =
-  /** A deadline has passed, or nothing has: it is only looked at what is due. */
+  /** Triggers a check of all deadlines, whether or not one has passed. */
   | { readonly kind: 'tick' }
-  /** The process stood still for so long, at least. Silence meanwhile says nothing about others. */
+  /**
+   * This process was stalled for at least `forMs`. Missing messages during that time say nothing about other
+   * replicas.
+   */
   | { readonly kind: 'stalled'; readonly forMs: number }
   | { readonly kind: 'request'; readonly from: InboundId; readonly request: RaftRequest }
   | { readonly kind: 'response'; readonly to: OutboundId; readonly response: RaftResponse }
   | { readonly kind: 'failed'; readonly to: OutboundId; readonly failure: SendFailure }
   /**
-   * The leader's own records are in its log and can be read up to `endOffset`; told before `settled` where
-   * it has stepped down since.
+   * The leader's own records are readable in its log up to `endOffset`. If it has since stepped down, this arrives
+   * before `settled`.
    */
   | {
       readonly kind: 'written'
       readonly endOffset: Offset
       readonly voters: readonly VotersChange[]
     }
-  /** The leader's log is on the platter up to `offset`. */
+  /** The leader's log is synced to disk up to `offset`. */
   | { readonly kind: 'flushed'; readonly offset: Offset }
-  /**
-   * What an effect began that changes the log is done and on the platter; nothing is under way any more.
-   */
+  /** An effect that changes the log has finished and is synced to disk. No log change is in flight. */
   | {
       readonly kind: 'settled'
       readonly log: LogView
-      /** What the records say that are new since. */
+      /** Voter set changes found in the newly appended records. */
       readonly voters: readonly VotersChange[]
-      /** The log began anew from a snapshot, and so does what it says of voters. */
+      /** True if a snapshot replaced the log, and with it the voter history. */
       readonly isReplaced: boolean
-      /** What came from the leader could not be used: corrupt, or no continuation of the log. */
+      /** True if the data from the leader was rejected as corrupt or as not continuing the log. */
       readonly isRefused: boolean
     }
-  /** A snapshot was written here or let go, the log's beginning with it. Its end may be on its way. */
+  /**
+   * A local snapshot was written or deleted, which may move the log start. A change to the log end may still be in
+   * flight.
+   */
   | { readonly kind: 'trimmed'; readonly log: LogBeginning }
-  /** The leader is to hand over. Elsewhere nothing happens. */
+  /** Makes the leader resign. Ignored in other roles. */
   | { readonly kind: 'resign' }
-  /** The node is about to stop: the leader hands over, nobody here stands any more. */
+  /** The node is shutting down. A leader resigns, and the replica starts no more elections. */
   | { readonly kind: 'stop' }
-  /** `kraft.version` 0 becomes 1: the log says who votes from now on. */
+  /** Upgrades `kraft.version` from 0 to 1, after which the log defines the voter set. */
   | { readonly kind: 'finalizeVoters' }

@@ -17,9 +17,12 @@ import { toFollower } from './transitions.ts'
 import type { Turn } from './turn.ts'
 import { truncatedVoters } from './voter-history.ts'
 
-/** Replication from the side of who follows: it pulls, and what it pulls next says what it has. */
+/**
+ * The follower side of Raft replication. A follower pulls records, and each fetch offset acknowledges the records
+ * before it.
+ */
 
-/** Asks for what follows the own log; records that are on their way to the platter come first. */
+/** Fetches the next records or snapshot chunk. Waits while earlier records are still being written to disk. */
 export function fetchFrom(turn: Turn, peer: Peer): boolean {
   const { config, state } = turn
   const { epoch, highWatermark, isLogBusy, log, role } = state
@@ -42,12 +45,15 @@ export function fetchFrom(turn: Turn, peer: Peer): boolean {
   })
 }
 
-/** Who answers without an error leads the epoch, by whatever address it was found. */
+/**
+ * Handles a fetch response. A replica that responds without an error is the epoch's leader, whichever address
+ * reached it.
+ */
 export function onFetchResponse(turn: Turn, peerId: NodeId, response: FetchResponse): void {
   if (hear(turn, response) || response.error !== 'NONE') return
   followWhereFound(turn, response)
   const { role, isLogBusy } = turn.state
-  // What cannot be used would be asked for again at once.
+  // Back off, or the unusable response would be requested again immediately.
   if (role.name !== 'follower') return holdBack(turn, peerId)
   if (isLogBusy) return
   heardLeader(turn, role)
@@ -60,7 +66,7 @@ export function onFetchResponse(turn: Turn, peerId: NodeId, response: FetchRespo
   turn.emit({ kind: 'appendFetched', epoch: turn.state.epoch, records })
 }
 
-/** The leader may have moved since others told where it is: it answers, so it is where it says. */
+/** Adopts the endpoints in the leader's own response, because those learned from other replicas may be outdated. */
 function followWhereFound(turn: Turn, { epoch, leaderEndpoints, leaderId }: FetchResponse): void {
   const { config, state } = turn
   const isKnown = leaderId === state.leaderId && leaderId !== config.self.id
@@ -69,13 +75,16 @@ function followWhereFound(turn: Turn, { epoch, leaderEndpoints, leaderId }: Fetc
   if (state.role.name === 'prospective') {
     return toFollower(turn, epoch, leaderId, leaderEndpoints)
   }
-  // An answer names one endpoint; what else is known of the leader stays where that is right.
+  // A response names only one endpoint. If it matches, keep the leader's other known endpoints.
   const known = peerAt(config, leaderId, state.leaderEndpoints)
   if (known?.host === told.host && known.port === told.port) return
   if (state.role.name === 'follower') turn.update({ leaderEndpoints })
 }
 
-/** An observer may have asked another address too: that answer would not continue the log any more. */
+/**
+ * Marks the log busy and abandons requests in flight. An observer may also have fetched from another address, and
+ * that response would no longer continue the log.
+ */
 function occupyLog(turn: Turn): void {
   turn.update({ isLogBusy: true, links: forgotten(turn.state.links) })
 }
@@ -91,7 +100,10 @@ function raiseLeaderHighWatermark(turn: Turn, highWatermark: Offset): void {
   turn.update({ role: { ...role, leaderHighWatermark: highWatermark } })
 }
 
-/** What the leader has committed and this log has is committed: up to its end the two are equal. */
+/**
+ * Advances the follower's high watermark to the leader's, capped at the local log end. Up to there, the two logs
+ * are identical.
+ */
 export function followHighWatermark(turn: Turn): void {
   const { role, log, highWatermark, isLogBusy } = turn.state
   if (role.name !== 'follower' || isLogBusy) return
@@ -107,35 +119,42 @@ function truncate(turn: Turn, end: OffsetAndEpoch): void {
     return loseNothing(turn, `${what} of epoch ${end.epoch}`)
   }
   const cut = truncatedLog(log, endOffset)
-  // Only an epoch of its own goes that never got a record.
+  // Truncation may remove only an epoch of this replica that never got a record.
   const isCut = endOffset < log.endOffset || cut.epochs.length < log.epochs.length
-  // Both have all of it: asked again at once, the leader would say the same again.
+  // Nothing to truncate. Back off, because an immediate retry would get the same response.
   if (!isCut) return holdBack(turn, leaderId)
   occupyLog(turn)
   turn.update({ log: cut, voters: truncatedVoters(voters, endOffset) })
   turn.emit({ kind: 'truncate', endOffset })
 }
 
-/** A snapshot has only what is committed: a leader whose log ends before it has lost some of that. */
+/**
+ * Whether the leader's log ends before the local snapshot. A snapshot has only committed records, so such a leader
+ * has lost some.
+ */
 function isBefore(end: OffsetAndEpoch, snapshot: OffsetAndEpoch | null): boolean {
   return snapshot !== null && !isAtLeast(end, snapshot)
 }
 
-/** This replica may have the last copy: it must not follow. */
+/** Stops this replica instead of following the leader, because it may hold the last copy of committed records. */
 function loseNothing(turn: Turn, why: string): void {
   const committed = `what is below ${turn.state.highWatermark} is committed`
   const reason = `${why}, and ${committed}: a majority of the voters has lost it`
   turn.emit({ kind: 'fail', reason })
 }
 
-/** The leader's log begins later than this one ends (KIP-630), or with another epoch. */
+/**
+ * Starts fetching a snapshot (KIP-630), because the leader's log starts after this log's end or with a different
+ * epoch.
+ */
 function beginSnapshot(turn: Turn, id: OffsetAndEpoch): void {
   const { highWatermark, leaderId, log, role } = turn.state
   if (role.name !== 'follower') return
   if (id.offset <= log.endOffset && isAtLeast(endOf(log), id)) {
-    // Apache Kafka's leader says so to who ends where its log begins, with records that it does not have.
+    // An Apache Kafka leader sends a snapshot id to a follower whose log ends at the leader's log start with
+    // divergent records.
     if (id.offset === log.endOffset && id.epoch !== lastEpochOf(log)) return truncate(turn, id)
-    // It would lead backwards: asked again later, the leader may have another answer.
+    // Loading this snapshot would move the log backward. Retry later, when the leader may respond differently.
     return holdBack(turn, leaderId)
   }
   const isCommittedShared = truncationOffset(log, id) >= highWatermark && id.offset > highWatermark
@@ -166,7 +185,7 @@ export function onFetchSnapshotResponse(
     position !== positionBytes ||
     bytes.length === 0
   ) {
-    // The leader has let go of it: its next answer names a newer one.
+    // The leader has probably deleted this snapshot. Its next fetch response names a newer one.
     turn.update({ role: { ...role, snapshot: null } })
     if (error === 'NONE') holdBack(turn, leaderId)
     return

@@ -4,22 +4,22 @@ import { toFollower, toUnattached } from './transitions.ts'
 import type { Turn } from './turn.ts'
 import { voterOf } from './voter-set.ts'
 
-/** No quorum gets there by elections: one a second for 34 years. */
+/** An epoch that real elections never reach: it would take one per second for 34 years. */
 const EPOCH_BELIEVED_MAX = 2 ** 30
-/** How far others may be ahead where it did get there. */
+/** How far another replica's epoch may be ahead once the quorum is above that limit. */
 const EPOCHS_AHEAD_MAX = 1000
 
 /**
- * Whether others can be in that epoch. There is no way back from one, and none beyond the last that 32 bits
- * hold: who names it would end all elections with one request.
+ * Whether another replica's epoch is plausible. Epochs never decrease and are limited to 32 bits, so one request
+ * with the maximum epoch could otherwise prevent all future elections.
  */
 export function isBelievable(own: LeaderEpoch, epoch: LeaderEpoch): boolean {
   return epoch <= Math.max(EPOCH_BELIEVED_MAX, own + EPOCHS_AHEAD_MAX)
 }
 
 /**
- * What another replica says of epoch and leader. True when that is all there is to it: the answer is of
- * another epoch, or refuses for that reason.
+ * Applies the epoch and leader from another replica's response. Returns true if the response needs no more
+ * handling, because it is from another epoch or has a leadership error.
  */
 export function hear(turn: Turn, answer: LeaderAnswer): boolean {
   const { epoch, error } = answer
@@ -32,8 +32,9 @@ export function hear(turn: Turn, answer: LeaderAnswer): boolean {
 }
 
 /**
- * Describes the conflict if a response shows that this replica's epoch has had two leaders. Only one of those two is
- * believed, and only by a replica without a live leader, so the stale replica stops and the running majority does not.
+ * Describes the conflict if a response shows that this replica's epoch has had two leaders. Only a response from
+ * one of those two counts, and only for a replica without a live leader. That way the stale replica stops and the
+ * running majority continues.
  */
 export function conflictingLeader(
   { nowMs, state }: Turn,
@@ -53,7 +54,7 @@ export function conflictingLeader(
   return `node ${leaderId} leads epoch ${epoch} of the metadata quorum, but this node has stored node ${known} as its leader`
 }
 
-/** Follows whom `answer` names where it knows nobody in that epoch or is in an earlier one. */
+/** Follows the leader named in `info` if it is from a later epoch, or if no leader is known in the current one. */
 export function learn(turn: Turn, answer: Omit<LeaderAnswer, 'error'>): void {
   const { epoch, leaderId } = answer
   const { state, config } = turn
@@ -66,7 +67,8 @@ export function learn(turn: Turn, answer: Omit<LeaderAnswer, 'error'>): void {
   if (isNamed && endpoints.length > 0 && (epoch > state.epoch || isLeaderless(turn))) {
     return toFollower(turn, epoch, leaderId, endpoints)
   }
-  // Its own name in an epoch that it does not know of: it led in it and has forgotten that.
+  // Enter a later epoch even without a usable leader. If this replica is named, it led that epoch and has lost its
+  // state.
   if (epoch > state.epoch) toUnattached(turn, epoch, leaderId)
 }
 

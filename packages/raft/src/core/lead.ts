@@ -8,9 +8,9 @@ import { isReplica } from './replica-key.ts'
 import type { Leader, ParkedFetch, RaftState } from './state.ts'
 import type { Turn } from './turn.ts'
 
-/** Replication from the side of who leads: it answers fetches, and counts what they tell. */
+/** The leader side of Raft replication: responding to fetches and tracking each replica's progress. */
 
-/** Why this replica does not answer as leader of `epoch`; NONE when it does. */
+/** Returns NONE if this replica can respond as the leader of `epoch`, else the error. */
 export function leaderError({ epoch: own, isStopping, role }: RaftState, epoch: number): RaftError {
   if (epoch < own) return 'FENCED_LEADER_EPOCH'
   if (epoch > own) return 'UNKNOWN_LEADER_EPOCH'
@@ -35,7 +35,7 @@ export function onFetch(turn: Turn, from: InboundId, request: FetchRequest): voi
     return turn.reply(from, { ...emptyAnswer(turn), snapshot: position.id })
   }
   const role = turn.state.role as Leader
-  // Others than replicas may read the log; what they have counts for nothing.
+  // Clients that are not replicas may read the log, but their progress is not tracked.
   if (replica.id >= 0) {
     turn.update({ role: noteFetch(turn, role, replica, logEnd.offset, request.highWatermark) })
     advanceHighWatermark(turn)
@@ -52,8 +52,8 @@ function refuseFetch(turn: Turn, from: InboundId, error: RaftError): void {
 }
 
 /**
- * What is committed as far as followers are told. A new leader may know less of it than they do, and they
- * may take that for a step back: it says nothing before it has committed itself, and then knows all.
+ * Returns the high watermark to send to followers. A new leader's may be lower than theirs and look like a
+ * regression, so it sends none until it has committed in its own epoch.
  */
 function toldHighWatermark({ state }: Turn): Offset {
   const { highWatermark, role } = state
@@ -73,7 +73,7 @@ function emptyAnswer(turn: Turn): FetchResponse {
   }
 }
 
-/** Records, or a high watermark that the follower does not know yet (KIP-1166). */
+/** Whether there are new records, or a high watermark that the follower does not have yet (KIP-1166). */
 function hasNews(turn: Turn, { request }: ParkedFetch): boolean {
   const { endOffset } = turn.state.log
   return request.logEnd.offset < endOffset || request.highWatermark < toldHighWatermark(turn)
@@ -88,7 +88,7 @@ function answerFetch(turn: Turn, { from, request }: ParkedFetch): void {
   turn.emit({ kind: 'replyRecords', to: from, response, from: start, upTo, bytesMax })
 }
 
-/** Answers those for whom there is news since the step began, and those that have waited long enough. */
+/** Responds to parked fetches that have new data since this step began, or have timed out. */
 export function wakeFetches(turn: Turn, role: Leader): void {
   if (role.parked.length === 0) return
   const { before, nowMs, state } = turn
@@ -115,7 +115,7 @@ export function onFetchSnapshot(turn: Turn, from: InboundId, request: FetchSnaps
     bytes: new Uint8Array(0),
   }
   if (error !== 'NONE') return turn.reply(from, response)
-  // It is heard all the same: a long download must not look like silence.
+  // A snapshot request counts as contact, so that a long download does not cause a fetch timeout.
   const role = turn.state.role as Leader
   const voters = role.voters.map((voter) =>
     isReplica(voter.key, replica) ? { ...voter, fetchedMs: turn.nowMs } : voter,

@@ -4,7 +4,7 @@ import type { Leader, ReplicaProgress } from './state.ts'
 import type { Turn } from './turn.ts'
 import { majorityOf, type VoterSet } from './voter-set.ts'
 
-/** What a leader knows of the replicas, and what it may commit. */
+/** Creates the leader's state, which tracks replica progress and determines what can be committed. */
 
 export function newLeader(turn: Turn, epochStartOffset: Offset): Leader {
   const { config, nowMs, voters } = turn
@@ -36,7 +36,7 @@ function unheard({ id, directoryId }: ReplicaKey): ReplicaProgress {
   }
 }
 
-/** Nobody is kept waiting by a leader that leads no more; what it was writing comes to an end first. */
+/** Ends leadership. Fails parked fetches and any pending voter change, and lets writes in flight finish. */
 export function abandonLeadership(turn: Turn, left: Leader): void {
   turn.update({ isLogBusy: true })
   turn.emit({ kind: 'stepDown' })
@@ -54,11 +54,11 @@ export function abandonLeadership(turn: Turn, left: Leader): void {
   const { change } = left
   if (change === null || change.from === null || change.api === 'UpdateRaftVoter') return
   const { api, from } = change
-  const message = 'The leader has changed before the new voters were committed; ask again.'
+  const message = 'The quorum leader changed before the voter change was committed. Try again.'
   turn.reply(from, { api, error: 'NOT_LEADER_OR_FOLLOWER', message })
 }
 
-/** The other voters by how far they are, the furthest first. */
+/** Returns the other voters by log end offset, highest first. */
 export function successorsOf(role: Leader, self: ReplicaKey): readonly ReplicaKey[] {
   return role.voters
     .filter(({ key }) => key.id !== self.id)
@@ -67,8 +67,8 @@ export function successorsOf(role: Leader, self: ReplicaKey): readonly ReplicaKe
 }
 
 /**
- * A replica has fetched: it has everything below `endOffset`. While it has not been told what of that is
- * committed it does not know that it has caught up, and would not vote yet.
+ * Records a replica's fetch, which shows that it has all records below `endOffset`. A replica that has not received
+ * a high watermark yet does not count as caught up, because it would not vote yet.
  */
 export function noteFetch(
   turn: Turn,
@@ -102,10 +102,10 @@ export function noteFetch(
   return { ...role, observers }
 }
 
-/** Anybody may say that it is a replica, another one with every fetch. */
+/** Limits the observer list, because any client can claim a new replica id with every fetch. */
 const OBSERVERS_MAX = 1000
 
-/** Those that are active, with room for one more: who was silent longest makes it. */
+/** Returns the active observers with room for one more, evicting the one with the oldest fetch if needed. */
 function remembered(
   observers: readonly ReplicaProgress[],
   nowMs: number,
@@ -123,29 +123,29 @@ function caughtUpMs(
   nowMs: number,
 ): number {
   if (endOffset >= leaderEndOffset) return nowMs
-  // It has now what there was when it fetched before.
+  // The replica has reached the leader's log end as of its previous fetch.
   const hadAll = known.leaderEndOffset > 0 && endOffset >= known.leaderEndOffset
   return hadAll ? Math.max(known.caughtUpMs, known.fetchedMs) : known.caughtUpMs
 }
 
 const OBSERVER_SESSION_MS = 300_000
 
-/** Observers that have not fetched for five minutes are forgotten, as Kafka does. */
+/** Matches observers that have fetched within five minutes. Like Kafka, the leader forgets the others. */
 export function isActive(nowMs: number): (observer: ReplicaProgress) => boolean {
   return ({ fetchedMs }) => nowMs - fetchedMs < OBSERVER_SESSION_MS
 }
 
-/** The leader's own log is on the platter up to `endOffset`; only now does it count. */
+/** Records that the leader's log is synced up to `endOffset`. Only synced records count toward a majority. */
 export function noteFlush(role: Leader, self: ReplicaKey, endOffset: Offset): Leader {
   const own = role.voters.findIndex(({ key }) => key.id === self.id)
   if (own < 0) return role
   return { ...role, voters: role.voters.with(own, { ...role.voters[own]!, endOffset }) }
 }
 
-/** The voters are others from now on; who was one or becomes one keeps what is known of it. */
+/** Switches to a new voter set. Replicas that move between voters and observers keep their progress. */
 export function withVoters(role: Leader, voters: VoterSet): Leader {
   const known = [...role.voters, ...role.observers]
-  // A static voter is the one that says later in which directory it is.
+  // A static voter without a directory id matches the same node with one.
   const isSame = (one: ReplicaKey, other: ReplicaKey): boolean =>
     isReplica(one, other) || isReplica(other, one)
   const next = voters.map((voter) => {
@@ -160,8 +160,8 @@ export function withVoters(role: Leader, voters: VoterSet): Leader {
 }
 
 /**
- * What a majority has on the platter is committed, once it has a record of this leader's epoch: an
- * older one may still be overwritten, however many have it.
+ * Commits the records that a majority has synced, but only once they include a record of the leader's epoch.
+ * Records of older epochs can still be overwritten, however many replicas have them.
  */
 export function advanceHighWatermark(turn: Turn): void {
   const { role, highWatermark } = turn.state
@@ -173,12 +173,15 @@ export function advanceHighWatermark(turn: Turn): void {
   }
 }
 
-/** Whether the leader has committed in its own epoch, and so knows all that earlier ones have. */
+/**
+ * Whether the leader has committed a record in its own epoch, and therefore knows everything that earlier leaders
+ * committed.
+ */
 export function hasCommitted(role: Leader, highWatermark: Offset): boolean {
   return highWatermark > role.epochStartOffset
 }
 
-/** Since when a majority has been silent; infinite for a leader that is one by itself. */
+/** Returns the last time at which a majority had fetched. Infinite if the leader alone is a majority. */
 export function silentSinceMs(role: Leader, self: ReplicaKey, voters: VoterSet): number {
   const others = role.voters.filter(({ key }) => key.id !== self.id)
   const needed = majorityOf(voters) - (others.length < role.voters.length ? 1 : 0)

@@ -5,9 +5,9 @@ import type { RaftRequest } from './messages.ts'
 import type { Link } from './state.ts'
 import type { Turn } from './turn.ts'
 
-/** One request at a time goes to a replica, and none for a while after it could not be reached. */
+/** Each replica has at most one request in flight, with a backoff after a failure. */
 
-/** False when it is not the time: a request is under way there, or it failed a moment ago. */
+/** Sends a request. Returns false if one is already in flight to that replica or it is in backoff. */
 export function send(turn: Turn, to: Peer, request: RaftRequest): boolean {
   const { links, nextRequestId } = turn.state
   const link = links.find(({ peerId }) => peerId === to.id)
@@ -25,25 +25,25 @@ export function isFree(link: Link, nowMs: number): boolean {
   return link.requestId === 0 && link.retryMs <= nowMs
 }
 
-/** Whose answer or failure this is; undefined when nobody waits for it any more. */
+/** Returns the link of an outbound request; undefined if the request was abandoned. */
 export function linkOf(turn: Turn, requestId: OutboundId): Link | undefined {
   return turn.state.links.find((link) => link.requestId === requestId)
 }
 
-/** The replica has answered: it may be asked again at once. */
+/** Clears a replica's link after a successful response, so that the next request can be sent immediately. */
 export function answered(turn: Turn, { peerId }: Link): void {
   dropLink(turn, peerId)
 }
 
-/** Neither its failures nor the answer that it still owes count any more. */
+/** Forgets a replica's failures and abandons its request in flight. */
 export function dropLink(turn: Turn, peerId: NodeId): void {
   turn.update({ links: turn.state.links.filter((link) => link.peerId !== peerId) })
 }
 
-/** Failures that were so long ago say nothing any more. */
+/** Failures older than this are forgotten. */
 const FAILURES_MS_MAX = 60_000
 
-/** It is not asked again for a while, longer with every failure in a row, and at least for `waitMsMin`. */
+/** Starts a backoff for a replica. It grows with each consecutive failure and lasts at least `waitMsMin`. */
 export function holdBack(turn: Turn, peerId: NodeId, waitMsMin = 0): void {
   const { links } = turn.state
   const link = links.find((known) => known.peerId === peerId)
@@ -51,7 +51,7 @@ export function holdBack(turn: Turn, peerId: NodeId, waitMsMin = 0): void {
   const growingMs = turn.config.retryBackoffMs * 2 ** Math.min(failures - 1, 10)
   const waitMs = Math.max(Math.min(growingMs, RETRY_BACKOFF_MS_MAX), waitMsMin)
   const held = { peerId, requestId: 0, failures, retryMs: turn.nowMs + waitMs }
-  // Whoever wants a voter added names a replica, any number of them one after the other.
+  // Drop old links, because AddRaftVoter requests can name any number of replicas.
   const recent = links.filter(
     ({ requestId, retryMs }) => requestId !== 0 || turn.nowMs - retryMs < FAILURES_MS_MAX,
   )
@@ -59,8 +59,8 @@ export function holdBack(turn: Turn, peerId: NodeId, waitMsMin = 0): void {
 }
 
 /**
- * Answers to what was asked in an earlier role mean nothing to the next one. `newLeaderId` is asked at
- * once: that it refused a vote a moment ago says nothing against it.
+ * Abandons requests in flight, because their responses mean nothing in a new role. Also clears the backoff of
+ * `newLeaderId`, which may stem from a vote that it just rejected.
  */
 export function forgotten(links: readonly Link[], newLeaderId?: NodeId): readonly Link[] {
   return links.flatMap((link) => {

@@ -1,6 +1,6 @@
 import { type LeaderEpoch, leaderEpoch, type Offset, offset } from '@samsa/base'
 
-/** A point in the log: everything below `offset`, the last of it written in `epoch`. */
+/** A log position: the end offset, and the epoch of the last record before it. */
 export interface OffsetAndEpoch {
   readonly offset: Offset
   readonly epoch: LeaderEpoch
@@ -11,20 +11,23 @@ export interface EpochStart {
   readonly startOffset: Offset
 }
 
-/** What deciding needs to know of a replica's log; the records themselves stay on disk. */
+/** The Raft core's view of a replica's log. The records themselves stay on disk. */
 export interface LogView {
   readonly startOffset: Offset
   readonly endOffset: Offset
-  /** Everything below it is on the platter. */
+  /** All records below this offset are synced to disk. */
   readonly flushedOffset: Offset
-  /** By rising epoch and offset. */
+  /** Epoch start offsets, in ascending order. */
   readonly epochs: readonly EpochStart[]
-  /** The oldest and the newest snapshot; null without one. That of formatting (offset 0) is none. */
+  /**
+   * The oldest and newest snapshot; null if there is none. The snapshot written by formatting (offset 0) does not
+   * count.
+   */
   readonly oldestSnapshot: OffsetAndEpoch | null
   readonly newestSnapshot: OffsetAndEpoch | null
 }
 
-/** What a snapshot that is written or let go changes. */
+/** The fields that change when a snapshot is written or deleted. */
 export type LogBeginning = Pick<LogView, 'newestSnapshot' | 'oldestSnapshot' | 'startOffset'>
 
 export const emptyLog: LogView = {
@@ -36,7 +39,7 @@ export const emptyLog: LogView = {
   newestSnapshot: null,
 }
 
-/** Epoch of the last record, that of the snapshot before the log where it is empty, or 0. */
+/** Returns the epoch of the last record. For an empty log, returns the newest snapshot's epoch, or 0. */
 export function lastEpochOf(log: LogView): LeaderEpoch {
   return log.epochs.at(-1)?.epoch ?? log.newestSnapshot?.epoch ?? leaderEpoch(0)
 }
@@ -45,38 +48,41 @@ export function endOf(log: LogView): OffsetAndEpoch {
   return { offset: log.endOffset, epoch: lastEpochOf(log) }
 }
 
-/** Raft's order of logs: by the last epoch, then by length. */
+/** Compares logs as Raft does: by last epoch, then by end offset. */
 export function isAtLeast(one: OffsetAndEpoch, other: OffsetAndEpoch): boolean {
   return one.epoch > other.epoch || (one.epoch === other.epoch && one.offset >= other.offset)
 }
 
-/** The largest epoch ≤ `epoch` that the log has, and where it ends. */
+/** Returns the log's largest epoch ≤ `epoch` and its end offset. */
 export function endOfEpoch(log: LogView, epoch: LeaderEpoch): OffsetAndEpoch {
   const { epochs, endOffset, oldestSnapshot } = log
   const next = epochs.findIndex((entry) => entry.epoch > epoch)
   if (next < 0) return { offset: endOffset, epoch: lastEpochOf(log) }
   const end = epochs[next]!.startOffset
   if (next > 0) return { offset: end, epoch: epochs[next - 1]!.epoch }
-  // Before all that the log has lies what the snapshot stands for.
+  // The epoch precedes the whole log, so use the snapshot's.
   return { offset: end, epoch: oldestSnapshot?.epoch ?? leaderEpoch(0) }
 }
 
-/** How a log relates to the leader's at the point where it wants to go on. */
+/** How a follower's fetch position relates to the leader's log. */
 export type Position =
   | { readonly kind: 'valid' }
-  /** Both have it up to here at most; the follower cuts its log. */
+  /** The logs match at most up to `end`, so the follower must truncate. */
   | { readonly kind: 'diverging'; readonly end: OffsetAndEpoch }
-  /** What it lacks is no longer in the leader's log: it has to begin from this snapshot (KIP-630). */
+  /**
+   * The leader no longer has the records that the follower needs, so the follower must load this snapshot
+   * (KIP-630).
+   */
   | { readonly kind: 'snapshot'; readonly id: OffsetAndEpoch }
 
 const VALID: Position = { kind: 'valid' }
 
-/** Where a follower stands that has everything below `offset`, the last of it written in `epoch`. */
+/** Validates a follower's fetch offset and last epoch against the leader's log. */
 export function positionOf(log: LogView, from: OffsetAndEpoch): Position {
   const { oldestSnapshot, newestSnapshot, startOffset } = log
   if (newestSnapshot !== null && oldestSnapshot !== null) {
     const isBefore = from.offset < startOffset || from.epoch < oldestSnapshot.epoch
-    // An empty log is quicker filled from a snapshot than from the beginning.
+    // An empty follower catches up faster from a snapshot than from the start of the log.
     if (from.offset === 0 || isBefore) {
       return { kind: 'snapshot', id: newestSnapshot }
     }
@@ -87,14 +93,14 @@ export function positionOf(log: LogView, from: OffsetAndEpoch): Position {
   return { kind: 'diverging', end }
 }
 
-/** Where a follower cuts its log when the leader has told that `end` is the most they share. */
+/** Returns the offset to which a follower truncates when the leader reports the diverging epoch `end`. */
 export function truncationOffset(log: LogView, end: OffsetAndEpoch): Offset {
   const own = endOfEpoch(log, end.epoch)
   const shared = own.epoch === end.epoch ? Math.min(own.offset, end.offset) : own.offset
   return offset(Math.min(shared, log.endOffset))
 }
 
-/** The log begins later, and its first epoch with it. One that has begun and written nothing stays. */
+/** Advances the log start and the start of its first epoch. An epoch that has no records yet is kept. */
 export function trimmedLog(
   log: LogView,
   { newestSnapshot, oldestSnapshot, startOffset }: LogBeginning,

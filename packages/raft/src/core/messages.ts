@@ -4,11 +4,11 @@ import type { ReplicaKey } from './replica-key.ts'
 import type { VoterEndpoint } from './voter-set.ts'
 
 /**
- * What replicas of the metadata log say to each other (KIP-595, KIP-630, KIP-853, KIP-996), without what
- * the wire adds: cluster, topic and partition are checked and filled in where messages are encoded.
+ * The Raft messages between replicas of the metadata log (KIP-595, KIP-630, KIP-853, KIP-996). Cluster id, topic
+ * and partition are omitted here; the wire layer adds and checks them.
  */
 
-/** Why a replica refuses, by the names of Kafka's error codes. */
+/** Raft errors, named after Kafka's error codes. */
 export type RaftError =
   | 'NONE'
   | 'BROKER_NOT_AVAILABLE'
@@ -21,7 +21,7 @@ export type RaftError =
   | 'REQUEST_TIMED_OUT'
   | 'SNAPSHOT_NOT_FOUND'
   | 'UNKNOWN_LEADER_EPOCH'
-  /** Any other: what the replica that was asked says means nothing here. */
+  /** Stands in for any other error code. The rest of such a response is ignored. */
   | 'UNKNOWN_SERVER_ERROR'
   | 'UNSUPPORTED_VERSION'
   | 'VOTER_NOT_FOUND'
@@ -30,11 +30,11 @@ export interface VoteRequest {
   readonly api: 'Vote'
   readonly epoch: LeaderEpoch
   readonly candidate: ReplicaKey
-  /** Who is asked, so that a wrong replica notices; null when not said. */
+  /** The intended recipient, so that a wrong replica can reject the request; null if not specified. */
   readonly voter: ReplicaKey | null
   /** End of the candidate's log. */
   readonly logEnd: OffsetAndEpoch
-  /** Only asks whether it would get the vote; `epoch` is the one that it is in already. */
+  /** A pre-vote only checks whether the vote would be granted. `epoch` is then the candidate's current epoch. */
   readonly isPreVote: boolean
 }
 
@@ -51,18 +51,21 @@ export interface EndQuorumEpochRequest {
   readonly epoch: LeaderEpoch
   readonly leaderId: NodeId
   readonly leaderEndpoints: readonly VoterEndpoint[]
-  /** Voters by how far their logs reach, the furthest first: they stand in this order. */
+  /** Voters by log end offset, highest first. They start elections in this order. */
   readonly successors: readonly ReplicaKey[]
 }
 
 export interface FetchRequest {
   readonly api: 'Fetch'
   readonly epoch: LeaderEpoch
-  /** With a negative id it is no replica: it is answered and not counted. */
+  /** A negative id marks a client that is not a replica. It gets a response, but its progress is not tracked. */
   readonly replica: ReplicaKey
   /** End of the follower's log. */
   readonly logEnd: OffsetAndEpoch
-  /** What it knows of it, so that news is told at once (KIP-1166); infinite before version 18. */
+  /**
+   * The follower's high watermark, so that the leader can send a newer one immediately (KIP-1166). Infinite before
+   * Fetch v18.
+   */
   readonly highWatermark: number
   readonly waitMsMax: number
   readonly bytesMax: number
@@ -73,7 +76,7 @@ export interface FetchSnapshotRequest {
   readonly epoch: LeaderEpoch
   readonly replica: ReplicaKey
   readonly snapshot: OffsetAndEpoch
-  /** Byte to go on from. */
+  /** Byte position in the snapshot file from which to continue. */
   readonly position: number
   readonly bytesMax: number
 }
@@ -83,7 +86,7 @@ export interface AddRaftVoterRequest {
   readonly voter: ReplicaKey
   readonly endpoints: readonly VoterEndpoint[]
   readonly timeoutMs: number
-  /** False answers once the change is in the leader's log (KIP-1186). */
+  /** If false, the leader responds as soon as the change is in its log (KIP-1186). */
   readonly isAnsweredWhenCommitted: boolean
 }
 
@@ -101,7 +104,7 @@ export interface UpdateRaftVoterRequest {
   readonly kraftVersionMax: number
 }
 
-/** Which levels of `kraft.version` a node can run. */
+/** Requests the `kraft.version` range that a node supports. */
 export interface ApiVersionsRequest {
   readonly api: 'ApiVersions'
 }
@@ -117,11 +120,11 @@ export type RaftRequest =
   | UpdateRaftVoterRequest
   | VoteRequest
 
-/** Who leads as far as the replica that answers knows, and in which epoch it is itself. */
+/** The responding replica's current epoch and the leader that it knows. */
 export interface LeaderAnswer {
   readonly error: RaftError
   readonly epoch: LeaderEpoch
-  /** −1 when not known. */
+  /** −1 if the leader is unknown. */
   readonly leaderId: NodeId
   readonly leaderEndpoints: readonly VoterEndpoint[]
 }
@@ -141,27 +144,27 @@ export interface EndQuorumEpochResponse extends LeaderAnswer {
 
 export interface FetchResponse extends LeaderAnswer {
   readonly api: 'Fetch'
-  /** −1 when not known. */
+  /** −1 if the high watermark is unknown. */
   readonly highWatermark: Offset
   readonly logStartOffset: Offset
-  /** Set where the logs part: what they share at most. Then there are no records. */
+  /** Set if the logs diverge: the highest position at which they may still match. The response then has no records. */
   readonly diverging: OffsetAndEpoch | null
-  /** Set where the follower has to begin from a snapshot. Then there are no records. */
+  /** Set if the follower must load a snapshot. The response then has no records. */
   readonly snapshot: OffsetAndEpoch | null
-  /** Whole batches from the offset asked for on, unchecked. */
+  /** Whole batches starting at the fetch offset, not yet validated. */
   readonly records: Uint8Array
 }
 
 export interface FetchSnapshotResponse extends LeaderAnswer {
   readonly api: 'FetchSnapshot'
   readonly snapshot: OffsetAndEpoch
-  /** Of the whole file. */
+  /** Size of the whole snapshot file. */
   readonly sizeBytes: number
   readonly position: number
   readonly bytes: Uint8Array
 }
 
-/** To AddRaftVoter and RemoveRaftVoter, which also people ask. */
+/** Response to AddRaftVoter and RemoveRaftVoter, which admin tools also send. */
 export interface ChangeVotersResponse {
   readonly api: 'AddRaftVoter' | 'RemoveRaftVoter'
   readonly error: RaftError

@@ -8,31 +8,31 @@ import { latestVoters, type VoterHistory } from './voter-history.ts'
 import { isOnlyVoter, isVoter } from './voter-set.ts'
 
 /**
- * A voter whose log is new (a first start, another disk, formatted again) may have forgotten what it once
- * acknowledged. Until it has caught up with a leader it votes only after every other voter has told it, in
- * one epoch, where its log ends, and only for a log that reaches as far as all of those. Whatever was
- * committed and is still on a disk is in that log: a voter that asks for pre-votes in an epoch acknowledges
- * nothing of earlier ones any more, and never leads that one.
+ * A voter with a new log (first start, replaced disk, reformat) may have lost records that it once acknowledged.
+ * Until it has caught up with a leader, it votes only after all other voters have reported their log ends in the
+ * same epoch, and only for a log at least as long as all of them. Such a log has every committed record that
+ * survives on any disk. This holds because a voter that requests pre-votes in an epoch no longer acknowledges
+ * records of earlier epochs, and never leads that epoch.
  */
 
-/** Whether nothing was ever written there; the snapshot of formatting (offset 0) does not count. */
+/** Whether nothing was ever written to the log. The snapshot written by formatting (offset 0) does not count. */
 export function isEmptyLog({ endOffset, newestSnapshot }: LogView): boolean {
   return endOffset === 0 && newestSnapshot === null
 }
 
-/** Of a replica that has just started. */
+/** Initial `NewLog` state: no other voter has reported its log end. */
 export const unheardOthers: NewLog = { epoch: leaderEpoch(0), ends: [], furthest: null }
 
 /**
- * Whether `self` is certainly the only voter. A new log that is partly fetched may end at a time when this node was,
- * before other voters were added.
+ * Whether `self` is certainly the only voter. A partly fetched new log may end at a point before other voters were
+ * added.
  */
 export function isKnownOnlyVoter(history: VoterHistory, self: ReplicaKey, isNew: boolean): boolean {
   const { offset, voters } = latestVoters(history)
   return isOnlyVoter(voters, self) && (!isNew || offset < 0)
 }
 
-/** Whether this replica, as far as it remembers, may vote for a log that ends there; for its own, too. */
+/** Whether the new-log rule lets this replica vote for a log that ends at `end`. Also applies to voting for itself. */
 export function mayVoteForLog({ config, state }: Turn, end: OffsetAndEpoch): boolean {
   const { newLog, voters } = state
   if (config.hasLostLog === true && end.offset === 0) return false
@@ -41,8 +41,8 @@ export function mayVoteForLog({ config, state }: Turn, end: OffsetAndEpoch): boo
 }
 
 /**
- * Another voter says where its log ends, by asking for a pre-vote. True when it was the last one that this
- * replica had to hear from.
+ * Records another voter's log end from its pre-vote request. Returns true if that was the last report that this
+ * replica was waiting for.
  */
 export function noteLogEnd(turn: Turn, candidate: ReplicaKey, end: OffsetAndEpoch): boolean {
   const { config, state, voters } = turn
@@ -55,18 +55,18 @@ export function noteLogEnd(turn: Turn, candidate: ReplicaKey, end: OffsetAndEpoc
   const ends = [...told.filter((one) => one.id !== id), { id, end }]
   turn.update({
     newLog: { ...newLog, epoch, ends },
-    // It is there, and may wait to hear the same of this log: it is asked at once.
+    // Clear the voter's backoff. It is running and may be waiting for this replica's log end.
     links: links.filter(({ peerId, requestId }) => peerId !== id || requestId !== 0),
   })
   if (unheardVoters(config, turn.state).length > 0) return false
   const furthest = ends.map((one) => one.end).reduce((a, b) => (isAtLeast(a, b) ? a : b))
-  // Where nobody has more there is nothing to catch up with: so a cluster starts for the first time.
+  // If no voter has a longer log, there is nothing to catch up with. This is how a new cluster starts.
   const hasAll = isAtLeast(endOf(log), furthest)
   turn.update({ newLog: hasAll ? null : { epoch, ends, furthest } })
   return newLog.furthest === null
 }
 
-/** The other voters that have not told in this epoch where their logs end. */
+/** Returns the other voters that have not reported their log ends in this epoch. */
 function unheardVoters({ self }: RaftConfig, { epoch, newLog, voters }: RaftState): NodeId[] {
   const told = newLog?.epoch === epoch ? newLog.ends : []
   return latestVoters(voters)
@@ -75,8 +75,8 @@ function unheardVoters({ self }: RaftConfig, { epoch, newLog, voters }: RaftStat
 }
 
 /**
- * The voters without which this replica does not vote, because its log is new: none once it has heard from
- * all of them, or follows a leader.
+ * Returns the voters whose log ends this replica needs before it can vote with its new log. Empty once all have
+ * reported, or while it follows a leader.
  */
 export function awaitedVoters(config: RaftConfig, state: RaftState): readonly NodeId[] {
   const { newLog, role, voters } = state

@@ -5,7 +5,7 @@ import type { RaftState } from './state.ts'
 import { latestVoters } from './voter-history.ts'
 import { type VoterEndpoint, voterOf } from './voter-set.ts'
 
-/** How a replica is dialled that can be reached there; undefined when nowhere. */
+/** Picks the endpoint to connect to for a replica; undefined if it has none. */
 export function peerAt(
   config: RaftConfig,
   id: NodeId,
@@ -24,7 +24,7 @@ export function leaderPeer({ config, state }: Turn): Peer | undefined {
   return leaderAddressOf(config, state)
 }
 
-/** Where the leader is reached; undefined while it is not known who or where that is. */
+/** Returns the leader's address; undefined while the leader or its address is unknown. */
 export function leaderAddressOf(
   config: RaftConfig,
   { leaderEndpoints, leaderId, voters }: Pick<RaftState, 'leaderEndpoints' | 'leaderId' | 'voters'>,
@@ -36,13 +36,13 @@ export function leaderAddressOf(
 }
 
 /**
- * Whoever may know the leader, beginning anywhere: the one that led last, configured members, voters. The
- * first may be neither of the others, for a replica that does not know yet that it has become a voter.
+ * Returns the peers that may know the leader, starting at a random one: bootstrap servers, voters and the last
+ * leader. The last leader may be neither of the others if this replica's voter set is outdated.
  */
 export function knownPeers(turn: Turn): readonly Peer[] {
   const { bootstrap, endpoints } = turn.config
   const voters = otherVoters(turn)
-  // Configuration is often the same for all members, and names this one too.
+  // All nodes often share one config, so the list may include this node.
   const isOther = (peer: Peer): boolean => !isAmong(endpoints, peer)
   const leader = leaderPeer(turn)
   const isVoter = voters.some(({ id }) => id === leader?.id)
@@ -55,7 +55,7 @@ export function knownPeers(turn: Turn): readonly Peer[] {
   return [...all.slice(first), ...all.slice(0, first)]
 }
 
-/** Configured members at addresses where neither this replica is nor, as far as it knows, any voter. */
+/** Returns the configured addresses that belong neither to this replica nor to a known voter. */
 export function bootstrapBesideVoters(turn: Turn): readonly Peer[] {
   const { bootstrap, endpoints, staticPeers = bootstrap } = turn.config
   const configured = bootstrap.length > 0 ? bootstrap : staticPeers
@@ -75,7 +75,7 @@ function isAmong(addresses: readonly Address[], { host, port }: Address): boolea
   return addresses.some((one) => one.host === host && one.port === port)
 }
 
-/** Ids for members that are known by address alone, as Kafka numbers them: −2, −3, … */
+/** Assigns ids to bootstrap servers as Kafka does: −2, −3, … */
 export function bootstrapPeers(
   addresses: readonly { readonly host: string; readonly port: number }[],
 ): readonly Peer[] {

@@ -17,10 +17,10 @@ import type { Turn } from './turn.ts'
 import { isElectable, latestVoters } from './voter-history.ts'
 import { isOnlyVoter } from './voter-set.ts'
 
-/** A leader that a majority has not fetched from for so many fetch timeouts leads nobody (KIP-595). */
+/** A leader resigns if a majority has not fetched for this many fetch timeouts (KIP-595). */
 const SILENCE_FETCH_TIMEOUTS = 1.5
 
-/** Does whatever is due, in one role after the other until one has nothing left to do. */
+/** Performs all due actions, repeating as long as they change the role. */
 export function proceed(turn: Turn): void {
   let name: string
   do {
@@ -51,14 +51,14 @@ function proceedInRole(turn: Turn): void {
       return proceedAsLeader(turn, role)
     case 'resigned':
       if (role.electionDeadlineMs > nowMs || state.isStopping) return takeLeave(turn, role)
-      // In the epoch that it led it neither leads again nor votes.
+      // A resigned leader can neither lead nor vote again in the same epoch.
       return toUnattached(turn, leaderEpoch(state.epoch + 1))
   }
 }
 
 /**
- * A lone voter has nobody to wait for, but for a leader that it hears: that one leads until it is committed
- * that the others vote no more, and may have more to tell.
+ * Whether this replica is the only voter and can elect itself now. It waits while it has a live leader, which leads
+ * until the removal of the other voters is committed and may have more records.
  */
 function needsNobody(turn: Turn): boolean {
   const { config, state, voters } = turn
@@ -71,12 +71,18 @@ function needsNobody(turn: Turn): boolean {
   )
 }
 
-/** Other new voters cannot vote before they have heard where this log ends: it does not wait for a timeout. */
+/**
+ * A voter with a new log requests pre-votes immediately, because other new voters cannot vote until they know its
+ * log end.
+ */
 function hasToAsk({ newLog }: RaftState): boolean {
   return newLog !== null && newLog.furthest === null
 }
 
-/** Whoever has caught up has all that it may have acknowledged before its log was new. */
+/**
+ * Clears the new-log state once the replica has caught up, because it then has everything it may have acknowledged
+ * earlier.
+ */
 function noteCaughtUp(turn: Turn): void {
   if (turn.state.newLog !== null && isCaughtUp(turn.state)) turn.update({ newLog: null })
 }
@@ -92,12 +98,12 @@ function proceedAsFollower(turn: Turn, role: Follower): void {
   if (leader !== undefined) fetchFrom(turn, leader)
 }
 
-/** All voters may have moved since this log was written: who leads is known where configuration says. */
+/** Also fetches from the bootstrap servers, because all voters may have changed address since the log was written. */
 function askElsewhere(turn: Turn): void {
   for (const peer of bootstrapBesideVoters(turn)) fetchFrom(turn, peer)
 }
 
-/** An observer asks whoever may know, one after the other. */
+/** An observer searches for the leader by fetching from one known peer at a time. */
 function lookForLeader(turn: Turn): void {
   if (turn.state.links.some(({ requestId }) => requestId !== 0)) return
   knownPeers(turn).some((peer) => fetchFrom(turn, peer))
@@ -114,7 +120,7 @@ function proceedAsLeader(turn: Turn, role: Leader): void {
   tellVoters(turn, turn.state.role as Leader)
 }
 
-/** It is committed that this leader votes no more: it has led for others until then. */
+/** Whether this leader's removal from the voter set is committed. Until then it keeps leading. */
 function isOut({ isVoter: hasVote, state }: Turn): boolean {
   const { highWatermark, role, voters } = state
   if (hasVote || role.name !== 'leader') return false
@@ -126,10 +132,10 @@ function silenceEndsMs(config: RaftConfig, { voters }: RaftState, role: Leader):
   return sinceMs + SILENCE_FETCH_TIMEOUTS * config.fetchTimeoutMs
 }
 
-/** When something is due next, if nothing happens before; infinite when nothing is. */
+/** Returns the time of the next deadline; infinite if there is none. */
 export function nextDeadlineMs(config: RaftConfig, state: RaftState, nowMs: number): number {
   let nextMs = Infinity
-  // What was due and could not be done waits for an answer, a retry or the log, not for time.
+  // Ignore past deadlines. Their actions are waiting for a response, a retry or the log, not for a timer.
   const due = (ms: number): void => {
     if (ms > nowMs && ms < nextMs) nextMs = ms
   }
@@ -166,7 +172,7 @@ function isCandidate({ self }: RaftConfig, { highWatermark, voters }: RaftState)
   return isElectable(voters, highWatermark, self)
 }
 
-/** Nobody stands whose log is being changed, nor who is about to stop. */
+/** A replica does not start an election while its log is being changed or it is shutting down. */
 function mayStand(config: RaftConfig, state: RaftState): boolean {
   return !state.isLogBusy && !state.isStopping && isCandidate(config, state)
 }

@@ -1,13 +1,13 @@
 import { type NodeId, type Uuid, ZERO_UUID } from '@samsa/base'
 
-/** A replica of the metadata log: a node, and the directory in which its log lies (KIP-853). */
+/** Identifies a replica of the metadata log by node id and log directory id (KIP-853). */
 export interface ReplicaKey {
   readonly id: NodeId
-  /** Zero where it is not known, as of static voters. */
+  /** The zero id if unknown, as for static voters. */
   readonly directoryId: Uuid
 }
 
-/** Whether `replica` is the one that `known` names; by the id alone where no directory is known. */
+/** Whether `replica` matches `known`. Only node ids are compared if `known` has no directory id. */
 export function isReplica(known: ReplicaKey, replica: ReplicaKey): boolean {
   if (known.id !== replica.id) return false
   return known.directoryId === ZERO_UUID || known.directoryId === replica.directoryId

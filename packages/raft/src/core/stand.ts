@@ -10,16 +10,16 @@ import { toCandidate, toFollower, toLeader, toProspective, toUnattached } from '
 import type { Turn } from './turn.ts'
 import { majorityOf, voterOf } from './voter-set.ts'
 
-/** An election from the side of who stands: first for a pre-vote, then for votes. */
+/** The candidate side of a Raft election: first pre-votes, then votes. */
 
 /**
- * Asks every voter that has not answered yet. Who refuses a pre-vote is asked again: it may learn any
- * moment that the leader is gone.
+ * Requests a vote from every voter that has not responded yet. A rejected pre-vote is retried, because that voter
+ * may detect the leader's failure at any moment.
  */
 export function askForVotes(turn: Turn, role: Candidate | Prospective): void {
   const { epoch, log } = turn.state
   for (const { id, directoryId } of turn.voters) {
-    // An earlier disk of its own may still have the vote.
+    // Skip this node's own id, which the voter set may list with an earlier directory.
     if (role.granted.includes(id) || id === turn.config.self.id) continue
     if (role.name === 'candidate' && role.rejected.includes(id)) continue
     const peer = voterPeer(turn, id)
@@ -42,7 +42,7 @@ export function onVoteResponse(turn: Turn, voterId: NodeId, response: VoteRespon
   record(turn, role, voterId, response.isGranted)
 }
 
-/** Nobody is there to vote: a candidate need not wait for it to see that it has not won. */
+/** Counts a voter that is not running as a rejection, so that a candidate detects a lost election sooner. */
 export function onVoterGone(turn: Turn, voterId: NodeId): void {
   const { role } = turn.state
   if (role.name === 'candidate') record(turn, role, voterId, false)
@@ -61,12 +61,15 @@ function record(
   count(turn)
 }
 
-/** A replica that does not know pre-votes cannot refuse one. */
+/** Skips the pre-vote phase, because a voter that does not support pre-votes cannot take part in it. */
 export function onPreVoteUnsupported(turn: Turn): void {
   if (turn.state.role.name === 'prospective') standUnlessNew(turn)
 }
 
-/** The others may vote for a replica that has forgotten what was committed: it must not stand before it knows. */
+/**
+ * Becomes a candidate unless the new-log rule forbids it. Other voters might otherwise elect a replica that has
+ * lost committed records.
+ */
 function standUnlessNew(turn: Turn): void {
   if (mayVoteForLog(turn, endOf(turn.state.log))) toCandidate(turn)
 }
@@ -87,22 +90,23 @@ function count(turn: Turn): void {
   turn.update({ role: { ...role, electionDeadlineMs } })
 }
 
-/** Of the first lost election, on average; doubled by every further one. */
+/** Average backoff after the first lost election. Doubles with each further one. */
 const ELECTION_BACKOFF_MS = 100
 
-/** Who has lost does not stand at once: another one should win meanwhile. */
+/** Returns a random backoff after a lost election, which gives another candidate time to win. */
 function backoffMs(turn: Turn): number {
   const { epoch, log } = turn.state
-  // Every epoch since the last one that had a leader was lost by all who stood.
+  // Every epoch since the last one with a leader counts as a lost election.
   const lost = Math.min(epoch - lastEpochOf(log), 10)
   return turn.random(Math.min(turn.config.electionBackoffMsMax, ELECTION_BACKOFF_MS * 2 ** lost))
 }
 
-/** Time is up, or too many have refused. */
+/** Abandons an election after a timeout or too many rejections. */
 export function giveUp(turn: Turn): void {
   const { epoch, leaderEndpoints, leaderId, role } = turn.state
   if (role.name === 'candidate') return toProspective(turn)
-  // Others may well hear the leader that was silent here. Who votes no more asks around for a new one.
+  // A voter returns to its known leader, which other voters may still reach. A removed voter searches for a new
+  // leader.
   const isLeaderKnown = leaderId !== NO_NODE_ID && leaderId !== turn.config.self.id
   if (isLeaderKnown && leaderEndpoints.length > 0 && turn.isVoter) {
     toFollower(turn, epoch, leaderId, leaderEndpoints)

@@ -7,18 +7,21 @@ import type { RaftState, Role } from './state.ts'
 import { latestVoters, type VoterHistory } from './voter-history.ts'
 import { voterOf } from './voter-set.ts'
 
-/** What a replica finds when it starts. */
+/** The persistent state that a replica loads at startup. */
 export interface Found {
-  /** From `quorum-state`; undefined where there is none. */
+  /** Read from `quorum-state`; undefined if the file does not exist. */
   readonly election: Election | undefined
-  /** All of it on the platter. */
+  /** The log, fully synced to disk. */
   readonly log: LogView
-  /** The log is empty, or was, and has not caught up with a leader since. */
+  /** True if the log started empty and has not caught up with a leader yet. */
   readonly isNew: boolean
   readonly voters: VoterHistory
 }
 
-/** A replica takes up where it was stopped, but for leading: others may have elected another since. */
+/**
+ * Restores a replica's state after a restart. A former leader starts as resigned, because another may have been
+ * elected since.
+ */
 export function initialState(
   config: RaftConfig,
   found: Found,
@@ -27,7 +30,7 @@ export function initialState(
 ): RaftState {
   const { log, voters } = found
   const logEpoch = lastEpochOf(log)
-  // A vote of an epoch before that of the log is worth nothing: its epoch is over.
+  // Ignore a stored election from an epoch older than the log's last epoch.
   const stored = found.election?.epoch ?? leaderEpoch(0)
   const election = stored >= logEpoch ? found.election : undefined
   const epoch: LeaderEpoch = leaderEpoch(Math.max(stored, logEpoch))
@@ -46,7 +49,7 @@ export function initialState(
     newLog: found.isNew ? unheardOthers : null,
     isLogBusy: false,
     voters,
-    // A snapshot has only what is committed: a log that parts before it has lost something.
+    // A snapshot contains only committed records, so the high watermark starts at its end offset.
     highWatermark: log.newestSnapshot?.offset ?? NO_OFFSET,
     links: [],
     isStopping: false,

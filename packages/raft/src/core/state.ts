@@ -7,31 +7,34 @@ import type { VoterHistory } from './voter-history.ts'
 import type { Voter, VoterEndpoint } from './voter-set.ts'
 
 /**
- * Parts a replica can play, and what ends them. In every one an epoch above its own makes it unattached
- * in that epoch, or a follower where the leader is named.
+ * The roles of a Raft replica. In any role, a higher epoch makes the replica unattached in that epoch, or a
+ * follower if the leader is named.
  *
- * | role | what it does | becomes |
+ * | role | behavior | next roles |
  * | --- | --- | --- |
- * | unattached | knows no leader, waits for one or for the election timeout | prospective after that; follower when it hears of the leader |
- * | prospective | asks who would vote for it, in the epoch that it is in | candidate with a majority; without one, follower of the leader it knew, or unattached |
- * | candidate | stands in a new epoch, having voted for itself | leader with a majority; prospective without one in time |
- * | leader | appends, counts who has what, commits | resigned when a majority is silent, when it is told to, or when it is a voter no more |
- * | follower | fetches from the leader | prospective when the leader is silent, gone or hands over |
- * | resigned | tells the voters to elect another | unattached in the next epoch |
+ * | unattached | has no leader; waits for one or for the election timeout | prospective on timeout; follower when
+ * it learns of a leader |
+ * | prospective | requests pre-votes in its current epoch | candidate with a majority; otherwise follower of its
+ * previous leader, or unattached |
+ * | candidate | requests votes in a new epoch, having voted for itself | leader with a majority; prospective on
+ * timeout |
+ * | leader | appends, tracks replica progress, commits | resigned if a majority stops fetching, on request, or once
+ * removed from the voters |
+ * | follower | fetches from the leader | prospective if the leader times out, is down or resigns |
+ * | resigned | notifies the voters to elect a new leader | unattached in the next epoch |
  *
- * A voter whose log is new neither votes nor stands before it has caught up with a leader, or has heard from
- * all other voters where their logs end (`new-log.ts`). It asks for pre-votes at once, and so tells them its
- * own.
+ * A voter with a new log does not vote or become a candidate until it has caught up with a leader or knows the log
+ * ends of all other voters (`new-log.ts`). It requests pre-votes immediately, which reports its own log end.
  *
- * An observer (a replica that has no vote) is only ever unattached or a follower; it asks around who
- * leads. One whose vote was taken by a change that may be undone still stands. A lone voter stands at
- * once, and wins, unless it hears a leader.
+ * An observer (a non-voting replica) is always unattached or a follower, and searches for the leader. A voter whose
+ * removal is not committed yet may still be elected. An only voter elects itself immediately unless it has a live
+ * leader.
  */
 export type Role = Candidate | Follower | Leader | Prospective | Resigned | Unattached
 
 export interface Unattached {
   readonly name: 'unattached'
-  /** Only for who may stand. */
+  /** Applies only to a replica that may be elected. */
   readonly electionDeadlineMs: number
 }
 
@@ -43,7 +46,7 @@ export interface Candidate extends Ballot {
   readonly name: 'candidate'
 }
 
-/** An election from the side of who stands. */
+/** The votes collected by a prospective or candidate replica. */
 export interface Ballot {
   readonly electionDeadlineMs: number
   readonly granted: readonly NodeId[]
@@ -53,13 +56,16 @@ export interface Ballot {
 export interface Follower {
   readonly name: 'follower'
   readonly fetchDeadlineMs: number
-  /** It has fetched from the leader in this epoch, and has not heard since that the leader is gone. */
+  /**
+   * True if the follower has fetched from the leader in this epoch and has not learned since that the leader is
+   * gone.
+   */
   readonly isLeaderHeard: boolean
-  /** Highest that the leader told, −1 before that; what of it is in the own log is committed. */
+  /** The highest high watermark received from the leader; −1 before the first. Local records below it are committed. */
   readonly leaderHighWatermark: Offset
-  /** The snapshot that it fetches, and how much of it it has; null when it fetches records. */
+  /** Progress of the snapshot being fetched; null while fetching records. */
   readonly snapshot: SnapshotProgress | null
-  /** When to look whether the leader knows this replica as it is. */
+  /** When to next check that the leader has this replica's current details. */
   readonly updateDeadlineMs: number
 }
 
@@ -71,29 +77,29 @@ export interface SnapshotProgress {
 export interface Leader {
   readonly name: 'leader'
   readonly epochStartOffset: Offset
-  /** As the voter set has them, this replica too where it is one. */
+  /** Progress of each voter, including this replica if it is one. */
   readonly voters: readonly ReplicaProgress[]
   readonly observers: readonly ReplicaProgress[]
-  /** Fetches that wait for news, in order of arrival. */
+  /** Parked fetches waiting for new data, in arrival order. */
   readonly parked: readonly ParkedFetch[]
-  /** Since when the silence of voters counts. */
+  /** The earliest time from which the check-quorum timeout is measured. */
   readonly silenceSinceMs: number
   readonly change: VotersChangeUnderWay | null
-  /** Static voters as they describe themselves: needed to finalize them. */
+  /** The details that static voters have reported, needed to upgrade `kraft.version`. */
   readonly described: readonly Voter[]
 }
 
-/** How far a replica has got, as the leader sees it. Times are −∞ before the first fetch. */
+/** A replica's progress as seen by the leader. Times are −∞ before the first fetch. */
 export interface ReplicaProgress {
   readonly key: ReplicaKey
-  /** Everything below it is on the replica's platter; −1 when not known. */
+  /** The replica has synced all records below this offset; −1 if unknown. */
   readonly endOffset: Offset
   readonly fetchedMs: number
-  /** When it last had all that the leader had. */
+  /** When the replica was last fully caught up with the leader. */
   readonly caughtUpMs: number
-  /** End of the leader's log at its last fetch. */
+  /** The leader's log end offset at the replica's last fetch. */
   readonly leaderEndOffset: Offset
-  /** When it was last told who leads. */
+  /** When BeginQuorumEpoch was last sent to the replica. */
   readonly toldMs: number
 }
 
@@ -103,15 +109,18 @@ export interface ParkedFetch {
   readonly deadlineMs: number
 }
 
-/** At most one at a time, so that any two majorities that follow each other overlap. */
+/** A voter change in progress. Only one is allowed at a time, so that consecutive majorities always overlap. */
 export interface VotersChangeUnderWay {
   readonly api: 'AddRaftVoter' | 'RemoveRaftVoter' | 'UpdateRaftVoter'
-  /** Whom to answer; null when that is done. */
+  /** The request to respond to; null once the response is sent. */
   readonly from: InboundId | null
   readonly voter: Voter
-  /** `asked`: it is still to say what it can run. `appending`: its record is not in the log yet. */
+  /**
+   * `asked`: waiting for the new voter's ApiVersions response. `appending`: the voters record is not in the log
+   * yet.
+   */
   readonly stage: 'appended' | 'appending' | 'asked'
-  /** Of the record, once it is in the log; −1 before. */
+  /** Offset of the voters record; −1 until it is in the log. */
   readonly offset: Offset
   readonly deadlineMs: number
   readonly isAnsweredWhenCommitted: boolean
@@ -124,45 +133,48 @@ export interface Resigned {
   readonly successors: readonly ReplicaKey[]
 }
 
-/** What a replica knows of the others while it may have forgotten what it once acknowledged. */
+/**
+ * The other voters' log ends, tracked while this replica's log is new and may lack records that it once
+ * acknowledged.
+ */
 export interface NewLog {
-  /** In which `ends` were told. */
+  /** The epoch in which `ends` were reported. */
   readonly epoch: LeaderEpoch
   readonly ends: readonly { readonly id: NodeId; readonly end: OffsetAndEpoch }[]
-  /** Of the ends of all other voters, when all had told them in one epoch; null before that. */
+  /** The highest log end of all other voters; null until all have reported in the same epoch. */
   readonly furthest: OffsetAndEpoch | null
 }
 
-/** What is under way to another replica, and how soon it may be tried again. */
+/** The request in flight to another replica, and its retry backoff. */
 export interface Link {
   readonly peerId: NodeId
-  /** 0 when nothing is. */
+  /** 0 if no request is in flight. */
   readonly requestId: OutboundId
-  /** One after the other. */
+  /** Number of consecutive failures. */
   readonly failures: number
   readonly retryMs: number
 }
 
-/** All that a replica decides by. Never changed: a step makes a new one. */
+/** The complete state of the Raft core. Immutable: each step returns a new one. */
 export interface RaftState {
   readonly epoch: LeaderEpoch
-  /** −1 when not known. This replica itself while it leads, and while it is resigned. */
+  /** −1 if the leader is unknown. This replica's own id while it is leader or resigned. */
   readonly leaderId: NodeId
   readonly leaderEndpoints: readonly VoterEndpoint[]
-  /** For whom it voted in `epoch`. */
+  /** The candidate that this replica voted for in `epoch`. */
   readonly voted: ReplicaKey | null
   readonly role: Role
   readonly log: LogView
-  /** Null once this replica has all that it may have acknowledged: since its log was new it has caught up. */
+  /** Null once this replica has caught up and therefore has everything it may have acknowledged. */
   readonly newLog: NewLog | null
-  /** An effect changes the log: it is not fetched, and nobody stands, until that is done. */
+  /** True while an effect is changing the log. The replica neither fetches nor starts an election until it finishes. */
   readonly isLogBusy: boolean
   readonly voters: VoterHistory
-  /** Everything below it is committed; −1 before anything is known to be. */
+  /** All records below this offset are committed; −1 until a high watermark is known. */
   readonly highWatermark: Offset
   readonly links: readonly Link[]
   readonly isStopping: boolean
   readonly nextRequestId: OutboundId
-  /** Where the generator of random numbers stands. */
+  /** State of the random number generator. */
   readonly random: number
 }

@@ -30,8 +30,8 @@ import { truncatedVoters, trimmedVoters, withChanges } from './voter-history.ts'
 import { onVote } from './vote.ts'
 
 /**
- * What a replica of the metadata log makes of an event. Pure: the same state, event and time give the
- * same step. `nowMs` is monotonic and never falls from one step to the next.
+ * Applies one event to a metadata log replica. Pure: the same state, event and time give the same result. `nowMs`
+ * must be monotonic across steps.
  */
 export function step(config: RaftConfig, state: RaftState, event: RaftEvent, nowMs: number): Step {
   const turn = new Turn(config, state, nowMs)
@@ -125,7 +125,7 @@ function onResponse(turn: Turn, to: OutboundId, response: RaftResponse): void {
       return onApiVersionsResponse(turn, peerId, response)
     case 'AddRaftVoter':
     case 'RemoveRaftVoter':
-      // What came of it is told by the log.
+      // The outcome of a voter change arrives through the log.
       return
   }
 }
@@ -141,19 +141,20 @@ function onFailed(turn: Turn, to: OutboundId, failure: SendFailure): void {
     onToldOfEnd(turn, link.peerId)
   }
   onApiVersionsResponse(turn, link.peerId, undefined)
-  // No process of the leader runs: nobody has to wait for its silence to be long enough. Should it be
-  // seen so only from here, the others still hear it and refuse.
+  // The leader refused the connection, so its process is down and there is no need to wait for the fetch timeout.
+  // If only this replica cannot connect, the other voters reject its pre-vote.
   const isLeaderGone = role.name === 'follower' && failure === 'refused' && link.peerId === leaderId
   if (!isLeaderGone) return
   if (turn.isElectable && !isLogBusy && !isStopping) return toProspective(turn)
-  // An observer begins leader discovery, and a voter that cannot stand now grants pre-votes.
+  // Expire the fetch timeout: an observer starts leader discovery, and a voter that cannot start an election now
+  // grants pre-votes.
   turn.update({ role: { ...role, fetchDeadlineMs: Math.min(role.fetchDeadlineMs, turn.nowMs) } })
 }
 
 /**
- * What was silent while this process stood still was perhaps not silent at all: that time does not count.
- * The rest does, or a process that stands still again and again would wait for ever. Nothing is overdue in
- * this very step: what lies in the sockets comes first.
+ * Extends deadlines by the time that this process was stalled, because it could not receive messages. They are not
+ * reset, or a process that stalls repeatedly would never time out. Nothing expires in this step, so that buffered
+ * socket data is read first.
  */
 function onStalled(turn: Turn, forMs: number): void {
   const { config, nowMs, voters } = turn
@@ -177,14 +178,14 @@ type EventOf<Kind extends RaftEvent['kind']> = Extract<RaftEvent, { readonly kin
 function onWritten(turn: Turn, { endOffset, voters }: EventOf<'written'>): void {
   const { log, role, voters: history } = turn.state
   const last = voters.at(-1)
-  // They are in the log and count, whoever leads by now.
+  // Voters records take effect once they are in the log, even if this replica no longer leads.
   if (last !== undefined) turn.update({ voters: withChanges(history, voters) })
-  // Where the log ends is told by `settled` to who has stepped down.
+  // A replica that has stepped down gets its log end from the `settled` event.
   if (role.name !== 'leader') return
   turn.update({ log: { ...log, endOffset } })
   if (last === undefined) return
   turn.update({ role: withVoters(role, turn.voters) })
-  // Fewer voters may make a majority of what was none.
+  // A smaller voter set may turn existing acknowledgments into a majority.
   advanceHighWatermark(turn)
   onVotersAppended(turn, last.offset)
 }
@@ -207,14 +208,15 @@ function onSettled(turn: Turn, event: EventOf<'settled'>): void {
     log,
     isLogBusy: false,
     voters: trimmedVoters(withChanges(kept, event.voters), log.startOffset),
-    // A snapshot has only what is committed.
+    // A snapshot contains only committed records.
     highWatermark: offset(Math.max(highWatermark, isReplaced ? log.startOffset : NO_OFFSET)),
   })
   if (event.voters.length > 0) onVotersFetched(turn)
   if (!isRefused) return
-  // An answer came, so this is no failure in a row; but it may be large, and the next one as useless.
+  // Use the maximum backoff. The response reset the failure count, but the next one may be just as large and
+  // unusable.
   holdBack(turn, leaderId, RETRY_BACKOFF_MS_MAX)
   const { role } = turn.state
-  // Its other pieces are of no use.
+  // Discard the progress of any snapshot download.
   if (role.name === 'follower') turn.update({ role: { ...role, snapshot: null } })
 }

@@ -16,18 +16,22 @@ import type { Turn } from './turn.ts'
 import { latestVoters } from './voter-history.ts'
 import { isOnlyVoter, sameEndpoints, type VoterEndpoint, voterOf, withVoter } from './voter-set.ts'
 
-/** Every change of role goes through here; `state.ts` has the table of them. */
+/** Every role change goes through this function. See `state.ts` for the transition table. */
 function become(turn: Turn, role: Role, changes: Partial<RaftState> = {}): void {
   const { role: left, links } = turn.state
   turn.update({ links: forgotten(links), ...changes, role })
   if (left.name === 'leader') abandonLeadership(turn, left)
 }
 
-/** In a later epoch, or in its own without a leader; `leaderId` where only its address is unknown. */
+/**
+ * Becomes unattached in a later epoch, or in the current one without a leader. `leaderId` is set if the leader is
+ * known but its address is not.
+ */
 export function toUnattached(turn: Turn, epoch: LeaderEpoch, leaderId: NodeId = NO_NODE_ID): void {
   const { role, voted } = turn.state
-  assert(epoch >= turn.state.epoch, 'epochs rise')
-  // Who waits for an election goes on waiting: others that stand in vain must not put it off for ever.
+  assert(epoch >= turn.state.epoch, 'the epoch must not decrease')
+  // Keep a running election timer, so that candidates that cannot win do not postpone this replica's election
+  // forever.
   const isWaiting = role.name === 'unattached' || role.name === 'candidate'
   const electionDeadlineMs = isWaiting ? role.electionDeadlineMs : turn.electionDeadline()
   become(
@@ -37,7 +41,7 @@ export function toUnattached(turn: Turn, epoch: LeaderEpoch, leaderId: NodeId = 
   )
 }
 
-/** It waits for the one that it has elected. */
+/** Records a granted vote and waits for that candidate to become leader. */
 export function toVoted(turn: Turn, candidate: ReplicaKey): void {
   const electionDeadlineMs = turn.electionDeadline()
   become(turn, { name: 'unattached', electionDeadlineMs }, { voted: candidate })
@@ -50,8 +54,8 @@ export function toFollower(
   leaderEndpoints: readonly VoterEndpoint[],
 ): void {
   const { state, config, nowMs } = turn
-  assert(epoch >= state.epoch, 'epochs rise')
-  assert(leaderId !== config.self.id, 'nobody follows itself')
+  assert(epoch >= state.epoch, 'the epoch must not decrease')
+  assert(leaderId !== config.self.id, 'a replica cannot follow itself')
   const isNew =
     epoch > state.epoch ||
     leaderId !== state.leaderId ||
@@ -76,7 +80,7 @@ export function toFollower(
   )
 }
 
-/** Asks for votes without a new epoch: a replica that the others do not need disturbs nobody. */
+/** Starts a pre-vote in the current epoch, so that a replica that cannot win does not disrupt the quorum. */
 export function toProspective(turn: Turn): void {
   const electionDeadlineMs = turn.electionDeadline()
   become(turn, {
@@ -87,13 +91,19 @@ export function toProspective(turn: Turn): void {
   })
 }
 
-/** Stands in a new epoch, with its own vote. */
+/** Becomes a candidate in a new epoch and votes for itself. */
 export function toCandidate(turn: Turn): void {
   const { epoch } = turn.state
   const { self } = turn.config
-  assert(turn.isElectable, 'only voters stand')
-  assert(!turn.state.isLogBusy, 'who stands knows its own log')
-  assert(mayVoteForLog(turn, endOf(turn.state.log)), 'who stands has forgotten nothing')
+  assert(turn.isElectable, 'only a voter can become a candidate')
+  assert(
+    !turn.state.isLogBusy,
+    'a replica cannot become a candidate while its log is being changed',
+  )
+  assert(
+    mayVoteForLog(turn, endOf(turn.state.log)),
+    'a replica that may have lost acknowledged records cannot become a candidate',
+  )
   const electionDeadlineMs = turn.electionDeadline()
   become(
     turn,
@@ -108,17 +118,17 @@ function ownVote(turn: Turn): readonly NodeId[] {
   return isVoter && mayVoteForLog(turn, endOf(state.log)) ? [config.self.id] : []
 }
 
-/** It was elected. Nothing counts as committed before a record of its own epoch is (Raft, 5.4.2). */
+/** Becomes leader. Nothing more counts as committed until a record of the new epoch is (Raft, 5.4.2). */
 export function toLeader(turn: Turn): void {
   const { config, state } = turn
-  assert(state.role.name === 'candidate', 'only candidates are elected')
+  assert(state.role.name === 'candidate', 'only a candidate can become leader')
   const { epoch, log } = state
   const startOffset = log.endOffset
   const grantingIds = state.role.granted
   become(turn, newLeader(turn, startOffset), {
     leaderId: config.self.id,
     leaderEndpoints: config.endpoints,
-    // Whoever leads needs no vote any more; Kafka stores it so.
+    // A leader stores no vote, as in Kafka.
     voted: null,
     log: { ...log, epochs: [...log.epochs, { epoch, startOffset }] },
   })
@@ -128,14 +138,14 @@ export function toLeader(turn: Turn): void {
   turn.emit({ kind: 'lead', epoch, startOffset, voterIds, grantingIds, voters, kraftVersion })
 }
 
-/** The voters, where the log does not have them yet or knows this replica by other addresses. */
+/** Returns the voter set if the log does not have it yet or lists other endpoints for this replica; else null. */
 function votersToWrite(turn: Turn) {
   const { config } = turn
   const latest = latestVoters(turn.state.voters)
   if (latest.kraftVersion === 0) return null
   const own = voterOf(latest.voters, config.self.id)
   if (own === undefined) return null
-  // A node that does not say where it is reached is reached where it was.
+  // A node without configured endpoints keeps its recorded ones.
   const endpoints = config.endpoints.length > 0 ? config.endpoints : own.endpoints
   if (latest.offset >= 0 && sameEndpoints(own.endpoints, endpoints)) return null
   return withVoter(latest.voters, {
@@ -145,10 +155,10 @@ function votersToWrite(turn: Turn) {
   })
 }
 
-/** It leads no more, and has the voters elect another at once. */
+/** Resigns leadership and prompts the voters to elect a new leader immediately. */
 export function toResigned(turn: Turn): void {
   const { role } = turn.state
-  assert(role.name === 'leader', 'only a leader resigns')
+  assert(role.name === 'leader', 'only a leader can resign')
   const successors = successorsOf(role, turn.config.self)
   const electionDeadlineMs = turn.electionDeadline()
   const unacknowledged = successors.map(({ id }) => id)

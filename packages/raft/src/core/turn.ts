@@ -8,15 +8,15 @@ import type { RaftState } from './state.ts'
 import { isElectable, latestVoters } from './voter-history.ts'
 import { isVoter, type VoterSet } from './voter-set.ts'
 
-/** What came of an event. */
+/** The result of applying an event: the new state and its effects. */
 export interface Step {
   readonly state: RaftState
   readonly effects: readonly RaftEffect[]
 }
 
 /**
- * One step while it is being worked out: the state so far, and what is to be done. Nothing outside sees
- * it; `finish` adds what follows from comparing before and after, so that no transition can forget it.
+ * Accumulates the state and effects of one Raft step; internal to the core. `finish` derives further effects by
+ * comparing the old and new state, so that no transition can omit them.
  */
 export class Turn {
   readonly config: RaftConfig
@@ -33,17 +33,17 @@ export class Turn {
     this.#effects = []
   }
 
-  /** Who votes as of the end of the log. */
+  /** The voter set as of the log end. */
   get voters(): VoterSet {
     return latestVoters(this.state.voters).voters
   }
 
-  /** Whether this replica has a vote. */
+  /** Whether this replica is a voter. */
   get isVoter(): boolean {
     return isVoter(this.voters, this.config.self)
   }
 
-  /** Whether it may stand in an election, or will when its log is free. */
+  /** Whether this replica may be elected, ignoring whether its log is busy. */
   get isElectable(): boolean {
     const { highWatermark, voters } = this.state
     return isElectable(voters, highWatermark, this.config.self)
@@ -61,16 +61,17 @@ export class Turn {
     this.emit({ kind: 'reply', to, response })
   }
 
-  /** What every answer says besides its own matter. */
+  /** Returns the error, epoch and leader fields that Raft responses have in common. */
   answer(error: RaftError = 'NONE'): LeaderAnswer {
     const { epoch, leaderEndpoints, role } = this.state
-    // Whoever is told of a leader wants to know where it is; one that leads is where it was asked.
+    // Name a leader only if its address is known. If this replica is the leader, the requester already has the
+    // address.
     const isKnown = role.name === 'leader' || leaderEndpoints.length > 0
     const leaderId = isKnown ? this.state.leaderId : NO_NODE_ID
     return { error, epoch, leaderId, leaderEndpoints }
   }
 
-  /** 0 … `below` − 1, from the state's own generator (xorshift). */
+  /** Returns a random integer in 0 … `below` − 1 from the state's xorshift generator. */
   random(below: number): number {
     let next = this.state.random
     next ^= next << 13
@@ -81,7 +82,10 @@ export class Turn {
     return below <= 1 ? 0 : next % below
   }
 
-  /** One to two election timeouts from now: two replicas seldom stand at the same time. */
+  /**
+   * Returns a random time between one and two election timeouts from now, so that replicas rarely start elections
+   * together.
+   */
   electionDeadline(): number {
     const { electionTimeoutMs } = this.config
     return this.nowMs + electionTimeoutMs + this.random(electionTimeoutMs)
@@ -120,7 +124,10 @@ function hasNewElection(before: RaftState, after: RaftState): boolean {
   return before.voted !== after.voted
 }
 
-/** Who leads: nobody where this replica did, and has resigned or has lost its disk since. */
+/**
+ * Returns the current leader. There is none if the stored leader is this replica and it has since resigned or lost
+ * its disk.
+ */
 export function leaderOf({ leaderId, role }: RaftState, self: ReplicaKey): NodeId {
   return leaderId === self.id && role.name !== 'leader' ? NO_NODE_ID : leaderId
 }

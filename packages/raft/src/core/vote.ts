@@ -7,7 +7,7 @@ import { mayVoteForLog, noteLogEnd } from './new-log.ts'
 import { toProspective, toUnattached, toVoted } from './transitions.ts'
 import type { Turn } from './turn.ts'
 
-/** Vote: a candidate asks for this replica's vote, or whether it would get it. */
+/** Handles a Vote request for a vote or pre-vote. */
 export function onVote(turn: Turn, from: InboundId, request: VoteRequest): void {
   const answer = (error: RaftError, isGranted = false): void =>
     turn.reply(from, { api: 'Vote', ...turn.answer(error), isGranted })
@@ -24,7 +24,7 @@ export function onVote(turn: Turn, from: InboundId, request: VoteRequest): void 
   }
 
   const isLastHeard = isPreVote && noteLogEnd(turn, candidate, logEnd)
-  // Its own vote counts from now on.
+  // This replica's own vote now counts, so restart its pre-vote.
   if (isLastHeard && turn.state.role.name === 'prospective') toProspective(turn)
 
   const isUpToDate = isAtLeast(logEnd, endOf(turn.state.log)) && mayVoteForLog(turn, logEnd)
@@ -35,17 +35,18 @@ export function onVote(turn: Turn, from: InboundId, request: VoteRequest): void 
   answer('NONE', isGranted)
 }
 
-/** One vote in an epoch, and none against a leader that is known. */
+/** A replica grants one vote per epoch, and none if it knows a leader. */
 function mayVote({ state }: Turn, { candidate }: VoteRequest): boolean {
   const { leaderId, role, voted } = state
   if (leaderId >= 0 || (role.name !== 'unattached' && role.name !== 'prospective')) return false
-  // With static voters no directory is written down (`quorum-state` version 0): the id is who it was.
+  // With static voters, `quorum-state` (version 0) stores no directory id, so only the node id is compared.
   return voted === null || isReplica(voted, candidate)
 }
 
 /**
- * Who hears its leader wants no election (KIP-996): a replica that is cut off cannot start one. An
- * observer stays a follower of a leader that is long silent, and may be a voter by now without knowing.
+ * A follower that has fetched from its leader recently rejects pre-votes (KIP-996), so a partitioned replica cannot
+ * force an election. The deadline is checked because an observer stays a follower after its leader times out, and
+ * may have become a voter without knowing.
  */
 function mayElect({ nowMs, state }: Turn): boolean {
   const { role } = state

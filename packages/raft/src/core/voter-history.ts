@@ -2,29 +2,29 @@ import { type Offset, offset } from '@samsa/base'
 import type { ReplicaKey } from './replica-key.ts'
 import { isVoter, type VoterSet } from './voter-set.ts'
 
-/** Who votes from an offset of the log on. */
+/** The voter set that applies from a log offset onward. */
 export interface VotersAt {
-  /** Of the record that says so; −1 for what configuration or formatting says. */
+  /** Offset of the voters record; −1 if the set comes from the config or from formatting. */
   readonly offset: Offset
   readonly voters: VoterSet
-  /** `kraft.version`: 0 while voters are static, 1 since the log says who votes (KIP-853). */
+  /** `kraft.version`: 0 for static voters, 1 if the log defines the voters (KIP-853). */
   readonly kraftVersion: number
 }
 
 /**
- * All voter sets that the log knows, the oldest first, by rising offset. The last one counts, as soon as
- * it is in the log: committed or not. Truncation brings the one before it back.
+ * All voter sets in the log, in offset order. The last one applies as soon as it is appended, even before it is
+ * committed. Truncation restores the previous one.
  */
 export type VoterHistory = readonly [VotersAt, ...(readonly VotersAt[])]
 
-/** What a control record changes; null for what it leaves as it is. */
+/** The changes made by a control record. Null fields are unchanged. */
 export interface VotersChange {
   readonly offset: Offset
   readonly voters: VoterSet | null
   readonly kraftVersion: number | null
 }
 
-/** Voters that are in no log yet. */
+/** Creates a history from voters that are not in the log yet. */
 export function initialVoters(voters: VoterSet, kraftVersion: number): VoterHistory {
   return [{ offset: offset(-1), voters, kraftVersion }]
 }
@@ -33,14 +33,14 @@ export function latestVoters(history: VoterHistory): VotersAt {
   return history[history.length - 1]!
 }
 
-/** Who votes as of the state that everything below `endOffset` leads to. */
+/** Returns the voter set that applies after all records below `endOffset`. */
 export function votersBelow(history: VoterHistory, endOffset: Offset): VotersAt {
   return history.findLast((entry) => entry.offset < endOffset) ?? history[0]
 }
 
 /**
- * Whether `replica` may be elected: it votes, or did before a change that is not known to be committed.
- * It may then have the only log that a majority votes for (Raft, 4.2.2).
+ * Whether `replica` may be elected: it is a voter, or was one before a change that is not known to be committed. In
+ * that case it may have the only log that can win a majority (Raft, 4.2.2).
  */
 export function isElectable(
   history: VoterHistory,
@@ -65,14 +65,14 @@ export function withChanges(history: VoterHistory, changes: readonly VotersChang
   return changed
 }
 
-/** The log was cut at `endOffset`: what it said from there on is forgotten. */
+/** Drops the voter sets at or above `endOffset` after a log truncation. */
 export function truncatedVoters(history: VoterHistory, endOffset: Offset): VoterHistory {
   const [first, ...others] = history
   const kept = others.filter((entry) => entry.offset < endOffset)
   return kept.length === others.length ? history : [first, ...kept]
 }
 
-/** The log begins at `startOffset`: the set that was valid there is the first that is needed. */
+/** Drops the voter sets older than the one that applies at `startOffset`. */
 export function trimmedVoters(history: VoterHistory, startOffset: Offset): VoterHistory {
   const first = history.findLastIndex((entry) => entry.offset < startOffset)
   if (first <= 0) return history

@@ -1,26 +1,26 @@
 import type { NodeId } from '@samsa/base'
 import { isReplica, type ReplicaKey } from './replica-key.ts'
 
-/** Where a voter can be reached, by the name of the listener. */
+/** A voter's address for one listener. */
 export interface VoterEndpoint {
   readonly name: string
   readonly host: string
   readonly port: number
 }
 
-/** A replica whose vote counts. */
+/** A voting member of the KRaft quorum. */
 export interface Voter extends ReplicaKey {
   readonly endpoints: readonly VoterEndpoint[]
-  /** Levels of `kraft.version` that it can run. */
+  /** The `kraft.version` range that the voter supports. */
   readonly kraftVersionMin: number
   readonly kraftVersionMax: number
 }
 
-/** More listeners than a node has, and longer names than any resolver knows. */
+/** Generous limits on the number of listeners and the length of host and listener names. */
 const ENDPOINTS_MAX = 32
 const NAME_LENGTH_MAX = 255
 
-/** What others say of endpoints goes into the log and into answers: it has to fit there. */
+/** Checks that endpoints received from another node are small enough to store in the log and send in responses. */
 export function areSayable(endpoints: readonly VoterEndpoint[]): boolean {
   if (endpoints.length > ENDPOINTS_MAX) return false
   return endpoints.every(
@@ -29,12 +29,12 @@ export function areSayable(endpoints: readonly VoterEndpoint[]): boolean {
   )
 }
 
-/** Whether the others can be told of a voter's endpoints, and reach it by the one of this listener. */
+/** Whether a voter's endpoints are valid and include this listener. */
 export function isReachableAt(endpoints: readonly VoterEndpoint[], listenerName: string): boolean {
   return areSayable(endpoints) && endpoints.some(({ name }) => name === listenerName)
 }
 
-/** By rising id, each id once. */
+/** Voters sorted by id, without duplicates. */
 export type VoterSet = readonly Voter[]
 
 export function voterOf(voters: VoterSet, id: NodeId): Voter | undefined {
@@ -50,12 +50,12 @@ export function isOnlyVoter(voters: VoterSet, replica: ReplicaKey): boolean {
   return voters.length === 1 && isVoter(voters, replica)
 }
 
-/** How many voters are more than half of them. */
+/** Returns the number of voters that form a majority. */
 export function majorityOf(voters: VoterSet): number {
   return Math.floor(voters.length / 2) + 1
 }
 
-/** With this voter, instead of one of the same id. */
+/** Adds a voter, replacing any with the same id. */
 export function withVoter(voters: VoterSet, voter: Voter): VoterSet {
   return [...withoutVoter(voters, voter.id), voter].sort((a, b) => a.id - b.id)
 }

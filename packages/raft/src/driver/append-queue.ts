@@ -3,7 +3,7 @@ import type { AppendOutcome, PartitionLog } from '@samsa/log'
 import { RaftLogFailedError } from '../errors.ts'
 import type { CommittedBatch } from '../raft-client.ts'
 
-/** A batch on its way into the log. */
+/** A batch waiting to be appended to the metadata log. */
 export interface PendingBatch {
   readonly bytes: Uint8Array
   readonly batch: CommittedBatch
@@ -13,30 +13,31 @@ export interface QuorumAppendQueueOptions {
   readonly clock: Clock
   readonly log: PartitionLog
   readonly epoch: LeaderEpoch
-  /** How long a batch waits for the sync of earlier ones before it is written without; ms. */
+  /** Milliseconds that a batch waits for the sync of earlier batches before it is written anyway. */
   readonly lingerMs: number
-  /** They can be read; followers may have them before this disk does. */
+  /** Called when batches are readable. Followers may sync them before this node does. */
   readonly onWritten: (batches: readonly CommittedBatch[]) => void
-  /** Everything below it is on the platter. */
+  /** Called when all records below `end` are synced to disk. */
   readonly onFlushed: (end: Offset) => void
-  /** Once; nothing more is written. */
+  /** Called once on failure. Nothing is written afterwards. */
   readonly onFailed: (error: Error) => void
 }
 
 /**
- * Writes a leader's batches and syncs them, one group at a time: what comes while a group is under way
- * makes the next one.
+ * Writes and syncs a leader's batches in groups. Batches that arrive while a group is in flight form the next
+ * group.
  *
- * | state | add | group is synced | the linger is over | a write or sync fails | stop |
+ * | state | add | group is synced | linger ends | write or sync fails | stop |
  * | --- | --- | --- | --- | --- | --- |
  * | idle | writing | – | – | – | stopped |
- * | writing | waits | writing if some wait, else idle | what waits is written too | failed | what waits is dropped; stopped with the group |
+ * | writing | queued | writing if any are queued, else idle | queued batches are written too | failed | queued
+ * batches are dropped; stopped once the group ends |
  * | failed, stopped | dropped | – | – | – | – |
  */
 export class QuorumAppendQueue {
   readonly #options: QuorumAppendQueueOptions
   #waiting: PendingBatch[]
-  /** Groups that are written or synced. */
+  /** Number of groups being written or synced. */
   #underWay: number
   #isWriting: boolean
   #isOver: boolean
@@ -65,7 +66,7 @@ export class QuorumAppendQueue {
     })
   }
 
-  /** Resolves when nothing is under way and nothing waits. */
+  /** Resolves when no batch is in flight or queued. */
   whenIdle(): Promise<void> {
     if (this.#underWay === 0) return Promise.resolve()
     return new Promise((resolve) => {
@@ -73,7 +74,7 @@ export class QuorumAppendQueue {
     })
   }
 
-  /** Drops what waits; resolves when the rest has come to its end. */
+  /** Drops queued batches. Resolves when those in flight have finished. */
   stop(): Promise<void> {
     this.#waiting = []
     this.#isOver = true
@@ -104,7 +105,7 @@ export class QuorumAppendQueue {
     }
   }
 
-  /** Behind a batch that could not be written the log takes no other: each belongs at its own offset. */
+  /** A failed append fails the whole queue, because later batches have fixed offsets that depend on it. */
   #isWritten({ errorCode }: AppendOutcome): boolean {
     if (errorCode === 0) return true
     this.#fail(new RaftLogFailedError(this.#options.log.path, `append error ${errorCode}`))
@@ -115,13 +116,13 @@ export class QuorumAppendQueue {
     const { log, onWritten } = this.#options
     const batches = group.map(({ batch }) => batch)
     const end = offset(batches.at(-1)!.lastOffset + 1)
-    // Begun first: whoever is told below may have more to write at once.
+    // Start the sync first, because `onWritten` may append more batches immediately.
     const flushed = log.flush('quorum')
     this.#guarded(() => onWritten(batches))
     flushed.then(
       (recoveryPoint) => {
         this.#guarded(() => {
-          assert(recoveryPoint >= end, 'a sync covers what was appended before it')
+          assert(recoveryPoint >= end, 'a sync must cover all earlier appends')
           this.#options.onFlushed(recoveryPoint)
         })
         this.#ended()

@@ -1,18 +1,18 @@
 import type { Clock, Timer } from '@samsa/base'
 import type { RaftEvent } from '../core/index.ts'
 
-/** A timer that is later than that was kept back by a process that stood still. */
+/** A timer that fires later than this indicates that the process was stalled. */
 const STALL_MS_MIN = 250
-/** While there is a deadline the timer looks so often whether the process has stood still. */
+/** While a deadline is set, the timer fires at least this often to detect process stalls. */
 const LOOK_MS = 500
 
-/** What passing time makes happen to a replica. */
+/** The Raft events that the passage of time causes. */
 type TimeEvent = Extract<RaftEvent, { readonly kind: 'stalled' | 'tick' }>
 
 /**
- * One timer for the next deadline of many that move all the time: it is set anew only for an earlier one,
- * and looks again when it fires. Before anything counts as overdue one turn of I/O passes, since what was
- * waited for may lie in a socket's buffer.
+ * A single timer for the earliest of many frequently moving deadlines. It is reset only for an earlier deadline and
+ * rechecks when it fires. One I/O turn passes before a deadline expires, because the awaited message may be in a
+ * socket buffer.
  */
 export class DeadlineTimer {
   readonly #clock: Clock
@@ -29,7 +29,7 @@ export class DeadlineTimer {
     this.#deadlineMs = Infinity
   }
 
-  /** `deadlineMs` is monotonic; infinite for none. */
+  /** `deadlineMs` is a monotonic time, or infinite for no deadline. */
   set(deadlineMs: number): void {
     this.#deadlineMs = deadlineMs
     if (deadlineMs >= this.#firesMs) return
@@ -41,8 +41,8 @@ export class DeadlineTimer {
   }
 
   /**
-   * How long the process stood still, or 0: other events of the first turn after that come before this
-   * timer.
+   * Returns how long the process was stalled, or 0. Needed because after a stall, other events may run before this
+   * timer fires.
    */
   stallMs(nowMs: number): number {
     const lateMs = nowMs - this.#firesMs
@@ -61,7 +61,7 @@ export class DeadlineTimer {
     const stallMs = this.stallMs(nowMs)
     this.#timer = undefined
     this.#firesMs = Infinity
-    // Told before anything else is judged by what time it is.
+    // Report the stall before any deadline is evaluated.
     if (stallMs > 0) return this.#onDue({ kind: 'stalled', forMs: stallMs })
     if (this.#deadlineMs > nowMs) return this.set(this.#deadlineMs)
     this.#clock.afterIo(() => {

@@ -40,7 +40,7 @@ export interface EffectRunnerOptions {
   readonly feed: ListenerFeed
   readonly transport: RaftTransport
   readonly appendLingerMs: number
-  /** As the last step left it. */
+  /** Returns the state after the latest step. */
   readonly state: () => RaftState
   readonly onEvent: (event: RaftEvent) => void
   readonly onReply: (to: InboundId, response: RaftResponse) => void
@@ -49,21 +49,21 @@ export interface EffectRunnerOptions {
 
 type EffectOf<Kind extends RaftEffect['kind']> = Extract<RaftEffect, { readonly kind: Kind }>
 
-/** Carries out what the core decides, in order: behind a `persist` everything waits for the disk. */
+/** Performs the Raft core's effects in order. Effects after a `persist` wait until it is synced to disk. */
 export class EffectRunner {
   readonly #options: EffectRunnerOptions
   readonly #comparison: LogComparison
   #effects: RaftEffect[]
   #isPersisting: boolean
-  /** Settles with the last write of `quorum-state`. */
+  /** Settles when the latest write of `quorum-state` finishes. */
   #persisted: Promise<void>
-  /** Settles when the log counts as new no more. */
+  /** Settles when the new-log marker has been removed. */
   #unmarked: Promise<void>
-  /** Changes of the log other than a leader's appends. */
+  /** Serializes log changes other than a leader's appends. */
   #change: Promise<void>
   #queue: QuorumAppendQueue | undefined
   #nextOffset: Offset
-  /** Where the log ended when it was last logged that nothing fetched continues it. */
+  /** The log end offset at the last warning about rejected fetched data. */
   #refusedAt: number
   #isOver: boolean
 
@@ -83,7 +83,7 @@ export class EffectRunner {
     this.#isOver = false
   }
 
-  /** Whether the first batch of this leader's epoch is on its way: others may follow it. */
+  /** True once the first batch of this leader's epoch is queued, after which others may be appended. */
   get isLeading(): boolean {
     return this.#queue !== undefined
   }
@@ -101,7 +101,7 @@ export class EffectRunner {
     }
   }
 
-  /** A leader's batch of records, or of control records. Answers its last offset. */
+  /** Appends a leader's batch of records or control records. Returns its last offset. */
   append(
     { baseOffset, leaderEpoch: epoch, nowMs }: BatchPlace,
     bytes: Uint8Array,
@@ -123,7 +123,7 @@ export class EffectRunner {
     return lastOffset
   }
 
-  /** Resolves when what was appended is on the platter, and nothing else is on its way there. */
+  /** Resolves when all appends and other pending writes are synced to disk. */
   async whenIdle(): Promise<void> {
     await this.#queue?.whenIdle()
     await this.#change
@@ -150,7 +150,7 @@ export class EffectRunner {
         return onReply(effect.to, effect.response)
       case 'replyRecords':
         return log.read(effect.from, effect.upTo, effect.bytesMax, (records) => {
-          // Who got nothing and no error would ask again at once.
+          // Report a failed read as an error. After an empty success, the follower would retry immediately.
           const what =
             records === undefined ? ({ error: 'UNKNOWN_SERVER_ERROR' } as const) : { records }
           onReply(effect.to, { ...effect.response, ...what })
@@ -205,7 +205,7 @@ export class EffectRunner {
   #lead({ epoch, grantingIds, kraftVersion, voterIds, voters }: EffectOf<'lead'>): void {
     const { appendLingerMs, clock, feed, log, onEvent, state } = this.#options
     const { epoch: own, leaderId, role } = state()
-    // While the election was written down another one may have begun.
+    // Another election may have started while this one was being persisted.
     if (role.name !== 'leader' || own !== epoch) return
     log.beginEpoch(epoch)
     this.#nextOffset = log.view.endOffset
@@ -213,10 +213,10 @@ export class EffectRunner {
       clock,
       log: log.log,
       epoch,
-      // Nobody else waits for what a lone voter writes.
+      // With a single voter, no follower is waiting, so batches need not be written before the previous sync ends.
       lingerMs: voterIds.length > 1 ? appendLingerMs : Infinity,
       onWritten: (batches) => {
-        // Written while it stepped down, another leader may have them cut off.
+        // Do not cache batches written during step-down, because the next leader may truncate them.
         if (this.#queue === queue) feed.keep(batches)
         const changes = batches.flatMap(({ baseOffset, controlRecords }) =>
           votersChangesIn(controlRecords, baseOffset),
@@ -261,13 +261,14 @@ export class EffectRunner {
     this.#settled({ voters, isRefused })
   }
 
-  /** It is asked for again and again: once is enough to know why this replica falls behind. */
+  /** Warns once per offset, because the same data is fetched repeatedly. */
   #logRefusal(): void {
     const { log, logger } = this.#options
     const { endOffset } = log.view
     if (endOffset === this.#refusedAt) return
     this.#refusedAt = endOffset
-    const why = 'what the leader of the metadata log sent is damaged or does not continue the log'
+    const why =
+      'rejected metadata log data from the leader: it is corrupt or does not continue the local log'
     logger.log('warn', why, { path: log.log.path, offset: endOffset })
   }
 
@@ -319,7 +320,7 @@ export class EffectRunner {
         if (piece.bytes.length === 0) return refuse('POSITION_OUT_OF_RANGE')
         onReply(to, { ...response, ...piece })
       },
-      // It is gone, or the disk is: the follower asks again and is told.
+      // The snapshot was deleted or the disk failed. The follower will fetch again to get the current snapshot id.
       () => refuse('SNAPSHOT_NOT_FOUND'),
     )
   }
@@ -327,22 +328,26 @@ export class EffectRunner {
   #changeLeader({ epoch, leaderId }: EffectOf<'leaderChange'>): void {
     const { feed, state } = this.#options
     const { role } = state()
-    // A new leader is told once it has everything of earlier epochs, and so may decide on it.
+    // A new leader's listeners are notified only after all records of earlier epochs, so that the controller starts
+    // from complete state.
     const after = role.name === 'leader' ? role.epochStartOffset + 1 : -1
     feed.changeLeader({ leaderId, epoch }, offset(after))
   }
 
-  /** Nothing waits for it: with the mark the next life is only more careful. */
+  /** Removes the new-log marker in the background. If it stays, the node only votes more cautiously after a restart. */
   #unmarkNew(): void {
     const { disk, log, logger } = this.#options
     const { path } = log.log
     this.#unmarked = unmarkNew(disk, path).catch((error: unknown) => {
       const { message } = error as Error
-      logger.log('warn', 'the mark of a new metadata log stays for now', { path, error: message })
+      logger.log('warn', 'failed to remove the marker file of a new metadata log', {
+        path,
+        error: message,
+      })
     })
   }
 
-  /** It is written down before anybody can start the node again. */
+  /** Stops the node, persisting the data loss marker first so that a restart finds it. */
   #keepWhatOthersLost(why: string): void {
     const { disk, log, onFailed } = this.#options
     this.stop()

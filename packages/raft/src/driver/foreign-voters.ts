@@ -8,7 +8,7 @@ import {
   type ReplicaKey,
 } from '../core/index.ts'
 
-/** Names no epoch and no leader: the sender would follow them. */
+/** Omits the epoch and leader, which the sender would otherwise follow. */
 const REFUSAL = {
   error: 'INVALID_REQUEST',
   epoch: leaderEpoch(0),
@@ -17,9 +17,9 @@ const REFUSAL = {
 } as const
 
 /**
- * Keeps the only static voter out of the elections of nodes that have another list of voters. It wins every
- * epoch that it hears of by its own vote, and they would then follow a log that lacks what they have committed.
- * To them a refusal is the same as a lost request.
+ * Keeps a node that is its own only static voter out of the elections of nodes with a different voter list. It
+ * would win every epoch by its own vote, and they would then follow a log that lacks their committed records. They
+ * treat the rejection like a lost request.
  */
 export class ForeignVoters {
   readonly #self: ReplicaKey
@@ -32,12 +32,12 @@ export class ForeignVoters {
     this.#hasLogged = false
   }
 
-  /** Undefined where the core answers the request. */
+  /** Returns a rejection, or undefined if the Raft core should handle the request. */
   refuse(state: RaftState, request: RaftRequest): RaftResponse | undefined {
     const { api } = request
     if (api !== 'Vote' && api !== 'BeginQuorumEpoch' && api !== 'EndQuorumEpoch') return undefined
     const { kraftVersion, voters } = latestVoters(state.voters)
-    // Where voters can change, one that was removed learns of it from the answer.
+    // With dynamic voters the core must respond, because that is how a removed voter learns of its removal.
     if (kraftVersion > 0 || !isOnlyVoter(voters, this.#self)) return undefined
     this.#logOnce(api === 'Vote' ? request.candidate.id : request.leaderId)
     return api === 'Vote' ? { api, ...REFUSAL, isGranted: false } : { api, ...REFUSAL }
@@ -48,9 +48,9 @@ export class ForeignVoters {
     this.#hasLogged = true
     this.#logger.log(
       'error',
-      `node ${senderId} acts as a voter and is refused, since node ${this.#self.id} is the only voter here: give all nodes ` +
-        'the same controller.quorum.voters, and if this node was formatted to replace one of their voters, empty its ' +
-        'log directories first',
+      `rejected node ${senderId}, which acts as a voter although node ${this.#self.id} is the only voter ` +
+        'here: give all nodes the same controller.quorum.voters, and if this node was formatted to replace ' +
+        'one of their voters, empty its log directories first',
     )
   }
 }

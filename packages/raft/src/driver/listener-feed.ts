@@ -9,31 +9,31 @@ export interface ListenerFeedOptions {
   readonly clock: Clock
   readonly log: PartitionLog
   readonly tools: BatchTools
-  /** Hands the newest snapshot on disk to `tell`; nothing without one. */
+  /** Passes the newest snapshot on disk to `deliver`. Does nothing if there is none. */
   readonly loadSnapshot: (tell: (snapshot: SnapshotStream) => Promise<void>) => Promise<void>
-  /** A leader that is known to be none any more: another change of leader follows. */
+  /** Whether this leader is already known to be outdated, so that another leader change will follow. */
   readonly isPast: (leader: LeaderAndEpoch) => boolean
-  /** Once: a listener threw, or what is committed cannot be read. */
+  /** Called once if a listener throws or committed records cannot be read. */
   readonly onFailed: (error: Error) => void
 }
 
-/** A change of leader that waits until everything before `after` is told. */
+/** A leader change that is held until all records before `after` are delivered. */
 interface LeaderNews {
   readonly leader: LeaderAndEpoch
   readonly after: Offset
 }
 
-/** Batches that a leader keeps until they are committed, so that they need not be read again. */
+/** Limit on the batches that a leader caches until they commit, to avoid reading them back. */
 const KEPT_BYTES_MAX = 16_777_216
 
 /**
- * Tells listeners what is committed: everything once and in order, from memory where the batches were
- * appended here, else from the log, and from the newest snapshot where the log begins later.
+ * Delivers committed records to listeners, once and in order. They come from memory if they were appended here,
+ * else from the log, or from the newest snapshot if the log starts later.
  */
 export class ListenerFeed {
   readonly #options: ListenerFeedOptions
   readonly #listeners: RaftListener[]
-  /** Own batches that are not told yet, one behind the other. */
+  /** Consecutive batches appended by this leader and not yet delivered. */
   #kept: CommittedBatch[]
   #keptBytes: number
   #next: Offset
@@ -49,7 +49,7 @@ export class ListenerFeed {
     this.#listeners = []
     this.#kept = []
     this.#keptBytes = 0
-    // Below all: a snapshot is told first, if there is one.
+    // Start below offset 0, so that any snapshot is delivered first.
     this.#next = offset(-1)
     this.#committed = offset(0)
     this.#news = undefined
@@ -60,11 +60,11 @@ export class ListenerFeed {
   }
 
   register(listener: RaftListener): void {
-    assert(this.#next < 0, 'listeners are registered before they are told anything')
+    assert(this.#next < 0, 'listeners must be registered before delivery starts')
     this.#listeners.push(listener)
   }
 
-  /** Appended here, in order; told once committed. */
+  /** Caches batches appended by this leader, in order, for delivery once they commit. */
   keep(batches: readonly CommittedBatch[]): void {
     for (const batch of batches) {
       this.#kept.push(batch)
@@ -73,25 +73,25 @@ export class ListenerFeed {
     if (this.#keptBytes > KEPT_BYTES_MAX) this.forget()
   }
 
-  /** What was appended here may be cut off again: what of it commits is read from the log. */
+  /** Drops the cached batches, which may be truncated. Any that commit are read from the log. */
   forget(): void {
     this.#kept = []
     this.#keptBytes = 0
   }
 
-  /** Everything below `end` is committed. */
+  /** Marks all records below `end` as committed. */
   commit(end: Offset): void {
     if (end > this.#committed) this.#committed = end
     this.#proceed()
   }
 
-  /** Told after everything below `after`, unless there is another one by then. */
+  /** Delivers a leader change after all records below `after`, unless a newer one replaces it first. */
   changeLeader(leader: LeaderAndEpoch, after: Offset): void {
     this.#news = { leader, after }
     this.#proceed()
   }
 
-  /** Resolves when nothing is read any more; nothing is until `resume`: the log is to begin anew. */
+  /** Pauses reading until `resume`, so that a snapshot can replace the log. Resolves when no read is in flight. */
   hold(): Promise<void> {
     this.#isHeld = true
     return this.whenIdle()
@@ -102,7 +102,7 @@ export class ListenerFeed {
     this.#proceed()
   }
 
-  /** Resolves when all that is committed is told, or it is held. */
+  /** Resolves when all committed records are delivered or the feed is paused. */
   whenIdle(): Promise<void> {
     if (!this.#isReading) return Promise.resolve()
     return new Promise((resolve) => {
@@ -131,14 +131,14 @@ export class ListenerFeed {
 
   #tellKept(): void {
     if (this.#next < 0) return
-    // Some were read from the log meanwhile, with what was before them.
+    // Drop cached batches that were already delivered from the log.
     this.#drop(this.#kept.findIndex((batch) => batch.baseOffset >= this.#next))
     if (this.#kept[0]?.baseOffset !== this.#next) return
     const ready = this.#drop(this.#kept.findIndex((batch) => batch.lastOffset >= this.#committed))
     this.#tell(ready)
   }
 
-  /** Takes the first `count` of the kept batches away; all of them where it is below 0. */
+  /** Removes and returns the first `count` cached batches, or all of them if `count` is negative. */
   #drop(count: number): readonly CommittedBatch[] {
     if (count === 0) return []
     const dropped = this.#kept.splice(0, count < 0 ? this.#kept.length : count)

@@ -11,15 +11,15 @@ import { type FetchRequest, type Peer, type RaftRequest, truncationOffset } from
 import type { MetadataLog } from '../log/metadata-log.ts'
 import type { RaftOutcome, RaftTransport } from '../transport.ts'
 
-/** The leader does not count a fetch of this replica as progress. */
+/** A non-replica id, so that the leader does not count the comparison fetch as progress. */
 const READER = { id: NO_NODE_ID, directoryId: ZERO_UUID }
 
 /**
- * Compares the last batch that this log shares with a leader's before the core gets that leader's first response.
+ * Compares the last batch that this log shares with a leader's, before the core gets that leader's first response.
  *
- * Raft takes two logs for equal if epoch and offset match, because an epoch has one leader. A controller that was
- * restored from an older copy has forgotten its votes, so an epoch can be used twice, and the protocol would continue
- * one history with the other. The batch is read with an ordinary Fetch, so the leader may be Apache Kafka.
+ * Raft assumes that two logs are equal if epoch and offset match, because an epoch has one leader. A controller
+ * restored from an older backup has lost its votes, so an epoch can be used twice, and Raft would splice the two
+ * histories together. The batch is read with an ordinary Fetch, so the leader may be Apache Kafka.
  */
 export class LogComparison {
   readonly #transport: RaftTransport
@@ -34,7 +34,7 @@ export class LogComparison {
     this.#comparedEpoch = NO_LEADER_EPOCH
   }
 
-  /** As `RaftTransport.send`, but calls `onConflict` instead of `done` if the logs differ. */
+  /** Like `RaftTransport.send`, but calls `onConflict` instead of `done` if the logs differ. */
   send(to: Peer, request: RaftRequest, done: (outcome: RaftOutcome) => void): void {
     if (request.api !== 'Fetch' || request.epoch === this.#comparedEpoch) {
       return this.#transport.send(to, request, done)
@@ -62,7 +62,7 @@ export class LogComparison {
     })
   }
 
-  /** A leader that has deleted the batch sends none, and then there is nothing to compare. */
+  /** Fetches the leader's copy of a batch and compares the two. Skipped if the leader has already deleted the batch. */
   #compare(
     to: Peer,
     request: FetchRequest,
@@ -75,7 +75,7 @@ export class LogComparison {
       const { response } = outcome
       if (response?.api !== 'Fetch' || response.error !== 'NONE') return done(outcome)
       const theirs = firstBatchOf(response.records)
-      // Another epoch there is an ordinary divergence, which the next fetch finds.
+      // A different epoch is an ordinary divergence, which the next fetch detects.
       if (theirs === undefined || theirs.leaderEpoch !== own.leaderEpoch) return done()
       if (theirs.baseOffset === own.baseOffset && theirs.crc === own.crc) return done()
       this.#onConflict(
@@ -91,7 +91,7 @@ function firstBatchOf(bytes: Uint8Array | undefined): BatchView | undefined {
   try {
     return walker.next() ? walker.batch : undefined
   } catch (error) {
-    // Damaged bytes prove no conflict.
+    // A corrupt batch is not evidence of a conflict.
     if (error instanceof BrokerError) return undefined
     throw error
   }

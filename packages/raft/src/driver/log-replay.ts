@@ -6,13 +6,12 @@ import type { CommittedBatch } from '../raft-client.ts'
 import { batchSteps } from '../record/batch-codec.ts'
 import { inTurns, type Steps, turn } from '../steps.ts'
 
-/** Bytes read and decoded in one go: some 1,000 records, 2 ms. */
+/** Bytes read and decoded at a time: about 1,000 records, or 2 ms. */
 const SLICE_BYTES = 65_536
 
 /**
- * Reads the metadata log from `start` to `end`, a slice per turn of the event loop, until `handle` answers
- * false. It gets the batches of each slice in order; the first begins at `start` even where it began
- * earlier.
+ * Reads the metadata log from `start` to `end`, one slice per event loop turn, until `handle` returns false.
+ * `handle` gets each slice's batches in order, without records below `start`.
  */
 export function readCommitted(
   log: PartitionLog,
@@ -27,7 +26,7 @@ export function readCommitted(
   })
 }
 
-/** `readCommitted` without decoding; bytes are valid until the last step of `handle`. */
+/** Like `readCommitted`, but without decoding. The bytes are valid until `handle` finishes. */
 export async function readSlices(
   log: PartitionLog,
   start: Offset,
@@ -48,14 +47,14 @@ export async function readSlices(
       read.release()
     }
     if (!goesOn) return
-    // Nothing of this log is compacted away: where there is an offset, there is a batch.
+    // The metadata log is never compacted, so every offset must be in a batch.
     if (read.nextOffset <= next || isEmpty) throw unreadable(log, next)
     next = read.nextOffset
     if (next < end) await turn(clock)
   }
 }
 
-/** Where the log is sound and cannot be read for a moment: all files that the system allows are open. */
+/** Retry delay for transient read failures, such as running out of file descriptors. */
 const RETRY_MS = 100
 const TRIES_MAX = 50
 
@@ -79,7 +78,7 @@ async function readSlice(
 }
 
 function unreadable(log: PartitionLog, at: Offset): RaftFileFormatError {
-  return new RaftFileFormatError(log.path, `nothing can be read at offset ${at}`)
+  return new RaftFileFormatError(log.path, `no batch can be read at offset ${at}`)
 }
 
 function* batchesOf(
@@ -94,7 +93,7 @@ function* batchesOf(
   return batches
 }
 
-/** The batch without what lies below `start`: a snapshot may end inside a batch. */
+/** Drops a batch's records below `start`, because a snapshot may end in the middle of a batch. */
 function from(start: Offset, batch: CommittedBatch): CommittedBatch {
   const skipped = start - batch.baseOffset
   if (skipped <= 0) return batch

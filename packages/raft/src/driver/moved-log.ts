@@ -2,9 +2,9 @@ import type { Uuid } from '@samsa/base'
 import { initialVoters, latestVoters, type ReplicaKey, type VoterHistory } from '../core/index.ts'
 
 /**
- * The voters of a log that somebody has moved to another log directory of its node, as they are to be written
- * there; undefined where it was not moved. A lone voter has all there is, wherever its log lies; in a larger
- * quorum a voter with another directory is another voter, since it may have lost what it had acknowledged.
+ * Returns the updated voter set for a metadata log that was moved to another log directory of its node; undefined
+ * if it was not moved. This is safe only for a single voter. In a larger quorum, a new directory id means a
+ * different voter, which may have lost acknowledged records.
  */
 export function votersOfMoved(
   history: VoterHistory,

@@ -14,29 +14,29 @@ import { votersChangesIn, votersOf } from '../record/voters-record.ts'
 import type { SnapshotHead } from '../snapshot/snapshot.ts'
 import { readSlices } from './log-replay.ts'
 
-/** Throws `RaftFileFormatError` where records are missing between the newest snapshot and the log. */
+/** Throws `RaftFileFormatError` if records are missing between the newest snapshot and the log start. */
 export function checkContinuity(log: PartitionLog, newest: Offset | undefined): void {
   const start = log.logStartOffset
   if (newest === undefined) {
     if (start === 0) return
-    const why = `it begins at offset ${start}, and there is no snapshot before it`
+    const why = `the log starts at offset ${start}, and no snapshot covers the earlier records`
     throw new RaftFileFormatError(log.path, why)
   }
   if (newest >= start) return
-  const why = `it begins at offset ${start}, after the newest snapshot ${newest}`
+  const why = `the log starts at offset ${start}, after the newest snapshot ends at ${newest}`
   throw new RaftFileFormatError(log.path, why)
 }
 
 export interface FoundVoters {
   readonly history: VoterHistory
   /**
-   * Of the last batch. The log may say that it ends later: where the power fails after a segment was begun,
-   * its name can outlive the last batches of the one before it.
+   * End offset of the last batch. The log may report a higher one: after a power failure, a new segment file can
+   * survive while the last batches of the previous segment are lost.
    */
   readonly endOffset: Offset
 }
 
-/** Who votes as snapshot and log say, all of it read; `configured` where they say nothing. */
+/** Reads the voter history from the snapshot and the whole log. Falls back to `configured` if they have none. */
 export async function readVoters(
   log: PartitionLog,
   snapshot: SnapshotHead | undefined,
@@ -68,6 +68,6 @@ export async function readVoters(
 function votersAsOf(snapshot: SnapshotHead | undefined, configured: VoterSet): VoterHistory {
   if (snapshot === undefined || snapshot.voters === null) return initialVoters(configured, 0)
   const { id, kraftVersion, voters } = snapshot
-  // That of formatting stands for no part of the log: there the voters are still to be written.
+  // The snapshot written by formatting has offset 0, giving −1 here: its voters must still be written to the log.
   return [{ offset: offset(id.offset - 1), voters: votersOf(voters), kraftVersion }]
 }

@@ -8,16 +8,17 @@ import {
 import { RaftVotersError } from '../errors.ts'
 
 /**
- * Throws `RaftVotersError` where the only vote of the quorum is that of `self` with another directory:
- * nobody would ever lead it.
+ * Throws `RaftVotersError` if the quorum's only voter is this node with a different directory id, because no leader
+ * could ever be elected.
  */
 export function checkOnlyVote({ log, newLog, voters: history }: RaftState, self: ReplicaKey): void {
-  // A new disk that stopped while it caught up may have got no further than to when its forerunner voted alone.
+  // A replacement disk that stopped while catching up may only have reached a point at which the old disk was the
+  // only voter.
   if (newLog !== null && !isEmptyLog(log)) return
   const { voters } = latestVoters(history)
   const [voter] = voters
   if (voters.length !== 1 || voter?.id !== self.id || isReplica(voter, self)) return
   const named = ({ directoryId, id }: ReplicaKey): string => `${id} (directory.id=${directoryId})`
-  const remedy = `If the metadata log was moved or its meta.properties written anew, write directory.id=${voter.directoryId} there`
+  const remedy = `If the metadata log was moved or its meta.properties was recreated, set directory.id=${voter.directoryId} in that file`
   throw new RaftVotersError(named(self), voters.map(named), remedy)
 }

@@ -64,10 +64,10 @@ import { checkContinuity, readVoters } from './open-raft.ts'
 import { RelocatingTransport } from './relocating-transport.ts'
 import { type SnapshotRetention, SnapshotStore } from './snapshot-store.ts'
 
-/** Kafka's MAX_BATCH_SIZE_BYTES: a larger batch would not be fetched by other voters. */
+/** Kafka's MAX_BATCH_SIZE_BYTES. Other voters could not fetch a larger batch. */
 const BATCH_BYTES_MAX = 8_388_608
 
-/** State of the metadata at an offset; the voters are the quorum's own affair. */
+/** The metadata state at an offset. The Raft node adds the voter set itself. */
 export type SnapshotContent = Omit<SnapshotStream, 'kraftVersion' | 'voters'>
 
 export interface RaftNodeOptions {
@@ -77,11 +77,11 @@ export interface RaftNodeOptions {
   readonly logger: Logger
   readonly tools: BatchTools
   readonly config: RaftConfig
-  /** `__cluster_metadata-0`, open. */
+  /** The open `__cluster_metadata-0` log. */
   readonly log: PartitionLog
-  /** `controller.quorum.voters`, or this node alone: who votes while the log does not say. */
+  /** The voters to use until the log defines them: `controller.quorum.voters`, or this node alone. */
   readonly staticVoters: VoterSet
-  /** Log directories of this node: the log of a lone voter may have been moved here from one of them. */
+  /** Ids of this node's log directories. A single voter's metadata log may have been moved here from one of them. */
   readonly formerDirectories?: ReadonlySet<Uuid>
   /** `controller.quorum.append.linger.ms`. */
   readonly appendLingerMs: number
@@ -92,14 +92,15 @@ export interface RaftNodeOptions {
 }
 
 /**
- * A replica of the metadata log: the core over real doors.
+ * A replica of the metadata log, which connects the Raft core to the disk, network and clock.
  *
- * | phase | call | what holds after it |
+ * | phase | call | result |
  * | --- | --- | --- |
- * | made | `load` | all is read; a lone voter's listeners have everything, others' the newest snapshot; of the log only what a crash left half done has changed |
- * | loaded | `start` | it takes part: votes, follows or leads |
- * | started | `append` | as `RaftClient` says, while it leads |
- * | any | `close` | it takes no part any more |
+ * | created | `load` | listeners have the newest snapshot, or the whole log on a single voter; the log is changed
+ * only to recover from a crash |
+ * | loaded | `start` | the replica votes, follows or leads |
+ * | started | `append` | see `RaftClient`; allowed only on the leader |
+ * | any | `close` | the replica stops participating |
  */
 export class RaftNode implements RaftClient, RaftService {
   readonly nodeId: NodeId
@@ -118,9 +119,9 @@ export class RaftNode implements RaftClient, RaftService {
   #hasMoved: boolean
   #isStarted: boolean
   #isOver: boolean
-  /** The listeners have been told of a leader. */
+  /** Resolves once the listeners have been notified of a leader. */
   readonly #led: PromiseWithResolvers<void>
-  /** Settled once this replica has had all that was committed. */
+  /** Resolves once this replica has caught up with the high watermark. */
   readonly #caughtUp: PromiseWithResolvers<void>
 
   constructor(options: RaftNodeOptions) {
@@ -153,21 +154,21 @@ export class RaftNode implements RaftClient, RaftService {
     this.#isStarted = false
     this.#isOver = false
     this.#led = Promise.withResolvers<void>()
-    // Whoever waits for it is told by the rejection, everybody else by `onFailure`.
+    // Avoid an unhandled rejection if no caller awaits this. `onFailure` reports the error too.
     this.#led.promise.catch(() => undefined)
     this.#caughtUp = Promise.withResolvers<void>()
     this.#caughtUp.promise.catch(() => undefined)
   }
 
-  /** As the core has it; for tests and tools. */
+  /** The Raft core's state, for tests and tools. */
   get state(): RaftState {
-    assert(this.#state !== undefined, 'a replica has a state once it is loaded')
+    assert(this.#state !== undefined, 'the Raft state is available only after load')
     return this.#state
   }
 
   /**
-   * The log came from another log directory of the node. Until there is a snapshot behind the record that says
-   * so, Apache Kafka takes the log for one that two quorums have written.
+   * True if the log was moved from another log directory of this node. Until a snapshot covers the record of that
+   * move, Apache Kafka treats the log as written by two quorums.
    */
   get hasMoved(): boolean {
     return this.#hasMoved
@@ -181,7 +182,10 @@ export class RaftNode implements RaftClient, RaftService {
     return leaderAddressOf(this.#config, this.state)
   }
 
-  /** Whether it leads, or hears the leader. An observer stays the follower of one that is long silent. */
+  /**
+   * Whether this replica is the leader or has fetched from it recently. The role is not enough, because an observer
+   * stays a follower after its leader times out.
+   */
   get hasLiveLeader(): boolean {
     const { role } = this.state
     if (role.name !== 'follower') return role.name === 'leader'
@@ -190,20 +194,20 @@ export class RaftNode implements RaftClient, RaftService {
 
   standing(): Standing {
     const { role, voted } = this.state
-    // Who stands votes for itself.
+    // A candidate or leader has voted for itself.
     const isOwn = role.name === 'candidate' || role.name === 'leader'
     return { role: role.name, votedId: isOwn ? this.nodeId : (voted?.id ?? NO_NODE_ID) }
   }
 
   /**
-   * The voters that this node has yet to hear from before it votes, because its log is new: the quorum may have
-   * no leader before they are there. Empty once it may vote, and while it follows a leader.
+   * The voters whose log ends this node needs before it can vote with its new log. The quorum may have no leader
+   * until they start. Empty once the node may vote, or while it follows a leader.
    */
   get awaitedVoters(): readonly NodeId[] {
     return awaitedVoters(this.#config, this.state)
   }
 
-  /** This node has lost its log, and knows no voter that may have a copy. */
+  /** True if this node has lost its metadata log and knows no voter that may have a copy. */
   get needsCopyOfLog(): boolean {
     const { log, newLog, voters } = this.state
     const hasHeardAll = newLog === null || isKnownOnlyVoter(voters, this.#config.self, true)
@@ -242,8 +246,8 @@ export class RaftNode implements RaftClient, RaftService {
   }
 
   /**
-   * Reads what is there, and tells the listeners what is known to be committed. Rejects with
-   * `RaftDataLostError`, `RaftFileFormatError`, `MetadataBatchError`, `DiskError`.
+   * Loads the log and delivers the records known to be committed to the listeners. Rejects with
+   * `RaftDataLostError`, `RaftFileFormatError`, `MetadataBatchError` or `DiskError`.
    */
   async load(): Promise<void> {
     const { clock, config, disk, log, random, staticVoters, tools } = this.#options
@@ -258,7 +262,7 @@ export class RaftNode implements RaftClient, RaftService {
     )
     const head = newest && (await this.#snapshots.check(newest))
     if (newest !== undefined && this.#log.isBehind(newest)) await this.#log.beginAfter(newest)
-    // What a process wrote before it was killed is in the log, and perhaps not on the platter.
+    // Sync first: records written by a killed process may be in the log but not yet on disk.
     await log.flush('quorum')
     const found = await readVoters(log, head, staticVoters, clock, tools)
     const { endOffset } = found
@@ -266,12 +270,12 @@ export class RaftNode implements RaftClient, RaftService {
     const moved = votersOfMoved(found.history, config.self, formerDirectories)
     const history = moved ?? found.history
     this.#hasMoved = moved !== undefined
-    // To others this node would say that it has what nobody has any more.
+    // Truncate to the last real batch, or this node would advertise records that no longer exist.
     if (endOffset < log.logEndOffset) await this.#log.truncate(endOffset)
     const isMarked = await isMarkedNew(disk, log.path)
-    // Without the log, the snapshot of formatting says only that this node was the only voter once.
+    // If the log was lost, the snapshot from formatting only shows that this node was once the only voter.
     const isLone = config.hasLostLog !== true && isKnownOnlyVoter(history, config.self, isMarked)
-    // A lone voter has nobody to catch up with.
+    // A single voter has no leader to catch up with, so its log is not marked as new.
     const isFirst = !isMarked && !isLone && isEmptyLog(this.#log.view)
     if (isFirst) await markNew(disk, log.path)
     const election = await readQuorumState(disk, log.path)
@@ -284,7 +288,7 @@ export class RaftNode implements RaftClient, RaftService {
     const seed = random.integer(0xffffffff)
     this.#state = initialState(config, replica, clock.monotonicMs(), seed)
     this.#runner = this.#newRunner(this.#log)
-    // With one voter all that its log holds is what will be committed.
+    // With a single voter, every record in the log will be committed.
     this.#feed.register({
       handleCommit: () => {},
       handleLoadSnapshot: () => {},
@@ -296,20 +300,20 @@ export class RaftNode implements RaftClient, RaftService {
     await this.#feed.whenIdle()
   }
 
-  /** Takes part from now on. Resolves once the listeners know a leader; rejects when the node fails. */
+  /** Joins the quorum. Resolves once the listeners know a leader, and rejects if the node fails. */
   start(): Promise<void> {
-    assert(this.#runner !== undefined && !this.#isStarted, 'a loaded node starts once')
+    assert(this.#runner !== undefined && !this.#isStarted, 'start must be called once, after load')
     this.#isStarted = true
     const leader = this.leaderAndEpoch()
-    // Whom it followed when it stopped: that is no change, and nobody would be told.
+    // Announce the leader restored from `quorum-state`, because the core emits no leader change for it.
     if (leader.leaderId !== NO_NODE_ID) this.#feed.changeLeader(leader, offset(-1))
     this.#handle({ kind: 'tick' })
     return this.#led.promise
   }
 
   /**
-   * Resolves once the listeners have been told of everything that was committed when this replica first
-   * found a leader; rejects when the node fails.
+   * Resolves once the listeners have everything that was committed when this replica first found a leader. Rejects
+   * if the node fails.
    */
   async whenCaughtUp(): Promise<void> {
     await this.#caughtUp.promise
@@ -327,7 +331,7 @@ export class RaftNode implements RaftClient, RaftService {
 
   append(epoch: LeaderEpoch, records: readonly MetadataRecord[]): Offset {
     const runner = this.#leading(epoch)
-    assert(records.length > 0, 'a batch has records')
+    assert(records.length > 0, 'a batch must not be empty')
     const { clock, tools } = this.#options
     const place = { baseOffset: runner.nextOffset, leaderEpoch: epoch, nowMs: clock.wallMs() }
     const bytes = buildRecordBatch(tools, place, records)
@@ -343,27 +347,29 @@ export class RaftNode implements RaftClient, RaftService {
 
   finalizeVoters(epoch: LeaderEpoch, endpoints: readonly VoterEndpoint[]): Offset {
     const runner = this.#leading(epoch)
-    assert(this.kraftVersion() === 0, 'voters are finalized once')
+    assert(this.kraftVersion() === 0, 'the voters are already finalized')
     this.#config = { ...this.#config, endpoints }
     const before = runner.nextOffset
     this.#handle({ kind: 'finalizeVoters' })
-    assert(runner.nextOffset > before, 'all voters are known where they are finalized')
+    assert(runner.nextOffset > before, 'all voters must be known before they are finalized')
     return offset(runner.nextOffset - 1)
   }
 
   /**
-   * Writes a snapshot of everything below `content.id.offset`, which is committed and ends a batch, and
-   * lets go of what the retention does not keep. One at a time. Rejects with `DiskError`,
-   * `LogOfflineError`.
+   * Writes a snapshot of all records below `content.id.offset`, which must be a committed batch boundary, and then
+   * applies retention. Calls must not overlap. Rejects with `DiskError` or `LogOfflineError`.
    */
   async createSnapshot(content: SnapshotContent): Promise<void> {
-    assert(content.id.offset <= this.highWatermark(), 'a snapshot has what is committed')
-    // A newer one has come from the leader, and the log begins behind it.
+    assert(
+      content.id.offset <= this.highWatermark(),
+      'a snapshot must contain only committed records',
+    )
+    // A newer snapshot from the leader has already replaced this part of the log.
     if (content.id.offset < this.#options.log.logStartOffset) return
     const { kraftVersion, voters } = votersBelow(this.state.voters, content.id.offset)
     const record = kraftVersion === 0 ? null : votersRecordOf(voters)
     const { log } = this.#options
-    // Others may have it on their platters before this node does, and it is committed then.
+    // Records can be committed by other voters before this node has synced them.
     if (log.recoveryPoint < content.id.offset) await log.flush('flush')
     await this.#snapshots.write({ ...content, kraftVersion, voters: record })
     await this.#noteSnapshots()
@@ -377,7 +383,7 @@ export class RaftNode implements RaftClient, RaftService {
     this.#handle({ kind: 'trimmed', log: this.#log!.view })
   }
 
-  /** Hands over where it leads others; then nothing is appended any more. Does not close the log. */
+  /** Resigns if this node is the leader, and stops appending. Does not close the log. */
   async close(): Promise<void> {
     await this.#runner?.whenIdle()
     if (this.#isStarted) this.#handle({ kind: 'stop' })
@@ -385,16 +391,16 @@ export class RaftNode implements RaftClient, RaftService {
     await this.#runner?.whenIdle()
     await this.#feed.whenIdle()
     this.#end()
-    // Whoever opens the directory next must not meet this node in it.
+    // Wait for pending writes, so that the directory can be reopened safely.
     await this.#runner?.whenIdle()
   }
 
-  /** Takes no part any more, at once: others hear nothing of it, as after a crash. */
+  /** Stops immediately without notifying other replicas, as in a crash. */
   abandon(): void {
     if (!this.#isOver) this.#end()
   }
 
-  /** The voters know that they need another leader, or do not answer. */
+  /** Resolves once all voters have acknowledged the resignation, or after the request timeout. */
   #handedOver(): Promise<void> {
     const { clock, config } = this.#options
     const untilMs = clock.monotonicMs() + config.requestTimeoutMs
@@ -411,14 +417,17 @@ export class RaftNode implements RaftClient, RaftService {
     })
   }
 
-  /** This replica led then, and does no more: whoever heard of it now would append in vain. */
+  /**
+   * Whether the leader change names this replica for an epoch that it no longer leads. A controller activated by it
+   * could not append.
+   */
   #isPast({ epoch, leaderId }: LeaderAndEpoch): boolean {
     if (leaderId !== this.nodeId) return false
     const { epoch: own, role } = this.state
     return role.name !== 'leader' || own !== epoch
   }
 
-  /** Times are the core's own, and told as those of the wall clock. */
+  /** Converts replica progress for reporting, from monotonic to wall-clock times. */
   #told(replicas: readonly ReplicaProgress[]): readonly ReplicaState[] {
     const { clock } = this.#options
     const [nowMs, wallMs] = [clock.monotonicMs(), clock.wallMs()]
@@ -436,7 +445,7 @@ export class RaftNode implements RaftClient, RaftService {
 
   #leading(epoch: LeaderEpoch): EffectRunner {
     const { epoch: own, isStopping, role } = this.state
-    assert(!isStopping, 'nothing is appended after the close')
+    assert(!isStopping, 'cannot append after close')
     const runner = this.#runner
     if (this.#isOver)
       throw new RaftLogFailedError(this.#options.log.path, 'an earlier write failed')

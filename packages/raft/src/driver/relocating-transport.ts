@@ -9,16 +9,16 @@ export interface RelocatingTransportOptions {
   readonly config: Pick<RaftConfig, 'bootstrap' | 'electionTimeoutMs' | 'staticPeers'>
 }
 
-/** A voter that is not where the metadata log says. */
+/** A voter that was found at a different address than the metadata log records. */
 interface Relocation {
-  /** The log's address, as text. The relocation ends when the log has another one. */
+  /** The address in the log, as text. The relocation ends when the log records a different one. */
   readonly stored: string
   readonly found: Peer
 }
 
 /**
  * Finds dynamic voters at the configured addresses if they are not at those in the metadata log. Only a leader can
- * correct the log, so without this no leader is elected after a majority has moved.
+ * correct the log, so without this no leader could be elected after a majority changed address.
  *
  * Only requests that name their recipient by node id and directory id are redirected. Any other replica rejects
  * those with INVALID_VOTER_KEY, so a vote is never counted for the wrong voter.
@@ -26,7 +26,7 @@ interface Relocation {
 export class RelocatingTransport implements RaftTransport {
   readonly #options: RelocatingTransportOptions
   readonly #relocations: Map<NodeId, Relocation>
-  /** When each voter may be searched for again; monotonic. */
+  /** Monotonic time at which each voter may be searched for again. */
   readonly #nextSearchMs: Map<NodeId, number>
 
   constructor(options: RelocatingTransportOptions) {
@@ -43,7 +43,7 @@ export class RelocatingTransport implements RaftTransport {
     transport.send(target, request, (outcome) => {
       if (isWrongAddress(outcome)) {
         if (this.#relocations.get(to.id) === known) this.#relocations.delete(to.id)
-        // Once there is a leader, voters find it by themselves and report their addresses.
+        // Search only during elections. Once there is a leader, voters find it and report their addresses.
         if (request.api === 'Vote') this.#search(to, target, request)
       }
       done(outcome)
@@ -54,7 +54,10 @@ export class RelocatingTransport implements RaftTransport {
     this.#options.transport.close()
   }
 
-  /** To the protocol, these are duplicates of a request whose responses are lost. */
+  /**
+   * Probes the configured addresses with copies of the request. To Raft, these are duplicates whose responses were
+   * lost.
+   */
   #search(voter: Peer, tried: Peer, request: RaftRequest): void {
     const { clock, config, logger, transport } = this.#options
     if (clock.monotonicMs() < (this.#nextSearchMs.get(voter.id) ?? -Infinity)) return
@@ -79,7 +82,10 @@ function namesRecipient(request: RaftRequest): boolean {
   return request.voter !== null && request.voter.directoryId !== ZERO_UUID
 }
 
-/** A replica that reaches itself gets INVALID_REQUEST. An epoch error comes before the recipient is checked. */
+/**
+ * Whether the outcome suggests a wrong address. A replica that reaches itself gets INVALID_REQUEST.
+ * FENCED_LEADER_EPOCH says nothing, because the epoch is checked before the recipient.
+ */
 function isWrongAddress({ response }: RaftOutcome): boolean {
   return response?.error !== 'NONE' && response?.error !== 'FENCED_LEADER_EPOCH'
 }

@@ -12,11 +12,11 @@ import {
   writeSnapshotFile,
 } from '../store/snapshot-files.ts'
 
-/** How much of the past is kept beside the newest snapshot and the log behind it. */
+/** Retention limits for old snapshots and log segments. The newest snapshot and the log after it are always kept. */
 export interface SnapshotRetention {
-  /** `metadata.max.retention.bytes`, of log and snapshots together; −1 without bound. */
+  /** `metadata.max.retention.bytes`, for log and snapshots together; −1 for unlimited. */
   readonly bytesMax: number
-  /** `metadata.max.retention.ms`, since a snapshot was written; −1 for ever. */
+  /** `metadata.max.retention.ms`, counted from when a snapshot was written; −1 for unlimited. */
   readonly msMax: number
 }
 
@@ -25,7 +25,7 @@ export interface SnapshotStoreOptions {
   readonly disk: Disk
   readonly logger: Logger
   readonly tools: BatchTools
-  /** `__cluster_metadata-0`, open. */
+  /** The open `__cluster_metadata-0` log. */
   readonly log: PartitionLog
   readonly retention: SnapshotRetention
 }
@@ -38,13 +38,12 @@ export interface KeptSnapshot {
 }
 
 /**
- * The snapshots beside a metadata log, and what they allow to let go. The log always begins at or
- * below the oldest snapshot that is kept, and the newest is always kept, so that state can be read from
- * either of them on. One call at a time.
+ * Manages the metadata log's snapshots and retention. The log always starts at or below the oldest retained
+ * snapshot, and the newest is always kept, so state can be rebuilt from any of them. Calls must not overlap.
  */
 export class SnapshotStore {
   readonly #options: SnapshotStoreOptions
-  /** Of the last `check`. */
+  /** The result of the last `check`. */
   #checked: SnapshotHead | undefined
 
   constructor(options: SnapshotStoreOptions) {
@@ -52,13 +51,16 @@ export class SnapshotStore {
     this.#checked = undefined
   }
 
-  /** Rejects with `RaftFileFormatError`, `MetadataBatchError`, `DiskError`. */
+  /**
+   * Validates a snapshot and returns its header. Rejects with `RaftFileFormatError`, `MetadataBatchError` or
+   * `DiskError`.
+   */
   async check(id: SnapshotId): Promise<SnapshotHead> {
     this.#checked = await readSnapshotHead(this.#options, this.#options.log.path, id)
     return this.#checked
   }
 
-  /** Keeps the newest one open during `tell`; does nothing without one. Rejects as `check`. */
+  /** Keeps the newest snapshot open while `deliver` runs. Does nothing if there is none. Rejects like `check`. */
   async readNewest(tell: (snapshot: SnapshotStream) => Promise<void>): Promise<void> {
     const { disk, log } = this.#options
     const id = await latestSnapshotIn(disk, log.path)
@@ -74,22 +76,19 @@ export class SnapshotStore {
     )
   }
 
-  /**
-   * Writes a snapshot of committed records, a batch at a time; on the platter when it resolves. Rejects
-   * with `DiskError`.
-   */
+  /** Writes a snapshot of committed records, one batch at a time, and syncs it. Rejects with `DiskError`. */
   async write(draft: SnapshotStream): Promise<void> {
     const { clock, disk, log, logger, tools } = this.#options
-    assert(draft.id.offset <= log.recoveryPoint, 'a snapshot stands for what is on the platter')
+    assert(draft.id.offset <= log.recoveryPoint, 'a snapshot must cover only synced records')
     const name = snapshotFileName(draft.id)
     const batches = snapshotBatches(tools, draft, clock.wallMs())
     await writeSnapshotFile(disk, log.path, name, batches, 'flush')
-    logger.log('info', 'wrote a snapshot of the metadata', { name })
+    logger.log('info', 'wrote metadata snapshot', { name })
   }
 
   /**
-   * Lets go of the oldest snapshots that are beyond the retention, each with the segments that only it
-   * needs; also of what a crash left half done. Rejects with `DiskError`, `LogOfflineError`.
+   * Deletes the oldest snapshots that exceed retention, the segments that only they need, and partial files left by
+   * a crash. Rejects with `DiskError` or `LogOfflineError`.
    */
   async clean(highWatermark: Offset): Promise<void> {
     const { clock, log } = this.#options
@@ -97,9 +96,9 @@ export class SnapshotStore {
     for (;;) {
       const snapshots = await this.list()
       const [oldest, next] = snapshots
-      // The newest one stays whatever its age and size.
+      // The newest snapshot is kept regardless of age and size.
       if (oldest === undefined || next === undefined || !this.#isBeyondRetention(snapshots)) return
-      // The segments first: should it stop in between, nothing is missing.
+      // Delete the segments before the snapshot, so that a crash in between leaves no gap.
       await log.deleteRecordsBefore(next.id.offset)
       await log.applyRetention(highWatermark, clock.wallMs())
       await this.#remove(snapshotFileName(oldest.id))
@@ -114,7 +113,7 @@ export class SnapshotStore {
     return msMax >= 0 && clock.wallMs() - snapshots[0]!.writtenMs > msMax
   }
 
-  /** Oldest first; that of formatting too. */
+  /** Lists the snapshots, oldest first, including the one written by formatting. */
   async list(): Promise<readonly KeptSnapshot[]> {
     const { disk, log } = this.#options
     const found: KeptSnapshot[] = []
@@ -128,7 +127,10 @@ export class SnapshotStore {
     return found.sort((a, b) => a.id.offset - b.id.offset || a.id.epoch - b.id.epoch)
   }
 
-  /** One that is newer than all that are here may be on its way from the leader. */
+  /**
+   * Deletes partial snapshot files. One that is newer than all complete snapshots is kept, because it may be a
+   * download in progress.
+   */
   async #removeLeftovers(): Promise<void> {
     const { disk, log } = this.#options
     const newest = (await this.list()).at(-1)?.id.offset ?? -1
@@ -141,6 +143,6 @@ export class SnapshotStore {
   async #remove(name: string): Promise<void> {
     const { disk, log, logger } = this.#options
     await disk.unlink(`${log.path}/${name}`)
-    logger.log('info', 'removed a snapshot of the metadata', { name })
+    logger.log('info', 'deleted metadata snapshot', { name })
   }
 }

@@ -5,20 +5,20 @@ import { isOfNewerRelease } from '../errors.ts'
 import { decodeBatch } from '../record/batch-codec.ts'
 import { votersChangesIn } from '../record/voters-record.ts'
 
-/** Of what a leader sent, the batches that continue the log. */
+/** The fetched batches that validly continue the log. */
 export interface FetchedBatches {
-  /** Whole, in order, each with a checksum that holds. Empty when not even the first one does. */
+  /** Whole batches with valid checksums, in order. Empty if the first batch is invalid. */
   readonly bytes: Uint8Array
   readonly endOffset: Offset
-  /** Epochs of the batches, each where it begins here. */
+  /** The epochs that start in these batches, with their start offsets. */
   readonly epochs: readonly EpochStart[]
   readonly voters: readonly VotersChange[]
 }
 
 /**
- * Checks batches that are to follow `start`, written in `lastEpoch` to `leaderEpoch`, and takes them up to
- * the first that is damaged, cut short or none of the next: a leader's bytes may be anything. Throws
- * `MetadataBatchError` for a control record that only a newer release knows.
+ * Validates fetched batches, which are untrusted. They must continue the log at `start` with epochs from
+ * `lastEpoch` to `leaderEpoch`. Stops at the first corrupt, incomplete or out-of-order batch. Throws
+ * `MetadataBatchError` for a control record from a newer release.
  */
 export function checkFetched(
   bytes: Uint8Array,
@@ -52,7 +52,7 @@ export function checkFetched(
       sizeBytes += batch.sizeBytes
     }
   } catch (error) {
-    // The batch at which it was found stays out, and what is behind it.
+    // Drop the invalid batch and everything after it.
     if (!(error instanceof BrokerError) || isOfNewerRelease(error)) throw error
   }
   return { bytes: bytes.subarray(0, sizeBytes), endOffset, epochs, voters }

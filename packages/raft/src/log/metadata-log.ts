@@ -6,24 +6,24 @@ import { RaftLogFailedError } from '../errors.ts'
 import type { SnapshotId } from '../snapshot/snapshot-id.ts'
 import { checkFetched } from './fetched-batches.ts'
 
-/** What an append of fetched batches came to. */
+/** The result of appending fetched batches. */
 export interface FetchedAppend {
   readonly voters: readonly VotersChange[]
-  /** Nothing of it could be used. */
+  /** True if no batch was valid. */
   readonly isRefused: boolean
 }
 
 /**
- * `__cluster_metadata-0` as a replica works on it, and the core's view of it. One change at a time; each
- * is on the platter when it resolves.
+ * A replica's operations on `__cluster_metadata-0`, and the Raft core's view of it. Changes must not overlap. Each
+ * is synced to disk when it resolves.
  */
 export class MetadataLog {
   readonly log: PartitionLog
   readonly #tools: BatchTools
-  /** A segment may still be there whose epochs are forgotten already: it is as good as gone. */
+  /** The first offset with a known epoch. An older segment may still exist but is treated as deleted. */
   readonly #knownFrom: number
   #epochs: readonly EpochStart[]
-  /** By rising offset. */
+  /** Snapshot ids in offset order. */
   #snapshots: readonly SnapshotId[]
 
   constructor(log: PartitionLog, snapshots: readonly SnapshotId[], tools: BatchTools) {
@@ -37,7 +37,7 @@ export class MetadataLog {
   get view(): LogView {
     const { log } = this
     const startOffset = offset(Math.max(log.logStartOffset, this.#knownFrom))
-    // Those before the log are about to be removed.
+    // Snapshots before the log start are about to be deleted.
     const snapshots = this.#snapshots.filter((id) => id.offset >= startOffset)
     return {
       startOffset,
@@ -50,15 +50,15 @@ export class MetadataLog {
   }
 
   /**
-   * Whether the snapshot has more than the log: it was fetched, and the node stopped before its log was
-   * begun anew.
+   * Whether the snapshot is ahead of the log. This happens if the node stopped after fetching the snapshot but
+   * before resetting its log.
    */
   isBehind(id: SnapshotId): boolean {
     const { latestLeaderEpoch: epoch, logEndOffset } = this.log
     return logEndOffset < id.offset || (epoch >= 0 && epoch < id.epoch)
   }
 
-  /** A leader's epoch begins at the end of the log. */
+  /** Starts a leader epoch at the log end. */
   beginEpoch(epoch: LeaderEpoch): void {
     const startOffset = this.log.logEndOffset
     this.log.assignEpochStartOffset(epoch, startOffset)
@@ -66,8 +66,8 @@ export class MetadataLog {
   }
 
   /**
-   * The snapshots are others now, and the log may begin later. The newest one always stays: where it is not
-   * among them, it came from the leader while they were listed.
+   * Updates the snapshot list, and the epochs if the log start has advanced. A newer snapshot that is missing from
+   * the list is kept, because it was fetched while the list was being read.
    */
   setSnapshots(snapshots: readonly SnapshotId[]): void {
     const newest = snapshots.at(-1)?.offset ?? 0
@@ -78,7 +78,10 @@ export class MetadataLog {
     if (covering > 0) this.#epochs = this.#epochs.slice(covering)
   }
 
-  /** Rejects with `RaftLogFailedError`, or as `PartitionLog.flush` does. */
+  /**
+   * Validates, appends and syncs fetched batches. Rejects with `RaftLogFailedError` or the errors of
+   * `PartitionLog.flush`.
+   */
   async appendFetched(bytes: Uint8Array, leaderEpoch: LeaderEpoch): Promise<FetchedAppend> {
     const { log } = this
     const last = lastEpochOf(this.view)
@@ -96,7 +99,7 @@ export class MetadataLog {
     await this.log.flush('quorum')
   }
 
-  /** Begins anew behind a snapshot that is on disk. */
+  /** Empties the log and restarts it at the end of a snapshot that is on disk. */
   async beginAfter(id: SnapshotId): Promise<void> {
     await this.log.truncateFullyAndStartAt(id.offset)
     this.#epochs = []
@@ -105,8 +108,8 @@ export class MetadataLog {
   }
 
   /**
-   * Whole batches from `from` on, below `upTo`: none where the log has moved on meanwhile, undefined where
-   * they cannot be read.
+   * Reads whole batches from `from` up to `upTo`. The result is empty if the offset is no longer in the log, and
+   * undefined if the read fails.
    */
   read(
     from: Offset,
@@ -125,7 +128,7 @@ export class MetadataLog {
   }
 }
 
-/** What the log itself knows of its epochs. */
+/** Reads the epoch start offsets from the log's leader epoch cache. */
 function epochsOf(log: PartitionLog): readonly EpochStart[] {
   const epochs: EpochStart[] = []
   let startOffset = log.logStartOffset

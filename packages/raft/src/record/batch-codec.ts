@@ -26,15 +26,15 @@ import {
   type MetadataRecord,
 } from './metadata-record.ts'
 
-/** Where a batch goes, and when. */
+/** The offset, epoch and timestamp of a new batch. */
 export interface BatchPlace {
   readonly baseOffset: number
   readonly leaderEpoch: number
-  /** Timestamp of the batch and of each of its records, milliseconds since the Unix epoch. */
+  /** Timestamp of the batch and all its records, in milliseconds since the Unix epoch. */
   readonly nowMs: number
 }
 
-/** The records as one batch: no keys, each value framed, all with the same timestamp. */
+/** Builds one batch of metadata records, with null keys, framed values and a common timestamp. */
 export function buildRecordBatch(
   tools: BatchTools,
   place: BatchPlace,
@@ -55,7 +55,7 @@ function fieldsOf({ baseOffset, leaderEpoch: epoch }: BatchPlace, isControl: boo
   return { baseOffset, leaderEpoch: epoch, isControl }
 }
 
-/** Most batches of a controller are a few small records. */
+/** Initial buffer size. Most controller batches have only a few small records. */
 const CHUNK_BYTES = 4096
 
 function* recordsOf(
@@ -80,18 +80,17 @@ function* controlRecordsOf(
 }
 
 /**
- * Reads the batch at the view, CRC and all; nothing of it aliases the view. `source` is the file, for
- * errors. Throws `MetadataBatchError`; for a record that only a newer release knows its cause is a
- * `MetadataRecordError`.
+ * Verifies and decodes a batch. The result shares no memory with the view. `source` names the file in errors.
+ * Throws `MetadataBatchError`, whose cause is a `MetadataRecordError` if the record is from a newer release.
  */
 export function decodeBatch(batch: BatchView, source: string, tools: BatchTools): CommittedBatch {
   return atOnce(batchSteps(batch, source, tools))
 }
 
-/** Records of one step. */
+/** Records decoded per step. */
 const STEP_RECORDS = 1024
 
-/** `decodeBatch` in steps: Apache Kafka's snapshots have batches of 8 MiB. */
+/** Like `decodeBatch`, but in steps, because Apache Kafka's snapshots have 8 MiB batches. */
 export function* batchSteps(
   batch: BatchView,
   source: string,
@@ -121,7 +120,7 @@ export function* batchSteps(
   }
 }
 
-/** The records of a batch that is no control batch, one by one. Throws as `decodeBatch`. */
+/** Iterates over the records of a data batch. Throws like `decodeBatch`. */
 export function* recordsIn(
   batch: BatchView,
   source: string,
@@ -136,10 +135,11 @@ export function* recordsIn(
   }
 }
 
-/** Looks at format and CRC. Throws `MetadataBatchError`. */
+/** Checks the batch's format version and CRC. Throws `MetadataBatchError`. */
 export function checkBatch(batch: BatchView, source: string, tools: BatchTools): void {
   try {
-    if (batch.magic !== MAGIC_V2) throw new DecodeError(`its format is ${batch.magic}.`)
+    if (batch.magic !== MAGIC_V2)
+      throw new DecodeError(`unsupported record batch version (magic ${batch.magic}).`)
     ensureValid(batch, tools.checksum)
   } catch (error) {
     throw batchError(batch, source, error)

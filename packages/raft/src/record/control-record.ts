@@ -23,7 +23,7 @@ import {
 import { ofNewerRelease } from './metadata-record.ts'
 import { MetadataRecordError } from '../errors.ts'
 
-/** Control records of a quorum's log and of its snapshots. Each message repeats its own version. */
+/** The control records of the metadata log and its snapshots. Each message contains its own version. */
 export type ControlRecord =
   | { readonly kind: 'leaderChange'; readonly message: LeaderChangeMessage }
   | { readonly kind: 'snapshotHeader'; readonly message: SnapshotHeaderRecord }
@@ -59,19 +59,16 @@ export function controlRecordKey(record: ControlRecord): Uint8Array {
   return controlKey(kinds[record.kind].type)
 }
 
-/** The bare message, in the version that it says it has. */
+/** Encodes the message without a frame, in the version given by its `version` field. */
 export function encodeControlRecord(writer: Writer, record: ControlRecord): void {
   kinds[record.kind].codec.encode(writer, record.message, record.message.version)
 }
 
-/**
- * Throws `MetadataRecordError` for a control record, or a version of one, that this release does not know,
- * and `DecodeError`.
- */
+/** Throws `MetadataRecordError` for an unknown control record type or version, and `DecodeError` for malformed data. */
 export function decodeControlRecord(key: Uint8Array | null, value: Uint8Array): ControlRecord {
   const type = controlTypeOf(key)
   const known = Object.entries(kinds).find(([, kind]) => kind.type === type)
-  if (known === undefined) throw new MetadataRecordError(`control record ${type} is unknown`)
+  if (known === undefined) throw new MetadataRecordError(`unknown control record type ${type}`)
   const [kind, { codec }] = known
   const version = new Reader(value).int16()
   try {

@@ -9,21 +9,22 @@ import {
 } from '@samsa/protocol'
 import { MetadataRecordError } from '../errors.ts'
 
-/** A record of the metadata log: what its type is, which version it is (to be) written in. */
+/** A record of the metadata log, with its type and encoding version. */
 export interface MetadataRecord {
-  /** Number of the record type, as in `record-types`: 2 is TopicRecord. */
+  /** The record type id, as in `record-types`. For example, 2 is TopicRecord. */
   readonly type: number
   readonly version: number
-  /** Message of that type. */
+  /** The decoded message of that record type. */
   readonly message: unknown
 }
 
 function typeOf(schema: Pick<AnyRecordSchema, 'name' | 'type'>): number {
-  if (schema.type === null) throw new MetadataRecordError(`${schema.name} is no metadata record`)
+  if (schema.type === null)
+    throw new MetadataRecordError(`${schema.name} is not a metadata record type`)
   return schema.type
 }
 
-/** A record to be written; `version` is the newest of its schema unless given. */
+/** Creates a record to write. `version` defaults to the schema's latest. */
 export function metadataRecord<Message>(
   schema: RecordSchema<Message>,
   message: Message,
@@ -32,19 +33,19 @@ export function metadataRecord<Message>(
   return { type: typeOf(schema), version, message }
 }
 
-/** Schema of a metadata record type; undefined when there is none. */
+/** Returns the schema of a metadata record type; undefined if the type is unknown. */
 export function metadataRecordSchema(type: number): AnyRecordSchema | undefined {
   return metadataRecordSchemas[type]
 }
 
-/** Value of the record: frame and body. */
+/** Encodes the record's value: frame and body. */
 export function encodeMetadataRecord(writer: Writer, record: MetadataRecord): Uint8Array {
   return encodeFramed(metadataRecordSchema(record.type), record.version, record.message, writer)
 }
 
 /**
- * Reads one record's value. Throws `MetadataRecordError` for a type or version that this release does
- * not know (a newer node wrote it: it cannot be skipped, what it says would be lost) and `DecodeError`.
+ * Decodes a record's value. Throws `MetadataRecordError` for an unknown type or version, because skipping a newer
+ * release's record would lose metadata. Throws `DecodeError` for malformed data.
  */
 export function decodeMetadataRecord(value: Uint8Array): MetadataRecord {
   try {
@@ -54,7 +55,10 @@ export function decodeMetadataRecord(value: Uint8Array): MetadataRecord {
   }
 }
 
-/** What a record cannot be read for: a version that is not known yet is no damage. */
+/**
+ * Converts an unsupported-version error to `MetadataRecordError`, because it indicates a newer release and not
+ * corruption.
+ */
 export function ofNewerRelease(error: unknown): unknown {
   const isNewer = error instanceof DecodeError && error.code === 'PROTOCOL_UNSUPPORTED_VERSION'
   return isNewer ? new MetadataRecordError(error.message, { cause: error }) : error

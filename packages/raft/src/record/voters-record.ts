@@ -10,10 +10,10 @@ import {
 import type { Voter, VoterEndpoint, VotersChange, VoterSet } from '../core/index.ts'
 import type { ControlRecord } from './control-record.ts'
 
-/** Highest `kraft.version` that this release can run. */
+/** Highest `kraft.version` that this release supports. */
 export const KRAFT_VERSION_MAX = 1
 
-/** What control records say of voters, and back (KIP-853). */
+/** Converts a VotersRecord to a voter set (KIP-853). */
 
 export function votersOf({ voters }: VotersRecord): VoterSet {
   return voters
@@ -44,20 +44,20 @@ export function votersRecordOf(voters: VoterSet): VotersRecord {
   })
 }
 
-/** The voters that a new quorum begins with (`kafka-storage format`). */
+/** Builds the initial voters record of a new quorum (`kafka-storage format`). */
 export function firstVoters(
   voters: readonly Pick<Voter, 'directoryId' | 'endpoints' | 'id'>[],
 ): VotersRecord {
   assert(
     voters.every(({ endpoints }) => endpoints.length > 0),
-    'a voter has at least one endpoint',
+    'every voter must have at least one endpoint',
   )
   return votersRecordOf(
     voters.map((voter) => ({ ...voter, kraftVersionMin: 0, kraftVersionMax: KRAFT_VERSION_MAX })),
   )
 }
 
-/** The voters of a quorum that one node forms by itself. */
+/** Builds the voters record of a single-node quorum. */
 export function standaloneVoters(
   self: NodeId,
   directoryId: Uuid,
@@ -66,7 +66,7 @@ export function standaloneVoters(
   return firstVoters([{ id: self, directoryId, endpoints }])
 }
 
-/** With `kraft.version` before them where that is to be said too. */
+/** Builds the voters record, preceded by a `kraft.version` record if a version is given. */
 export function votersRecords(voters: VoterSet, kraftVersion: number | null): ControlRecord[] {
   const record: ControlRecord = { kind: 'voters', message: votersRecordOf(voters) }
   if (kraftVersion === null) return [record]
@@ -85,7 +85,7 @@ export function leaderChangeRecord(
   return { kind: 'leaderChange', message: leaderChangeMessage({ leaderId, ...voters }) }
 }
 
-/** What these records, the first of them at `baseOffset`, change about who votes. */
+/** Extracts the voter set changes from control records that start at `baseOffset`. */
 export function votersChangesIn(
   records: readonly ControlRecord[],
   baseOffset: Offset,

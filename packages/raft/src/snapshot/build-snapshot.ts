@@ -9,10 +9,10 @@ import type { ControlRecord } from '../record/control-record.ts'
 import type { MetadataRecord } from '../record/metadata-record.ts'
 import type { SnapshotStream } from './snapshot.ts'
 
-/** Records of one batch of a snapshot: some 60 KB of partitions, 1 ms. */
+/** Records per snapshot batch: about 60 KB of partition records, or 1 ms of work. */
 const BATCH_RECORDS_MAX = 1024
 
-/** The content of a `.checkpoint` file at once. */
+/** Builds a complete `.checkpoint` file in memory. */
 export function buildSnapshot(
   tools: BatchTools,
   snapshot: SnapshotStream,
@@ -22,8 +22,8 @@ export function buildSnapshot(
 }
 
 /**
- * The content of a `.checkpoint` file, batch by batch. Offsets count from 0 within it; every batch has
- * the epoch of the snapshot's id. `nowMs` stands in the batches.
+ * Yields the batches of a `.checkpoint` file. Offsets start at 0 within the file. Every batch has the snapshot's
+ * epoch and the timestamp `nowMs`.
  */
 export function* snapshotBatches(
   tools: BatchTools,

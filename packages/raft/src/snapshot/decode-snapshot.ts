@@ -12,8 +12,8 @@ import type { Snapshot, SnapshotHead } from './snapshot.ts'
 import type { SnapshotId } from './snapshot-id.ts'
 
 /**
- * Reads the content of a `.checkpoint` file (`docs/formats/snapshot.md`) at once. Throws `RaftFileFormatError`
- * and `MetadataBatchError`.
+ * Decodes a complete `.checkpoint` file (`docs/formats/snapshot.md`). Throws `RaftFileFormatError` and
+ * `MetadataBatchError`.
  */
 export function decodeSnapshot(
   bytes: Uint8Array,
@@ -32,7 +32,7 @@ export function decodeSnapshot(
   return { ...frame.head(walker.partialBytes), records }
 }
 
-/** Each is valid until the next. Throws `RaftFileFormatError`. */
+/** Each yielded batch is valid until the next one. Throws `RaftFileFormatError`. */
 export function* batchesOf(walker: BatchWalker, path: string): Generator<BatchView, void, void> {
   try {
     while (walker.next()) yield walker.batch
@@ -42,7 +42,7 @@ export function* batchesOf(walker: BatchWalker, path: string): Generator<BatchVi
   }
 }
 
-/** The control records of a snapshot: header first, footer last, nothing behind it. */
+/** Validates a snapshot's control records: the header must come first and the footer last. */
 export class SnapshotFrame {
   readonly #path: string
   readonly #id: SnapshotId
@@ -54,23 +54,23 @@ export class SnapshotFrame {
     this.#controls = []
   }
 
-  /** For each batch, also one that has none. Throws `RaftFileFormatError`. */
+  /** Call for every batch, even one without control records. Throws `RaftFileFormatError`. */
   add(controlRecords: readonly ControlRecord[]): void {
     if (this.#controls.at(-1)?.kind === 'snapshotFooter') {
-      throw new RaftFileFormatError(this.#path, `there is a batch behind its footer`)
+      throw new RaftFileFormatError(this.#path, 'the snapshot has a batch after its footer')
     }
     this.#controls.push(...controlRecords)
   }
 
-  /** `restBytes` lie behind the last whole batch. Throws `RaftFileFormatError`. */
+  /** `restBytes` is the number of bytes after the last whole batch. Throws `RaftFileFormatError`. */
   head(restBytes: number): SnapshotHead {
     const controls = this.#controls
     const [header] = controls
     if (header?.kind !== 'snapshotHeader') {
-      throw new RaftFileFormatError(this.#path, 'it has no header')
+      throw new RaftFileFormatError(this.#path, 'the snapshot has no header')
     }
     if (controls.at(-1)?.kind !== 'snapshotFooter' || restBytes > 0) {
-      throw new RaftFileFormatError(this.#path, 'it is cut short: it has no footer')
+      throw new RaftFileFormatError(this.#path, 'the snapshot is truncated and has no footer')
     }
     const version = controls.find((record) => record.kind === 'kraftVersion')
     return {

@@ -1,17 +1,20 @@
 import { leaderEpoch, type LeaderEpoch, offset, type Offset } from '@samsa/base'
 
-/** Which part of the log a snapshot stands for: everything below `offset`, the last in `epoch`. */
+/** Identifies the log prefix that a snapshot covers: all records below `offset`, the last of them in `epoch`. */
 export interface SnapshotId {
   readonly offset: Offset
   readonly epoch: LeaderEpoch
 }
 
-/** `00000000000000000138-0000000001.checkpoint`. */
+/** Returns a name such as `00000000000000000138-0000000001.checkpoint`. */
 export function snapshotFileName(id: SnapshotId): string {
   return `${String(id.offset).padStart(20, '0')}-${String(id.epoch).padStart(10, '0')}.checkpoint`
 }
 
-/** Undefined for any other name, `….checkpoint.part` and `….checkpoint.deleted` among them. */
+/**
+ * Parses a snapshot file name. Returns undefined for other names, including `….checkpoint.part` and
+ * `….checkpoint.deleted`.
+ */
 export function snapshotIdOf(fileName: string): SnapshotId | undefined {
   const match = /^(\d{20})-(\d{10})\.checkpoint$/.exec(fileName)
   if (match === null) return undefined
@@ -20,7 +23,7 @@ export function snapshotIdOf(fileName: string): SnapshotId | undefined {
   return { offset: offset(end), epoch: leaderEpoch(epoch) }
 }
 
-/** The one that stands for most of the log; undefined when no name is a snapshot's. */
+/** Returns the snapshot that covers the most of the log; undefined if no name is a snapshot's. */
 export function latestSnapshotOf(fileNames: readonly string[]): SnapshotId | undefined {
   let latest: SnapshotId | undefined
   for (const name of fileNames) {

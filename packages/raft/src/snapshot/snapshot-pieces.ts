@@ -7,16 +7,16 @@ import type { SnapshotHead } from './snapshot.ts'
 import { snapshotFileName, type SnapshotId } from './snapshot-id.ts'
 import { SnapshotReader } from './snapshot-reader.ts'
 
-/** Snapshots on their way from one replica to another, in pieces (KIP-630). */
+/** A chunk of a snapshot that is being transferred between replicas (KIP-630). */
 
 export interface SnapshotPiece {
-  /** Of the whole file. */
+  /** Size of the whole snapshot file. */
   readonly sizeBytes: number
-  /** From the position asked for; empty at the end of the file and beyond. */
+  /** The bytes at the requested position; empty at or beyond the end of the file. */
   readonly bytes: Uint8Array
 }
 
-/** Undefined when there is no such snapshot (any more). */
+/** Reads a snapshot chunk. Returns undefined if the snapshot does not exist. */
 export async function readPiece(
   disk: Disk,
   directory: string,
@@ -24,7 +24,7 @@ export async function readPiece(
   position: number,
   bytesMax: number,
 ): Promise<SnapshotPiece | undefined> {
-  // What formatting left is in the log as well: it is nobody's but this node's.
+  // The snapshot written by formatting is local to this node. Its content is in the log too.
   if (id.offset === 0) return undefined
   const path = `${directory}/${snapshotFileName(id)}`
   const file = await openIfThere(disk, path)
@@ -41,7 +41,7 @@ export async function readPiece(
   }
 }
 
-/** Keeps a piece beside the snapshots, where readers ignore it; the first one replaces what was there. */
+/** Writes a chunk to the snapshot's `.part` file, which readers ignore. The first chunk replaces earlier content. */
 export async function storePiece(
   disk: Disk,
   directory: string,
@@ -58,16 +58,15 @@ export async function storePiece(
   }
 }
 
-/** Nothing will come of what was kept so far. */
+/** Deletes a partial snapshot download. */
 async function dropPieces(disk: Disk, directory: string, id: SnapshotId): Promise<void> {
   const part = partPath(directory, id)
   if ((await disk.status(part)) !== undefined) await disk.unlink(part)
 }
 
 /**
- * All pieces are there: the snapshot gets its name once it was found to be whole, and is on the platter
- * then. Undefined when it is not what its format says; then nothing is left of it. Rejects with
- * `MetadataBatchError` when only a newer release can read it, with `DiskError`.
+ * Validates a fully downloaded snapshot, syncs it and gives it its final name. A malformed snapshot is deleted and
+ * undefined is returned. Rejects with `MetadataBatchError` if it needs a newer release, or with `DiskError`.
  */
 export async function completeSnapshot(
   disk: Disk,

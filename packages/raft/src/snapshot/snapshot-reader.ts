@@ -9,19 +9,19 @@ import { batchesOf, SnapshotFrame } from './decode-snapshot.ts'
 import type { SnapshotHead } from './snapshot.ts'
 import type { SnapshotId } from './snapshot-id.ts'
 
-/** Read at a time, unless a batch is larger. */
+/** Bytes per read, unless a batch is larger. */
 const SLICE_BYTES = 262_144
-/** Apache Kafka's have 8 MiB; a larger length than this is damage. */
+/** A larger batch length indicates corruption. Apache Kafka's snapshot batches have 8 MiB. */
 const BATCH_BYTES_MAX = 536_870_912
 
 export interface SnapshotSource {
   readonly disk: Disk
   readonly tools: BatchTools
-  /** Where others must not wait: it is checked in turns. */
+  /** If set, validation yields to the event loop between steps. */
   readonly clock?: Clock
 }
 
-/** An open snapshot of any size, of which one slice is in memory at a time. */
+/** Reads a snapshot of any size, holding one slice in memory at a time. */
 export class SnapshotReader {
   readonly #source: SnapshotSource
   readonly #path: string
@@ -33,7 +33,10 @@ export class SnapshotReader {
     this.#file = file
   }
 
-  /** The file stays readable during `work`, whatever becomes of its name. Rejects with `DiskError`. */
+  /**
+   * Opens the snapshot for `work`. It stays readable even if the file is renamed or deleted. Rejects with
+   * `DiskError`.
+   */
   static async use<Result>(
     source: SnapshotSource,
     path: string,
@@ -48,8 +51,8 @@ export class SnapshotReader {
   }
 
   /**
-   * Goes through all of it, and looks at its frame and at the CRCs, or at every record. Rejects with
-   * `RaftFileFormatError`, `MetadataBatchError`, `DiskError`.
+   * Reads the whole snapshot and validates its header, footer and CRCs, and optionally every record. Rejects with
+   * `RaftFileFormatError`, `MetadataBatchError` or `DiskError`.
    */
   async check(id: SnapshotId, depth: 'checksums' | 'records'): Promise<SnapshotHead> {
     const { clock, disk } = this.#source
@@ -81,8 +84,8 @@ export class SnapshotReader {
   }
 
   /**
-   * The records of one that was checked, read while they are asked for: synchronously, as the check has just
-   * brought the file into the page cache. Going through them throws what `check` rejects with.
+   * Returns a lazy iterable over a validated snapshot's records. Reads are synchronous, because `check` has just
+   * loaded the file into the page cache. Iteration throws the same errors as `check`.
    */
   async records(): Promise<Iterable<MetadataRecord>> {
     const sizeBytes = await this.#source.disk.sizeOf(this.#file)
@@ -98,17 +101,17 @@ export class SnapshotReader {
         if (!batch.isControl) yield* recordsIn(batch, this.#path, tools)
       }
     }
-    if (slices.restBytes > 0) throw new RaftFileFormatError(this.#path, 'it is cut short')
+    if (slices.restBytes > 0) throw new RaftFileFormatError(this.#path, 'the snapshot is truncated')
   }
 }
 
-/** Cuts a file into slices that begin with a batch. */
+/** Splits a file into slices that each start at a batch boundary. */
 class Slices {
-  /** Of the next slice. */
+  /** File position of the next slice. */
   position: number
   readonly #sizeBytes: number
   #memory: Uint8Array
-  /** Of the next slice; 0 where no whole batch follows. */
+  /** Size of the next slice; 0 if no whole batch follows. */
   #wantedBytes: number
 
   constructor(sizeBytes: number) {
@@ -122,7 +125,7 @@ class Slices {
     return this.#sizeBytes - this.position
   }
 
-  /** Where the next slice is read to; undefined at the end. */
+  /** Returns the buffer for the next slice; undefined at the end of the file. */
   room(): Uint8Array | undefined {
     const sizeBytes = Math.min(this.#wantedBytes, this.restBytes)
     if (sizeBytes === 0) return undefined
@@ -130,7 +133,7 @@ class Slices {
     return this.#memory.subarray(0, sizeBytes)
   }
 
-  /** The whole ones among `count` bytes that were read. Throws `RaftFileFormatError`. */
+  /** Yields the whole batches in the `count` bytes that were read. Throws `RaftFileFormatError`. */
   *batchesIn(room: Uint8Array, count: number, path: string): Generator<BatchView, void, void> {
     const walker = new BatchWalker(room.subarray(0, count))
     yield* batchesOf(walker, path)

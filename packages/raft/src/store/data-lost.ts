@@ -2,20 +2,20 @@ import type { Disk } from '@samsa/base'
 import { readTextFile, replaceFile } from '@samsa/log'
 import { RaftDataLostError } from '../errors.ts'
 
-/** Beside the metadata log of a node that stopped because the others lack what was committed. */
+/** Marker file in the metadata log directory of a node that stopped because other voters lack committed records. */
 const DATA_LOST_FILE = 'data-lost'
 const DATA_LOST_BYTES_MAX = 65_536
 
 /**
- * What is committed is known while a node runs, and not when it starts again: it would follow the leader
- * then and cut off the last copy. Throws `RaftDataLostError` while a person has not removed the file.
+ * Throws `RaftDataLostError` until an operator removes the marker file. A restarted node does not know the high
+ * watermark, so it would follow the leader and truncate the last copy of the committed records.
  */
 export async function checkNothingLost(disk: Disk, directory: string): Promise<void> {
   const why = await readTextFile(disk, `${directory}/${DATA_LOST_FILE}`, DATA_LOST_BYTES_MAX)
   if (why !== undefined) throw new RaftDataLostError(directory, why.trim(), DATA_LOST_FILE)
 }
 
-/** On the platter when it resolves to what the node stops with; never rejects. */
+/** Writes and syncs the data loss marker. Resolves to the error that the node stops with, and never rejects. */
 export async function noteDataLost(
   disk: Disk,
   directory: string,
@@ -26,7 +26,7 @@ export async function noteDataLost(
     await replaceFile(disk, directory, DATA_LOST_FILE, content, { syncClass: 'quorum' })
     return new RaftDataLostError(directory, why, DATA_LOST_FILE)
   } catch (cause) {
-    const unwritten = `${why}. Do not start it again: that could not be written down`
+    const unwritten = `${why}. Do not restart this node: the marker file that records this could not be written`
     const error = `${unwritten} (${(cause as Error).message})`
     return new RaftDataLostError(directory, error, DATA_LOST_FILE, { cause })
   }

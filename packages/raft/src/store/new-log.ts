@@ -1,7 +1,7 @@
 import type { Disk } from '@samsa/base'
 import { replaceFile } from '@samsa/log'
 
-/** Beside a metadata log that was new and has not caught up with a leader since. */
+/** Marker file for a metadata log that started empty and has not caught up with a leader yet. */
 const NEW_LOG_FILE = 'new-log'
 
 const CONTENT = Buffer.from(
@@ -9,20 +9,20 @@ const CONTENT = Buffer.from(
     'it has heard from all other voters. It removes this file by itself.\n',
 )
 
-/** Whether an earlier life of the node has left the mark there. Rejects with `DiskError`. */
+/** Whether an earlier run of the node left the new-log marker. Rejects with `DiskError`. */
 export async function isMarkedNew(disk: Disk, directory: string): Promise<boolean> {
   return (await disk.status(`${directory}/${NEW_LOG_FILE}`)) !== undefined
 }
 
 /**
- * A node that stops half way finds a log that is not empty and still lacks what it once acknowledged. On the
- * platter when it resolves; rejects with `DiskError`.
+ * Writes and syncs the new-log marker. It is needed because a node that stops while catching up restarts with a
+ * non-empty log that still lacks acknowledged records. Rejects with `DiskError`.
  */
 export function markNew(disk: Disk, directory: string): Promise<void> {
   return replaceFile(disk, directory, NEW_LOG_FILE, CONTENT, { syncClass: 'quorum' })
 }
 
-/** Rejects with `DiskError`. */
+/** Removes the new-log marker. Rejects with `DiskError`. */
 export async function unmarkNew(disk: Disk, directory: string): Promise<void> {
   await disk.unlink(`${directory}/${NEW_LOG_FILE}`)
   await disk.syncDirectory(directory)

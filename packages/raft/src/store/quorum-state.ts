@@ -22,14 +22,14 @@ import {
 } from '@samsa/protocol'
 import { RaftFileFormatError } from '../errors.ts'
 
-/** What a voter must not forget: the epoch it is in, whom it voted for, who leads. */
+/** The state that a voter must persist: its epoch, its vote and the leader. */
 export interface QuorumState {
   readonly leaderEpoch: LeaderEpoch
-  /** −1 when no leader is known. */
+  /** −1 if no leader is known. */
   readonly leaderId: NodeId
-  /** −1 when it has not voted in this epoch (or is the leader itself). */
+  /** −1 if the replica has not voted in this epoch or is the leader. */
   readonly votedId: NodeId
-  /** Zero when not known. */
+  /** The zero id if unknown. */
   readonly votedDirectoryId: Uuid
 }
 
@@ -44,16 +44,16 @@ export const emptyQuorumState: QuorumState = {
 }
 
 /**
- * The file's text (`docs/formats/quorum-state.md`): version 0 while the voters are static
- * (`kraft.version` 0), which lists them; version 1 since KIP-853.
+ * Formats the `quorum-state` file (`docs/formats/quorum-state.md`). Version 0, for `kraft.version` 0, lists the
+ * static voters. Version 1 is for dynamic voters (KIP-853).
  */
 export function formatQuorumState(
   state: QuorumState,
   kraftVersion: number,
   voters: readonly NodeId[],
 ): string {
-  // A file that no start would read again is worse than a node that stops now.
-  assert(state.leaderId >= -1 && state.votedId >= -1, 'replicas have ids from 0 on')
+  // Fail now instead of writing a file that the next start could not read.
+  assert(state.leaderId >= -1 && state.votedId >= -1, 'leader and voted ids must be node ids or -1')
   if (kraftVersion > 0) return quorumStateText(quorumStateData(state), 1)
   const { leaderId, leaderEpoch: epoch, votedId } = state
   const currentVoters = voters.map((voterId) => quorumStateDataCurrentVoter({ voterId }))
@@ -63,13 +63,13 @@ export function formatQuorumState(
   )
 }
 
-/** Throws `RaftFileFormatError`. */
+/** Parses the `quorum-state` file. Throws `RaftFileFormatError`. */
 export function parseQuorumState(text: string, path: string): QuorumState {
   const data = parsed(text, path)
   const checked = (name: 'leaderEpoch' | 'leaderId' | 'votedId'): number => {
     const value = data[name]
     if (!Number.isInteger(value) || value < -1 || value > 0x7fffffff) {
-      throw new RaftFileFormatError(path, `${name} is ${value}`)
+      throw new RaftFileFormatError(path, `${name} has the invalid value ${value}`)
     }
     return value
   }
@@ -85,12 +85,12 @@ export function parseQuorumState(text: string, path: string): QuorumState {
   }
 }
 
-/** The static voters that the file's text lists; none in version 1. Throws `RaftFileFormatError`. */
+/** Returns the static voters listed in a `quorum-state` file; none in version 1. Throws `RaftFileFormatError`. */
 export function parseStoredVoters(text: string, path: string): readonly NodeId[] {
   return (parsed(text, path).currentVoters ?? []).map(({ voterId }) => nodeId(voterId))
 }
 
-/** The static voters with which the replica in that directory last ran. */
+/** Returns the static voters with which the replica in this directory last ran. */
 export async function readStoredVoters(disk: Disk, directory: string): Promise<readonly NodeId[]> {
   const path = `${directory}/${QUORUM_STATE_FILE}`
   const text = await readTextFile(disk, path, QUORUM_STATE_BYTES_MAX)
@@ -106,7 +106,7 @@ function parsed(text: string, path: string): QuorumStateData {
   }
 }
 
-/** `quorum-state` in the directory of the metadata log; undefined when there is none yet. */
+/** Reads `quorum-state` from the metadata log directory; undefined if the file does not exist. */
 export async function readQuorumState(
   disk: Disk,
   directory: string,
@@ -116,7 +116,7 @@ export async function readQuorumState(
   return text === undefined ? undefined : parseQuorumState(text, path)
 }
 
-/** On the platter when it resolves. */
+/** Writes `quorum-state` and syncs it to disk. */
 export function writeQuorumState(
   disk: Disk,
   directory: string,

@@ -11,7 +11,7 @@ import {
 } from '../snapshot/snapshot-id.ts'
 import { SnapshotReader, type SnapshotSource } from '../snapshot/snapshot-reader.ts'
 
-/** The newest snapshot in the directory of the metadata log; undefined when there is none. */
+/** Returns the newest snapshot in the metadata log directory; undefined if there is none. */
 export async function latestSnapshotIn(
   disk: Disk,
   directory: string,
@@ -20,8 +20,8 @@ export async function latestSnapshotIn(
 }
 
 /**
- * What a snapshot says of itself, once all its CRCs were found right. Rejects with `RaftFileFormatError`,
- * `MetadataBatchError`, `DiskError`.
+ * Verifies all of a snapshot's CRCs and returns its header. Rejects with `RaftFileFormatError`,
+ * `MetadataBatchError` or `DiskError`.
  */
 export function readSnapshotHead(
   source: SnapshotSource,
@@ -32,7 +32,10 @@ export function readSnapshotHead(
   return SnapshotReader.use(source, path, (reader) => reader.check(id, 'checksums'))
 }
 
-/** All of a small file in a snapshot's format; undefined when it does not exist. Rejects likewise. */
+/**
+ * Reads a small file in snapshot format into memory; undefined if it does not exist. Rejects like
+ * `readSnapshotHead`.
+ */
 export async function readSnapshotFile(
   disk: Disk,
   path: string,
@@ -47,8 +50,8 @@ export async function readSnapshotFile(
 }
 
 /**
- * Writes a snapshot, by default under the name of its id; on the platter when it resolves. Until then
- * it is `….part`, which readers ignore.
+ * Writes and syncs a snapshot, named after its id by default. Until it is complete, the file has the suffix `.part`
+ * and readers ignore it.
  */
 export function writeSnapshot(
   disk: Disk,
@@ -61,7 +64,7 @@ export function writeSnapshot(
   return writeSnapshotFile(disk, directory, name, buildSnapshot(tools, snapshot, nowMs), 'quorum')
 }
 
-/** A snapshot's content as a file; nobody waits for a sync of class `flush`. */
+/** Writes snapshot content to a file. The sync class `flush` is for syncs that no request is waiting for. */
 export function writeSnapshotFile(
   disk: Disk,
   directory: string,
@@ -75,15 +78,12 @@ export function writeSnapshotFile(
   })
 }
 
-/**
- * Of which snapshot it is what stopped half way, or was on its way out when it stopped; undefined for any
- * other name.
- */
+/** Returns the snapshot id of a leftover `.part` or `.deleted` file; undefined for any other name. */
 export function leftoverOf(fileName: string): SnapshotId | undefined {
   const suffix = LEFTOVER_SUFFIXES.find((known) => fileName.endsWith(known))
   return suffix === undefined ? undefined : snapshotIdOf(fileName.slice(0, -suffix.length))
 }
 
-/** Of a snapshot that is not whole yet. */
+/** File name suffix of an incomplete snapshot. */
 export const PART_SUFFIX = '.part'
 const LEFTOVER_SUFFIXES: readonly string[] = [PART_SUFFIX, '.deleted']

@@ -8,17 +8,17 @@ import { latestSnapshotIn, readSnapshotHead } from './snapshot-files.ts'
 
 const SEGMENT_FILE = /^\d{20}\.log$/
 
-/** A copy of the metadata log, as its files have it. */
+/** A summary of a metadata log, read directly from its files. */
 export interface StoredLog {
-  /** The offset after its last record, and that record's epoch. */
+  /** The log end offset and the epoch of the last record. */
   readonly end: OffsetAndEpoch
-  /** As of its end; empty if the voters are static. */
+  /** The voter set at the log end; empty for a static quorum. */
   readonly voters: VoterSet
 }
 
 /**
- * Reads the log in `directory` up to its first damaged batch, as a start would, and changes nothing. Rejects with
- * `RaftFileFormatError`, `MetadataBatchError`, `DiskError`.
+ * Reads the log in `directory` up to its first corrupt batch, as startup would, without changing anything. Rejects
+ * with `RaftFileFormatError`, `MetadataBatchError` or `DiskError`.
  */
 export async function readStoredLog(
   disk: Disk,

@@ -8,11 +8,11 @@ import type * as core from '../core/index.ts'
 import { raftErrorOf } from './errors.ts'
 import type { AskedApi } from './wire-api.ts'
 
-/** Before it answers leave out features whose levels begin at 0 (KAFKA-17011), as those of this one do. */
+/** Older ApiVersions responses omit features whose minimum level is 0 (KAFKA-17011), such as `kraft.version`. */
 const FEATURES_VERSION = 4
 const KRAFT_VERSION = 'kraft.version'
 
-/** Only asked: a node answers it for all that it serves, and not for its replica alone. */
+/** Client side only. The node, not its Raft replica, responds to ApiVersions. */
 export const apiVersionsWire: AskedApi<
   core.ApiVersionsRequest,
   core.ApiVersionsResponse,
@@ -31,7 +31,7 @@ export const apiVersionsWire: AskedApi<
     return {
       api: 'ApiVersions',
       error: raftErrorOf(errorCode),
-      // Who does not tell of it knows static voters alone.
+      // A node that does not list the feature supports only static voters.
       kraftVersionMin: feature?.minVersion ?? 0,
       kraftVersionMax: feature?.maxVersion ?? 0,
     }

@@ -17,7 +17,7 @@ import { codeOf, raftErrorOf } from './errors.ts'
 import { isOfCluster, keyOf } from './partition.ts'
 import type { WireApi, WireTerms } from './wire-api.ts'
 
-/** From here on it can be answered before the change is committed (KIP-1186). */
+/** First AddRaftVoter version that can be acknowledged before the change is committed (KIP-1186). */
 const EARLY_ANSWER_VERSION = 1
 
 export const addRaftVoterWire: WireApi<
@@ -102,13 +102,13 @@ interface WireResult {
   readonly errorMessage: string | null
 }
 
-/** People ask these: they are told what is wrong. */
+/** Admin tools send these requests, so the error includes a message. */
 function otherCluster(asked: string | null, { clusterId }: WireTerms): WireResult {
-  const errorMessage = `This is the cluster ${clusterId}, and the request is for ${asked}.`
+  const errorMessage = `The request is for cluster ${asked}, but this is cluster ${clusterId}.`
   return { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID, errorMessage }
 }
 
-/** Apache Kafka always has a word, for success too: NONE. */
+/** Apache Kafka always sets the error message, to "NONE" on success. */
 function writeAnswer({ error, message }: core.ChangeVotersResponse): WireResult {
   return { errorCode: codeOf(error), errorMessage: message ?? error }
 }

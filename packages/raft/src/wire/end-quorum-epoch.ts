@@ -39,7 +39,7 @@ export const endQuorumEpochWire: WireApi<
         partitionIndex: METADATA_PARTITION,
         leaderId,
         leaderEpoch: epoch,
-        // Version 0 has the one, later ones the other.
+        // Version 0 uses `preferredSuccessors`, and later versions use `preferredCandidates`.
         preferredSuccessors: successors.map(({ id }) => id),
         preferredCandidates: successors.map(({ directoryId, id }) => ({
           candidateId: id,

@@ -3,7 +3,7 @@ import type { UnknownTaggedField } from '@samsa/protocol'
 import { areSayable, type LeaderAnswer, type VoterEndpoint } from '../core/index.ts'
 import type { WireTerms } from './wire-api.ts'
 
-/** Where a leader is reached, beside answers that name it. */
+/** A leader's address, sent with responses that name the leader. */
 export interface NodeEndpoint {
   nodeId: number
   host: string
@@ -20,12 +20,12 @@ interface ListenerEndpoint {
 
 const PORT_MAX = 65_535
 
-/** Every negative id says that no leader is known; what is kept of it is −1. */
+/** Normalizes any negative leader id to −1 (no known leader). */
 export function leaderIdOf(told: number): NodeId {
   return nodeId(Math.max(told, NO_NODE_ID))
 }
 
-/** Of the leader that an answer names, on the listener that was asked; empty where it has none there. */
+/** Returns the leader's endpoint for the listener that received the request; empty if it has none. */
 export function nodeEndpointsOf(
   { leaderEndpoints, leaderId }: Omit<LeaderAnswer, 'error'>,
   { listenerName, self }: WireTerms,

@@ -10,7 +10,10 @@ import type * as core from '../core/index.ts'
 import { codeOf } from './errors.ts'
 import { METADATA_PARTITION } from './partition.ts'
 
-/** What a replica sends that does not know, or whose version cannot say it: it wants no news of it. */
+/**
+ * The protocol's default high watermark, from a replica that does not send one. It never triggers an early fetch
+ * response.
+ */
 const ANY_HIGH_WATERMARK = 2n ** 63n - 1n
 
 export function highWatermarkOf(known: bigint): number {
@@ -54,7 +57,7 @@ function writePoint({ epoch, offset: endOffset }: core.OffsetAndEpoch): Point {
   return { epoch, endOffset, unknownTaggedFields: null }
 }
 
-/** −1 in both fields says that there is none; undefined where they can mean nothing at all. */
+/** Decodes an offset and epoch. Returns null if both are −1 (not set), and undefined if they are invalid. */
 export function pointOf({
   endOffset,
   epoch,
@@ -69,7 +72,7 @@ interface TopicById<Partition> {
   readonly partitions: readonly Partition[]
 }
 
-/** What a message says of the metadata log, by its id; undefined where it speaks of anything else too. */
+/** Returns the metadata log's partition entry, matched by topic id; undefined unless it is the message's only entry. */
 export function partitionById<Partition>(
   topics: readonly TopicById<Partition>[],
   indexOf: (partition: Partition) => number,

@@ -77,7 +77,8 @@ export const fetchSnapshotWire: WireApi<
     }),
 
   readResponse({ errorCode, nodeEndpoints, topics }, terms, { epoch }) {
-    // Apache Kafka 4.3 fails to say why it gives no piece. What fits any reason is to begin anew.
+    // Apache Kafka 4.3 returns UNKNOWN_SERVER_ERROR instead of the real reason. Restarting the snapshot fetch is
+    // correct for any reason.
     if (errorCode === ErrorCode.UNKNOWN_SERVER_ERROR) {
       const unsaid = { ...emptyAnswer(errorCode), error: 'SNAPSHOT_NOT_FOUND', epoch } as const
       return { api: 'FetchSnapshot', ...unsaid, ...nothingFetched }
@@ -98,7 +99,7 @@ export const fetchSnapshotWire: WireApi<
       snapshot: readId(snapshotId),
       sizeBytes: size,
       position,
-      // What was decoded is one piece.
+      // Decoded records always consist of a single buffer.
       bytes: unalignedRecords.pieces[0] ?? EMPTY_BYTES,
     }
   },
@@ -128,7 +129,7 @@ function unknownPartition(name: string, index: number): FetchSnapshotResponse {
   return fetchSnapshotResponse({ topics: topicsOf(partition, name) })
 }
 
-/** A refusal says nothing of the snapshot. */
+/** An error response omits the snapshot fields. */
 function writeAnswer(response: core.FetchSnapshotResponse): FetchSnapshotResponseTopicPartition {
   const { bytes, epoch, error, leaderId, position, sizeBytes, snapshot } = response
   const piece = {

@@ -23,7 +23,7 @@ import { emptyAnswer } from './leader-answer.ts'
 import { answerBytesMax, keyOf, refusalOf } from './partition.ts'
 import type { WireApi } from './wire-api.ts'
 
-/** Topics have ids from here on, and the metadata log is known by nothing else. */
+/** First Fetch version with topic ids. The metadata log is identified only by its topic id. */
 const TOPIC_ID_VERSION = 13
 const REPLICA_STATE_VERSION = 15
 const ENDPOINTS_VERSION = 17
@@ -115,7 +115,7 @@ export const fetchWire: WireApi<
       logStartOffset: offset(logStartOffset),
       diverging,
       snapshot,
-      // What was decoded is one piece.
+      // Decoded records always consist of a single buffer.
       records: partition.records?.pieces[0] ?? EMPTY_BYTES,
     }
   },

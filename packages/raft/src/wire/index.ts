@@ -22,10 +22,10 @@ export {
   voteWire,
 }
 
-/** One whose messages are not known here: what a table holds. */
+/** A client-side API with its message types erased, for use in a table. */
 export type AnyAskedApi = AskedApi<core.RaftRequest, core.RaftResponse, unknown, unknown>
 
-/** All that a replica asks of others. */
+/** All APIs that a replica sends to other replicas. */
 export const askedApis: Readonly<Record<core.RaftRequest['api'], AnyAskedApi>> = {
   AddRaftVoter: addRaftVoterWire,
   ApiVersions: apiVersionsWire,

@@ -6,7 +6,7 @@ import { codeOf, raftErrorOf } from './errors.ts'
 import { METADATA_PARTITION, metadataPartitionOf, type Topic } from './partition.ts'
 import type { WireTerms } from './wire-api.ts'
 
-/** What Vote, BeginQuorumEpoch and EndQuorumEpoch answer alike. */
+/** The partition fields that Vote, BeginQuorumEpoch and EndQuorumEpoch responses share. */
 interface AnsweringPartition {
   partitionIndex: number
   errorCode: number
@@ -22,8 +22,8 @@ interface LeaderMessage {
 }
 
 /**
- * An answer that says nothing of epoch and leader: the request was not looked at (`errorCode`), or what
- * came is no answer to it (NONE).
+ * Leader info without an epoch or leader, for a request rejected with `errorCode` or, if that is NONE, for a
+ * malformed response.
  */
 export function emptyAnswer(errorCode: number): LeaderAnswer {
   const error = errorCode === ErrorCode.NONE ? 'UNKNOWN_SERVER_ERROR' : raftErrorOf(errorCode)

@@ -3,7 +3,7 @@ import { CLUSTER_METADATA, ErrorCode, type UnknownTaggedField } from '@samsa/pro
 import type { ReplicaKey } from '../core/index.ts'
 import type { WireTerms } from './wire-api.ts'
 
-/** As most of the quorum's messages have it, requests and responses. */
+/** The topic structure of most quorum requests and responses. */
 export interface Topic<Partition> {
   topicName: string
   partitions: Partition[]
@@ -11,24 +11,24 @@ export interface Topic<Partition> {
 }
 
 /**
- * More than this is not read at once for anybody, but for a batch that is larger; Kafka's replicas ask for
- * as much by default (`controller.quorum.fetch.max.bytes`).
+ * Maximum response size, except for a single larger batch. Equals Kafka's default
+ * `controller.quorum.fetch.max.bytes`.
  */
 const ANSWER_BYTES_MAX = 1_048_576
 
-/** How much to answer with, whatever is asked for. */
+/** Clamps the requested response size. */
 export function answerBytesMax(wanted: number): number {
   return Math.min(Math.max(wanted, 0), ANSWER_BYTES_MAX)
 }
 
-/** There is one quorum, and its log has one partition. */
+/** The metadata log has a single partition. */
 export const METADATA_PARTITION = 0
 
 export function metadataTopics<Partition>(partition: Partition): Topic<Partition>[] {
   return [{ topicName: CLUSTER_METADATA, partitions: [partition], unknownTaggedFields: null }]
 }
 
-/** What a message says of the metadata log; undefined where it speaks of anything else too. */
+/** Returns the metadata log's partition entry; undefined unless it is the message's only entry. */
 export function metadataPartitionOf<Partition extends { readonly partitionIndex: number }>(
   topics: readonly Topic<Partition>[],
 ): Partition | undefined {
@@ -39,7 +39,7 @@ export function metadataPartitionOf<Partition extends { readonly partitionIndex:
   return isOnly ? partition : undefined
 }
 
-/** Why a request is not looked at: it is of another cluster, or not about the metadata log alone. */
+/** Returns an error code if the request is for another cluster or is not solely for the metadata log. */
 export function refusalOf(
   clusterId: string | null,
   partition: object | undefined,
@@ -49,12 +49,12 @@ export function refusalOf(
   return partition === undefined ? ErrorCode.INVALID_REQUEST : ErrorCode.NONE
 }
 
-/** A request that names no cluster is for any. */
+/** A request without a cluster id matches any cluster. */
 export function isOfCluster(asked: string | null, { clusterId }: WireTerms): boolean {
   return asked === null || asked === clusterId
 }
 
-/** Whom a request is meant for; null where it does not say. */
+/** Returns the request's intended recipient; null if it names none. */
 export function voterKeyOf(id: number, directoryId: Uuid): ReplicaKey | null {
   return id < 0 ? null : keyOf(id, directoryId)
 }

@@ -22,7 +22,7 @@ import {
 import type { WireApi } from './wire-api.ts'
 
 const ENDPOINTS_VERSION = 1
-/** From here on it can be asked whether there would be a vote, without a new epoch (KIP-996). */
+/** First Vote version with pre-votes, which do not start a new epoch (KIP-996). */
 const PRE_VOTE_VERSION = 2
 
 export const voteWire: WireApi<core.VoteRequest, core.VoteResponse, VoteRequest, VoteResponse> = {

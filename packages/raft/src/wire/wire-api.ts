@@ -1,29 +1,29 @@
 import type { Api } from '@samsa/protocol'
 import type { Peer, RaftRequest, RaftResponse } from '../core/index.ts'
 
-/** What the wire says besides what replicas have to say to each other. */
+/** The values that the wire format adds to the Raft core's messages. */
 export interface WireTerms {
   readonly clusterId: string
   /**
-   * Whose endpoints are told to others, and under which name what they tell is kept: answers name a host
-   * and a port, and no listener.
+   * The listener whose endpoints are sent to other replicas, and under whose name received endpoints are stored.
+   * Responses carry only a host and port.
    */
   readonly listenerName: string
-  /** This replica as whoever asks reaches it: told where it leads and does not say so itself. */
+  /** This replica's address as the requester sees it. Sent if it is the leader and has no endpoint for the listener. */
   readonly self?: Peer
 }
 
-/** From the side of who asks: `In` is Kafka's request, `Out` its response. */
+/** The client side of a Raft API. `In` is Kafka's request type and `Out` its response type. */
 export interface AskedApi<Request extends RaftRequest, Response extends RaftResponse, In, Out> {
   readonly api: Api<In, Out>
-  /** Oldest version that can say all of the request. */
+  /** Returns the oldest API version that can express the whole request. */
   versionMin(request: Request): number
   writeRequest(request: Request, terms: WireTerms, version: number): In
-  /** What cannot be an answer is read as UNKNOWN_SERVER_ERROR of epoch −1, which means nothing. */
+  /** A malformed response is decoded as UNKNOWN_SERVER_ERROR with epoch −1, which the core ignores. */
   readResponse(message: Out, terms: WireTerms, request: Request): Response
 }
 
-/** From both sides. */
+/** The client and server sides of a Raft API. */
 export interface WireApi<
   Request extends RaftRequest,
   Response extends RaftResponse,
@@ -34,7 +34,7 @@ export interface WireApi<
   writeResponse(response: Response, terms: WireTerms, version: number): Out
 }
 
-/** A request for this replica; or the answer to one of another cluster, or about another log. */
+/** A decoded request, or the error response for a request that is for another cluster or another log. */
 export type Received<Request, Out> =
   | { readonly request: Request; readonly refusal?: never }
   | { readonly refusal: Out; readonly request?: never }

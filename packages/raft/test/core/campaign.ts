@@ -1,7 +1,7 @@
 /**
- * `pnpm survive:quorum [--seed S] [--seeds N] [--bail] [--trace]`: lets quorums in memory live through faults drawn
- * from each seed, and prints what went wrong, with the seed that does it again, and how often rare things
- * were met; exits 1 when something failed.
+ * `pnpm survive:quorum [--seed S] [--seeds N] [--bail] [--trace]`: runs in-memory quorums through faults generated
+ * from each seed. Prints each failure with its seed, and how often each rare event occurred. Exits with 1 on
+ * failure.
  */
 import process from 'node:process'
 import { parseArgs } from 'node:util'
@@ -46,7 +46,7 @@ for (let seed = first; seed < first + seeds; seed++) {
   }
 }
 for (const [rarity, count] of sometimes.counts) say(`${String(count).padStart(8)}  ${rarity}`)
-// Fewer seeds need not come across everything.
+// With fewer seeds, some rare events may not occur.
 if (!values.bail && seeds >= 1000 && sometimes.missing.length > 0) failed += 1
 const seconds = (performance.now() - startMs) / 1000
 say(

@@ -13,9 +13,9 @@ import {
 
 const LENGTH_MAX = 4
 const EPOCH_MAX = 3
-/** Of the leader, which has no record of it yet. */
+/** The leader's epoch, in which it has not written a record yet. */
 const LEADER_EPOCH = 4
-/** A tail is cut, a snapshot fetched: nobody needs more answers than that. */
+/** At most this many responses are needed to truncate a tail and fetch a snapshot. */
 const ANSWERS_MAX = 4
 
 interface Leader {
@@ -30,7 +30,7 @@ interface Follower {
   readonly highWatermark: Offset
 }
 
-/** What one correction makes of a follower; else what is wrong with what it does. */
+/** Returns the follower after one correction from the leader, or a description of what it did wrong. */
 function corrected(follower: Follower, position: Position, leader: Leader): Follower | string {
   const { log, highWatermark, records } = follower
   const answer = {
@@ -54,7 +54,7 @@ function corrected(follower: Follower, position: Position, leader: Leader): Foll
   }
 }
 
-/** Undefined when the follower comes to go on from what it shares with its leader. */
+/** Returns undefined if the follower ends up fetching from the prefix that it shares with the leader. */
 function problemOf(leader: Leader, start: Follower): string | undefined {
   const { committedEnd, records } = leader
   const committedOf = (one: Follower): number =>
@@ -74,7 +74,7 @@ function problemOf(leader: Leader, start: Follower): string | undefined {
   return 'is corrected for ever'
 }
 
-/** Whether one quorum can have written both: who was elected later had all that was committed. */
+/** Whether one quorum could have produced both logs, given that every leader had all committed records. */
 function arePossible(leader: Epochs, committedEnd: number, own: Epochs, begun: number): boolean {
   const shared = sharedEnd(own, leader)
   const tail = [...own.slice(shared), ...(begun === 0 ? [] : [begun])]
@@ -89,7 +89,7 @@ function* followersOf(leader: Epochs, committedEnd: number): Generator<Follower>
       if (!arePossible(leader, committedEnd, records, begun)) continue
       const known = Math.min(sharedEnd(records, leader), committedEnd)
       for (const log of viewsOf(records, known, begun)) {
-        // A start forgets what was known beyond the snapshot.
+        // After a restart, the high watermark may be as low as the snapshot.
         for (let end = log.newestSnapshot?.offset ?? 0; end <= known; end++) {
           yield { records, log, highWatermark: offset(end) }
         }
@@ -101,27 +101,30 @@ function* followersOf(leader: Epochs, committedEnd: number): Generator<Follower>
 test.each([
   ['Samsa', positionOf],
   ['Apache Kafka', positionAtApache],
-])('whatever two logs a quorum leaves, one comes to follow the other: led by %s', (_, position) => {
-  const problems = new Set<string>()
-  let followers = 0
-  for (const records of logsUpTo(LENGTH_MAX, EPOCH_MAX)) {
-    for (let committedEnd = 0; committedEnd <= records.length; committedEnd++) {
-      const all = [...followersOf(records, committedEnd)]
-      for (const log of viewsOf(records, committedEnd, LEADER_EPOCH)) {
-        const leader = {
-          records,
-          committedEnd,
-          positionOf: (from: OffsetAndEpoch) => position(log, from),
-        }
-        for (const follower of all) {
-          followers++
-          const problem = problemOf(leader, follower)
-          if (problem === undefined || problems.size > 4) continue
-          problems.add(`${problem}: ${JSON.stringify({ committedEnd, leader: log, follower })}`)
+])(
+  'for any two logs that a quorum can produce, the follower converges: led by %s',
+  (_, position) => {
+    const problems = new Set<string>()
+    let followers = 0
+    for (const records of logsUpTo(LENGTH_MAX, EPOCH_MAX)) {
+      for (let committedEnd = 0; committedEnd <= records.length; committedEnd++) {
+        const all = [...followersOf(records, committedEnd)]
+        for (const log of viewsOf(records, committedEnd, LEADER_EPOCH)) {
+          const leader = {
+            records,
+            committedEnd,
+            positionOf: (from: OffsetAndEpoch) => position(log, from),
+          }
+          for (const follower of all) {
+            followers++
+            const problem = problemOf(leader, follower)
+            if (problem === undefined || problems.size > 4) continue
+            problems.add(`${problem}: ${JSON.stringify({ committedEnd, leader: log, follower })}`)
+          }
         }
       }
     }
-  }
-  expect([...problems]).toEqual([])
-  expect(followers).toBeGreaterThan(10_000)
-})
+    expect([...problems]).toEqual([])
+    expect(followers).toBeGreaterThan(10_000)
+  },
+)

@@ -4,7 +4,7 @@ import { LoneReplica } from './support/lone-replica.ts'
 const SEEDS = 400
 const STEPS = 400
 
-test('whatever others say, a replica goes on or says why it must not', () => {
+test('for any messages from peers, a replica either continues or fails with a reason', () => {
   const roles = new Set<string>()
   for (let seed = 1; seed <= SEEDS; seed++) {
     const replica = new LoneReplica(seed)

@@ -2,7 +2,7 @@ import { nodeId, offset, ZERO_UUID } from '@samsa/base'
 import { expect, test } from 'vitest'
 import { MemoryQuorum } from './support/memory-quorum.ts'
 
-test('a lone voter leads at once', () => {
+test('a single voter becomes leader immediately', () => {
   const quorum = new MemoryQuorum({ seed: 1, voters: 1 })
   quorum.startAll()
   expect(quorum.run(100, () => quorum.invariants.committedEnd === 1)).toBe(true)
@@ -18,7 +18,7 @@ test('three voters elect a leader, and what it appends is committed everywhere',
   expect(quorum.run(5000, isDone)).toBe(true)
 })
 
-test('replicas that nobody has heard of are remembered in limited numbers, the last ones', () => {
+test('the leader tracks a bounded number of observers, keeping the most recent', () => {
   const quorum = new MemoryQuorum({ seed: 1, voters: 1 })
   quorum.startAll()
   quorum.run(100, () => quorum.invariants.committedEnd === 1)

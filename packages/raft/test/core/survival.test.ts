@@ -5,7 +5,7 @@ import { survive } from './support/survive.ts'
 const SEED_FIRST = 1
 const SEEDS = 200
 
-test('whatever fails, what is committed stays, and the quorum comes back', () => {
+test('under any faults, committed records survive and the quorum recovers', () => {
   const sometimes = new Sometimes()
   for (let seed = SEED_FIRST; seed < SEED_FIRST + SEEDS; seed++) {
     try {
@@ -19,6 +19,6 @@ test('whatever fails, what is committed stays, and the quorum comes back', () =>
   expect(sometimes.missing).toEqual([])
 })
 
-test('a seed brings about the same again', () => {
+test('a seed reproduces the same run', () => {
   expect(survive(7).trace).toBe(survive(7).trace)
 })

@@ -5,18 +5,18 @@ import process from 'node:process'
 const kit = process.env['SAMSA_PEERS_KIT']
 const folder = kit === undefined ? undefined : join(kit, 'data-samples')
 
-/** Why the tests on Apache's data directories are skipped; undefined when they run. */
+/** The reason for skipping the tests on Apache Kafka's data directories; undefined if they run. */
 export const samplesMissing: string | undefined =
   folder !== undefined && existsSync(folder)
     ? undefined
-    : 'SAMSA_PEERS_KIT does not name the kit with data directories of Apache Kafka'
+    : 'SAMSA_PEERS_KIT does not point to the kit with Apache Kafka data directories'
 
 export interface SampleLog {
   readonly sample: string
   readonly node: string
-  /** `__cluster_metadata-0` as Apache left it, read-only. */
+  /** The read-only `__cluster_metadata-0` directory that Apache Kafka wrote. */
   readonly directory: string
-  /** What kafka-dump-log printed of its files. */
+  /** The output of kafka-dump-log for the directory's files. */
   readonly dump: string
 }
 
@@ -35,7 +35,7 @@ export function sampleLogs(): SampleLog[] {
   return logs
 }
 
-/** A record as kafka-dump-log prints it: offset, what it is, and its fields. */
+/** A record as kafka-dump-log prints it: offset, type and fields. */
 export interface DumpedRecord {
   readonly offset: number
   readonly type: string
@@ -43,7 +43,7 @@ export interface DumpedRecord {
   readonly data: Readonly<Record<string, unknown>>
 }
 
-/** Records of a dump, metadata records and control records alike. */
+/** Parses the metadata records and control records of a dump. */
 export function dumpedRecords(path: string): DumpedRecord[] {
   const records: DumpedRecord[] = []
   for (const line of readFileSync(path, 'utf8').split('\n')) {

@@ -55,7 +55,7 @@ export function staticVoter(id: NodeId): Voter {
   return { id, directoryId: ZERO_UUID, endpoints: [], kraftVersionMin: 0, kraftVersionMax: 1 }
 }
 
-/** Remembers all it was told. */
+/** A listener that records everything it receives. */
 export class HeardListener implements RaftListener {
   readonly batches: CommittedBatch[] = []
   readonly snapshots: Snapshot[] = []
@@ -89,7 +89,7 @@ export interface Started {
   readonly failures: Error[]
 }
 
-/** A temporary directory and a metadata log in it. `dispose` checks leases and removes it. */
+/** A temporary directory with a metadata log. Disposing it checks for leaked leases and removes it. */
 export class Workshop implements AsyncDisposable {
   readonly directory: string
   readonly doors: NodeDoors
@@ -127,7 +127,7 @@ export class Workshop implements AsyncDisposable {
     return log
   }
 
-  /** A quorum of one on the directory, loaded but not leading. */
+  /** Loads a single-voter quorum from the directory without starting it. */
   async load(
     disk: Disk = this.doors.disk,
     options: Partial<RaftNodeOptions> = {},
@@ -168,7 +168,7 @@ export class Workshop implements AsyncDisposable {
     return started
   }
 
-  /** As a crash would, but with what was written on disk. */
+  /** Closes the Raft node and its log, leaving the written data on disk. */
   async stop({ raft, log }: Started): Promise<void> {
     await raft.close()
     await log.close()
@@ -178,6 +178,6 @@ export class Workshop implements AsyncDisposable {
     for (const log of this.#open) await log.abandon()
     await this.doors.compute.close()
     rmSync(this.directory, { recursive: true, force: true })
-    assert(this.memory.leasedBytes === 0, 'all leases are given back')
+    assert(this.memory.leasedBytes === 0, 'all memory leases must be released')
   }
 }

@@ -46,7 +46,7 @@ describe.each(apis)('%s', (api) => {
   const version = wire.api.versionMaxStable
   const request = first[api]!
 
-  test('of another cluster is answered with INCONSISTENT_CLUSTER_ID, and that is understood', () => {
+  test('for another cluster gets INCONSISTENT_CLUSTER_ID, which the sender can decode', () => {
     const message = wire.writeRequest(request, ofOtherCluster, version)
     const { refusal } = wire.readRequest(message, terms)
     expect(refusal).toMatchObject({ errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID })
@@ -55,13 +55,13 @@ describe.each(apis)('%s', (api) => {
     if ('epoch' in answer) expect(answer.epoch).toBe(-1)
   })
 
-  test('that names no cluster is for any', () => {
+  test('without a cluster id matches any cluster', () => {
     const message = wire.writeRequest(request, terms, version) as object
     const nameless = { ...message, clusterId: null }
     expect(wire.readRequest(nameless, terms).request).toBeDefined()
   })
 
-  test('with any bytes changed is refused or read, and nothing else', () => {
+  test('with arbitrary byte changes is either rejected or decoded', () => {
     const bytes = requestBytes(wire, request, version)
     const change = fc.record({ at: fc.nat(bytes.length - 1), value: fc.nat(255) })
     fc.assert(
@@ -78,7 +78,7 @@ describe.each(apis)('%s', (api) => {
   })
 })
 
-test('an answer with any bytes changed is refused or read, and nothing else', () => {
+test('a response with arbitrary byte changes is either rejected or decoded', () => {
   const change = fc.record({ at: fc.nat(200), value: fc.nat(255) })
   const changes = fc.array(change, { minLength: 1, maxLength: 3 })
   fc.assert(
@@ -105,7 +105,7 @@ function decoded(codec: MessageCodec<unknown>, bytes: Uint8Array, version: numbe
   }
 }
 
-test('a vote about anything but the metadata log alone is an INVALID_REQUEST', () => {
+test('a vote request that is not solely for the metadata log returns INVALID_REQUEST', () => {
   const partition = voteRequestTopicPartition()
   const topic = (topicName: string, ...partitions: (typeof partition)[]) =>
     voteRequestTopic({ topicName, partitions })
@@ -123,7 +123,7 @@ test('a vote about anything but the metadata log alone is an INVALID_REQUEST', (
   }
 })
 
-test('a snapshot of another topic is one of an unknown partition', () => {
+test('FetchSnapshot for another topic returns UNKNOWN_TOPIC_OR_PARTITION', () => {
   const request = first['FetchSnapshot']!
   const message = wires.FetchSnapshot.writeRequest(request, terms, 1) as {
     topics: { name: string }[]
@@ -137,7 +137,7 @@ test('a snapshot of another topic is one of an unknown partition', () => {
   expect(empty).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST })
 })
 
-test('a snapshot that Apache Kafka does not give is begun anew, though it cannot say why', () => {
+test('Apache Kafka’s UNKNOWN_SERVER_ERROR for FetchSnapshot restarts the snapshot fetch', () => {
   const request = first['FetchSnapshot']! as FetchSnapshotRequest
   const message = fetchSnapshotResponse({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR })
   const { epoch } = request
@@ -148,7 +148,7 @@ test('a snapshot that Apache Kafka does not give is begun anew, though it cannot
   })
 })
 
-test('a leader that does not say where it is reached is reached where it was asked', () => {
+test('a leader without endpoints reports the address at which it was reached', () => {
   const leader = { id: nodeId(2), host: '10.0.0.2', port: 9093 }
   const silent: BeginQuorumEpochResponse = {
     api: 'BeginQuorumEpoch',
@@ -163,7 +163,7 @@ test('a leader that does not say where it is reached is reached where it was ask
   expect(tell({ ...silent, leaderId: nodeId(3) })).toEqual([])
 })
 
-test('a leader with a negative id is none, whatever its number', () => {
+test('any negative leader id means no leader', () => {
   const silent: BeginQuorumEpochResponse = {
     api: 'BeginQuorumEpoch',
     error: 'NONE',
@@ -178,7 +178,7 @@ test('a leader with a negative id is none, whatever its number', () => {
   })
 })
 
-test('a fetch that knows topics by name alone is an INVALID_REQUEST', () => {
+test('a fetch without topic ids returns INVALID_REQUEST', () => {
   const { refusal } = crossed(wires.Fetch, first['Fetch']!, 12)
   expect(refusal).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST })
 })
@@ -188,7 +188,7 @@ test.each([
   [5, -1],
   [-7, -1],
   [-7, 1],
-])('an answer that points at offset %i of epoch %i is none', (endOffset, epoch) => {
+])('a response that names offset %i of epoch %i is invalid', (endOffset, epoch) => {
   const point = { endOffset, epoch }
   for (const where of [{ divergingEpoch: point }, { snapshotId: point }]) {
     const partition = fetchResponseTopicPartition(where as object)
@@ -203,7 +203,7 @@ test.each([
   }
 })
 
-test('a vote goes to whoever it names, and to anybody where it names none', () => {
+test('a vote request carries its recipient, or null if it names none', () => {
   const directoryId = uuid('LXhJPt2FVoAU9poXTy9PZw')
   const request = first['Vote']!
   const ask = (voter: unknown) =>
@@ -213,7 +213,7 @@ test('a vote goes to whoever it names, and to anybody where it names none', () =
   expect(ask(null)).toMatchObject({ voter: null })
 })
 
-test('a node that says nothing of kraft.version knows static voters alone', () => {
+test('a node that does not list kraft.version supports only static voters', () => {
   const asked = { api: 'ApiVersions' } as const
   const range = { name: 'kraft.version', minVersion: 0, maxVersion: 1 }
   const supportedFeatures = [apiVersionsResponseSupportedFeature(range)]

@@ -11,7 +11,7 @@ const versionsFrom = (first: number, { api }: AnyWireApi): number[] =>
 
 const withoutDirectory = ({ id }: ReplicaKey): ReplicaKey => ({ id, directoryId: ZERO_UUID })
 
-/** What the version has no place for is not told. */
+/** Removes the request fields that this version cannot carry. */
 function tellable(request: RaftRequest, version: number): RaftRequest {
   switch (request.api) {
     case 'Vote':
@@ -39,7 +39,7 @@ function tellable(request: RaftRequest, version: number): RaftRequest {
   }
 }
 
-/** The leader's endpoint on the listener that was asked, where there is a leader and a place for it. */
+/** Reduces the leader's endpoints to the one on the request's listener, if the version can carry it. */
 function tellableAnswer(response: RaftResponse, version: number): RaftResponse {
   if (!('leaderId' in response)) {
     return 'message' in response
@@ -59,14 +59,14 @@ function tellableAnswer(response: RaftResponse, version: number): RaftResponse {
   return { ...response, ...nothing, leaderEndpoints, snapshot }
 }
 
-/** Decoded bytes are views of their frame, and buffers. */
+/** Copies decoded bytes, which are Buffer views of their frame, into plain arrays. */
 function withPlainBytes(response: RaftResponse): RaftResponse {
   if (response.api === 'Fetch') return { ...response, records: Uint8Array.from(response.records) }
   if (response.api !== 'FetchSnapshot') return response
   return { ...response, bytes: Uint8Array.from(response.bytes) }
 }
 
-test('a request arrives as it was sent, in every version that can say it', () => {
+test('a request round-trips in every version that can express it', () => {
   fc.assert(
     fc.property(requests, (request) => {
       const wire = wires[request.api]
@@ -78,7 +78,7 @@ test('a request arrives as it was sent, in every version that can say it', () =>
   )
 })
 
-test('an answer arrives as it was sent, in every version', () => {
+test('a response round-trips in every version', () => {
   fc.assert(
     fc.property(responses, (response) => {
       const wire = wires[response.api]
@@ -92,12 +92,12 @@ test('an answer arrives as it was sent, in every version', () => {
   )
 })
 
-test('what a version cannot say is not said in it', () => {
+test('encoding a request in a version that cannot express it throws', () => {
   fc.assert(
     fc.property(requests, (request) => {
       const wire = wires[request.api]
       const versionMin = wire.versionMin(request)
-      // A fetch says it all, and by a name that nobody goes by any more.
+      // An old Fetch version can be encoded, but it names the topic, which replicas no longer accept.
       if (versionMin === 0 || request.api === 'Fetch') return
       expect(() => crossed(wire, request, versionMin - 1)).toThrow(EncodeError)
     }),

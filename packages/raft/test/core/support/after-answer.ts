@@ -15,8 +15,8 @@ const history = initialVoters(voters, kraftVersion)
 const leader = { epoch: leaderEpoch(5), leaderId: nodeId(2) } as const
 
 /**
- * What a replica with that log does when its leader answers its fetch so. `highWatermark` is what it knows:
- * after a start no more than its snapshots say.
+ * Returns a replica's effects when its leader sends this fetch response. `highWatermark` defaults to that after a
+ * restart, which comes from the snapshots.
  */
 export function afterAnswer(
   log: LogView,

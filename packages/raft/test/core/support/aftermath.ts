@@ -4,15 +4,15 @@ import type { MemoryQuorum } from './memory-quorum.ts'
 import type { MemoryReplica } from './memory-replica.ts'
 import { hasVote, isMajority } from './voting.ts'
 
-/** What has to be so once nothing goes wrong any more, or little. */
+/** Liveness checks for a quorum after the faults have ended. */
 
-/** So soon after the last fault somebody leads, and has committed. */
+/** A leader must be elected and have committed within this time after the last fault. */
 const LED_MS_MAX = 10_000
 const CAUGHT_UP_MS_MAX = 30_000
-/** One and a half fetch timeouts, and what was under way. */
+/** One and a half fetch timeouts, plus time for messages in flight. */
 const SILENT_LEADER_MS_MAX = 3500
 
-/** A voter leads a majority, and has committed in its epoch. */
+/** Whether a voter leads a majority and has committed in its epoch. */
 function isLed({ leader, replicas }: MemoryQuorum): boolean {
   if (leader === undefined) return false
   const { epoch, highWatermark, role, voters: history } = leader.state
@@ -27,10 +27,10 @@ function isLed({ leader, replicas }: MemoryQuorum): boolean {
 
 function waitForLeader(quorum: MemoryQuorum, since: string): void {
   if (quorum.run(LED_MS_MAX, () => isLed(quorum))) return
-  throw new Error(`nobody leads ${LED_MS_MAX} ms after ${since}`)
+  throw new Error(`no leader ${LED_MS_MAX} ms after ${since}`)
 }
 
-/** Somebody leads soon, and what it appends is committed everywhere. */
+/** Checks that a leader is elected soon and that its records are committed on all replicas. */
 export function recover(quorum: MemoryQuorum): void {
   waitForLeader(quorum, 'the last fault')
   let [end, epoch] = [0, -1]
@@ -46,13 +46,13 @@ export function recover(quorum: MemoryQuorum): void {
   const found = quorum.replicas.map(
     ({ name, state }) => `${name} ${state.role.name} ${state.epoch} ${state.highWatermark}`,
   )
-  throw new Error(`not everybody has ${end} records committed: ${found.join(', ')}`)
+  throw new Error(`not all replicas have ${end} records committed: ${found.join(', ')}`)
 }
 
-/** One more thing happens, and only what has to change for it does. */
+/** Injects one more event and checks that it changes no more than necessary. */
 export function happenOnce(quorum: MemoryQuorum): void {
   quorum.run(5000)
-  waitForLeader(quorum, 'everything was well')
+  waitForLeader(quorum, 'the quorum was healthy')
   const leader = quorum.leader!
   const happens = quorum.random.integer(4)
   if (happens === 0) everybodyStandsStill(quorum, leader)
@@ -62,10 +62,10 @@ export function happenOnce(quorum: MemoryQuorum): void {
 
 function expectToLead(leader: MemoryReplica, epoch: number, until: string): void {
   if (leader.state.role.name === 'leader' && leader.state.epoch === epoch) return
-  throw new Error(`${leader.name} led until ${until}`)
+  throw new Error(`${leader.name} lost leadership when ${until}`)
 }
 
-/** While a majority hears the leader, no other replica that goes and comes back ends its epoch. */
+/** While a majority reaches the leader, a replica that leaves and returns must not end its epoch. */
 function guestLeavesAndComesBack(quorum: MemoryQuorum, leader: MemoryReplica): void {
   const { invariants, random, replicas } = quorum
   const { epoch } = leader.state
@@ -85,26 +85,27 @@ function guestLeavesAndComesBack(quorum: MemoryQuorum, leader: MemoryReplica): v
   expectToLead(leader, epoch, `${guest.name} came back`)
 }
 
-/** Nobody loses an epoch for it: what was sent before lies in the sockets. */
+/** A stall of all replicas must not end the epoch, because earlier messages are still in the sockets. */
 function everybodyStandsStill(quorum: MemoryQuorum, leader: MemoryReplica): void {
   const { epoch } = leader.state
   for (const replica of quorum.replicas) quorum.freeze(replica)
   quorum.run(1000 + quorum.random.fraction() * 5000)
   for (const replica of quorum.replicas) quorum.thaw(replica)
   quorum.run(8000)
-  expectToLead(leader, epoch, 'everybody stood still')
+  expectToLead(leader, epoch, 'all replicas stalled')
 }
 
-/** It leads nobody for long, and the others find another. */
+/** An isolated leader must resign soon, and the others must elect a new one. */
 function leaderIsCutOff(quorum: MemoryQuorum, leader: MemoryReplica): void {
   const { committedVoters } = quorum.invariants
   if (committedVoters.length === 1) return
   isolate(quorum, leader)
   quorum.run(SILENT_LEADER_MS_MAX)
   if (leader.state.role.name === 'leader') {
-    throw new Error(`${leader.name} leads ${SILENT_LEADER_MS_MAX} ms after it was cut off`)
+    throw new Error(`${leader.name} still leads ${SILENT_LEADER_MS_MAX} ms after it was isolated`)
   }
-  if (isMajorityLeft(quorum, committedVoters, leader)) waitForLeader(quorum, 'it was cut off')
+  if (isMajorityLeft(quorum, committedVoters, leader))
+    waitForLeader(quorum, 'the leader was isolated')
   quorum.cuts.clear()
   quorum.run(3000)
 }

@@ -1,7 +1,7 @@
 import { latestVoters, type RaftState, type Role } from '../../../src/core/index.ts'
 import { nameOf, namesOf, textOfVoters } from './notation.ts'
 
-/** What a step changed of a replica's state, as far as its effects do not tell it. */
+/** Describes a step's state changes that its effects do not show. */
 export function changesOf(before: RaftState, after: RaftState): readonly string[] {
   const voters = textOfVoters(latestVoters(after.voters).voters)
   const isOther = textOfVoters(latestVoters(before.voters).voters) !== voters
@@ -10,7 +10,7 @@ export function changesOf(before: RaftState, after: RaftState): readonly string[
       ? []
       : [`is ${after.role.name} (was ${before.role.name})`]),
     ...detailsOf(after.role).filter((detail) => !detailsOf(before.role).includes(detail)),
-    ...(isOther ? [`counts voters ${voters}`] : []),
+    ...(isOther ? [`uses voters ${voters}`] : []),
   ]
 }
 
@@ -21,7 +21,7 @@ function detailsOf(role: Role): readonly string[] {
     case 'prospective':
     case 'candidate': {
       const ids = (those: readonly number[]): string => those.map((id) => `n${id}`).join(' ')
-      // A new log has no vote of its own.
+      // A replica with a new log does not vote for itself.
       if (role.granted.length + role.rejected.length === 0) return []
       const refused = role.rejected.length === 0 ? '' : `, no from ${ids(role.rejected)}`
       return [`has yes from ${ids(role.granted)}${refused}`]
@@ -37,8 +37,8 @@ function detailsOf(role: Role): readonly string[] {
       const known = [...voters, ...observers].filter(({ endOffset }) => endOffset >= 0)
       const waiting = parked.map(({ request }) => request.replica)
       return [
-        ...known.map(({ endOffset, key }) => `counts ${nameOf(key)} up to ${endOffset}`),
-        ...(waiting.length === 0 ? [] : [`holds back the fetch of ${namesOf(waiting)}`]),
+        ...known.map(({ endOffset, key }) => `tracks ${nameOf(key)} up to ${endOffset}`),
+        ...(waiting.length === 0 ? [] : [`parks the fetch of ${namesOf(waiting)}`]),
         ...(change === null
           ? []
           : [`has ${change.api} of ${nameOf(change.voter)} ${change.stage}`]),
@@ -48,7 +48,7 @@ function detailsOf(role: Role): readonly string[] {
       const { unacknowledged } = role
       return unacknowledged.length === 0
         ? []
-        : [`waits for n${unacknowledged.join(' n')} to hear it`]
+        : [`waits for n${unacknowledged.join(' n')} to acknowledge`]
     }
   }
 }

@@ -5,7 +5,7 @@ import type { MemoryQuorum } from './memory-quorum.ts'
 import type { MemoryReplica } from './memory-replica.ts'
 import { hasVote, isMajority, isMeant } from './voting.ts'
 
-/** Times of a second that each may happen, for the whole quorum. */
+/** Expected occurrences per second of each event, for the whole quorum. */
 export interface Rates {
   readonly append: number
   readonly changeVoters: number
@@ -13,7 +13,7 @@ export interface Rates {
   readonly freeze: number
   readonly heal: number
   readonly isolate: number
-  /** Of a leader whose first record nobody else has yet. */
+  /** Isolates a leader whose first record is not replicated yet. */
   readonly isolateNewLeader: number
   readonly kill: number
   readonly powerCut: number
@@ -22,7 +22,7 @@ export interface Rates {
   readonly wipe: number
 }
 
-/** Drawn anew for every seed: some runs lose many messages, some crash often, some do neither. */
+/** Draws the rates for one seed. Some runs lose many messages, some crash often, and some do neither. */
 export function ratesOf(random: Prng): Rates {
   const rate = (max: number): number => (random.chance(0.4) ? 0 : random.fraction() * max)
   return {
@@ -41,7 +41,7 @@ export function ratesOf(random: Prng): Rates {
   }
 }
 
-/** Breaks a quorum, but never so that Kafka would not promise it to come back. */
+/** Injects faults into a quorum, but only those that Kafka guarantees recovery from. */
 export class Faults {
   readonly #quorum: MemoryQuorum
   readonly #rates: Rates
@@ -57,7 +57,7 @@ export class Faults {
     this.#isOver = false
   }
 
-  /** What goes wrong, and what is done, within 50 ms. */
+  /** Injects the faults and operations of one 50 ms interval. */
   strike(): void {
     const quorum = this.#quorum
     const { random } = quorum
@@ -72,7 +72,7 @@ export class Faults {
       quorum.cuts.add(`${replica.name}>${random.pick(quorum.replicas).name}`)
     }
     if (happens(rates.isolate)) isolate(quorum, replica)
-    // A leader that is cut off goes on writing what will be cut, best of all from the beginning.
+    // An isolated leader keeps writing records that will be truncated, ideally from the start of its epoch.
     const { leader } = quorum
     const { highWatermark, role } = leader?.state ?? {}
     const isNew = role?.name === 'leader' && highWatermark! <= role.epochStartOffset
@@ -87,7 +87,7 @@ export class Faults {
     if (happens(rates.append)) this.#leader?.append(`value ${this.#values++}`)
   }
 
-  /** Nothing goes wrong any more. */
+  /** Ends all faults. */
   heal(): void {
     const quorum = this.#quorum
     this.#isOver = true
@@ -101,7 +101,7 @@ export class Faults {
     }
   }
 
-  /** That one which can be asked for something. */
+  /** The leader, unless it is frozen. */
   get #leader(): MemoryReplica | undefined {
     const { leader } = this.#quorum
     return leader === undefined || this.#quorum.isFrozen(leader) ? undefined : leader
@@ -111,14 +111,13 @@ export class Faults {
     const quorum = this.#quorum
     if (!replica.isRunning) return
     quorum.stop(replica, fractionKept)
-    // Often so soon that others are still about what they were about.
+    // Often restart so soon that the other replicas have not reacted yet.
     quorum.after(quorum.random.fraction() ** 4 * 10_000, () => quorum.start(replica))
   }
 
   /**
-   * One disk at a time is lost, or formatted again. With a directory of its own it is another replica, and has
-   * no vote until it is given one. Where voters are static, or it has the directory of before, the others count
-   * on what it has forgotten.
+   * Wipes one disk at a time. With a new directory id the node is a different replica and must be added as a voter.
+   * With static voters or the same directory id, the others still rely on the records that it lost.
    */
   #wipe(replica: MemoryReplica): void {
     const quorum = this.#quorum
@@ -132,18 +131,18 @@ export class Faults {
           .flatMap(({ voters }) => (voters ? [voters] : [])),
       ),
     ]
-    // Until the last one has caught up, and after a first start, all others are needed.
+    // Until the last wiped voter has caught up, and after a first start, all other voters are needed.
     const isNeeded = (one: MemoryReplica): boolean =>
       one.isForgetful && sets.some((set) => hasVote(set, one.config.self))
     if (replicas.some(isNeeded)) return
     const isDynamic = replica.formatted.kraftVersion > 0 || replica.formatted === unvoiced
-    // Finalized since, they may be others than a new disk of theirs is told.
+    // If the voters have been finalized, they may differ from those that a new disk is formatted with.
     const areStatic = sets.every((set) => set === replica.formatted.voters)
-    // It may be about to become a voter, and the others would wait for the disk that is gone.
+    // The replica may be about to become a voter, and the others would then wait for its lost disk.
     const own = { ...self, endpoints: [], kraftVersionMin: 0, kraftVersionMax: 1 }
     const isLasting = (set: VoterSet): boolean =>
       isMajorityLeft(quorum, isDynamic && !hasVote(set, own) ? [...set, own] : set, replica)
-    // Static voters know whom to ask, so that two of them are enough.
+    // Static voters know each other's addresses, so two of them are enough.
     if (areStatic ? replica.formatted.voters.length === 1 : !sets.every(isLasting)) return
     if (replica.isRunning) quorum.stop(replica, 0)
     invariants.onWipe(replica)
@@ -153,11 +152,11 @@ export class Faults {
       { ...configOf(self.id), self: disk, bootstrap: replica.config.bootstrap, isJoining },
       isDynamic ? unvoiced : replica.formatted,
     )
-    quorum.sometimes.note('a voter forgets what it has acknowledged', isSame)
+    quorum.sometimes.note('a voter loses acknowledged records', isSame)
     quorum.after(random.fraction() * 5000, () => quorum.start(replica))
   }
 
-  /** Within `ms`, unless nothing is to go wrong any more by then. */
+  /** Runs the fault within `ms`, unless faults have ended by then. */
   #soon(ms: number, fault: () => void): void {
     this.#quorum.after(this.#quorum.random.fraction() * ms, () => {
       if (!this.#isOver) fault()
@@ -175,10 +174,10 @@ export class Faults {
     const known = voters.find(({ id }) => id === config.self.id)
     const note = (response: { readonly api: string; readonly error?: string }): void =>
       quorum.sometimes.note(
-        'a change of voters is refused while another is under way',
+        'a voter change is rejected while another is in progress',
         response.error === 'REQUEST_TIMED_OUT',
       )
-    // The change may be on its way to some when its leader is lost.
+    // Lose the leader while the change may be only partly replicated.
     const lose = random.pick([
       () => undefined,
       () => undefined,
@@ -189,7 +188,7 @@ export class Faults {
     if (known === undefined) {
       const terms = { timeoutMs: 5000, isAnsweredWhenCommitted: random.chance(0.5) }
       const { endpoints, self: voter } = config
-      // It may be a voter without having heard of it.
+      // The replica may become a voter without learning of it.
       const deafen = (): void => void quorum.cuts.add(`${leader.name}>${name}`)
       if (random.chance(0.5)) this.#soon(quorum.messageMsMax * 3, deafen)
       quorum.ask(leader, { api: 'AddRaftVoter', voter, endpoints, ...terms }, note)
@@ -202,7 +201,7 @@ export class Faults {
   }
 }
 
-/** Whether a majority of `voters` has its disk still, knows what was on it, and can do without `gone`. */
+/** Whether a majority of `voters`, not counting `gone`, still has intact disks. */
 export function isMajorityLeft(
   { replicas }: MemoryQuorum,
   voters: VoterSet,

@@ -10,11 +10,11 @@ import type {
 } from '../../../src/core/index.ts'
 import { configOf } from './memory-config.ts'
 
-/** Well-formed messages that nobody sound would send: any id, epoch and offset, in any state. */
+/** Generates well-formed messages that no healthy replica would send, with arbitrary ids, epochs and offsets. */
 export class HostileWords {
   readonly #random: Prng
 
-  /** Where the replica is that is spoken to: what is near is more likely to be believed. */
+  /** The recipient's offset and epoch. Values near them are more likely to be accepted. */
   readonly #listener: () => OffsetAndEpoch
 
   constructor(random: Prng, listener: () => OffsetAndEpoch) {
@@ -77,7 +77,7 @@ export class HostileWords {
     ])
   }
 
-  /** To a request of that kind, mostly. */
+  /** Generates a response, usually for the given API. */
   response(api: RaftRequest['api']): RaftResponse {
     const random = this.#random
     const answer: LeaderAnswer = {

@@ -13,20 +13,20 @@ import type { Formatted, MemoryReplica, StepTaken } from './memory-replica.ts'
 import { namesOf } from './notation.ts'
 import { hasVote, isMajority, isMeant } from './voting.ts'
 
-/** A disk that is gone, and what was on it. */
+/** A lost disk and its content. */
 interface LostDisk {
   readonly key: ReplicaKey
   readonly log: MemoryLog
 }
 
-/** The epoch that others are told of; it must not be forgotten in a crash. */
+/** Returns the epoch that an effect sends to other replicas, which must already be persisted. */
 function epochSaid(effect: RaftEffect): number {
   if (effect.kind === 'send' && 'epoch' in effect.request) return effect.request.epoch
   if (!('response' in effect) || !('epoch' in effect.response)) return 0
   return effect.response.epoch
 }
 
-/** Of an election or its outcome: everybody goes to the latest epoch that it hears of. */
+/** Returns the epoch of a received election message, which the replica must move to. */
 function epochTold({ config }: MemoryReplica, event: RaftEvent): number {
   if (event.kind !== 'request') return 0
   const { request } = event
@@ -35,7 +35,7 @@ function epochTold({ config }: MemoryReplica, event: RaftEvent): number {
   return isNotice && request.leaderId !== config.self.id ? request.epoch : 0
 }
 
-/** Apache Kafka's followers end when a leader takes back what it, or another one, has committed. */
+/** Apache Kafka's followers exit if a leader reports a high watermark below their own. */
 function checkToldHighWatermark(
   { name }: MemoryReplica,
   { epoch, highWatermark: known }: RaftState,
@@ -47,35 +47,38 @@ function checkToldHighWatermark(
   const isWithoutRecords = diverging !== null || snapshot !== null
   if (error !== 'NONE' || isOld || isWithoutRecords) return
   if (highWatermark < 0 || highWatermark >= known) return
-  throw new Error(`${name} knows high watermark ${known} and is told ${highWatermark}`)
+  throw new Error(`${name} has high watermark ${known} but received ${highWatermark}`)
 }
 
-/** Who hears its leader does not stand, unless that one hands over or has no process any more (KIP-996). */
+/**
+ * A follower with a live leader must not start an election unless the leader resigns or its process is down
+ * (KIP-996).
+ */
 function checkStands(replica: MemoryReplica, before: RaftState, event: RaftEvent): void {
   const { name, state, world } = replica
   const { role } = before
   if (role.name !== 'follower' || !role.isLeaderHeard) return
   if (!['prospective', 'candidate', 'leader'].includes(state.role.name)) return
-  // Others may stand already; it only tells them where its log ends.
+  // A replica with a new log becomes prospective only to report its log end.
   if (state.newLog !== null && state.role.name === 'prospective') return
   if (event.kind === 'failed' || role.fetchDeadlineMs <= world.nowMs(replica)) return
   if (event.kind === 'request' && event.request.api === 'EndQuorumEpoch') return
-  throw new Error(`${name} hears its leader, and is ${state.role.name}`)
+  throw new Error(`${name} has a live leader but became ${state.role.name}`)
 }
 
-/** What has to hold after every step of every replica, whatever goes wrong around them. */
+/** The safety invariants that must hold after every step of every replica, under any faults. */
 export class Invariants {
   readonly #replicas: readonly MemoryReplica[]
   readonly #leaders: Map<number, string>
-  /** What was ever told to be committed, by offset, and what logs that have it are called there. */
+  /** Every entry ever reported as committed, by offset, and the prefix number of the log at that offset. */
   readonly #committed: Entry[]
   readonly #prefixes: number[]
-  /** In which epoch it was first told. */
+  /** The epoch in which each entry was first reported as committed. */
   readonly #committedIn: number[]
   #voters: VoterSet
   readonly #epochs: Map<MemoryReplica, number>
   readonly #lost: LostDisk[]
-  /** For whom each disk has voted in an epoch. */
+  /** The vote of each disk in each epoch. */
   readonly #votes: Map<string, string>
 
   constructor(replicas: readonly MemoryReplica[], { voters }: Formatted) {
@@ -94,12 +97,12 @@ export class Invariants {
     return this.#committed.length
   }
 
-  /** Who votes by what is committed. */
+  /** The committed voter set. */
   get committedVoters(): VoterSet {
     return this.#voters
   }
 
-  /** After a step; the effects of it are still to come. */
+  /** Called after a step, before its effects run. */
   onStep(replica: MemoryReplica, { before, effects, event }: StepTaken): void {
     const { epoch, highWatermark, role } = replica.state
     if (highWatermark < before.highWatermark) {
@@ -116,7 +119,7 @@ export class Invariants {
     checkStands(replica, before, event)
     const told = epochTold(replica, event)
     if (told > epoch)
-      throw new Error(`${replica.name} stays in epoch ${epoch} and hears of ${told}`)
+      throw new Error(`${replica.name} stayed in epoch ${epoch} after receiving epoch ${told}`)
     this.#checkKnownVoters(replica)
     this.#checkHasVote(replica)
     for (const effect of effects) {
@@ -124,7 +127,7 @@ export class Invariants {
     }
   }
 
-  /** Before an effect is carried out; what has to be on disk before it is there by now. */
+  /** Called before an effect runs, when the state it depends on must already be persisted. */
   onEffect(replica: MemoryReplica, effect: RaftEffect): void {
     if (effect.kind === 'fail') throw new Error(`${replica.name} fails: ${effect.reason}`)
     if (effect.kind === 'lead') {
@@ -133,24 +136,23 @@ export class Invariants {
     }
     const epoch = replica.election?.epoch ?? 0
     const said = epochSaid(effect)
-    if (said > epoch)
-      throw new Error(`${replica.name} speaks of epoch ${said} and has ${epoch} on disk`)
+    if (said > epoch) throw new Error(`${replica.name} sent epoch ${said} but has ${epoch} on disk`)
     this.#checkVote(replica)
     const before = this.#epochs.get(replica) ?? 0
     if (epoch < before) throw new Error(`${replica.name} goes from epoch ${before} to ${epoch}`)
     this.#epochs.set(replica, epoch)
   }
 
-  /** A replica is about to lose its disk: it will know nothing of earlier epochs. */
+  /** Called before a replica loses its disk, and with it all earlier epochs. */
   onWipe(replica: MemoryReplica): void {
     this.#epochs.delete(replica)
     this.#lost.push({ key: replica.config.self, log: replica.log })
   }
 
-  /** What is on the disk by now; a vote that was never there is not found when it is counted. */
+  /** Records the persisted vote. A vote that was never persisted fails the check when it is counted. */
   #checkVote({ config, election, name }: MemoryReplica): void {
     if (election === undefined) return
-    // Whoever leads has voted for itself, and need not write it down.
+    // A leader has voted for itself and need not persist that.
     const { epoch, leaderId, votedId } = election
     const votedFor = leaderId === config.self.id ? leaderId : votedId
     if (votedFor < 0) return
@@ -163,13 +165,13 @@ export class Invariants {
     this.#votes.set(disk, candidate)
   }
 
-  /** Whoever is elected has the votes of the others on their disks. */
+  /** Checks that all votes for a new leader are persisted by their voters. */
   #checkGranted({ name }: MemoryReplica, epoch: number, granting: readonly number[]): void {
     for (const { config } of this.#replicas) {
       if (!granting.includes(config.self.id) || `n${config.self.id}` === name) continue
       const voted = this.#votes.get(`${config.self.directoryId} ${epoch}`)
       if (voted === name || this.#lost.some(({ key }) => key.id === config.self.id)) continue
-      throw new Error(`n${config.self.id} has elected ${name} and has voted for ${voted} on disk`)
+      throw new Error(`n${config.self.id} elected ${name} but has a vote for ${voted} on disk`)
     }
   }
 
@@ -179,7 +181,7 @@ export class Invariants {
       throw new Error(`${other} and ${replica.name} both lead in epoch ${epoch}`)
     }
     this.#leaders.set(epoch, replica.name)
-    // It may have stood still since, and others have gone on in later epochs.
+    // The leader may have stalled since its election while others committed in later epochs.
     const later = this.#committedIn.findIndex((its) => its >= epoch)
     const end = later < 0 ? this.committedEnd : later
     if (replica.log.end < end) {
@@ -204,7 +206,7 @@ export class Invariants {
     }
   }
 
-  /** What a leader says to be committed is on the disks of a majority of those who vote. */
+  /** Checks that a leader's committed records are on the disks of a majority of voters. */
   #checkMajority({ log, name, state }: MemoryReplica): void {
     const { voters } = latestVoters(state.voters)
     const end = state.highWatermark
@@ -223,35 +225,35 @@ export class Invariants {
     )
   }
 
-  /** A replica goes by the voters that are in its log, committed or not. */
+  /** A replica must use the latest voter set in its log, committed or not. */
   #checkKnownVoters({ formatted, log, name, state }: MemoryReplica): void {
     if (state.isLogBusy || state.log.endOffset !== log.end) return
     const known = namesOf(latestVoters(state.voters).voters)
     const written = namesOf(log.voters ?? formatted.voters)
     if (known !== written)
-      throw new Error(`${name} counts voters ${known}, its log says ${written}`)
+      throw new Error(`${name} uses voters ${known}, but its log has ${written}`)
   }
 
-  /** A leader whose removal is committed has led for others until then, and hands over. */
+  /** A leader must resign once its own removal is committed. */
   #checkHasVote({ config, name, state }: MemoryReplica): void {
     const { highWatermark, role, voters } = state
     if (role.name !== 'leader' || highWatermark <= role.epochStartOffset) return
     const latest = latestVoters(voters)
     if (latest.offset >= highWatermark || hasVote(latest.voters, config.self)) return
-    throw new Error(`${name} leads, and it is committed that it votes no more`)
+    throw new Error(`${name} still leads although its removal is committed`)
   }
 
-  /** Of two majorities, one by the committed voters and one by the new ones, somebody is in both. */
+  /** Any majority of the committed voters must overlap any majority of the new voters. */
   #checkVoters({ name, state }: MemoryReplica, voters: VoterSet): void {
     const { highWatermark, role } = state
     const { voters: committed } = votersBelow(state.voters, state.highWatermark)
     const added = voters.filter((voter) => !hasVote(committed, voter))
-    // Static voters stay who they are when they get their directories.
+    // Static voters keep their identity when they get directory ids.
     const removed = committed.filter((voter) => !voters.some((one) => isMeant(voter, one)))
     if (added.length + removed.length === 0) return
-    // Otherwise a change of an earlier leader may be left that it has not heard of.
+    // A leader must commit in its epoch first, or an earlier leader's voter change may still be pending.
     if (role.name === 'leader' && highWatermark <= role.epochStartOffset) {
-      throw new Error(`${name} changes voters and has committed nothing in epoch ${state.epoch}`)
+      throw new Error(`${name} changed voters before committing in epoch ${state.epoch}`)
     }
     for (const voter of added) this.#checkCaughtUp(name, role, voter)
     if (added.length + removed.length === 1) return
@@ -261,10 +263,10 @@ export class Invariants {
     )
   }
 
-  /** A majority may need it from now on: it once had all that the leader had in its epoch. */
+  /** A new voter may be needed for a majority, so it must have caught up with this leader once. */
   #checkCaughtUp(name: string, role: Role, voter: ReplicaKey): void {
     const its = this.#replicas.find(({ config }) => isMeant(voter, config.self))
-    // Its disk may have been replaced since it was asked.
+    // The voter's disk may have been replaced since the request.
     if (its === undefined || role.name !== 'leader' || its.log.end >= role.epochStartOffset) return
     throw new Error(`${name} adds n${voter.id}, which has never caught up`)
   }
@@ -275,6 +277,6 @@ export class Invariants {
     const [one, other] = [log.entries[at]!, this.#committed[at]!]
     const its = `${one.value} of epoch ${one.epoch}`
     const said = `${other.value} of epoch ${other.epoch}`
-    throw new Error(`${name} has ${its} at offset ${at}, committed is ${said}`)
+    throw new Error(`${name} has ${its} at offset ${at}, but the committed entry is ${said}`)
   }
 }

@@ -17,7 +17,7 @@ import { truncatedLog } from '../../../src/core/log-view.ts'
 import { HostileWords } from './hostile-words.ts'
 import { configOf, formattedFor } from './memory-config.ts'
 
-/** Leave the log busy until it is settled. */
+/** The effects that keep the log busy until the `settled` event. */
 const CHANGES_LOG: ReadonlySet<string> = new Set([
   'appendFetched',
   'stepDown',
@@ -25,7 +25,7 @@ const CHANGES_LOG: ReadonlySet<string> = new Set([
   'truncate',
 ])
 
-/** One replica among others that say anything at all. Its own log and disk are sound. */
+/** One replica that receives arbitrary messages. Its own log and disk are healthy. */
 export class LoneReplica {
   readonly #random: Prng
   readonly #words: HostileWords
@@ -33,9 +33,9 @@ export class LoneReplica {
   #state: RaftState
   #nowMs: number
   #inbound: number
-  /** What it has asked, by the id of the request. */
+  /** The API of each outbound request, by request id. */
   readonly #asked: Map<number, RaftRequest['api']>
-  /** Changes the log, and is still to be told to be done. */
+  /** The log-changing effect that has not been reported as settled yet. */
   #pending: RaftEffect | undefined
   hasFailed: boolean
 
@@ -59,14 +59,14 @@ export class LoneReplica {
     this.hasFailed = false
   }
 
-  /** Something happens to it. */
+  /** Applies one random event. */
   live(): RaftState {
     this.#nowMs += this.#random.chance(0.2) ? this.#random.fraction() * 2000 : 1
     const before = this.#state
     const { effects, state } = step(this.#config, before, this.#next(), this.#nowMs)
     this.#state = state
     if (state.epoch < before.epoch || state.highWatermark < before.highWatermark) {
-      throw new Error('its epoch or its high watermark falls')
+      throw new Error('the epoch or high watermark decreased')
     }
     for (const effect of effects) this.#take(effect)
     return state
@@ -77,7 +77,7 @@ export class LoneReplica {
     if (effect.kind === 'fail') this.hasFailed = true
     if (!CHANGES_LOG.has(effect.kind)) return
     if (this.#pending !== undefined && this.#pending.kind !== 'stepDown') {
-      throw new Error(`${effect.kind} is asked for during ${this.#pending.kind}`)
+      throw new Error(`${effect.kind} was emitted during ${this.#pending.kind}`)
     }
     this.#pending = effect
   }

@@ -2,7 +2,7 @@ import { nodeId, uuid, ZERO_UUID } from '@samsa/base'
 import { defaultTimeouts, type RaftConfig, type Voter } from '../../../src/core/index.ts'
 import type { Formatted } from './memory-replica.ts'
 
-/** Node `id` with its `disk`th disk; `peers` are whom it asks while it knows no voter. */
+/** The config of node `id` with disk number `disk`. `peers` are its bootstrap servers. */
 export function configOf(id: number, disk = 0, peers: readonly number[] = []): RaftConfig {
   const directory = `${String(id).padStart(10, 'd')}${String(disk).padStart(11, 'l')}A`
   return {
@@ -20,7 +20,7 @@ export function configOf(id: number, disk = 0, peers: readonly number[] = []): R
   }
 }
 
-/** Static voters are known by their ids alone. */
+/** Static voters have no directory ids. */
 export function formattedFor(ids: readonly number[], kraftVersion: number): Formatted {
   const voters = ids.map((id): Voter => {
     const { endpoints, self } = configOf(id)
@@ -30,5 +30,5 @@ export function formattedFor(ids: readonly number[], kraftVersion: number): Form
   return { voters, kraftVersion }
 }
 
-/** A disk that is to learn from the others who votes. */
+/** A disk formatted without voters, which learns them from the other replicas. */
 export const unvoiced: Formatted = { voters: [], kraftVersion: 0 }

@@ -9,7 +9,7 @@ import {
 } from '../../../src/core/index.ts'
 import type { Prefixes } from './prefixes.ts'
 
-/** A record as the tests need it: who wrote it when, and what it says. */
+/** A log record for tests: its epoch and content. */
 export interface Entry {
   readonly epoch: number
   readonly value: string
@@ -17,26 +17,26 @@ export interface Entry {
   readonly kraftVersion?: number
 }
 
-/** Stands for everything below `offset`. */
+/** A snapshot of all entries below `id.offset`. */
 export interface MemorySnapshot {
   readonly id: OffsetAndEpoch
   readonly entries: readonly Entry[]
 }
 
-/** A metadata log in memory, and what of it would survive a crash. */
+/** An in-memory metadata log that tracks what would survive a crash. */
 export class MemoryLog {
   readonly #prefixes: Prefixes
-  /** Everything that was ever below the end, the snapshot's part included. */
+  /** All entries below the log end, including those covered by a snapshot. */
   readonly #entries: Entry[]
-  /** Of the log up to and with each entry. */
+  /** The prefix number of the log up to and including each entry. */
   readonly #numbers: number[]
   readonly #epochs: EpochStart[]
-  /** Offsets of records that say who votes. */
+  /** Offsets of the voters records. */
   readonly #voters: number[]
   #flushedEnd: number
   #snapshots: readonly OffsetAndEpoch[]
   #start: number
-  /** Epochs that began and wrote nothing yet. */
+  /** Epochs that have started but have no records yet. */
   #begun: readonly EpochStart[]
 
   constructor(prefixes: Prefixes) {
@@ -63,12 +63,12 @@ export class MemoryLog {
     return this.#flushedEnd
   }
 
-  /** Who votes by the last record that says so. */
+  /** The voter set of the last voters record. */
   get voters(): VoterSet | undefined {
     return this.#entries[this.#voters.at(-1) ?? -1]?.voters
   }
 
-  /** Equal for logs that are the same below `end`. */
+  /** Returns a number that is equal for logs that are identical below `end`. */
   prefix(end: number): number {
     return end === 0 ? 0 : (this.#numbers[end - 1] ?? -1)
   }
@@ -101,14 +101,14 @@ export class MemoryLog {
     this.#begun = []
   }
 
-  /** What a power cut leaves: all that was flushed, and perhaps something of the rest. */
+  /** Simulates a power failure, which keeps all flushed entries and a fraction of the rest. */
   crash(fractionKept: number): void {
     const unflushed = this.end - this.#flushedEnd
     this.truncate(this.#flushedEnd + Math.floor(unflushed * fractionKept))
     this.flush()
   }
 
-  /** A snapshot of everything below `end`; the log begins there when it is cut. */
+  /** Takes a snapshot of all entries below `end`, and optionally moves the log start there. */
   takeSnapshot(end: number, isCut: boolean): void {
     const id = { offset: offset(end), epoch: leaderEpoch(this.#entries[end - 1]!.epoch) }
     this.#snapshots = isCut ? [id] : [...this.#snapshots, id]
@@ -154,7 +154,7 @@ export class MemoryLog {
   }
 }
 
-/** What entries say of voters, the first of them at `start`. */
+/** Extracts the voter changes from entries that begin at offset `start`. */
 export function votersIn(entries: readonly Entry[], start: number): readonly VotersChange[] {
   return entries.flatMap(({ kraftVersion, voters }, index) => {
     if (voters === undefined && kraftVersion === undefined) return []

@@ -12,45 +12,45 @@ export interface QuorumOptions {
   readonly seed: number
   readonly voters: number
   readonly observers?: number
-  /** 1: the log says who votes. */
+  /** 1 means that the log defines the voters. */
   readonly kraftVersion?: number
 }
 
-/** A request that is being answered. */
+/** A request that is waiting for its response. */
 interface Asked {
-  /** Undefined for somebody outside the quorum, whom every answer reaches. */
+  /** Undefined for a client outside the quorum, whose responses are never lost. */
   readonly by: MemoryReplica | undefined
   readonly of: MemoryReplica
   readonly answer: (response: RaftResponse) => void
   readonly fail: () => void
 }
 
-/** A process that stands still, and what waits for it. */
+/** A stalled process and the events queued for it. */
 interface Frozen {
   readonly sinceMs: number
   readonly waiting: (() => void)[]
 }
 
-/** Replicas with logs in memory and a network that loses, in virtual time, from one seed. */
+/** Replicas with in-memory logs and a lossy network, in virtual time, driven by one seed. */
 export class MemoryQuorum implements World {
   readonly replicas: readonly MemoryReplica[]
   readonly prefixes: Prefixes
   readonly invariants: Invariants
   readonly sometimes: Sometimes
   readonly random: Prng
-  /** How often a message gets lost, 0 … 1. */
+  /** Probability that a message is lost, from 0 to 1. */
   lossChance: number
   messageMsMax: number
   diskMsMax: number
-  /** `from>to` of paths that nothing passes. */
+  /** The blocked network paths, as `from>to`. */
   readonly cuts: Set<string>
   readonly #frozen: Map<MemoryReplica, Frozen>
   readonly #time: VirtualTime
   #nextInbound: number
   readonly #asked: Map<number, Asked>
-  /** Sums up all that has happened: equal for two runs of one seed. */
+  /** A digest of all events. Equal for two runs of the same seed. */
   trace: number
-  /** Told of every step, for who looks into a seed. */
+  /** Called for every step, to debug a seed. */
   tell: ((replica: MemoryReplica, taken: StepTaken) => void) | undefined
 
   constructor({ kraftVersion = 0, observers = 0, seed, voters }: QuorumOptions) {
@@ -97,14 +97,14 @@ export class MemoryQuorum implements World {
     if (replica.isRunning) return
     replica.start(this.random.integer(0xffffffff))
     const isResigned = replica.state.role.name === 'resigned'
-    this.sometimes.note('a leader is started again and resigns', isResigned)
+    this.sometimes.note('a leader restarts and resigns', isResigned)
   }
 
-  /** With a power cut only `fractionKept` of what was not flushed is found again. */
+  /** Stops a replica. After a power failure, only `fractionKept` of its unflushed entries survive. */
   stop(replica: MemoryReplica, fractionKept = 1): void {
     this.#frozen.delete(replica)
     replica.stop(fractionKept)
-    // Its connections end with a process, and are silent after a power cut.
+    // A process exit closes its connections. After a power failure they just go silent.
     if (fractionKept < 1) return
     for (const [inbound, { fail, of }] of this.#asked) {
       if (of !== replica) continue
@@ -117,7 +117,7 @@ export class MemoryQuorum implements World {
     return this.#frozen.has(replica)
   }
 
-  /** The process stands still, and whatever comes for it waits; `forMs` or until it is thawed. */
+  /** Stalls the process and queues its events, for `forMs` or until it is thawed. */
   freeze(replica: MemoryReplica, forMs: number = Infinity): void {
     if (!replica.isRunning || this.isFrozen(replica)) return
     const frozen: Frozen = { sinceMs: this.nowMs(), waiting: [] }
@@ -146,7 +146,7 @@ export class MemoryQuorum implements World {
     this.after(this.random.fraction() * this.diskMsMax, () => this.#reach(replica, life, work))
   }
 
-  /** Somebody outside the quorum asks; `answer` may never be called. */
+  /** Sends a request from outside the quorum. The callback may never be called. */
   ask(
     replica: MemoryReplica,
     request: RaftRequest,
@@ -161,7 +161,7 @@ export class MemoryQuorum implements World {
 
   send(from: MemoryReplica, id: number, to: Peer, request: RaftRequest): void {
     const of = this.replicas.find(({ name }) => name === to.host)
-    if (of === undefined) throw new Error(`${to.host} is no replica`)
+    if (of === undefined) throw new Error(`${to.host} is not a replica`)
     const { life } = from
     const fail = (failure: 'refused' | 'unreachable'): void =>
       this.#reach(from, life, () => from.handle({ kind: 'failed', to: id, failure }))
@@ -209,14 +209,14 @@ export class MemoryQuorum implements World {
     this.after(dueMs - this.nowMs(), () =>
       this.#reach(replica, life, () => {
         const { config, state } = replica
-        // Another step has come between, and has set a timer of its own.
+        // A later step has set its own timer.
         if (nextDeadlineMs(config, state, dueMs - 0.001) > this.nowMs()) return
         replica.handle({ kind: 'tick' })
       }),
     )
   }
 
-  /** Runs until `isDone` or for `forMs`; true when it is done. */
+  /** Runs until `isDone` or for `forMs`. Returns whether it is done. */
   run(forMs: number, isDone: () => boolean = () => false): boolean {
     return this.#time.run(forMs, isDone)
   }
@@ -227,7 +227,7 @@ export class MemoryQuorum implements World {
     )
   }
 
-  /** Does `work` in that life of the process: when it goes on, where it stands still. */
+  /** Runs `work` in the given incarnation of the process, deferring it while the process is stalled. */
   #reach(replica: MemoryReplica, life: number, work: () => void): void {
     if (!replica.isRunning || replica.life !== life) return
     const frozen = this.#frozen.get(replica)

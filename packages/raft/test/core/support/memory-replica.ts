@@ -19,17 +19,17 @@ import { trimmedVoters, withChanges } from '../../../src/core/voter-history.ts'
 import { type Entry, MemoryLog, type MemorySnapshot, votersIn } from './memory-log.ts'
 import type { Prefixes } from './prefixes.ts'
 
-/** What the world does for a replica. */
+/** The environment that a replica runs in. */
 export interface World {
   readonly prefixes: Prefixes
   nowMs(replica: MemoryReplica): number
-  /** Runs `work` once a disk has had time for it; never at once. */
+  /** Runs `work` after a simulated disk delay, never synchronously. */
   afterDisk(replica: MemoryReplica, work: () => void): void
   send(from: MemoryReplica, id: number, to: Peer, request: RaftRequest): void
   reply(from: MemoryReplica, to: number, response: RaftResponse): void
-  /** Told of every step, after it was taken; `before` is the state that it began with. */
+  /** Called after every step. `before` is the state before the step. */
   onStep(replica: MemoryReplica, taken: StepTaken): void
-  /** Told of every effect right before it is carried out. */
+  /** Called right before every effect runs. */
   onEffect(replica: MemoryReplica, effect: RaftEffect): void
 }
 
@@ -39,7 +39,7 @@ export interface StepTaken {
   readonly effects: readonly RaftEffect[]
 }
 
-/** Who votes before any log says so. */
+/** The initial voters, used until the log defines them. */
 export interface Formatted {
   readonly voters: VoterSet
   readonly kraftVersion: number
@@ -52,7 +52,7 @@ const bytesOf = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value
 const valueOf = <Value>(bytes: Uint8Array): Value =>
   JSON.parse(Buffer.from(bytes).toString()) as Value
 
-/** The core with a log in memory: carries out its effects as a driver does. */
+/** The Raft core with an in-memory log, which performs effects as the real driver does. */
 export class MemoryReplica {
   readonly name: string
   readonly world: World
@@ -60,19 +60,19 @@ export class MemoryReplica {
   config: RaftConfig
   log: MemoryLog
   election: Election | undefined
-  /** On its disk: the log was empty, and has not caught up with a leader since. */
+  /** The persisted new-log marker: the log started empty and has not caught up with a leader. */
   isNew: boolean
   state: RaftState
   isRunning: boolean
-  /** Counts lives: what an earlier one began does not end in this one. */
+  /** The incarnation number. Work started by an earlier incarnation does not complete in a later one. */
   life: number
   #queue: RaftEffect[]
   #isPersisting: boolean
   #isFlushing: boolean
   #download: Uint8Array
-  /** Own records in the log that the core does not know of yet. */
+  /** Events for the leader's own appended records that the core has not received yet. */
   #written: RaftEvent[]
-  /** What waits for the flush that is under way. */
+  /** Callbacks waiting for the flush in progress. */
   #whenFlushed: (() => void)[]
 
   constructor(world: World, name: string, config: RaftConfig, formatted: Formatted) {
@@ -94,7 +94,7 @@ export class MemoryReplica {
     this.state = this.#initial(1)
   }
 
-  /** It does not know what it has acknowledged, or will not after a power cut. */
+  /** Whether the replica may have lost acknowledged records, or would after a power failure. */
   get isForgetful(): boolean {
     return this.isNew || this.log.flushedEnd === 0
   }
@@ -105,7 +105,7 @@ export class MemoryReplica {
     this.handle({ kind: 'tick' })
   }
 
-  /** With a power cut only `fractionKept` of what was not flushed is found again. */
+  /** Stops the replica. After a power failure, only `fractionKept` of its unflushed entries survive. */
   stop(fractionKept = 1): void {
     this.isRunning = false
     this.life += 1
@@ -115,11 +115,11 @@ export class MemoryReplica {
     this.#whenFlushed = []
     this.#written = []
     this.log.crash(fractionKept)
-    // The next life cannot tell an empty log from a new one.
+    // After a restart, an empty log is indistinguishable from a new one.
     if (this.log.end === 0) this.isNew = true
   }
 
-  /** The disk is replaced by an empty one, formatted like this. */
+  /** Replaces the disk with an empty one, formatted with these voters. */
   wipe(config: RaftConfig, formatted: Formatted): void {
     this.config = config
     this.formatted = formatted
@@ -137,16 +137,16 @@ export class MemoryReplica {
     this.#run()
   }
 
-  /** Appends one batch as the controller does; false when this replica does not lead. */
+  /** Appends one batch as the controller does. Returns false if this replica is not the leader. */
   append(...values: readonly string[]): boolean {
     const { epoch, role } = this.state
-    // Its first record is to be that of its election.
+    // The epoch's first record must be the leader change.
     if (role.name !== 'leader' || this.#queue.some(({ kind }) => kind === 'lead')) return false
     this.#appendOwn(values.map((value) => ({ epoch, value })))
     return true
   }
 
-  /** Writes a snapshot of what is committed, but for the last `behind` records, and cuts the log there. */
+  /** Snapshots the committed entries except the last `behind`, and optionally moves the log start there. */
   takeSnapshot(isCut: boolean, behind = 0): boolean {
     const end = this.state.highWatermark - behind
     const { isLogBusy, log } = this.state
@@ -239,7 +239,7 @@ export class MemoryReplica {
 
   #lead(effect: RaftEffect & { readonly kind: 'lead' }): void {
     const { epoch, kraftVersion, voters } = effect
-    // It may lead no more by the time that this was written down.
+    // The replica may have lost leadership while the election was being persisted.
     if (this.state.role.name !== 'leader' || this.state.epoch !== epoch) return
     this.log.begin(epoch)
     const change: Entry = { epoch, value: `leader ${this.name}` }
@@ -257,7 +257,7 @@ export class MemoryReplica {
     this.#later(() => this.#tellWritten())
   }
 
-  /** In the log since a while, and told only now: it may lead no more. */
+  /** Reports earlier appends to the core. The replica may no longer be the leader. */
   #tellWritten(): void {
     for (const event of this.#written.splice(0)) this.handle(event)
     if (this.state.role.name === 'leader') this.#flushOwn()

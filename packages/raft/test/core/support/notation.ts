@@ -10,8 +10,8 @@ import {
 import type { Entry } from './memory-log.ts'
 
 /**
- * How stories and traces write things down. `5@3` is a place in the log: everything below offset 5, the
- * last of it written in epoch 3. `n1'` is node 1 with its second disk, `n1''` with its third.
+ * The notation of stories and traces. `5@3` is a log position: end offset 5, last record in epoch 3. `n1'` is node
+ * 1 with its second disk, and `n1''` with its third.
  */
 
 export function nameOf({ directoryId, id }: ReplicaKey): string {
@@ -60,14 +60,14 @@ export function textOfRequest(request: RaftRequest): string {
       const { endpoints, kraftVersionMax, kraftVersionMin, voter } = request
       const ports = endpoints.map(({ host, port }) => `${host}:${port}`).join(', ')
       const levels = `kraft.version ${kraftVersionMin}-${kraftVersionMax}`
-      return `UpdateRaftVoter? ${nameOf(voter)} is at ${ports}, can run ${levels}`
+      return `UpdateRaftVoter? ${nameOf(voter)} is at ${ports}, supports ${levels}`
     }
     case 'ApiVersions':
       return 'ApiVersions?'
   }
 }
 
-/** `api` is what was asked for, where it says more than the answer. */
+/** `api` names the request if that is more specific than the response's API. */
 export function textOfResponse(response: RaftResponse, api: string = response.api): string {
   const { error } = response
   if (response.api === 'ApiVersions') {
@@ -84,8 +84,8 @@ export function textOfResponse(response: RaftResponse, api: string = response.ap
       return `${api}: ${response.isGranted ? 'yes' : 'no'}, epoch ${epoch}, ${leader}`
     case 'Fetch': {
       const { diverging, highWatermark, records, snapshot } = response
-      if (diverging !== null) return `Fetch: the logs part at ${placeOf(diverging)} at the latest`
-      if (snapshot !== null) return `Fetch: begin from snapshot ${placeOf(snapshot)}`
+      if (diverging !== null) return `Fetch: the logs diverge at or before ${placeOf(diverging)}`
+      if (snapshot !== null) return `Fetch: load snapshot ${placeOf(snapshot)}`
       const entries = entriesIn(records)
       const what = entries.length === 0 ? 'no records' : textOfEntries(entries)
       return `Fetch: ${what}; high watermark ${highWatermark}`
@@ -98,23 +98,23 @@ export function textOfResponse(response: RaftResponse, api: string = response.ap
     case 'BeginQuorumEpoch':
     case 'EndQuorumEpoch':
     case 'UpdateRaftVoter':
-      return `${api}: heard`
+      return `${api}: ok`
   }
 }
 
-/** `Vote` or `PreVote`, and otherwise what the request is called. */
+/** Returns the request's API name, distinguishing `PreVote` from `Vote`. */
 export function apiOf(request: RaftRequest): string {
   return request.api === 'Vote' && request.isPreVote ? 'PreVote' : request.api
 }
 
-/** What a replica does; undefined for messages, which are told by the network. */
+/** Describes an effect. Returns undefined for messages, which the network logs. */
 export function textOfEffect(effect: RaftEffect): string | undefined {
   switch (effect.kind) {
     case 'persist': {
       const { epoch, leaderId, votedDirectoryId: directoryId, votedId: id } = effect.election
       const voted = id < 0 ? [] : [`voted for ${nameOf({ id, directoryId })}`]
       const leader = leaderId < 0 ? [] : [`leader n${leaderId}`]
-      return `writes down: ${[`epoch ${epoch}`, ...voted, ...leader].join(', ')}`
+      return `persists: ${[`epoch ${epoch}`, ...voted, ...leader].join(', ')}`
     }
     case 'lead': {
       const granting = effect.grantingIds.map((id) => `n${id}`).join(' ')
@@ -123,21 +123,21 @@ export function textOfEffect(effect: RaftEffect): string | undefined {
     case 'appendVoters': {
       const version =
         effect.kraftVersion === null ? '' : ` with kraft.version ${effect.kraftVersion}`
-      return `appends who votes: ${textOfVoters(effect.voters)}${version}`
+      return `appends voters: ${textOfVoters(effect.voters)}${version}`
     }
     case 'stepDown':
-      return 'writes no more as leader'
+      return 'steps down'
     case 'appendFetched':
       return `appends ${textOfEntries(entriesIn(effect.records))}`
     case 'truncate':
-      return `cuts its log at ${effect.endOffset}`
+      return `truncates its log to ${effect.endOffset}`
     case 'storeSnapshot': {
       const { bytes, isLast, position, snapshot } = effect
-      const end = isLast ? ', the last; its log begins anew there' : ''
-      return `keeps bytes ${position} to ${position + bytes.length} of snapshot ${placeOf(snapshot)}${end}`
+      const end = isLast ? ', the last; its log restarts there' : ''
+      return `stores bytes ${position} to ${position + bytes.length} of snapshot ${placeOf(snapshot)}${end}`
     }
     case 'caughtUp':
-      return 'has all that the others have, and votes from now on'
+      return 'has caught up and may vote'
     case 'commit':
       return `high watermark ${effect.highWatermark}`
     case 'leaderChange': {
@@ -147,7 +147,7 @@ export function textOfEffect(effect: RaftEffect): string | undefined {
         : `knows leader n${leaderId} of epoch ${epoch}`
     }
     case 'fail':
-      return `must not go on: ${effect.reason}`
+      return `fails: ${effect.reason}`
     case 'send':
     case 'reply':
     case 'replyRecords':
@@ -156,7 +156,7 @@ export function textOfEffect(effect: RaftEffect): string | undefined {
   }
 }
 
-/** With their ports where they are not the usual ones. */
+/** Formats the voters, with their ports if those are not the default. */
 export function textOfVoters(voters: VoterSet): string {
   const texts = voters.map((voter) => {
     const [endpoint] = voter.endpoints

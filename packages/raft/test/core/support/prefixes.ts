@@ -1,10 +1,10 @@
 /**
- * Numbers what logs say: two logs that are the same up to an offset have the same number there, and no
- * others have. So logs are compared without being read.
+ * Numbers log prefixes, so that logs can be compared without reading them. Two logs have the same number at an
+ * offset exactly if they are identical up to it.
  */
 export class Prefixes {
   readonly #numbers: Map<string, number>
-  /** Of the prefix that ends with an entry of that offset and epoch. */
+  /** The number of the prefix that ends with a given offset and epoch. */
   readonly #endings: Map<string, number>
 
   constructor() {
@@ -13,9 +13,8 @@ export class Prefixes {
   }
 
   /**
-   * Of everything up to and with `entry` at `offset`; `before` is the number of what comes before it.
-   * Throws where two logs have an entry of the same epoch there and are not the same up to it: Raft's
-   * log matching.
+   * Returns the number of the prefix that ends with `entry` at `offset`. `before` is the previous prefix's number.
+   * Throws if Raft's log matching property is violated: same epoch at an offset, but different prefixes.
    */
   numberOf(
     before: number,
@@ -30,7 +29,7 @@ export class Prefixes {
     const ending = `${offset}/${epoch}`
     if (this.#endings.has(ending)) {
       throw new Error(
-        `two logs have records of epoch ${epoch} at offset ${offset}, and are not the same up to there`,
+        `two logs have records of epoch ${epoch} at offset ${offset} but differ before or at that offset`,
       )
     }
     this.#endings.set(ending, number)

@@ -2,10 +2,10 @@ import { leaderEpoch, offset } from '@samsa/base'
 import { emptyLog, type LogView, type OffsetAndEpoch } from '../../../src/core/index.ts'
 import { endOfEpoch, type Position, trimmedLog } from '../../../src/core/log-view.ts'
 
-/** The epoch of each record, from offset 0 on. */
+/** The epoch of each record, starting at offset 0. */
 export type Epochs = readonly number[]
 
-/** Each log of at most `lengthMax` records, written in the epochs 1 to `epochMax`. */
+/** Returns every log of at most `lengthMax` records in the epochs 1 to `epochMax`. */
 export function logsUpTo(lengthMax: number, epochMax: number): readonly Epochs[] {
   const logs: Epochs[] = [[]]
   for (const log of logs) {
@@ -15,7 +15,7 @@ export function logsUpTo(lengthMax: number, epochMax: number): readonly Epochs[]
   return logs
 }
 
-/** Up to here two logs are equal. */
+/** Returns the length of the prefix that two logs share. */
 export function sharedEnd(one: Epochs, other: Epochs): number {
   const parting = one.findIndex((epoch, at) => epoch !== other[at])
   return parting < 0 ? one.length : parting
@@ -27,8 +27,8 @@ const place = (records: Epochs, end: number): OffsetAndEpoch => ({
 })
 
 /**
- * What a replica may know of its log: with no snapshot, one, or two of what is committed, begun at 0 or at
- * the older one. `begun` is an epoch that has no record yet, or 0.
+ * Returns the possible views of a log: with zero, one or two snapshots of committed records, starting at 0 or at
+ * the older snapshot. `begun` is an epoch without records, or 0.
  */
 export function viewsOf(records: Epochs, committedEnd: number, begun = 0): readonly LogView[] {
   const endOffset = offset(records.length)
@@ -53,7 +53,7 @@ export function viewsOf(records: Epochs, committedEnd: number, begun = 0): reado
   return views
 }
 
-/** As Apache Kafka's leader answers (`validateOffsetAndEpoch`). */
+/** Validates a fetch position as Apache Kafka's leader does (`validateOffsetAndEpoch`). */
 export function positionAtApache(log: LogView, from: OffsetAndEpoch): Position {
   const { newestSnapshot, oldestSnapshot, startOffset } = log
   if (startOffset === 0 && from.offset === 0) return { kind: 'valid' }

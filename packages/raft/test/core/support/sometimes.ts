@@ -1,35 +1,35 @@
 import type { RaftEvent, RaftState } from '../../../src/core/index.ts'
 import type { MemoryReplica, StepTaken } from './memory-replica.ts'
 
-/** What faults are meant to bring about. A campaign that never sees one of them proves less than it says. */
+/** The rare events that faults are meant to cause. A campaign that misses one has incomplete coverage. */
 export const RARITIES = [
-  'a log is cut',
-  'a log is cut again before it grows',
-  'a log begins anew from a snapshot',
-  'the leader lets go of a snapshot that is being fetched',
-  'a pre-vote is refused',
-  'a vote is refused',
-  'a candidate is asked by another of its epoch',
+  'a log is truncated',
+  'a log is truncated again before it grows',
+  'a snapshot replaces a log',
+  'the leader deletes a snapshot that is being fetched',
+  'a pre-vote is rejected',
+  'a vote is rejected',
+  'two candidates compete in one epoch',
   'a candidate runs out of time',
-  'a leader resigns because a majority is silent',
+  'a leader resigns because a majority stopped fetching',
   'a leader learns of a later one',
-  'a leader is started again and resigns',
+  'a leader restarts and resigns',
   'voters change while a replica is gone',
-  'voters change back with a log that is cut',
-  'a leader that is no voter any more resigns',
-  'a change of voters is refused while another is under way',
+  'a truncation reverts a voter change',
+  'a removed leader resigns',
+  'a voter change is rejected while another is in progress',
   'a new disk becomes a voter by itself',
   'static voters are finalized',
-  'a voter forgets what it has acknowledged',
-  'a process goes on that stood still',
+  'a voter loses acknowledged records',
+  'a stalled process resumes',
 ] as const
 
 export type Rarity = (typeof RARITIES)[number]
 
-/** Counts what a campaign has come upon. */
+/** Counts the rare events that a campaign has seen. */
 export class Sometimes {
   readonly counts: Map<Rarity, number>
-  /** Whose last change of the log was a cut. */
+  /** The replicas whose last log change was a truncation. */
   readonly #cut: Set<string>
 
   constructor() {
@@ -51,7 +51,7 @@ export class Sometimes {
     return RARITIES.filter((rarity) => this.counts.get(rarity) === 0)
   }
 
-  /** `isOneGone`: some replica is stopped, stands still or is cut off. */
+  /** `isOneGone` is true if some replica is stopped, stalled or isolated. */
   onStep(replica: MemoryReplica, taken: StepTaken, isOneGone: boolean): void {
     this.#noteEvent(taken.event, taken.before)
     this.#noteRole(replica, taken)
@@ -59,29 +59,29 @@ export class Sometimes {
   }
 
   #noteEvent(event: RaftEvent, { epoch, role }: RaftState): void {
-    if (event.kind === 'stalled') this.note('a process goes on that stood still')
+    if (event.kind === 'stalled') this.note('a stalled process resumes')
     if (event.kind === 'request' && event.request.api === 'Vote') {
       const { epoch: theirs, isPreVote } = event.request
       const isRival = role.name === 'candidate' && !isPreVote && theirs === epoch
-      this.note('a candidate is asked by another of its epoch', isRival)
+      this.note('two candidates compete in one epoch', isRival)
     }
     if (event.kind !== 'response') return
     const { response } = event
     if (response.api === 'Vote' && response.error === 'NONE' && !response.isGranted) {
-      this.note('a pre-vote is refused', role.name === 'prospective')
-      this.note('a vote is refused', role.name === 'candidate')
+      this.note('a pre-vote is rejected', role.name === 'prospective')
+      this.note('a vote is rejected', role.name === 'candidate')
     }
     const isJoined = response.api === 'AddRaftVoter' && response.error === 'NONE'
     this.note('a new disk becomes a voter by itself', isJoined)
     const isGone = response.api === 'FetchSnapshot' && response.error === 'SNAPSHOT_NOT_FOUND'
-    this.note('the leader lets go of a snapshot that is being fetched', isGone)
+    this.note('the leader deletes a snapshot that is being fetched', isGone)
   }
 
   #noteRole({ state }: MemoryReplica, { before, event }: StepTaken): void {
     const [left, role] = [before.role.name, state.role.name]
     if (left === role) return
     const isSilent = left === 'leader' && role === 'resigned' && event.kind === 'tick'
-    this.note('a leader resigns because a majority is silent', isSilent)
+    this.note('a leader resigns because a majority stopped fetching', isSilent)
     const isLater = left === 'leader' && state.epoch > before.epoch
     this.note('a leader learns of a later one', isLater)
     this.note('a candidate runs out of time', left === 'candidate' && role === 'prospective')
@@ -94,15 +94,15 @@ export class Sometimes {
   ): void {
     for (const effect of effects) {
       if (effect.kind === 'truncate') {
-        this.note('a log is cut')
-        this.note('a log is cut again before it grows', this.#cut.has(name))
+        this.note('a log is truncated')
+        this.note('a log is truncated again before it grows', this.#cut.has(name))
         this.#cut.add(name)
         const isChanged = state.voters.length < before.voters.length
-        this.note('voters change back with a log that is cut', isChanged)
+        this.note('a truncation reverts a voter change', isChanged)
       }
       if (effect.kind === 'appendFetched' || effect.kind === 'lead') this.#cut.delete(name)
       if (effect.kind === 'storeSnapshot') {
-        this.note('a log begins anew from a snapshot', effect.isLast)
+        this.note('a snapshot replaces a log', effect.isLast)
       }
       if (effect.kind === 'appendVoters') {
         this.note('static voters are finalized', effect.kraftVersion === 1)
@@ -112,6 +112,6 @@ export class Sometimes {
     const isOut = before.role.name === 'leader' && state.role.name === 'resigned'
     const isVoter = (of: RaftState): boolean =>
       of.voters.at(-1)!.voters.some(({ id }) => id === config.self.id)
-    this.note('a leader that is no voter any more resigns', isOut && !isVoter(state))
+    this.note('a removed leader resigns', isOut && !isVoter(state))
   }
 }

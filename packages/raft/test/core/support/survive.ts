@@ -4,7 +4,7 @@ import { MemoryQuorum } from './memory-quorum.ts'
 
 const FAULTS_MS = 30_000
 
-/** Faults for a while, then none: whatever was appended at the end has to be committed everywhere. */
+/** Injects faults for a while, then stops. Records appended at the end must be committed on all replicas. */
 export function survive(seed: number, tell?: MemoryQuorum['tell']): MemoryQuorum {
   const kraftVersion = Math.floor(seed / 6) % 2
   const quorum = new MemoryQuorum({
@@ -18,7 +18,7 @@ export function survive(seed: number, tell?: MemoryQuorum['tell']): MemoryQuorum
   const isJoining = kraftVersion === 1 && random.chance(0.5)
   for (const replica of quorum.replicas) replica.config = { ...replica.config, isJoining }
   const drawn = ratesOf(random)
-  // Static voters either lose disks or are finalized: their leader would finalize the lost ones.
+  // Static voters either lose disks or are finalized, never both, because the leader would finalize the lost disks.
   const isStatic = kraftVersion === 0 && random.chance(0.5)
   const rates = isStatic
     ? { ...drawn, changeVoters: 0 }

@@ -6,11 +6,11 @@ import { textOfEffect, textOfRequest, textOfResponse } from './notation.ts'
 function textOfEvent(event: RaftEvent): string {
   switch (event.kind) {
     case 'request':
-      return `is asked #${event.from} ${textOfRequest(event.request)}`
+      return `receives request #${event.from} ${textOfRequest(event.request)}`
     case 'response':
-      return `hears ${textOfResponse(event.response)}`
+      return `receives ${textOfResponse(event.response)}`
     case 'failed':
-      return `is told that request ${event.to} is ${event.failure}`
+      return `sees request ${event.to} fail as ${event.failure}`
     case 'written':
       return `has written up to ${event.endOffset}`
     case 'flushed':
@@ -27,13 +27,14 @@ function textOfEvent(event: RaftEvent): string {
   }
 }
 
-/** A step of a campaign, for who looks into a seed that fails. */
+/** Formats one step of a campaign, for debugging a failing seed. */
 export function traceOf(replica: MemoryReplica, { before, effects, event }: StepTaken): string {
   const { name, state, world } = replica
   const sent = effects.flatMap((effect) => {
     if (effect.kind === 'send') return `to ${effect.to.host}: ${textOfRequest(effect.request)}`
-    if (effect.kind === 'reply') return `answers #${effect.to}: ${textOfResponse(effect.response)}`
-    return textOfEffect(effect) ?? `answers #${'to' in effect ? effect.to : ''} from its log`
+    if (effect.kind === 'reply')
+      return `responds to #${effect.to}: ${textOfResponse(effect.response)}`
+    return textOfEffect(effect) ?? `responds to #${'to' in effect ? effect.to : ''} from its log`
   })
   const lines = [...changesOf(before, state), ...sent].map((line) => `\n            ${line}`)
   const at = (world.nowMs(replica) / 1000).toFixed(3).padStart(8)

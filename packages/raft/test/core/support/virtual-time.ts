@@ -4,17 +4,17 @@ interface Happening {
   readonly run: () => void
 }
 
-/** Twice what the busiest quorum needs, and a little for its beginning. */
+/** Twice the event rate of the busiest quorum, plus an allowance for startup. */
 const HAPPENINGS_PER_MS_MAX = 3
 const HAPPENINGS_MIN = 20_000
 
 const isBefore = (one: Happening, other: Happening): boolean =>
   one.atMs < other.atMs || (one.atMs === other.atMs && one.seq < other.seq)
 
-/** Time that passes as fast as what happens in it is done. What is due at the same time keeps its order. */
+/** Virtual time that jumps from event to event. Events due at the same time keep their order. */
 export class VirtualTime {
   #count: number
-  /** A heap: each one is before the two at twice its place. */
+  /** A binary min-heap of the scheduled events. */
   readonly #heap: Happening[]
   #nowMs: number
   #seq: number
@@ -43,7 +43,7 @@ export class VirtualTime {
     heap[at] = added
   }
 
-  /** Until `isDone` or for `forMs`; true when it is done. */
+  /** Runs until `isDone` or for `forMs`. Returns whether it is done. */
   run(forMs: number, isDone: () => boolean): boolean {
     const untilMs = this.#nowMs + forMs
     while (!isDone()) {
@@ -54,7 +54,7 @@ export class VirtualTime {
       }
       this.#count += 1
       if (this.#count > HAPPENINGS_MIN + this.#nowMs * HAPPENINGS_PER_MS_MAX) {
-        throw new Error(`it goes round in circles: ${this.#count} things in ${this.#nowMs} ms`)
+        throw new Error(`endless loop: ${this.#count} events in ${this.#nowMs} ms`)
       }
       this.#removeFirst()
       this.#nowMs = next.atMs

@@ -1,9 +1,9 @@
 import { ZERO_UUID } from '@samsa/base'
 import type { ReplicaKey, VoterSet } from '../../../src/core/index.ts'
 
-/** Who votes, told once more: the judge does not ask the judged. */
+/** An independent implementation of the voter rules, so that the invariants do not depend on the code under test. */
 
-/** A voter without a directory is known by its id. */
+/** A voter without a directory id matches by node id. */
 export function isMeant(voter: ReplicaKey, { directoryId, id }: ReplicaKey): boolean {
   return voter.id === id && (voter.directoryId === ZERO_UUID || voter.directoryId === directoryId)
 }
@@ -12,7 +12,7 @@ export function hasVote(voters: VoterSet, replica: ReplicaKey): boolean {
   return voters.some((voter) => isMeant(voter, replica))
 }
 
-/** More than half. */
+/** Whether `count` is more than half of the voters. */
 export function isMajority(count: number, voters: VoterSet): boolean {
   return 2 * count > voters.length
 }

@@ -45,7 +45,7 @@ export function requestBytes(wire: AnyWireApi, request: RaftRequest, version: nu
   return bytesOf((writer) => wire.api.request.encode(writer, message, version))
 }
 
-/** What the other side makes of a request, by way of its bytes. */
+/** Encodes a request and decodes it as the receiver would. */
 export function crossed(
   wire: AnyWireApi,
   request: RaftRequest,
@@ -55,7 +55,7 @@ export function crossed(
   return wire.readRequest(wire.api.request.decode(reader, version), terms)
 }
 
-/** An answer speaks for itself, with one exception. */
+/** A placeholder request. Only FetchSnapshot responses depend on their request. */
 export const anyRequest: RaftRequest = {
   api: 'FetchSnapshot',
   epoch: leaderEpoch(7),
@@ -65,7 +65,7 @@ export const anyRequest: RaftRequest = {
   bytesMax: 100,
 }
 
-/** What who asked makes of an answer, by way of its bytes. */
+/** Encodes a response and decodes it as the requester would. */
 export function answered(wire: AnyWireApi, response: RaftResponse, version: number): RaftResponse {
   const { api } = wire
   const bytes = bytesOf((writer) =>

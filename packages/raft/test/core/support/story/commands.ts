@@ -5,7 +5,7 @@ import type { MemoryReplica } from '../memory-replica.ts'
 import { textOfVoters } from '../notation.ts'
 import { StoryWorld } from './story-world.ts'
 
-/** Something that a story can say; `run` gets the words that the pattern picks out. */
+/** A story command. `run` receives the pattern's capture groups. */
 interface Command {
   readonly pattern: RegExp
   readonly run: (world: StoryWorld, ...words: readonly string[]) => void
@@ -14,8 +14,8 @@ interface Command {
 const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven']
 
 /**
- * `three voters and one observer`, or `three voters by the log …` where the log says who votes. They know that
- * they have forgotten nothing, unless the story is about `three new voters`.
+ * Parses a story's first command, such as `three voters and one observer`, or `three voters by the log` for dynamic
+ * voters. The voters' logs count as intact unless they are `three new voters`.
  */
 export function begin(text: string): StoryWorld | undefined {
   const found = /^(\w+)( new)? voters?( by the log)?(?: and (\w+) observers?)?$/.exec(text)
@@ -100,7 +100,7 @@ export const commands: readonly Command[] = [
       replica.config = { ...config, endpoints }
     },
   },
-  on(/^(n\d) is configured anew$/, (world, replica) => {
+  on(/^(n\d) is reconfigured$/, (world, replica) => {
     const bootstrap = replica.config.bootstrap.map((peer) => {
       const [endpoint] = world.named(peer.host).config.endpoints
       return { ...peer, port: endpoint!.port }
@@ -129,7 +129,7 @@ export const commands: readonly Command[] = [
     },
   },
   {
-    pattern: /^(n\d) writes a snapshot(?: of all but (\d+))?( and cuts its log)?$/,
+    pattern: /^(n\d) writes a snapshot(?: of all but (\d+))?( and trims its log)?$/,
     run: (world, name, behind, cuts) => {
       const isDone = world.named(name!).takeSnapshot(cuts !== undefined, Number(behind ?? 0))
       if (!isDone) throw new Error(`${name} has nothing new for a snapshot`)
@@ -138,7 +138,7 @@ export const commands: readonly Command[] = [
   event(/^(n\d) resigns$/, 'resign'),
   event(/^(n\d) stops$/, 'stop'),
   {
-    pattern: /^(n\d) stood still for (\d+) ms$/,
+    pattern: /^(n\d) stalled for (\d+) ms$/,
     run: (world, name, ms) => world.named(name!).handle({ kind: 'stalled', forMs: Number(ms) }),
   },
   event(/^(n\d) finalizes kraft.version 1$/, 'finalizeVoters'),
@@ -157,7 +157,7 @@ export const commands: readonly Command[] = [
   },
 
   {
-    // An election that the story is not about: the others miss the leader too, but do not stand.
+    // Runs an election that the story is not about. The other followers time out too, but do not become candidates.
     pattern: /^(n\d) is elected(, and cut off at once)?$/,
     run: (world, name, cut) => {
       const replica = world.named(name!)
@@ -189,7 +189,7 @@ export function tellStates(world: StoryWorld): void {
   for (const replica of world.replicas) world.say(replica.name, textOfState(replica))
 }
 
-/** `leader of epoch 2; 1: leader n1, a | 2: leader n2; high watermark 3`. */
+/** Formats a replica's state, as in `leader in epoch 2; log [1] leader n1, a [2] leader n2; high watermark 3`. */
 function textOfState({ isRunning, log, state }: MemoryReplica): string {
   if (!isRunning) return 'is down'
   const { epoch, highWatermark, leaderId, role, voters } = state

@@ -6,14 +6,14 @@ export interface Message {
   readonly to: string
   readonly api: string
   readonly arrive: () => void
-  /** Its sender, or who waits for it, is told that nothing will come of it. */
+  /** Fails the request at its sender. */
   readonly fail: (failure: SendFailure) => void
 }
 
-/** Messages on their way, in the order in which they were sent. */
+/** The messages in flight, in send order. */
 export class InFlight {
   #messages: readonly Message[]
-  /** `n1>n2` of paths on which everything waits until it is asked for. */
+  /** The paths, as `n1>n2`, whose messages are held until the story delivers them. */
   readonly held: Set<string>
 
   constructor() {
@@ -25,23 +25,23 @@ export class InFlight {
     this.#messages = [...this.#messages, message]
   }
 
-  /** Whatever that replica has sent is lost without a word. */
+  /** Silently drops all messages sent by a replica. */
   drop(from: string): void {
     this.#messages = this.#messages.filter((message) => message.from !== from)
   }
 
-  /** The first that is not held back. */
+  /** Takes the first message that is not held. */
   next(): Message | undefined {
     return this.#take(({ from, to }) => !this.held.has(`${from}>${to}`))
   }
 
-  /** The first on the path `n1>n2`, of that kind where one is named. */
+  /** Takes the first message on a path such as `n1>n2`, optionally of one API. */
   on(path: string, api: string | undefined): Message {
     const found = this.#take(
       (message) =>
         `${message.from}>${message.to}` === path && (api === undefined || message.api === api),
     )
-    if (found === undefined) throw new Error(`nothing is on its way: ${path} ${api ?? ''}`)
+    if (found === undefined) throw new Error(`no message is in flight: ${path} ${api ?? ''}`)
     return found
   }
 

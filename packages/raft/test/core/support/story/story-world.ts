@@ -21,30 +21,30 @@ interface Unanswered {
   readonly fail: () => void
 }
 
-/** Said only where nobody is there any more. */
+/** Formats an address, which stories print only if no replica listens on it. */
 const addressOf = ({ host, port }: Peer): string => `${host}:${port}`
 
-/** More of them means that something goes round in circles. */
+/** More messages than this indicate an endless loop. */
 const MESSAGES_MAX = 500
 const STEP_MS = 50
 
 /**
- * Replicas to which nothing happens unless a story says so: each has a clock of its own, and messages
- * and disks wait to be told. It writes down all that they do.
+ * Replicas that act only as a story directs. Each has its own clock, and messages and disk operations wait for a
+ * command. Everything they do is logged.
  */
 export class StoryWorld implements World {
   readonly prefixes: Prefixes
   readonly replicas: readonly MemoryReplica[]
   readonly flight: InFlight
   readonly lines: string[]
-  /** Otherwise they are done with everything at once. */
+  /** If false, disk operations complete immediately. */
   isDiskSlow: boolean
-  /** Whom nothing reaches, and who reaches nobody. */
+  /** The isolated replicas, which can neither send nor receive. */
   readonly cutOff: Set<string>
   readonly #clocks: Map<MemoryReplica, number>
   readonly #disks: Map<MemoryReplica, (() => void)[]>
   readonly #asked: Map<number, Asked>
-  /** What nobody will answer; it fails when its sender has waited for long enough. */
+  /** Requests that will never get a response. Each fails when its sender's timeout passes. */
   #unanswered: readonly Unanswered[]
   #inbound: number
 
@@ -81,7 +81,7 @@ export class StoryWorld implements World {
     this.lines.push(`${who} ${what}`)
   }
 
-  /** The replica alone lives until `untilMs` on its own clock. */
+  /** Advances only this replica's clock, up to `untilMs`. */
   passTime(replica: MemoryReplica, untilMs: number): void {
     for (;;) {
       const { config, name, state } = replica
@@ -101,7 +101,7 @@ export class StoryWorld implements World {
     }
   }
 
-  /** Everybody lives, and hears each other, for so long. */
+  /** Advances all clocks by `forMs`, delivering messages along the way. */
   passTimeForAll(forMs: number): void {
     for (let passedMs = 0; passedMs < forMs; passedMs += STEP_MS) {
       for (const replica of this.replicas) {
@@ -115,7 +115,7 @@ export class StoryWorld implements World {
     this.#disks.set(replica, [...(this.#disks.get(replica) ?? []), work])
   }
 
-  /** The disk does the first thing that it was asked for; false when there is none. */
+  /** Completes the replica's oldest disk operation. Returns false if there is none. */
   turnDisk(replica: MemoryReplica): boolean {
     const [first, ...others] = this.#disks.get(replica) ?? []
     this.#disks.set(replica, others)
@@ -123,13 +123,13 @@ export class StoryWorld implements World {
     return first !== undefined
   }
 
-  /** Disks that are not slow come to rest. */
+  /** Completes all disk operations, unless disks are slow. */
   settleDisks(): void {
     if (this.isDiskSlow) return
     while (this.replicas.some((replica) => this.turnDisk(replica)));
   }
 
-  /** Everything arrives that is not held back, until nobody says anything any more, or `isDone`. */
+  /** Delivers all messages that are not held, until none are left or `isDone`. */
   deliverAll(isDone: () => boolean = () => false): void {
     for (let count = 0; count < MESSAGES_MAX; count++) {
       if (isDone()) return
@@ -141,7 +141,7 @@ export class StoryWorld implements World {
     throw new Error(`more than ${MESSAGES_MAX} messages: ${this.lines.slice(-6).join('\n')}`)
   }
 
-  /** Who waits for an answer notices that a process ends; with its machine it is silent. */
+  /** Stops a replica. Requesters notice a process exit immediately, but a power failure only by timeout. */
   stop(replica: MemoryReplica, isPowerCut: boolean): void {
     replica.stop(isPowerCut ? 0 : 1)
     this.#disks.delete(replica)
@@ -157,7 +157,7 @@ export class StoryWorld implements World {
     }
   }
 
-  /** Somebody outside the quorum asks. */
+  /** Sends a request from outside the quorum. */
   ask(replica: MemoryReplica, request: RaftRequest): void {
     const inbound = this.#inbound++
     const answer = (response: RaftResponse): void =>

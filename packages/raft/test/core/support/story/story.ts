@@ -2,12 +2,12 @@ import { begin, commands, tellStates } from './commands.ts'
 import type { StoryWorld } from './story-world.ts'
 
 /**
- * A story is a text file: its first line says what is promised, lines that begin with `>` say what
- * happens, and the indented lines below are written by the run: all of it, or with `quietly` only what
- * has come of it. Other lines are the author's.
+ * A story is a text file. Its first line is the test name, and lines starting with `>` are commands. The run
+ * generates the indented lines below each command: every action, or with `quietly` only the resulting states. All
+ * other lines are written by hand.
  */
 
-/** The story as it goes now. */
+/** Runs a story and returns its regenerated text. */
 export function retold(text: string): string {
   let world: StoryWorld | undefined
   const lines: string[] = []
@@ -21,7 +21,7 @@ export function retold(text: string): string {
       world = begun
       for (const replica of world.replicas) replica.start(replica.config.self.id)
     } else if (world === undefined) {
-      throw new Error(`a story begins with its voters, not with "${command}"`)
+      throw new Error(`a story must begin with its voters, not with "${command}"`)
     } else {
       obey(world, command.replace(/^quietly /, ''))
     }
@@ -40,5 +40,5 @@ function obey(world: StoryWorld, command: string): void {
     const found = pattern.exec(command)
     if (found !== null) return run(world, ...found.slice(1))
   }
-  throw new Error(`nobody understands "${command}"`)
+  throw new Error(`unknown story command "${command}"`)
 }
