@@ -16,7 +16,7 @@ interface ExpectedGroup {
   readonly offsets: Readonly<Record<string, { readonly offset: number }>>
 }
 
-/** A partition of `__consumer_offsets` as Apache Kafka left it. */
+/** Loads a `__consumer_offsets` partition that Apache Kafka wrote. */
 function partitionOf(directory: string): MemoryPartition {
   const partition = new MemoryPartition()
   for (const file of readdirSync(directory).filter((name) => name.endsWith('.log'))) {
@@ -29,9 +29,9 @@ function partitionOf(directory: string): MemoryPartition {
   return partition
 }
 
-describe('what Apache Kafka 4.3.1 has written', () => {
+describe('data written by Apache Kafka 4.3.1', () => {
   test.for(['single-clean', 'quorum-clean'])(
-    '%s: its classic groups and the offsets of all its groups are read as its own clients read them',
+    '%s: classic groups and all committed offsets match what Kafka clients report',
     async (sample, { skip }) => {
       skip(kit === undefined, reason)
       const root = join(kit!, 'data-samples', sample)
@@ -39,7 +39,7 @@ describe('what Apache Kafka 4.3.1 has written', () => {
       const expected = JSON.parse(
         readFileSync(join(root, 'expect', 'groups.json'), 'utf8'),
       ) as Record<string, ExpectedGroup>
-      // Their offsets are in another topic.
+      // Share group offsets are stored in another topic.
       for (const [groupId, { type }] of Object.entries(expected)) {
         if (type === 'Share') delete expected[groupId]
       }

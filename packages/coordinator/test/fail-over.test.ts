@@ -3,13 +3,13 @@ import { expect, test } from 'vitest'
 import { GroupBench } from './support/group-bench.ts'
 import type { MemoryPartition } from './support/memory-partition.ts'
 
-/** The coordinator of another node, which leads the partition from now on. */
+/** Fails over to a coordinator on another node. */
 async function successorOf(bench: GroupBench, partition: MemoryPartition): Promise<GroupBench> {
   bench.coordinator.onResigned(bench.partition)
   return GroupBench.start({}, { partition })
 }
 
-test('a stable group stays stable on the new coordinator, with generation, members and offsets', async () => {
+test('a stable group keeps its generation, members and offsets after failover', async () => {
   const bench = await GroupBench.start()
   const joins = [bench.join('g'), bench.join('g')]
   await bench.clock.advance(6000)
@@ -30,7 +30,7 @@ test('a stable group stays stable on the new coordinator, with generation, membe
   expect(next.state('g')).toBe('Empty')
 })
 
-test('an offset that was not committed is told once it is, and not before', async () => {
+test('an unreplicated offset is returned only after it is committed', async () => {
   const bench = await GroupBench.start()
   bench.commit('g', { values: [1] })
   bench.partition.isLagging = true
@@ -51,7 +51,7 @@ test('an offset that was not committed is told once it is, and not before', asyn
   expect(next.groups()).toEqual(['g', 'h'])
 })
 
-test('what the new leader does not have never was', async () => {
+test('writes that the new leader does not have are lost', async () => {
   const bench = await GroupBench.start()
   bench.commit('g', { values: [1] })
   bench.partition.isLagging = true
@@ -62,7 +62,7 @@ test('what the new leader does not have never was', async () => {
   expect(next.groups()).toEqual(['g'])
 })
 
-test('a member is told its assignment once the record that the old leader left is committed', async () => {
+test('a member gets its assignment once the previous leader’s record is committed', async () => {
   const bench = await GroupBench.start()
   const a = await bench.stable('g')
   const { generationId } = bench.join('g', { id: a }).now
@@ -82,7 +82,7 @@ test('a member is told its assignment once the record that the old leader left i
   expect(assignment()).toBe('new')
 })
 
-test('a group of which the new leader does not know yet that it is committed keeps its members', async () => {
+test('a group above the new leader’s high watermark keeps its members', async () => {
   const bench = await GroupBench.start()
   const a = await bench.stable('g')
   const next = await successorOf(bench, bench.partition.failedOver({ known: 0 }))
@@ -94,7 +94,7 @@ test('a group of which the new leader does not know yet that it is committed kee
   expect(last.heartbeat('g', a, 1)).toBe(ErrorCode.NONE)
 })
 
-test('an empty group of which the new leader does not know yet goes on with its generation', async () => {
+test('an empty group above the new leader’s high watermark keeps its generation', async () => {
   const bench = await GroupBench.start()
   const a = await bench.stable('g')
   bench.leave('g', a)
@@ -110,7 +110,7 @@ test('an empty group of which the new leader does not know yet goes on with its 
   expect(again.now.generationId).toBe(3)
 })
 
-test('a rebalance that was under way begins anew from the last generation that was stored', async () => {
+test('a rebalance in progress restarts from the last stored generation', async () => {
   const bench = await GroupBench.start()
   const a = await bench.stable('g')
   const joins = [bench.join('g'), bench.join('g', { id: a })]
@@ -125,7 +125,7 @@ test('a rebalance that was under way begins anew from the last generation that w
   expect(again.map(({ now }) => now.generationId)).toEqual([2, 2])
 })
 
-test('a load whose log is cut by another leader is given up, and the next one begins anew', async () => {
+test('a load is abandoned if the log is truncated, and the next load starts over', async () => {
   const bench = await GroupBench.start({ 'offsets.load.buffer.size': 1 })
   for (let count = 0; count < 10; count++) bench.commit(`g${count}`)
   const { partition } = bench
@@ -146,7 +146,7 @@ test('a load whose log is cut by another leader is given up, and the next one be
   expect(lost.openReads).toBe(0)
 })
 
-test('what a tool has written to the partition counts from the next write on', async () => {
+test('records that a tool wrote to the partition take effect at the next write', async () => {
   const bench = await GroupBench.start()
   bench.commit('g', { values: [1] })
   const other = await GroupBench.start({}, { partition: bench.partition.reopened() })
@@ -157,7 +157,7 @@ test('what a tool has written to the partition counts from the next write on', a
   expect([bench.offsets('g').now, bench.offsets('h').now]).toEqual([{ 't-0': 2 }, { 't-0': 5 }])
 })
 
-test('an acknowledged offset does not go back where the new leader knows an older high watermark', async () => {
+test('an acknowledged offset does not go back if the new leader has an older high watermark', async () => {
   const bench = await GroupBench.start()
   bench.commit('idle', { values: [5] })
   bench.commit('g', { values: [1] })
@@ -170,7 +170,7 @@ test('an acknowledged offset does not go back where the new leader knows an olde
   expect(fetches.map(({ now }) => now)).toEqual([{ 't-0': 2 }, { 't-0': 3 }])
 })
 
-/** A new leader whose first read of the log has failed. */
+/** Starts a new leader whose first log read has failed. */
 async function afterFailedLoad(): Promise<GroupBench> {
   const bench = await GroupBench.start()
   bench.commit('g', { values: [1] })
@@ -182,14 +182,14 @@ async function afterFailedLoad(): Promise<GroupBench> {
   return next
 }
 
-test('a load that failed is tried again in the same leader epoch', async () => {
+test('a failed load is retried in the same leader epoch', async () => {
   const bench = await afterFailedLoad()
   await bench.clock.advance(1100)
   await bench.loaded()
   expect(bench.offsets('g').now).toEqual({ 't-0': 1 })
 })
 
-test('a load that failed is not tried again once another node leads', async () => {
+test('a failed load is not retried once another node leads', async () => {
   const bench = await afterFailedLoad()
   bench.coordinator.onResigned(bench.partition)
   await bench.clock.advance(1100)

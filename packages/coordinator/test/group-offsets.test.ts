@@ -5,15 +5,15 @@ import { GroupBench, subscribed, topicIdOf } from './support/group-bench.ts'
 const DAY_MS = 86_400_000
 const CHECK_MS = 600_000
 
-/** Retention of a day, looked at every ten minutes. */
+/** One day of retention, checked every ten minutes. */
 const dailyExpiry = { 'offsets.retention.minutes': 1440 }
 
-/** Time until the next look after `ms` is over, and the turns that a look takes. */
+/** Advances time by `ms` plus one retention check interval. */
 async function pass(bench: GroupBench, ms: number): Promise<void> {
   await bench.clock.advance(ms + CHECK_MS)
 }
 
-test('whoever is no member commits while the group is empty, members in their generation', async () => {
+test('non-members can commit only while the group is empty, and members only in their generation', async () => {
   const bench = await GroupBench.start()
   expect(bench.commit('g', { gen: 3, v: 8 }).now).toEqual([ErrorCode.ILLEGAL_GENERATION])
   expect(bench.commit('g', { gen: 3, v: 9 }).now).toEqual([ErrorCode.GROUP_ID_NOT_FOUND])
@@ -26,7 +26,7 @@ test('whoever is no member commits while the group is empty, members in their ge
   expect(bench.commit('g', { gen: 1, id: a }).now).toEqual([0])
 })
 
-test('a commit keeps the session of its member alive', async () => {
+test('an offset commit extends the member’s session', async () => {
   const bench = await GroupBench.start()
   const a = await bench.stable('g')
   for (let count = 0; count < 4; count++) {
@@ -36,7 +36,7 @@ test('a commit keeps the session of its member alive', async () => {
   expect(bench.state('g')).toBe('Stable')
 })
 
-test('metadata that is too long is refused partition by partition', async () => {
+test('oversized metadata returns OFFSET_METADATA_TOO_LARGE per partition', async () => {
   const bench = await GroupBench.start()
   expect(bench.commit('g', { metadata: 'm'.repeat(4097) }).now).toEqual([
     ErrorCode.OFFSET_METADATA_TOO_LARGE,
@@ -45,7 +45,7 @@ test('metadata that is too long is refused partition by partition', async () => 
   expect(bench.groups()).toEqual(['g'])
 })
 
-test('offsets that nobody manages expire a retention after their commit, and the group with them', async () => {
+test('offsets of a group that never had members expire after their commit, and then the group does', async () => {
   const bench = await GroupBench.start(dailyExpiry)
   bench.commit('g', { values: [1, 2] })
   await bench.clock.advance(DAY_MS / 2)
@@ -58,7 +58,7 @@ test('offsets that nobody manages expire a retention after their commit, and the
   expect(bench.groups()).toEqual([])
 })
 
-test('offsets of a group that was left expire a retention after it became empty', async () => {
+test('offset retention of an empty group is counted from when it became empty', async () => {
   const bench = await GroupBench.start(dailyExpiry)
   const a = await bench.stable('g', { session: 60_000 })
   bench.commit('g', { id: a, gen: 1 })
@@ -70,7 +70,7 @@ test('offsets of a group that was left expire a retention after it became empty'
   expect(bench.groups()).toEqual([])
 })
 
-test('while consumers are there, offsets of topics they have left expire, those they read do not', async () => {
+test('in an active consumer group, only offsets of unsubscribed topics expire', async () => {
   const bench = await GroupBench.start(dailyExpiry)
   const a = await bench.stable('g', { session: 1_800_000, metadata: subscribed('read') })
   bench.commit('g', { id: a, gen: 1, topic: 'read' })
@@ -89,7 +89,7 @@ test('while consumers are there, offsets of topics they have left expire, those 
 test.each([
   ['other than consumers', { type: 'connect' }],
   ['whose subscription cannot be read', { metadata: Buffer.from([0]) }],
-])('offsets of members %s do not expire while these are there', async (_what, options) => {
+])('offsets of members %s do not expire while the group is active', async (_what, options) => {
   const bench = await GroupBench.start(dailyExpiry)
   const a = await bench.stable('g', { session: 1_800_000, ...options })
   bench.commit('g', { id: a, gen: 1 })
@@ -100,7 +100,7 @@ test.each([
   expect(bench.offsets('g').now).toEqual({ 't-0': 1 })
 })
 
-test('an offset that brings a retention of its own expires by that', async () => {
+test('an offset committed with its own retention time expires by that time', async () => {
   const bench = await GroupBench.start(dailyExpiry)
   bench.commit('short', { v: 2, retentionMs: 1000 })
   bench.commit('long', { v: 2, retentionMs: 3 * DAY_MS })
@@ -116,14 +116,14 @@ test('an offset that brings a retention of its own expires by that', async () =>
 test.each([
   ['the longest', 2n ** 63n - 1n, ['g']],
   ['the most negative', -(2n ** 63n), []],
-])('%s retention that can be asked for is stored', async (_what, retentionMs, left) => {
+])('%s possible retention time is stored', async (_what, retentionMs, left) => {
   const bench = await GroupBench.start(dailyExpiry)
   expect(bench.commit('g', { v: 2, retentionMs }).now).toEqual([0])
   await pass(bench, 2 * DAY_MS)
   expect(bench.groups()).toEqual(left)
 })
 
-test('an empty group without offsets is gone at the next look', async () => {
+test('an empty group without offsets is deleted at the next retention check', async () => {
   const bench = await GroupBench.start(dailyExpiry)
   const a = await bench.stable('g')
   bench.leave('g', a)
@@ -131,7 +131,7 @@ test('an empty group without offsets is gone at the next look', async () => {
   expect(bench.groups()).toEqual([])
 })
 
-test('a group for whose first member an id was handed out is not gone under its hands', async () => {
+test('a group with a pending member id does not expire', async () => {
   const bench = await GroupBench.start({ 'offsets.retention.check.interval.ms': 1000 })
   const required = bench.join('g', { v: 4, session: 10_000 })
   await bench.clock.advance(5000)
@@ -140,7 +140,7 @@ test('a group for whose first member an id was handed out is not gone under its 
   expect(joined.now.errorCode).toBe(0)
 })
 
-test('offsets of a deleted topic are gone, those of its successor under the name are not', async () => {
+test('offsets of a deleted topic are removed, but not those of a recreated topic with the same name', async () => {
   const bench = await GroupBench.start()
   bench.publish([
     ['gone', topicIdOf(1)],
@@ -157,7 +157,7 @@ test('offsets of a deleted topic are gone, those of its successor under the name
   expect(bench.offsets('g').now).toEqual({ 'kept-0': 1 })
 })
 
-test('a look at many groups takes many turns, and its tombstones as many batches as they need', async () => {
+test('expiring many groups is spread over several event loop turns and batches', async () => {
   const bench = await GroupBench.start(dailyExpiry)
   const metadata = 'm'.repeat(100)
   for (let count = 0; count < 3000; count++)
@@ -168,7 +168,7 @@ test('a look at many groups takes many turns, and its tombstones as many batches
   expect(bench.groups()).toEqual([])
 })
 
-test('offsets that somebody deletes are gone for good, those of topics that are read stay', async () => {
+test('OffsetDelete removes offsets permanently, except for subscribed topics', async () => {
   const bench = await GroupBench.start()
   const a = await bench.stable('g', { metadata: subscribed('read') })
   for (const topic of ['read', 'left']) {
@@ -184,7 +184,7 @@ test('offsets that somebody deletes are gone for good, those of topics that are 
   expect(bench.offsets('g').now).toEqual({ 'read-0': 1, 'read-1': 2 })
 })
 
-test('members that are no consumers keep all offsets of their group, until they have left', async () => {
+test('OffsetDelete returns NON_EMPTY_GROUP while the group has non-consumer members', async () => {
   const bench = await GroupBench.start()
   const a = await bench.stable('g', { type: 'connect', metadata: Uint8Array.of(1) })
   bench.commit('g', { id: a, gen: 1 })

@@ -14,18 +14,18 @@ test.each([
   ['::', '/0:0:0:0:0:0:0:0'],
   ['fe80::0a:1%eth0', '/fe80:0:0:0:0:0:a:1%eth0'],
   ['2001:db8:0:0:1::', '/2001:db8:0:0:1:0:0:0'],
-])('the address %s is written into groups as %s', (host, text) => {
+])('the address %s is stored as %s', (host, text) => {
   expect(clientHostOf(host)).toBe(text)
 })
 
-test('a tie of votes ends the same way, in whatever order they were cast', () => {
+test('a tie is broken the same way regardless of vote order', () => {
   expect(mostVotes(new Map())).toBeUndefined()
   const names = ['range', 'roundrobin', 'sticky', 'cooperative-sticky']
   const votes = names.map((name) => [name, 1] as const)
   expect(new Set(names.map(javaHash)).size).toBe(names.length)
   expect(mostVotes(new Map(votes))).toBe(mostVotes(new Map(votes.toReversed())))
   expect(mostVotes(new Map([...votes, ['range', 2]]))).toBe('range')
-  // What Apache Kafka 4.3.1 chose for a member that prefers each.
+  // Apache Kafka 4.3.1 chose this protocol with one member preferring each.
   expect(
     mostVotes(
       new Map([
@@ -36,7 +36,7 @@ test('a tie of votes ends the same way, in whatever order they were cast', () =>
   ).toBe('rr')
 })
 
-test('a topic is another one only where both ids say so', () => {
+test('topics differ only if both ids are known and different', () => {
   const none = 'AAAAAAAAAAAAAAAAAAAAAA' as ReturnType<typeof topicIdOf>
   expect(isOtherTopic(topicIdOf(1), topicIdOf(2))).toBe(true)
   expect(isOtherTopic(topicIdOf(1), topicIdOf(1))).toBe(false)
@@ -44,7 +44,7 @@ test('a topic is another one only where both ids say so', () => {
   expect(isOtherTopic(topicIdOf(1), none)).toBe(false)
 })
 
-test('a batch takes no more than its records were said to take, and little less', () => {
+test('the record size estimate is a close upper bound on the batch size', () => {
   const record = fc.record({
     key: fc.uint8Array({ maxLength: 200 }),
     value: fc.option(fc.uint8Array({ maxLength: 20_000 })),

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { GroupBench, subscribed } from './support/group-bench.ts'
 import { MemoryPartition } from './support/memory-partition.ts'
 
-test('generation, members and offsets outlive a crash, and sessions begin anew', async () => {
+test('generation, members and offsets survive a crash, and sessions restart', async () => {
   const bench = await GroupBench.start()
   const a = await bench.stable('g')
   bench.commit('g', { id: a, gen: 1, values: [7, 8] })
@@ -23,7 +23,7 @@ test('generation, members and offsets outlive a crash, and sessions begin anew',
   expect(joined.now.generationId).toBe(3)
 })
 
-test('a group over the limit of today rebalances when it is loaded', async () => {
+test('a group larger than the current group.max.size rebalances when it is loaded', async () => {
   const bench = await GroupBench.start()
   const joins = [bench.join('g'), bench.join('g')]
   await bench.clock.advance(6000)
@@ -40,7 +40,7 @@ test('a group over the limit of today rebalances when it is loaded', async () =>
   expect(first.now.members).toHaveLength(1)
 })
 
-test('while groups are being loaded members are not told that they are nobody', async () => {
+test('members do not get UNKNOWN_MEMBER_ID while groups are loading', async () => {
   const bench = await GroupBench.start()
   const a = await bench.stable('g')
   const loading = await GroupBench.start(
@@ -59,7 +59,7 @@ test('while groups are being loaded members are not told that they are nobody', 
   expect(loading.state('g')).toBe('Stable')
 })
 
-test('a partition that goes to another node answers whoever waits', async () => {
+test('waiting requests get a response when the partition moves to another node', async () => {
   const bench = await GroupBench.start()
   const waiting = bench.join('g')
   const a = await bench.stable('h')
@@ -75,7 +75,7 @@ test('a partition that goes to another node answers whoever waits', async () => 
   expect(bench.leave('h', a).now.errorCode).toBe(parked)
 })
 
-test('joins and syncs that wait are told when the partition goes to another node', async () => {
+test('parked joins and syncs fail when the partition moves to another node', async () => {
   const bench = await GroupBench.start()
   const joins = [bench.join('g'), bench.join('g')]
   await bench.clock.advance(6000)
@@ -94,7 +94,7 @@ test.each([
   [ErrorCode.KAFKA_STORAGE_ERROR, ErrorCode.NOT_COORDINATOR],
   [ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.COORDINATOR_NOT_AVAILABLE],
   [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.UNKNOWN_SERVER_ERROR],
-])('error %i of the log is %i to clients, and nothing has changed', async (refusal, told) => {
+])('log error %i is returned to clients as %i, and nothing changes', async (refusal, told) => {
   const bench = await GroupBench.start()
   const a = await bench.stable('g')
   bench.commit('g', { id: a, gen: 1, values: [1] })
@@ -111,7 +111,7 @@ test.each([
   expect(bench.state('g')).toBe('Stable')
 })
 
-test('a group that could not be stored never was, and all who joined it are told', async () => {
+test('if a group’s first record cannot be written, the group is dropped and all joins fail', async () => {
   const bench = await GroupBench.start()
   bench.partition.isHolding = true
   const first = bench.join('g')
@@ -128,7 +128,7 @@ test('a group that could not be stored never was, and all who joined it are told
   expect(third.now.generationId).toBe(1)
 })
 
-test('members wait for the store no longer than offsets.commit.timeout.ms', async () => {
+test('members wait for the group record no longer than offsets.commit.timeout.ms', async () => {
   const bench = await GroupBench.start()
   const joined = bench.join('g')
   await bench.clock.advance(3000)
@@ -145,7 +145,7 @@ test('members wait for the store no longer than offsets.commit.timeout.ms', asyn
   expect(again.now.generationId).toBe(2)
 })
 
-test('an offset that is not committed yet is not told, and waited for when it has to be stable', async () => {
+test('an unreplicated offset is not returned, and requireStable waits for it', async () => {
   const bench = await GroupBench.start()
   bench.commit('g', { values: [1] })
   bench.partition.isHolding = true
@@ -158,7 +158,7 @@ test('an offset that is not committed yet is not told, and waited for when it ha
   expect(stable.now).toEqual({ 't-0': 2 })
 })
 
-test('an offset that has to be stable and fails sends old consumers to look for their coordinator', async () => {
+test('a failed requireStable fetch returns NOT_COORDINATOR, which old consumers retry', async () => {
   const bench = await GroupBench.start()
   bench.partition.isHolding = true
   bench.commit('g')
@@ -167,7 +167,7 @@ test('an offset that has to be stable and fails sends old consumers to look for 
   expect(stable.now).toBe(ErrorCode.NOT_COORDINATOR)
 })
 
-test('a group whose records are larger than the load buffer is loaded, and its neighbours', async () => {
+test('a group whose records exceed the load buffer is loaded, as are the other groups', async () => {
   const numbers = { 'offsets.load.buffer.size': 16_384, 'group.initial.rebalance.delay.ms': 0 }
   const bench = await GroupBench.start(numbers)
   const metadata = Buffer.concat([subscribed('t'), Buffer.alloc(10_240)])
@@ -180,7 +180,7 @@ test('a group whose records are larger than the load buffer is loaded, and its n
   expect(bench.sync('big', leader, 1, assign).now.errorCode).toBe(0)
   const values = Array.from({ length: 1000 }, (_, index) => index)
   const committed = bench.commit('big', { id: leader, gen: 1, values, metadata: 'm'.repeat(1024) })
-  // 1,000 offsets of 1 KB are more than a batch takes: the member commits fewer at once.
+  // 1,000 offsets of 1 KB do not fit in one batch, so the member commits fewer at a time.
   expect(new Set(committed.now)).toEqual(new Set([ErrorCode.UNKNOWN_SERVER_ERROR]))
   for (const half of [values.slice(0, 500), values.slice(0, 500)]) {
     const part = bench.commit('big', {
@@ -200,7 +200,7 @@ test('a group whose records are larger than the load buffer is loaded, and its n
   expect(Object.keys(restarted.offsets('big').now)).toHaveLength(500)
 })
 
-test('a group too large for one record tells its members so, tries again, and harms no other', async () => {
+test('a group too large for one record returns an error, rebalances, and does not affect other groups', async () => {
   const bench = await GroupBench.start({ 'group.initial.rebalance.delay.ms': 0 })
   const other = await bench.stable('other')
   const metadata = Buffer.concat([subscribed('t'), Buffer.alloc(10_240)])
@@ -221,7 +221,7 @@ test('a group too large for one record tells its members so, tries again, and ha
   expect(bench.groups()).toEqual(['big', 'other'])
 })
 
-test('a partition that cannot be read answers that the coordinator is not here', async () => {
+test('an unreadable partition returns NOT_COORDINATOR', async () => {
   const partition = new MemoryPartition()
   partition.append(Buffer.alloc(100))
   partition.readError = ErrorCode.KAFKA_STORAGE_ERROR
@@ -230,7 +230,7 @@ test('a partition that cannot be read answers that the coordinator is not here',
   expect(bench.heartbeat('g', 'm', 1)).toBe(ErrorCode.NOT_COORDINATOR)
 })
 
-test('a new leader epoch of the same node changes nothing, and writes go on in it', async () => {
+test('a new leader epoch on the same node keeps the state, and writes continue', async () => {
   const bench = await GroupBench.start()
   const a = await bench.stable('g')
   const again = bench.join('g', { id: a })
@@ -241,7 +241,7 @@ test('a new leader epoch of the same node changes nothing, and writes go on in i
   expect(bench.sync('g', a, 2).now.errorCode).toBe(ErrorCode.NONE)
 })
 
-test('a partition that comes back to this node is loaded again', async () => {
+test('a partition that returns to this node is reloaded', async () => {
   const bench = await GroupBench.start()
   const a = await bench.stable('g')
   bench.join('g', { id: a })
@@ -255,8 +255,8 @@ test('a partition that comes back to this node is loaded again', async () => {
 
 test.each([
   ['a group that nobody knew', false],
-  ['a group that an offset on its way has made', true],
-])('members of %s are told of their generation when it is stored', async (_name, hasOffset) => {
+  ['a group created by an unreplicated offset commit', true],
+])('members of %s get their generation once the group is stored', async (_name, hasOffset) => {
   const bench = await GroupBench.start({ 'group.initial.rebalance.delay.ms': 0 })
   bench.partition.isHolding = true
   if (hasOffset) bench.commit('g')
@@ -271,7 +271,7 @@ test.each([
   expect(bench.state('g')).toBe('CompletingRebalance')
 })
 
-test('members of a group that cannot be stored are told so, and may try again', async () => {
+test('members of a group that cannot be stored get an error and can retry', async () => {
   const bench = await GroupBench.start({ 'group.initial.rebalance.delay.ms': 0 })
   bench.partition.isHolding = true
   bench.commit('g')

@@ -14,7 +14,7 @@ type Step =
   | { readonly kind: 'wait'; readonly ms: number }
   | { readonly kind: 'fault'; readonly errorCode: number }
   | { readonly kind: 'hold' | 'release' | 'lag' | 'catchUp' | 'crash' }
-  /** So many batches that are not committed are known to the new leader. */
+  /** `uncommitted` is the number of uncommitted batches that the new leader has. */
   | { readonly kind: 'failOver'; readonly uncommitted: number }
 
 const client = fc.nat(CLIENTS - 1)
@@ -103,7 +103,7 @@ class World {
     }
   }
 
-  /** The next coordinator begins; faults stay. */
+  /** Starts the next coordinator. Injected faults stay in place. */
   async #begin(next: () => MemoryPartition): Promise<void> {
     const { bench } = this
     for (const each of this.clients) each.disconnect()
@@ -117,7 +117,7 @@ class World {
     this.bench.partition.release()
   }
 
-  /** Everything works again, and everybody does what they should, until nothing changes. */
+  /** Clears all faults and lets the clients run until the group settles. */
   async heal(): Promise<void> {
     const { bench } = this
     bench.partition.refusal = 0
@@ -134,7 +134,7 @@ class World {
   }
 }
 
-test('whatever fails on the way, the clients that are left end in one generation, and it is stored', async () => {
+test('after any sequence of failures, the remaining clients end in one stored generation', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 60, size: 'max' }), async (steps) => {
       const world = new World(await GroupBench.start({ 'group.initial.rebalance.delay.ms': 1000 }))

@@ -2,7 +2,7 @@ import { ErrorCode } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { GroupBench } from './support/group-bench.ts'
 
-test('a member that sends heartbeats stays, one that stops is out when its session ends', async () => {
+test('a member that heartbeats stays, and one that stops is removed when its session expires', async () => {
   const bench = await GroupBench.start()
   const joins = [bench.join('g'), bench.join('g')]
   await bench.clock.advance(6000)
@@ -30,7 +30,7 @@ test('a member that sends heartbeats stays, one that stops is out when its sessi
   expect(bench.state('g')).toBe('Stable')
 })
 
-test('the first rebalance waits for the initial delay, and again while members come', async () => {
+test('the first rebalance waits for the initial delay, which is extended while members join', async () => {
   const bench = await GroupBench.start()
   const first = bench.join('g', { rebalance: 7000 })
   await bench.clock.advance(2900)
@@ -45,7 +45,7 @@ test('the first rebalance waits for the initial delay, and again while members c
   expect([second, third].map(({ now }) => now.generationId)).toEqual([1, 1])
 })
 
-test('members that do not rejoin within the longest rebalance timeout are out', async () => {
+test('members that do not rejoin within the longest rebalance timeout are removed', async () => {
   const bench = await GroupBench.start()
   const joins = [
     bench.join('g', { rebalance: 20_000, session: 60_000 }),
@@ -62,7 +62,7 @@ test('members that do not rejoin within the longest rebalance timeout are out', 
   expect(again.now.members.map(({ memberId }) => memberId)).toEqual([a])
 })
 
-test('a member of JoinGroup v0 has its session timeout to rejoin in, and the group settles', async () => {
+test('JoinGroup v0 uses the session timeout as the rebalance timeout, and the group settles', async () => {
   const bench = await GroupBench.start()
   const old = bench.join('g', { v: 0, session: 10_000 })
   await bench.clock.advance(3000)
@@ -76,7 +76,7 @@ test('a member of JoinGroup v0 has its session timeout to rejoin in, and the gro
   expect(again.now.members).toHaveLength(2)
 })
 
-test('members that do not ask for their assignment in time are out', async () => {
+test('members that do not send SyncGroup in time are removed', async () => {
   const bench = await GroupBench.start()
   const options = { rebalance: 20_000, session: 60_000 }
   const joins = [bench.join('g', options), bench.join('g', options)]
@@ -88,7 +88,7 @@ test('members that do not ask for their assignment in time are out', async () =>
   expect(bench.heartbeat('g', a, 1)).toBe(ErrorCode.REBALANCE_IN_PROGRESS)
 })
 
-test('a new member that has gone away does not hold up a rebalance for ever', async () => {
+test('a new member that has died does not block a rebalance forever', async () => {
   const bench = await GroupBench.start()
   const options = { rebalance: 1_000_000, session: 10_000 }
   const a = await bench.stable('g', options)
@@ -101,7 +101,7 @@ test('a new member that has gone away does not hold up a rebalance for ever', as
   expect(bench.state('g')).toBe('Empty')
 })
 
-/** Heartbeats of generation 1 every 5 s, on the wheel of the bench. */
+/** Sends generation 1 heartbeats every 5 s on the bench's timer wheel. */
 function setAlive(bench: GroupBench, memberId: string): { stop(): void } {
   let isOver = false
   const beat = (): void => {
@@ -113,7 +113,7 @@ function setAlive(bench: GroupBench, memberId: string): { stop(): void } {
   return { stop: () => (isOver = true) }
 }
 
-test('an id that was handed out is void after the session timeout', async () => {
+test('a pending member id expires after the session timeout', async () => {
   const bench = await GroupBench.start()
   const required = bench.join('g', { v: 4 })
   expect(required.now.errorCode).toBe(ErrorCode.MEMBER_ID_REQUIRED)
@@ -122,7 +122,7 @@ test('an id that was handed out is void after the session timeout', async () => 
   expect(late.now.errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
 })
 
-test('joining with an empty name, a session out of bounds, or as nobody is refused', async () => {
+test('a join with an empty group id, an invalid session timeout or an unknown member id is rejected', async () => {
   const bench = await GroupBench.start({ 'group.max.size': 1 })
   const refused = [
     bench.join(''),
@@ -140,14 +140,14 @@ test('joining with an empty name, a session out of bounds, or as nobody is refus
   expect(bench.join('g').now.errorCode).toBe(ErrorCode.GROUP_MAX_SIZE_REACHED)
 })
 
-test('a protocol that a member names twice counts once', async () => {
+test('a protocol that a member lists twice counts once', async () => {
   const bench = await GroupBench.start()
   const joined = bench.join('g', { protocols: ['range', 'range'] })
   await bench.clock.advance(3000)
   expect(joined.now.protocolName).toBe('range')
 })
 
-test('a group that is left is empty, and deleted with its offsets when asked', async () => {
+test('a group becomes empty when its last member leaves, and can then be deleted with its offsets', async () => {
   const bench = await GroupBench.start()
   const a = await bench.stable('g')
   expect(bench.commit('g', { id: a, gen: 1, values: [5] }).now).toEqual([0])
@@ -172,7 +172,7 @@ async function settled(
   return results.map(({ groupId, errorCode }) => [groupId, errorCode])
 }
 
-test('groups without members cost no timer, however many they are', async () => {
+test('groups without members use no timers', async () => {
   const bench = await GroupBench.start()
   const before = bench.wheel.count
   for (let count = 0; count < 10_000; count++) bench.commit(`g${count}`)
@@ -185,7 +185,7 @@ test('groups without members cost no timer, however many they are', async () => 
   expect(bench.wheel.count - before).toBeLessThanOrEqual(1)
 })
 
-test('names that no record has room for are refused, and what comes after them is stored', async () => {
+test('names too long for a record are rejected, and later writes still succeed', async () => {
   const bench = await GroupBench.start()
   const long = 'é'.repeat(20_000)
   expect(bench.join(long, { v: 9 }).now.errorCode).toBe(ErrorCode.INVALID_GROUP_ID)

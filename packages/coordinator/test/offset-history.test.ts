@@ -4,7 +4,7 @@ import { type Call, GroupBench } from './support/group-bench.ts'
 
 type Step =
   | { readonly kind: 'commit' | 'fetch' | 'fetchStable' | 'hold' | 'release' | 'lag' }
-  /** Followers have some more of the batches. */
+  /** Followers replicate this many more batches. */
   | { readonly kind: 'replicate'; readonly batches: number }
   | { readonly kind: 'failOver'; readonly uncommitted: number; readonly behind: number }
   | { readonly kind: 'wait'; readonly ms: number }
@@ -52,21 +52,21 @@ interface Commit {
 
 interface Fetch {
   readonly call: Call<Record<string, number> | number>
-  /** What somebody was told before it was asked. */
+  /** The highest offset that any client had seen before this fetch was sent. */
   readonly atLeast: number
-  /** What was asked to be committed before it was. */
+  /** The highest offset whose commit was requested before this fetch was sent. */
   readonly atMost: number
 }
 
-/** One client commits rising offsets, others fetch them, while the coordinator moves from node to node. */
+/** One client commits increasing offsets and others fetch them, while the coordinator fails over repeatedly. */
 class History {
   readonly #bench: GroupBench
   #commits: Commit[] = []
   #fetches: Fetch[] = []
-  /** Answers that contradict an earlier one. */
+  /** Responses that contradict an earlier response. */
   readonly contradictions: string[] = []
   #value = 0
-  /** Nothing below it may be fetched. */
+  /** No later fetch may return a lower offset. */
   #known = 0
 
   constructor(bench: GroupBench) {
@@ -119,7 +119,7 @@ class History {
     this.#fetches.push({ call, atLeast: this.#known, atMost: this.#value })
   }
 
-  /** Answers that have come: what they tell counts for all who ask after them. */
+  /** Processes completed responses. Their offsets become the lower bound for later fetches. */
   #hear(): void {
     for (const { call, value } of this.#commits) {
       if (call.value?.[0] === 0) this.#known = Math.max(this.#known, value)
@@ -136,7 +136,7 @@ class History {
     this.#fetches = this.#fetches.filter(({ call }) => call.value === undefined)
   }
 
-  /** Followers have everything. How many wait for an answer all the same. */
+  /** Lets followers catch up fully. Returns the number of requests that are still waiting. */
   end(): number {
     const { partition } = this.#bench
     partition.isHolding = false
@@ -148,7 +148,7 @@ class History {
   }
 }
 
-test('an offset that somebody was told, or told to be committed, outlives every fail-over', async () => {
+test('a fetched or acknowledged offset survives every failover', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 60, size: 'max' }), async (steps) => {
       const bench = await GroupBench.start()

@@ -31,7 +31,7 @@ async function benchOn(...batches: readonly Uint8Array[]): Promise<GroupBench> {
   return GroupBench.start({ 'offsets.retention.minutes': 1 }, { partition })
 }
 
-test('offsets of a transaction count once it is committed, and not when it is aborted', async () => {
+test('transactional offsets take effect on commit and are discarded on abort', async () => {
   const committed = await benchOn(transactional(offsetOf('g', 5)), marker('commit'))
   expect(committed.offsets('g').now).toEqual({ 't-0': 5 })
   const aborted = await benchOn(
@@ -42,7 +42,7 @@ test('offsets of a transaction count once it is committed, and not when it is ab
   expect(aborted.offsets('g').now).toEqual({ 't-0': 1 })
 })
 
-test('an offset that was committed during a transaction is not overwritten when it ends', async () => {
+test('an offset committed during a transaction is not overwritten when the transaction ends', async () => {
   const bench = await benchOn(
     transactional(offsetOf('g', 5), offsetOf('g', 6, 1)),
     batchOf(offsetOf('g', 9)),
@@ -51,7 +51,7 @@ test('an offset that was committed during a transaction is not overwritten when 
   expect(bench.offsets('g').now).toEqual({ 't-0': 9, 't-1': 6 })
 })
 
-test('what an open transaction has under way is told as unstable to who asks, and does not expire', async () => {
+test('offsets of an open transaction are reported as unstable and do not expire', async () => {
   const bench = await benchOn(batchOf(offsetOf('g', 1)), transactional(offsetOf('g', 5)))
   expect(bench.offsets('g').now).toEqual({ 't-0': 1 })
   expect(bench.offsets('g', true).now).toEqual({ 't-0': -1 })
@@ -62,7 +62,7 @@ test('what an open transaction has under way is told as unstable to who asks, an
   expect(bench.groups()).toEqual([])
 })
 
-test('groups of other kinds are neither served nor touched, their offsets are told', async () => {
+test('unsupported group types are left unchanged, and only their offsets are served', async () => {
   const key = groupRecords.encodeKey(3, { groupId: 'modern' })
   const value = groupRecords.encodeValue(3, 0, {
     epoch: 4,
@@ -83,6 +83,6 @@ test('groups of other kinds are neither served nor touched, their offsets are to
   await bench.clock.advance(DAY_MS)
   expect(bench.groups()).toEqual([])
   expect(bench.offsets('modern').now).toEqual({ 't-0': 3 })
-  // One batch of tombstones, for the other group.
+  // One batch of tombstones, for the plain group.
   expect(bench.partition.batches).toHaveLength(length + 1)
 })

@@ -13,7 +13,7 @@ import {
   ProducerIdAllocator,
 } from '../src/transaction/producer-id-allocator.ts'
 
-/** A controller that answers when the test says so. */
+/** A fake controller that responds when the test calls `give`. */
 class Blocks {
   readonly asked: Completion<ProducerIdsBlock>[] = []
   readonly allocator: ProducerIdAllocator = new ProducerIdAllocator({
@@ -38,7 +38,7 @@ class Blocks {
   }
 }
 
-test('ids come in order out of a block, which is asked for once', () => {
+test('ids are handed out in order from a block that is requested once', () => {
   const blocks = new Blocks()
   const waiting = [blocks.next(), blocks.next()]
   expect(blocks.asked).toHaveLength(1)
@@ -47,7 +47,7 @@ test('ids come in order out of a block, which is asked for once', () => {
   expect(blocks.next()()?.producerId).toBe(3002)
 })
 
-test('the next block is asked for before the current one is used up', () => {
+test('the next block is requested before the current one is used up', () => {
   const blocks = new Blocks()
   const first = blocks.next()
   blocks.give(0, 0, 10)
@@ -61,7 +61,7 @@ test('the next block is asked for before the current one is used up', () => {
   expect(blocks.next()()?.producerId).toBe(500)
 })
 
-test('more waiters than a block has ids wait for the next one', () => {
+test('waiters beyond the size of a block wait for the next block', () => {
   const blocks = new Blocks()
   const waiting = [blocks.next(), blocks.next(), blocks.next()]
   blocks.give(0, 0, 2)
@@ -70,7 +70,7 @@ test('more waiters than a block has ids wait for the next one', () => {
   expect(waiting[2]!()?.producerId).toBe(70)
 })
 
-test('without a controller clients are told to come back, and the next one asks again', () => {
+test('without a controller clients get COORDINATOR_LOAD_IN_PROGRESS, and the next request retries', () => {
   const blocks = new Blocks()
   const waiting = [blocks.next(), blocks.next()]
   blocks.asked[0]!.resolve({ errorCode: 41, first: -1, size: 0 })
@@ -86,7 +86,7 @@ test('without a controller clients are told to come back, and the next one asks 
   expect(last()).toEqual({ errorCode: 0, producerId: 9000 })
 })
 
-test('blocks come from the controller of the cluster, and a broker that has none tries again', () => {
+test('blocks are requested from the active controller, and a failed request is retried', () => {
   const asked: [string, AllocateProducerIdsRequest][] = []
   const answers: (AllocateProducerIdsResponse | undefined)[] = [
     undefined,

@@ -81,7 +81,7 @@ test('an empty partition is loaded at once', async () => {
   expect(outcome).toEqual({ kind: 'loaded', recordsCount: 0, endOffset: 0 })
 })
 
-test('a batch larger than what is asked for in a read is loaded all the same', async () => {
+test('a batch larger than the read size is still loaded', async () => {
   const partition = new MemoryPartition()
   partition.append(batchOf(['big'], {}, 100_000))
   partition.append(batchOf(['small']))
@@ -90,7 +90,7 @@ test('a batch larger than what is asked for in a read is loaded all the same', a
   expect(partition.readsCount).toBe(2)
 })
 
-test('many records, in one batch or in several, are replayed in turns that let I/O pass', async () => {
+test('many records are replayed over several event loop turns', async () => {
   const partition = new MemoryPartition()
   const many = Array.from({ length: 5000 }, (_, index) => `k${index}`)
   partition.append(batchOf(many))
@@ -99,7 +99,7 @@ test('many records, in one batch or in several, are replayed in turns that let I
   expect(turns).toBeGreaterThanOrEqual(10)
 })
 
-test('transactional records say whose they are, markers how they ended', async () => {
+test('transactional records report their producer id, and markers their outcome', async () => {
   const partition = new MemoryPartition()
   const producer = { producerId: 7, producerEpoch: 0 }
   partition.append(batchOf(['t'], { ...producer, isTransactional: true }))
@@ -115,7 +115,7 @@ test('transactional records say whose they are, markers how they ended', async (
   ])
 })
 
-test('a load that nobody wants any more stops', async () => {
+test('a load stops when its shard is closed', async () => {
   const partition = new MemoryPartition()
   for (let count = 0; count < 5; count++) partition.append(batchOf(['k']))
   let left = 3
@@ -128,7 +128,7 @@ test('a load that nobody wants any more stops', async () => {
   expect(partition.openReads).toBe(0)
 })
 
-test('a log that cannot be read fails the load and says where', async () => {
+test('an unreadable log fails the load with an error that names the offset', async () => {
   const partition = new MemoryPartition()
   partition.append(batchOf(['k']))
   partition.readError = 56
@@ -139,7 +139,7 @@ test('a log that cannot be read fails the load and says where', async () => {
   expect(partition.openReads).toBe(0)
 })
 
-test('a batch that the disk has changed is left out, and what is behind it loaded', async () => {
+test('a corrupt batch is skipped, and later batches are loaded', async () => {
   const partition = new MemoryPartition()
   for (const keys of [['a'], ['b', 'c'], ['d']]) partition.append(batchOf(keys))
   partition.corruptOffset = 1
@@ -148,7 +148,7 @@ test('a batch that the disk has changed is left out, and what is behind it loade
   expect(partition.openReads).toBe(0)
 })
 
-test('a record that cannot be replayed fails the load and gives its bytes back', async () => {
+test('a record that cannot be replayed fails the load and releases the read buffer', async () => {
   const partition = new MemoryPartition()
   const batch = batchOf(['k'], { codec: 1 })
   batch.fill(0, batch.length - 10)

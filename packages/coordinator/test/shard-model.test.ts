@@ -6,7 +6,7 @@ import type { BatchTransaction, WriteOperation } from '../src/runtime/operation.
 import { ScriptedLog, textRecord, type TextRecord } from './support/scripted-log.ts'
 import { ask, textShard, type Answer, type TextState } from './support/text-shard.ts'
 
-/** Room for three of the records below, so that batches are split. */
+/** A batch holds three of the test records, so that writes are split. */
 const BATCH_RECORDS_MAX = 3
 const BATCH_BYTES_MAX = 61 + BATCH_RECORDS_MAX * 24
 
@@ -18,12 +18,12 @@ type Operation =
   | { readonly kind: 'read' }
 
 type Event =
-  /** The batch that is on its way into the log is there. */
+  /** The append in flight completes. */
   | { readonly kind: 'written' }
   | { readonly kind: 'refused'; readonly errorCode: number }
-  /** Followers have some more of the batches that are written. */
+  /** Followers replicate this many more batches. */
   | { readonly kind: 'replicated'; readonly batches: number }
-  /** Another node leads from here on. */
+  /** Leadership moves to another node. */
   | { readonly kind: 'lost' | 'closed' }
 
 const operation: fc.Arbitrary<Operation> = fc.oneof(
@@ -71,18 +71,18 @@ const event: fc.Arbitrary<Event> = fc.oneof(
 interface Pending {
   readonly answer: Answer
   readonly start: number
-  /** Everything below has to be committed. */
+  /** The operation completes once all records below this offset are committed. */
   readonly end: number
   readonly isAtomic: boolean
 }
 
 /**
- * The naive model: one list of records, of which some are written and some of these committed, and the
- * operations that wait for theirs.
+ * A naive model: a list of records with a written and a committed prefix, and the operations waiting for their
+ * commit.
  */
 class Model {
   records: TextRecord[] = []
-  /** Ends of the batches that are written. */
+  /** End offsets of the written batches. */
   batchEnds: number[] = []
   committedCount = 0
   pending: Pending[] = []
@@ -121,7 +121,7 @@ class Model {
     return this.committedCount
   }
 
-  /** What stands behind `count` records is gone, and whoever waits for it is told. */
+  /** Drops the records after the first `count` and fails the operations waiting for them. */
   undone(count: number, errorCode: number): void {
     const failed = this.pending.filter(({ end }) => end > count)
     this.pending = this.pending.filter(({ end }) => end <= count)
@@ -150,7 +150,7 @@ function apply(records: readonly TextRecord[]): Record<string, string> {
   return state
 }
 
-/** Every write sees the latest state: the value that it writes counts the ones before. */
+/** Increments each key's value, which checks that every write sees the latest state. */
 function increments(state: TextState, keys: readonly number[]): TextRecord[] {
   const values = new Map<string, number>()
   return keys.map((each) => {
@@ -161,7 +161,7 @@ function increments(state: TextState, keys: readonly number[]): TextRecord[] {
   })
 }
 
-/** Notes in `records` what it writes; a marker is a record to the model. */
+/** Builds an operation that also appends its records to `records`. The model treats a marker as a record. */
 function operationOf(
   given: Operation,
   name: string,
@@ -192,12 +192,12 @@ function transactionOf(given: Operation): BatchTransaction | undefined {
   return { ...producer, end: { isCommitted: given.isCommitted, coordinatorEpoch: 0 } }
 }
 
-/** A shard and its model, which are told the same. */
+/** A shard and its model, which receive the same events. */
 class World {
   readonly #log = new ScriptedLog(BATCH_BYTES_MAX)
   readonly #shard = textShard(this.#log).shard
   readonly #model = new Model()
-  /** Names of operations, in the order of their answers. */
+  /** Operation names in response order. */
   readonly answered: string[] = []
 
   ask(given: Operation, name: string): void {
@@ -239,7 +239,7 @@ class World {
     this.#model.written(transaction?.end === undefined ? batch : [records[writtenCount]!])
   }
 
-  /** A partition tells only those who wait for a commit; the runtime closes the shard in any case. */
+  /** The partition reports an error only to commit waiters. The runtime closes the shard in either case. */
   #end(kind: 'lost' | 'closed'): void {
     const model = this.#model
     const isToldFirst = kind === 'lost' && model.writtenCount > model.committedCount
@@ -260,12 +260,12 @@ class World {
     for (const { answer } of pending)
       same([answer.value, answer.hasTakenEffect], [undefined, false])
     same(state.latest(), apply(records))
-    // Part of an operation that may be split is committed when its batch is.
+    // Each part of a non-atomic operation commits with its batch.
     same(state.committed(), apply(records.slice(0, committedCount)))
   }
 }
 
-test('a shard equals a naive model, whatever is written, lags, is refused or lost meanwhile', () => {
+test('a shard matches a naive model under any sequence of writes, lag, rejections and failover', () => {
   fc.assert(
     fc.property(fc.array(fc.oneof(operation, event), { maxLength: 60, size: 'max' }), (steps) => {
       const world = new World()

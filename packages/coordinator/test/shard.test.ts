@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { ScriptedLog, textRecord } from './support/scripted-log.ts'
 import { ask, COMMIT_TIMEOUT_MS, textShard, writing } from './support/text-shard.ts'
 
-test('an answer leaves when its records are committed, not when they are decided', () => {
+test('a response is sent only when its records are committed', () => {
   const { shard, log } = textShard()
   const answer = ask(shard, writing('a', [textRecord('k', '1')]))
   expect(shard.state.latest()).toEqual({ k: '1' })
@@ -15,7 +15,7 @@ test('an answer leaves when its records are committed, not when they are decided
   expect(shard.state.committed()).toEqual({ k: '1' })
 })
 
-test('a write takes effect when it is committed, fails, or has waited too long', async () => {
+test('a write’s effect completes on commit, failure or timeout', async () => {
   const { shard, log, clock } = textShard()
   const idle = ask(shard, writing('idle', []))
   expect(idle.hasTakenEffect).toBe(true)
@@ -34,7 +34,7 @@ test('a write takes effect when it is committed, fails, or has waited too long',
   }
 })
 
-test('a parked operation takes effect when its own records are committed, before its answer', () => {
+test('a parked operation’s effect completes when its records commit, before its response', () => {
   const { shard, log } = textShard()
   const response = new Completion<string>()
   const answer = ask(shard, {
@@ -49,7 +49,7 @@ test('a parked operation takes effect when its own records are committed, before
   expect(answer.value).toBe('at last')
 })
 
-test('whoever is let in by an effect finds all that became of the batch', () => {
+test('a request admitted by an effect sees the complete outcome of the batch', () => {
   const { shard, log } = textShard()
   const order: string[] = []
   const written = ['a', 'b'].map((name) =>
@@ -75,7 +75,7 @@ test('whoever is let in by an effect finds all that became of the batch', () => 
   expect(order).toEqual(['a committed', 'let in', 'b committed', 'let in'])
 })
 
-test('what is decided while a write is in flight goes into the next batch together', () => {
+test('operations that run during an append share the next batch', () => {
   const { shard, log } = textShard()
   for (const name of ['a', 'b', 'c']) ask(shard, writing(name, [textRecord(name, name)]))
   expect(log.inFlight?.map(({ key }) => key)).toEqual(['a'])
@@ -83,7 +83,7 @@ test('what is decided while a write is in flight goes into the next batch togeth
   expect(log.inFlight?.map(({ key }) => key)).toEqual(['b', 'c'])
 })
 
-test('the next batch is written while the ones before it are not committed yet', () => {
+test('the next batch is written before earlier ones are committed', () => {
   const { shard, log } = textShard()
   const answers = ['a', 'b', 'c'].map((name) => {
     const answer = ask(shard, writing(name, [textRecord(name, name)]))
@@ -98,7 +98,7 @@ test('the next batch is written while the ones before it are not committed yet',
   expect(answers.at(-1)?.value).toBe('c done')
 })
 
-test('a refused write takes nothing along that was written before it', () => {
+test('a rejected write does not roll back earlier appends', () => {
   const { shard, log } = textShard()
   const written = ask(shard, writing('written', [textRecord('k', '1')]))
   log.write()
@@ -115,7 +115,7 @@ test('a refused write takes nothing along that was written before it', () => {
   expect([written.value, reading.value]).toEqual(['written done', 'reading done'])
 })
 
-test('answers leave in order, though the writes that they bring are committed at once', () => {
+test('responses are sent in order, even if they trigger writes that commit immediately', () => {
   const { shard, log } = textShard()
   const answered: string[] = []
   ask(shard, writing('before', [textRecord('k', '0')]), answered)
@@ -135,7 +135,7 @@ test('answers leave in order, though the writes that they bring are committed at
   expect(answered).toEqual(['before', 'a', 'b', 'after a', 'after b'])
 })
 
-test('a batch that stands elsewhere than expected has somebody else before it: the state is old', () => {
+test('a batch appended at an unexpected offset triggers a reload', () => {
   const { shard, log, outOfStep } = textShard()
   const answer = ask(shard, writing('a', [textRecord('k', '1')]))
   log.endOffset = 5
@@ -145,7 +145,7 @@ test('a batch that stands elsewhere than expected has somebody else before it: t
   expect(answer.value).toBe(`a refused ${ErrorCode.NOT_COORDINATOR}`)
 })
 
-test('the records of one operation are never torn over two batches', () => {
+test('the records of an atomic operation are never split across batches', () => {
   const { shard, log } = textShard(new ScriptedLog(61 + 4 * 24))
   const records = (count: number) =>
     Array.from({ length: count }, (_, index) => textRecord(`k${index}`, '12345678'))
@@ -156,7 +156,7 @@ test('the records of one operation are never torn over two batches', () => {
   expect(log.batches.map((batch) => batch.length)).toEqual([1, 3, 2])
 })
 
-test('an operation that need not stay together takes as many batches as it needs', () => {
+test('a non-atomic operation uses as many batches as it needs', () => {
   const { shard, log } = textShard(new ScriptedLog(61 + 4 * 24))
   log.isImmediate = true
   const records = Array.from({ length: 10 }, (_, index) => textRecord(`k${index}`, '12345678'))
@@ -165,7 +165,7 @@ test('an operation that need not stay together takes as many batches as it needs
   expect(answer.value).toBe('many done')
 })
 
-test('records that fit into no batch are refused and change nothing, and others go on', () => {
+test('records too large for a batch are rejected without affecting other operations', () => {
   const { shard, log } = textShard(new ScriptedLog(200))
   log.isImmediate = true
   const big = ask(shard, writing('big', [textRecord('k', 'x'.repeat(200))]))
@@ -175,7 +175,7 @@ test('records that fit into no batch are refused and change nothing, and others 
   expect(log.committed).toEqual([{ key: 'k', value: '1' }])
 })
 
-test('a parked operation whose records fit into no batch is told so and answers itself', () => {
+test('a parked operation with oversized records gets onFailed and completes its own response', () => {
   const { shard } = textShard(new ScriptedLog(200))
   const response = new Completion<string>()
   const told: string[] = []
@@ -194,7 +194,7 @@ test('a parked operation whose records fit into no batch is told so and answers 
   expect(told).toEqual(['decided', `failed ${ErrorCode.MESSAGE_TOO_LARGE}`])
 })
 
-test('a failed write takes along everything that was decided on top of it, in order', () => {
+test('a failed write rolls back all later operations, in order', () => {
   const { shard, log } = textShard()
   log.isImmediate = true
   ask(shard, writing('before', [textRecord('k', '0')]))
@@ -211,7 +211,7 @@ test('a failed write takes along everything that was decided on top of it, in or
   expect(after.value).toBe('after done')
 })
 
-test('an append that breaks instead of answering fails like any other', () => {
+test('an append that throws fails with UNKNOWN_SERVER_ERROR', () => {
   const { shard, log } = textShard()
   const answer = ask(shard, writing('a', [textRecord('k', '1')]))
   log.breakDown(new Error('no'))
@@ -219,7 +219,7 @@ test('an append that breaks instead of answering fails like any other', () => {
   expect(shard.state.latest()).toEqual({})
 })
 
-test('whoever waits too long is told so, its records stay and may be committed yet', async () => {
+test('a timed-out operation gets REQUEST_TIMED_OUT, and its records may still commit', async () => {
   const { shard, log, clock, wheel } = textShard()
   const answer = ask(shard, writing('a', [textRecord('k', '1')]))
   await clock.advance(COMMIT_TIMEOUT_MS - 1000)
@@ -236,7 +236,7 @@ test('whoever waits too long is told so, its records stay and may be committed y
   expect(wheel.count).toBe(0)
 })
 
-test('an operation that is submitted while another one is decided comes after it', () => {
+test('an operation submitted during another operation runs after it', () => {
   const { shard, log } = textShard()
   log.isImmediate = true
   const order: string[] = []
@@ -264,7 +264,7 @@ test('an operation that is submitted while another one is decided comes after it
   expect(log.committed.map(({ value }) => value)).toEqual(['outer', 'inner'])
 })
 
-test('an operation that is submitted when another one is committed is written next', () => {
+test('an operation submitted from onCommitted is written next', () => {
   const { shard, log } = textShard()
   log.isImmediate = true
   ask(shard, {
@@ -279,7 +279,7 @@ test('an operation that is submitted when another one is committed is written ne
   expect(log.batches.map((batch) => batch.map(({ key }) => key))).toEqual([['a'], ['b']])
 })
 
-test('nothing runs before a shard is loaded, and nothing after it is closed', () => {
+test('no operation runs before a shard is loaded or after it is closed', () => {
   const { shard, log } = textShard(new ScriptedLog(), false)
   expect(ask(shard, writing('a', [])).value).toBe(
     `a refused ${ErrorCode.COORDINATOR_LOAD_IN_PROGRESS}`,
@@ -302,7 +302,7 @@ test('nothing runs before a shard is loaded, and nothing after it is closed', ()
   expect(shard.state.latest()).toEqual({ k: '1' })
 })
 
-test('a shard that is closed while it starts never runs', () => {
+test('a shard that is closed while starting never becomes active', () => {
   const { shard } = textShard(new ScriptedLog(), false)
   const steps = shard.start(offset(0))
   steps.next()

@@ -18,7 +18,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ kind: fc.constant('revert' as const), behind: fc.nat(3) }),
 )
 
-/** The naive model: a copy of the whole map for each epoch. */
+/** A naive model with a copy of the whole map for each epoch. */
 class Model {
   committed = 0
   writing = 0
@@ -42,13 +42,13 @@ class Model {
 const sorted = (entries: Iterable<[number, number]>): [number, number][] =>
   [...entries].sort(([a], [b]) => a - b)
 
-test('a timeline map equals a full copy per epoch, at every epoch not yet forgotten', () => {
+test('a timeline map matches a full copy per epoch, at every readable epoch', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const registry = new SnapshotRegistry(0)
       const map = new TimelineMap<number, number>(registry)
       const model = new Model()
-      // Epoch 0 is committed: writing begins in epoch 1.
+      // Epoch 0 is committed, so writing starts in epoch 1.
       model.next()
       registry.begin(1)
       for (const next of steps) {
@@ -81,7 +81,7 @@ test('a timeline map equals a full copy per epoch, at every epoch not yet forgot
   )
 })
 
-test('committed state is read while later writes are under way', () => {
+test('committed state is readable while later writes are pending', () => {
   const registry = new SnapshotRegistry(10)
   const offsets = new TimelineMap<string, number>(registry)
   registry.begin(11)
@@ -92,9 +92,9 @@ test('committed state is read while later writes are under way', () => {
   expect(offsets.getAt('group', registry.committedEpoch)).toBe(5)
 })
 
-test('nothing that is committed can be reverted', () => {
+test('committed changes cannot be reverted', () => {
   const registry = new SnapshotRegistry(0)
   registry.begin(3)
   registry.commit(3)
-  expect(() => registry.revert(2)).toThrow(/is committed/)
+  expect(() => registry.revert(2)).toThrow(/below the committed epoch/)
 })

@@ -11,7 +11,7 @@ import type { BatchTransaction, CoordinatorRecord } from '../src/runtime/operati
 import { BATCH_BYTES_MAX, tools } from './support/group-bench.ts'
 import { MemoryPartition } from './support/memory-partition.ts'
 
-/** Transactions of offsets, as operations of the runtime: no request brings them yet. */
+/** Drives transactional offset commits directly through the runtime, because no request handler does yet. */
 class Transactions {
   partition: MemoryPartition
   readonly #runtime: CoordinatorRuntime<GroupShard>
@@ -50,7 +50,7 @@ class Transactions {
     return transactions
   }
 
-  /** Commits an offset, in a transaction of the producer where one is named; the error code. */
+  /** Commits an offset, in the producer's transaction if one is given. Returns the error code. */
   commit(value: number, producerId?: number): number | undefined {
     const committed = {
       committedOffset: BigInt(value),
@@ -93,7 +93,7 @@ class Transactions {
     return value
   }
 
-  /** What a client finds that asks for stable offsets: a number, or the error. */
+  /** The result of fetching stable offsets: the offset or the error. */
   get offset(): string {
     const group = offsetFetchRequestGroup({
       groupId: 'g',
@@ -108,7 +108,7 @@ class Transactions {
 
 const PENDING = `error ${ErrorCode.UNSTABLE_OFFSET_COMMIT}`
 
-test('offsets of a transaction count once its marker is there, for whoever wrote or loads it', async () => {
+test('transactional offsets take effect with their marker, both at run time and after a load', async () => {
   const here = await Transactions.on()
   const there = async (): Promise<string> =>
     (await Transactions.on(here.partition.reopened())).offset
@@ -132,7 +132,7 @@ test('offsets of a transaction count once its marker is there, for whoever wrote
   ])
 })
 
-test('of two offsets for a partition the later record counts, whenever its transaction ends', async () => {
+test('the later offset record wins, regardless of when its transaction ends', async () => {
   const here = await Transactions.on()
   here.commit(1, 7)
   here.commit(2)

@@ -52,10 +52,10 @@ import { LATEST } from './offsets/offset-store.ts'
 import { GroupShard } from './shard/group-shard.ts'
 import { isGroupIdTooLong, unstorable } from './text-limits.ts'
 
-/** Room for the records of a usual write; more comes as it is needed. */
+/** Initial buffer size, enough for the records of a typical write. The writer grows as needed. */
 const WRITER_CHUNK_BYTES = 16 * 1024
 
-/** Routes what clients ask to the shard of the group, and keeps the shards in step with the metadata. */
+/** Routes client requests to the shard that owns the group, and passes metadata changes to the shards. */
 export class ClassicGroupCoordinator implements RunningGroupCoordinator {
   readonly name = 'groups'
   readonly #options: GroupCoordinatorOptions
@@ -168,7 +168,7 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     if (shard.isActive) {
       return shard.state.heartbeat(groupId, memberId, groupInstanceId, generationId)
     }
-    // While groups are being loaded no session runs: members need not hurry.
+    // Session timers do not run while groups are loading, so a heartbeat succeeds during the load.
     const { errorCode } = shard
     return errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.NONE : errorCode
   }
@@ -226,7 +226,10 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     return response
   }
 
-  /** A follower hears of the high watermark late: as the new leader it may read below acknowledged commits. */
+  /**
+   * A follower learns the high watermark late. After it becomes leader, a read at its high watermark may miss
+   * offset commits that were already acknowledged.
+   */
   #mayHaveStaleOffsets(partition: number, groupId: string): boolean {
     const shard = this.#runtime.shard(partition)
     if (shard?.hasUncommittedLoad !== true) return false
@@ -254,7 +257,7 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     )
   }
 
-  /** Of all shards of this node; COORDINATOR_LOAD_IN_PROGRESS while one would be missing. */
+  /** Lists the groups of all shards on this node. Returns COORDINATOR_LOAD_IN_PROGRESS while any shard is loading. */
   listGroups(request: ListGroupsRequest): ListGroupsResponse {
     if (this.#isClosed)
       return listGroupsResponse({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE })
@@ -286,7 +289,7 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
     })
   }
 
-  /** The empty name is for offsets only, which old clients kept under it. */
+  /** The empty group id is valid only in offset requests, because old clients stored offsets under it. */
   #groupRefusal(groupId: string): number {
     if (this.#isClosed) return ErrorCode.COORDINATOR_NOT_AVAILABLE
     const isValid = groupId !== '' && !isGroupIdTooLong(groupId)
@@ -306,7 +309,10 @@ export class ClassicGroupCoordinator implements RunningGroupCoordinator {
   }
 }
 
-/** Consumers before 3.9 do not know COORDINATOR_NOT_AVAILABLE here: they would give up. */
+/**
+ * Consumers before 3.9 treat COORDINATOR_NOT_AVAILABLE in an OffsetFetch response as fatal, so write errors map to
+ * NOT_COORDINATOR instead.
+ */
 function fetchRefusal(errorCode: number): number {
   const refusal = coordinatorRefusal(errorCode)
   const isWriting = errorCode !== ErrorCode.COORDINATOR_NOT_AVAILABLE

@@ -1,8 +1,8 @@
 import { canonicalIp } from '@samsa/base'
 
 /**
- * An address as Apache Kafka writes it into groups: Java's text of an InetAddress, `/` and the numbers;
- * IPv6 in eight groups without leading zeros, an IPv4 address that came over IPv6 as what it is.
+ * Formats a client address as Apache Kafka stores it in group metadata (Java's `InetAddress.toString()`): `/` and
+ * the numeric address. IPv6 has eight groups without leading zeros; an IPv4-mapped address is written as IPv4.
  */
 export function clientHostOf(host: string): string {
   const [address = '', zone] = host.split('%')

@@ -11,9 +11,9 @@ import type { SyncCommand } from './classic/sync.ts'
 import { clientHostOf } from './client-host.ts'
 import type { GroupClient } from './group-coordinator.ts'
 
-/** KIP-394 */
+/** First JoinGroup version that uses MEMBER_ID_REQUIRED (KIP-394). */
 const MEMBER_ID_REQUIRED_SINCE = 4
-/** KIP-814 */
+/** First JoinGroup version that supports `skipAssignment` (KIP-814). */
 const SKIP_ASSIGNMENT_SINCE = 9
 
 export function joinCommand(
@@ -29,7 +29,7 @@ export function joinCommand(
     groupInstanceId,
     clientId: clientId ?? '',
     clientHost: clientHostOf(host),
-    // Version 0 has one timeout for both (KIP-62).
+    // JoinGroup v0 uses the session timeout as the rebalance timeout (KIP-62).
     rebalanceTimeoutMs: version === 0 ? sessionTimeoutMs : request.rebalanceTimeoutMs,
     sessionTimeoutMs,
     protocolType: request.protocolType,
@@ -58,7 +58,7 @@ export function syncCommand(
   }
 }
 
-/** The instance's or client's name, and a random UUID as Java writes it. */
+/** Generates a member id: the group instance id or client id, followed by a random UUID in Java's format. */
 function newMemberId(name: string | null, random: Random): string {
   const bytes = random.bytes(16)
   bytes[6] = ((bytes[6] as number) & 0x0f) | 0x40
@@ -74,7 +74,7 @@ function newMemberId(name: string | null, random: Random): string {
   return `${name ?? ''}-${parts.join('-')}`
 }
 
-/** A protocol that is named twice would count for two members. */
+/** Removes duplicate protocols, which would otherwise count as support from two members. */
 function eachOnce(protocols: JoinGroupRequest['protocols']): MemberProtocol[] {
   const names = new Set<string>()
   const once: MemberProtocol[] = []

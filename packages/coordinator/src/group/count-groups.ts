@@ -2,7 +2,7 @@ import type { GroupState } from './classic/group-state.ts'
 import type { GroupCounts } from './group-coordinator.ts'
 import type { GroupShard } from './shard/group-shard.ts'
 
-/** A group without members is empty, whether or not anything but its record is left of it. */
+/** Counts groups by state. A stored group that has no in-memory instance counts as Empty. */
 export function countGroups(shards: readonly GroupShard[]): GroupCounts {
   const byState: Record<GroupState, number> = {
     Empty: 0,

@@ -2,8 +2,8 @@ import { ClassicGroupCoordinator } from './classic-group-coordinator.ts'
 import type { GroupCoordinatorOptions, RunningGroupCoordinator } from './group-coordinator.ts'
 
 /**
- * The coordinator of a node. It wants to be subscribed to the metadata, told of the leadership of
- * `__consumer_offsets` (`ReplicaManager.subscribe`), and closed before the wheel is.
+ * Creates the node's group coordinator. The caller must subscribe it to metadata and to leadership changes of
+ * `__consumer_offsets` (`ReplicaManager.subscribe`), and close it before the timer wheel.
  */
 export function createGroupCoordinator(options: GroupCoordinatorOptions): RunningGroupCoordinator {
   return new ClassicGroupCoordinator(options)

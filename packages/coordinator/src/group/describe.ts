@@ -11,12 +11,15 @@ import { ClassicGroup, NO_ASSIGNMENT } from './classic/classic-group.ts'
 import type { StoredGroup } from './group-records.ts'
 import type { GroupShard } from './shard/group-shard.ts'
 
-/** From here on a group that does not exist is an error; before, it is one that is dead (KIP-1043). */
+/**
+ * First DescribeGroups version that returns an error for an unknown group. Older versions report the group as Dead
+ * (KIP-1043).
+ */
 const GROUP_ID_NOT_FOUND_SINCE = 6
-/** KIP-848's word for the groups that are served here. */
+/** The KIP-848 group type of the groups that this coordinator supports. */
 const CLASSIC = 'classic'
 
-/** What is committed says whether there is a group, its members are those of now. */
+/** Describes a group. Its existence comes from the committed state, its members from the in-memory state. */
 export function describeGroup(
   shard: GroupShard,
   groupId: string,
@@ -56,7 +59,7 @@ export function describeRefusal(groupId: string, errorCode: number): DescribeGro
   return describeGroupsResponseGroup({ groupId, errorCode })
 }
 
-/** Groups whose state and type are asked for, whatever the case of the letters. */
+/** Lists the groups that match the state and type filters, ignoring case. */
 export function listGroups(
   shard: GroupShard,
   { statesFilter, typesFilter }: ListGroupsRequest,
@@ -85,8 +88,8 @@ export function listGroups(
 }
 
 /**
- * The group as it is now, undefined without members. What a record of it says that is not committed may
- * be lost yet: until then the group is told of as `committed` has it.
+ * Returns the group state to report to clients; undefined if the group has no members. An uncommitted group record
+ * may still be lost, so until it commits the `committed` state is reported.
  */
 function toldOf(
   shard: GroupShard,

@@ -4,7 +4,7 @@ import type { GroupSettings } from './classic/effects.ts'
 
 const MINUTE_MS = 60_000
 
-/** What the coordinator reads of the configuration, as it is at the time. */
+/** Live view of the configs that the group coordinator uses. */
 export class GroupConfig implements GroupSettings {
   readonly #config: NodeConfig
 
@@ -48,12 +48,12 @@ export class GroupConfig implements GroupSettings {
     return this.#config.number('offsets.load.buffer.size')
   }
 
-  /** As the header of a batch has it. */
+  /** The compression codec id, as stored in a batch header. */
   get topicCodec(): number {
     return this.#config.number('offsets.topic.compression.codec')
   }
 
-  /** Of the topic that will be made; the one that exists keeps its own. */
+  /** Partition count for creating `__consumer_offsets`. An existing topic keeps its own count. */
   get topicPartitions(): number {
     return this.#config.number('offsets.topic.num.partitions')
   }

@@ -24,56 +24,56 @@ import type { MetadataPublisher } from '@samsa/metadata'
 import type { CoordinatorLeadership } from '../runtime/coordinator-log.ts'
 import type { GroupState } from './classic/group-state.ts'
 
-/** What groups know of the client that asks. */
+/** The client that sent a group request. */
 export interface GroupClient {
-  /** Version of the request. */
+  /** API version of the request. */
   readonly version: number
-  /** As the header gave it. */
+  /** Client id from the request header. */
   readonly clientId: string | null
-  /** Address without a port, as the socket gives it. */
+  /** Remote address of the socket, without the port. */
   readonly host: string
 }
 
-/** A value now or later; never rejected but for a bug of ours. */
+/** A value that is available now or completes later. The completion is rejected only on an internal bug. */
 export type Later<Response> = Response | Completion<Response>
 
 /**
- * The groups whose `__consumer_offsets` partition this node leads: the classic protocol, and committed
- * offsets. Handlers call its methods once the client is allowed to; every refusal is an error code in
- * the response. Methods run synchronously, in the order of the calls.
+ * Coordinates the groups whose `__consumer_offsets` partition this node leads: classic group membership and
+ * committed offsets. Handlers authorize the client before calling. Every failure is an error code in the response.
+ * Methods run synchronously, in call order.
  */
 export interface GroupCoordinator extends MetadataPublisher {
-  /** Partition of `__consumer_offsets` that a group lives on. */
+  /** Returns the `__consumer_offsets` partition that stores the group. */
   partitionFor(groupId: string): number
 
   joinGroup(request: JoinGroupRequest, client: GroupClient): Admission<JoinGroupResponse>
   syncGroup(request: SyncGroupRequest): Admission<SyncGroupResponse>
-  /** Answers the error code, at once. */
+  /** Returns the heartbeat's error code immediately. */
   heartbeat(request: HeartbeatRequest): number
-  /** `members` are those to leave, also for versions that name one in the request itself. */
+  /** `members` must list the leaving members, even for old versions that carry a single member id in the request. */
   leaveGroup(request: LeaveGroupRequest): Admission<LeaveGroupResponse>
 
-  /** Topics have both name and id (the zero id before v10), and exist. */
+  /** The request's topics must exist and have both a name and an id (the zero id before v10). */
   commitOffsets(request: OffsetCommitRequest, client: GroupClient): Admission<OffsetCommitResponse>
   /**
-   * `topics` null asks for all of the group's. With `requireStable` the answer waits for what is
-   * being written. Topics have both name and id (the zero id where the client gave none).
+   * Null `topics` fetches all offsets of the group. With `requireStable`, the response waits for pending writes.
+   * Topics must have both a name and an id (the zero id if the client sent none).
    */
   fetchOffsets(
     group: OffsetFetchRequestGroup,
     requireStable: boolean,
   ): Later<OffsetFetchResponseGroup>
 
-  /** Topics exist. */
+  /** The request's topics must exist. */
   deleteOffsets(request: OffsetDeleteRequest): Admission<OffsetDeleteResponse>
 
   describeGroup(groupId: string, version: number): DescribeGroupsResponseGroup
   listGroups(request: ListGroupsRequest): ListGroupsResponse
-  /** Each id once; results in the same order. */
+  /** `groupIds` must not contain duplicates. Results are in the same order. */
   deleteGroups(groupIds: readonly string[]): Admission<readonly DeleteGroupsResponseResult[]>
 }
 
-/** Groups that this node coordinates, those of partitions that still load left out. */
+/** Counts of the groups that this node coordinates, excluding partitions that are still loading. */
 export interface GroupCounts {
   readonly groups: number
   readonly byState: Readonly<Record<GroupState, number>>
@@ -81,14 +81,13 @@ export interface GroupCounts {
 }
 
 /**
- * The coordinator as the node that runs it sees it. As a listener of the leadership of
- * `__consumer_offsets` it loads the groups of the partitions that this node leads; when it leads one
- * no more, parked requests are answered NOT_COORDINATOR.
+ * The group coordinator as seen by the node that runs it. It loads the groups of each `__consumer_offsets`
+ * partition that the node becomes leader of. When the node loses leadership, parked requests get NOT_COORDINATOR.
  */
 export interface RunningGroupCoordinator extends GroupCoordinator, CoordinatorLeadership {
-  /** For metrics. */
+  /** Group and offset counts for metrics. */
   counts(): GroupCounts
-  /** A clean stop: as if every partition were resigned, and COORDINATOR_NOT_AVAILABLE after it. */
+  /** Shuts down cleanly by resigning every partition. Later requests get COORDINATOR_NOT_AVAILABLE. */
   close(): void
 }
 

@@ -5,16 +5,16 @@ import { isOtherTopic } from './group-records.ts'
 import { expireGroup, forgetTopic } from './offsets/expiry.ts'
 import type { GroupShard, TopicsForgetter } from './shard/group-shard.ts'
 
-/** Groups looked at in one turn of the loop. */
+/** Maximum number of groups processed per event loop turn. */
 const TURN_GROUPS_MAX = 200
-/** Offsets that make a turn full before that. */
+/** An event loop turn also ends once it has produced this many records. */
 const TURN_RECORDS_MAX = 1000
 
 type Look = (groupId: string, nowMs: number) => CoordinatorRecord[]
 
 /**
- * Long work over all groups of a shard, some groups a turn: what is looked at late is looked at as it
- * is then. Records go into as many batches as they need.
+ * Runs long jobs over all groups of a shard, a few groups per event loop turn. Each group is processed in the state
+ * it has at that moment. The records may span several batches.
  */
 export class GroupJobs implements TopicsForgetter {
   readonly #clock: Clock
@@ -25,14 +25,14 @@ export class GroupJobs implements TopicsForgetter {
     this.#logger = logger
   }
 
-  /** Offsets and groups that have outlived their retention go. */
+  /** Deletes offsets and groups whose retention has expired. */
   expire(shard: GroupShard, retentionMs: number): void {
     this.#run(shard, 'expireOffsets', shard.groups.keys(), (groupId, nowMs) =>
       expireGroup(shard, groupId, nowMs, retentionMs),
     )
   }
 
-  /** Offsets of topics that are gone go with them. */
+  /** Deletes the committed offsets of deleted topics. */
   forgetTopics(
     shard: GroupShard,
     topics: readonly { readonly name: string; readonly id: Uuid }[],
@@ -66,7 +66,7 @@ export class GroupJobs implements TopicsForgetter {
       })
       if (next < ids.length) this.#clock.afterIo(turn)
       else if (recordsCount > 0) {
-        this.#logger.log('debug', 'offsets of groups are gone', {
+        this.#logger.log('debug', 'deleted committed offsets of groups', {
           why: name,
           partition: context.partition,
           records: recordsCount,

@@ -11,28 +11,28 @@ import {
 } from '@samsa/protocol'
 import type { CoordinatorRecord } from '../runtime/operation.ts'
 
-/** Versions of values that Apache Kafka 4.3 writes. */
+/** Record value versions that Apache Kafka 4.3 writes. */
 const GROUP_VALUE_VERSION = 3
 const OFFSET_VALUE_VERSION = 4
-/** For an offset with an expiry of its own (OffsetCommit v2-4 with a retention), the only one that has it. */
+/** The only value version with an expiry timestamp. Used for OffsetCommit v2-4 requests that set a retention time. */
 const EXPIRING_OFFSET_VALUE_VERSION = 1
 
 export const LEGACY_OFFSET_KEY = 0
 export const OFFSET_KEY = 1
 export const GROUP_KEY = 2
-/** Of groups that are not served here. */
+/** Record key types of the group types that this coordinator does not support. */
 export const CONSUMER_GROUP_KEY = 3
 export const SHARE_GROUP_KEY = 11
 export const STREAMS_GROUP_KEY = 17
 
-/** A group as its last record has it. */
+/** A group's state according to its latest record. */
 export interface StoredGroup {
-  /** Null for a group without members ever, which only holds offsets. */
+  /** Null for a group that has never had members and only stores offsets. */
   readonly protocolType: string | null
   readonly generation: number
   readonly protocol: string | null
   readonly leader: string | null
-  /** Wall time of its last change of state; −1 in records of old releases. */
+  /** Wall-clock time of the last state change; −1 in records written by old Kafka releases. */
   readonly stateTimestampMs: number
   readonly members: readonly StoredMember[]
 }
@@ -44,31 +44,31 @@ export interface StoredMember {
   readonly clientHost: string
   readonly rebalanceTimeoutMs: number
   readonly sessionTimeoutMs: number
-  /** Its metadata for the protocol that was chosen. */
+  /** The member's metadata for the selected protocol. */
   readonly subscription: Uint8Array
   readonly assignment: Uint8Array
 }
 
-/** What a client has committed for a partition. */
+/** An offset that a client has committed for a partition. */
 export interface CommittedOffset {
-  /** Any int64: clients may commit what they like. */
+  /** Clients may commit any int64 value. */
   readonly committedOffset: bigint
-  /** −1 when the client did not say. */
+  /** −1 if the client sent no leader epoch. */
   readonly leaderEpoch: number
   readonly metadata: string
   readonly commitTimestampMs: number
-  /** −1: the node's retention holds. */
+  /** −1 means that `offsets.retention.minutes` applies. */
   readonly expireTimestampMs: number
-  /** The zero id in records of old releases. */
+  /** The zero id in records written by old Kafka releases. */
   readonly topicId: Uuid
 }
 
 export interface StoredOffset extends CommittedOffset {
-  /** Where its record stands in the log. */
+  /** Log offset of the record that stores this commit. */
   readonly recordOffset: number
 }
 
-/** A group that came to be by offsets committed to it. */
+/** State of a group that was created implicitly by an offset commit. */
 export const OFFSETS_ONLY: StoredGroup = {
   protocolType: null,
   generation: 0,
@@ -145,7 +145,7 @@ export function offsetTombstone(
   return { key, value: null }
 }
 
-/** `writer` may have been left in the middle of a record that could not be made. */
+/** Resets `writer` first, because a failed encode may have left a partial record in it. */
 function keyOf<Type extends 1 | 2>(
   writer: Writer,
   type: Type,
@@ -167,7 +167,7 @@ export function storedGroup(value: GroupMetadataValue): StoredGroup {
       groupInstanceId: member.groupInstanceId,
       clientId: member.clientId,
       clientHost: member.clientHost,
-      // Version 0 had one timeout for both.
+      // Value version 0 has no rebalance timeout, so the session timeout is used.
       rebalanceTimeoutMs:
         member.rebalanceTimeout === -1 ? member.sessionTimeout : member.rebalanceTimeout,
       sessionTimeoutMs: member.sessionTimeout,
@@ -189,7 +189,7 @@ export function storedOffset(value: OffsetCommitValue, recordOffset: number): St
   }
 }
 
-/** Whether both ids say which topic they mean, and not the same one. */
+/** Whether both topic ids are known (non-zero) and differ. */
 export function isOtherTopic(one: Uuid, other: Uuid): boolean {
   return one !== ZERO_UUID && other !== ZERO_UUID && one !== other
 }

@@ -1,7 +1,7 @@
 import { type Admission, Completion } from '@samsa/base'
 import type { Later } from './group-coordinator.ts'
 
-/** What `change` makes of the value, now or when it comes. */
+/** Maps a value, immediately or when it completes. */
 export function mapLater<From, To>(later: Later<From>, change: (value: From) => To): Later<To> {
   if (!(later instanceof Completion)) return change(later)
   const changed = new Completion<To>()
@@ -12,7 +12,7 @@ export function mapLater<From, To>(later: Later<From>, change: (value: From) => 
   return changed
 }
 
-/** All values, in the order of `laters`, once the last one has come. */
+/** Collects all values in input order, completing when the last one does. */
 export function allLater<Value>(laters: readonly Later<Value>[]): Later<Value[]> {
   const values: Value[] = []
   let left = laters.length
@@ -29,7 +29,7 @@ export function allLater<Value>(laters: readonly Later<Value>[]): Later<Value[]>
   return all
 }
 
-/** The same admission, its response changed. */
+/** Maps the response of an admission. */
 export function mapAdmission<From, To>(
   admission: Admission<From>,
   change: (value: From) => To,
@@ -37,7 +37,7 @@ export function mapAdmission<From, To>(
   return { ...admission, response: mapLater(admission.response, change) }
 }
 
-/** Several writes as one: it has taken effect once all of them have. */
+/** Combines several writes into one admission, which takes effect once all of them have. */
 export function allAdmissions<Value>(written: readonly Admission<Value>[]): Admission<Value[]> {
   const effects = written.flatMap(({ effect }) => effect ?? [])
   const effect = mapLater(allLater<void>(effects), () => undefined)

@@ -1,17 +1,17 @@
 import { ErrorCode, type JoinGroupRequest } from '@samsa/protocol'
 
-/** What a text of a record takes at most: its length is an int16. */
+/** Maximum size of a string in a record, whose length is an int16. */
 const TEXT_BYTES_MAX = 32_767
-/** `-` and a UUID, which make a member id of a name. */
+/** Length of the `-` and UUID that are appended to a name to form a member id. */
 const MEMBER_ID_SUFFIX_BYTES = 37
 const UTF8_BYTES_MAX = 3
 
-/** Flexible versions can name groups that no record has room for. */
+/** Flexible request versions allow group ids that are too long to store in a record. */
 export function isGroupIdTooLong(groupId: string): boolean {
   return !fits(groupId, TEXT_BYTES_MAX)
 }
 
-/** Why a member cannot be stored, ever; NONE when it can. */
+/** Returns an error code if the member's strings are too long to store in a record, else NONE. */
 export function unstorable(request: JoinGroupRequest, clientId: string | null): number {
   const { protocolType, protocols, groupInstanceId } = request
   const nameBytesMax = TEXT_BYTES_MAX - MEMBER_ID_SUFFIX_BYTES

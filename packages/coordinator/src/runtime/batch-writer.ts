@@ -4,34 +4,37 @@ import type { AppendOutcome } from './coordinator-log.ts'
 import type { BatchTransaction, CoordinatorRecord } from './operation.ts'
 import type { Part } from './parts.ts'
 
-/** Where the records of a shard go. */
+/** The log that a shard writes its records to. */
 export interface BatchLog {
-  /** Largest batch that the log takes (`max.message.bytes`). */
+  /** Largest batch that the log accepts (`max.message.bytes`). */
   readonly batchBytesMax: number
-  /** Builds one batch of the records, or the marker that ends the transaction. */
+  /** Builds one batch from the records, or the transaction's end marker. */
   buildBatch(
     records: readonly CoordinatorRecord[],
     nowMs: number,
     transaction: BatchTransaction | undefined,
   ): Uint8Array
-  /** Settles when the batch is in the log, or refused. */
+  /** Completes when the batch has been appended or rejected. */
   append(batch: Uint8Array, leaderEpoch: LeaderEpoch): Completion<AppendOutcome>
 }
 
 export interface BatchListener {
-  /** A batch is in the log, which ends at `epoch` by it. */
+  /** A batch was appended, and the log end offset is now `epoch`. */
   onWritten(epoch: number): void
   onRefused(errorCode: number): void
-  /** A batch is in the log, but not where it was expected: somebody else has written before it. */
+  /** A batch was appended at an unexpected offset, because another writer appended before it. */
   onOutOfStep(): void
 }
 
-/** A part that is replayed, and the epoch it made. */
+/** A replayed part of a write and the epoch it ends at. */
 interface Piece extends Part {
   readonly epoch: number
 }
 
-/** Hands a shard's records to its log, one batch at a time: what comes meanwhile gathers into the next. */
+/**
+ * Appends a shard's records to its log, one batch at a time. Records added during an append accumulate for the next
+ * batch.
+ */
 export class BatchWriter {
   leaderEpoch: LeaderEpoch
   readonly #log: BatchLog
@@ -58,17 +61,17 @@ export class BatchWriter {
     this.#isFlushing = false
   }
 
-  /** The log will end at `epoch` with this part, if nothing before it is refused. */
+  /** Queues a part. The log will end at `epoch` after it, unless an earlier batch is rejected. */
   add({ records, bytesMax, transaction }: Part, epoch: number): void {
     this.#gathered.push({ records, bytesMax, transaction, epoch })
   }
 
-  /** What has gathered is not written any more. */
+  /** Discards the queued parts. */
   drop(): void {
     this.#gathered = []
   }
 
-  /** Sends what has gathered, unless a batch is on its way into the log: its end does. */
+  /** Appends the queued parts. If an append is in flight, its completion triggers the next one. */
   flush(): void {
     if (this.#isFlushing) return
     this.#isFlushing = true
@@ -89,13 +92,13 @@ export class BatchWriter {
     this.#log.append(batch, this.leaderEpoch).whenSettled(
       ({ errorCode, lastOffset }) => this.#ended(epoch, errorCode, lastOffset),
       (error) => {
-        this.#logger.log('error', 'a coordinator write broke', { error: error.message })
+        this.#logger.log('error', 'coordinator write failed unexpectedly', { error: error.message })
         this.#ended(epoch, ErrorCode.UNKNOWN_SERVER_ERROR, -1)
       },
     )
   }
 
-  /** As many of the pieces as one batch takes, the first in any case; one of a transaction stays alone. */
+  /** Takes as many queued parts as fit in one batch, and at least one. A transactional part gets its own batch. */
   #takeForBatch(): Piece[] {
     const room = this.#log.batchBytesMax - RECORD_BATCH_OVERHEAD
     let count = 0

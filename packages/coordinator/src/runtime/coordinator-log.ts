@@ -1,42 +1,45 @@
 import type { Completion, LeaderEpoch, Offset } from '@samsa/base'
 import type { PartitionLog } from '@samsa/log'
 
-/** Where a batch stands in the log, or why it does not. */
+/** The result of an append: the batch's last offset, or an error code. */
 export interface AppendOutcome {
   readonly errorCode: number
-  /** −1 for a batch that was refused. */
+  /** −1 if the batch was rejected. */
   readonly lastOffset: Offset
 }
 
-/** Waits until the high watermark of a partition is at `awaitedOffset` or beyond. */
+/** Waits until a partition's high watermark reaches `awaitedOffset`. */
 export interface CommitWaiter {
   readonly awaitedOffset: Offset
   onCommitted(): void
-  /** The high watermark will not get there on this node. */
+  /** The high watermark will not reach the awaited offset on this node. */
   onRefused(errorCode: number): void
 }
 
-/** A partition of a coordinator's topic that this node leads, as far as coordinators have to know it. */
+/** A coordinator's view of a partition of its topic that this node leads. */
 export interface CoordinatorLog {
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
-  /** What is below it is on all replicas in sync, and outlives this leader. */
+  /** Records below the high watermark are on all in-sync replicas and survive a leader change. */
   readonly highWatermark: Offset
   readonly log: Pick<PartitionLog, 'logEndOffset' | 'logStartOffset' | 'name' | 'read'>
   /**
-   * Appends one batch, whose offsets are assigned here. Settles once it is in this node's log, which
-   * is not committed yet, or is refused: not in that epoch any more, too large, no disk, too few
-   * replicas in sync.
+   * Appends one batch and assigns its offsets. Completes once the batch is in the local log, before it is
+   * committed. Returns an error code if the leader epoch has changed, the batch is too large, the disk has failed,
+   * or the ISR is too small.
    */
   appendWritten(batch: Uint8Array, expectedLeaderEpoch: LeaderEpoch): Completion<AppendOutcome>
-  /** Tells `waiter` once, at once where the high watermark is there already. */
+  /** Notifies `waiter` exactly once, immediately if the high watermark has already reached its offset. */
   whenCommitted(waiter: CommitWaiter): void
 }
 
-/** Learns which partitions of its topic this node leads: a coordinator loads and drops its shards by it. */
+/** Receives leadership changes of a coordinator's topic, so that the coordinator can load and unload shards. */
 export interface CoordinatorLeadership {
-  /** This node leads the partition and its log is open. Told again for every new leader epoch. */
+  /** This node leads the partition and its log is open. Called again for every new leader epoch. */
   onLeader(log: CoordinatorLog): void
-  /** Another node leads it, it is deleted, or its directory is lost. */
+  /**
+   * This node no longer leads the partition: leadership moved, the partition was deleted, or its log directory
+   * failed.
+   */
   onResigned(log: Pick<CoordinatorLog, 'partition'>): void
 }

@@ -7,39 +7,39 @@ import { PartitionShardLog } from './partition-shard-log.ts'
 import { Shard } from './shard.ts'
 import { ShardLoader, type LoadOutcome } from './shard-loader.ts'
 
-/** Pause before a load that failed is tried again; doubled each time. */
+/** Initial backoff before retrying a failed load. Doubles with each failure. */
 const RETRY_MS_MIN = 1000
 const RETRY_MS_MAX = 60_000
 
 export interface CoordinatorRuntimeOptions<State extends ShardState> {
-  /** `__consumer_offsets` and the like, for logs. */
+  /** Name of the coordinator's topic, such as `__consumer_offsets`. Used in log lines. */
   readonly topic: string
   readonly clock: Clock
   readonly wheel: Wheel
   readonly logger: Logger
   readonly tools: BatchTools
-  /** `offsets.load.buffer.size`: bytes a read asks for; a larger batch is read whole all the same. */
+  /** `offsets.load.buffer.size`: bytes per read while loading. A larger batch is still read whole. */
   readonly loadReadBytesMax: number
-  /** `offsets.topic.compression.codec`, as the batch header has it. */
+  /** `offsets.topic.compression.codec`, as the codec id of a batch header. */
   readonly codec: number
-  /** `offsets.commit.timeout.ms`, as it is now. */
+  /** Returns the current `offsets.commit.timeout.ms`. */
   readonly commitTimeoutMsNow: () => number
-  /** `max.message.bytes` of the topic, as it is now. */
+  /** Returns the topic's current `max.message.bytes`. */
   readonly batchBytesMaxNow: () => number
   readonly factory: ShardFactory<State>
 }
 
-/** A shard, and the partition that it is the state of. */
+/** A shard and the partition that stores its state. */
 interface Served<State extends ShardState> {
   readonly log: CoordinatorLog
   readonly shard: Shard<State>
-  /** Set once its load has failed: the shard is closed, and this timer loads another. */
+  /** Set after a failed load. The shard is closed, and this timer retries the load with a new shard. */
   retry: Timer | undefined
 }
 
 /**
- * The shards of a coordinator on this node: one for each partition of its topic that the node leads.
- * Groups, transactions and shares differ only in their state.
+ * Manages a coordinator's shards on this node, one per partition of its topic that the node leads. Group,
+ * transaction and share coordinators differ only in `State`.
  */
 export class CoordinatorRuntime<State extends ShardState> {
   readonly #options: CoordinatorRuntimeOptions<State>
@@ -51,8 +51,8 @@ export class CoordinatorRuntime<State extends ShardState> {
   }
 
   /**
-   * This node leads the partition from now on: its shard loads, and then serves. One that leads it in the
-   * epoch before has the same log still, and goes on.
+   * Loads a shard for a partition that this node now leads. If the node also led the previous epoch with the same
+   * log, the existing shard continues without a reload.
    */
   onLeader(log: CoordinatorLog): void {
     const { partition, leaderEpoch } = log
@@ -89,7 +89,7 @@ export class CoordinatorRuntime<State extends ShardState> {
       replayMarker: (producerId, isCommitted) => shard.replayLoadedMarker(producerId, isCommitted),
       onSkipped: (from, to) => {
         const fields = { partition: this.#nameOf(partition), from, to }
-        logger.log('error', 'a coordinator goes without records that are corrupt', fields)
+        logger.log('error', 'skipped corrupt records while loading a coordinator partition', fields)
       },
       isWanted: () => !shard.isClosed,
     })
@@ -103,10 +103,17 @@ export class CoordinatorRuntime<State extends ShardState> {
     })
   }
 
-  /** A tool may write to the topic as well (Produce of `__admin_client`): what it wrote counts. */
+  /**
+   * Reloads the shard to pick up records from another writer. Admin tools may produce to the topic with the client
+   * id `__admin_client`.
+   */
   #reload(log: CoordinatorLog): void {
     const fields = { partition: this.#nameOf(log.partition) }
-    this.#options.logger.log('warn', 'somebody else writes to a coordinator partition', fields)
+    this.#options.logger.log(
+      'warn',
+      'reloading coordinator partition: another writer appended to it',
+      fields,
+    )
     this.onResigned(log.partition)
     this.#load(log)
   }
@@ -115,7 +122,7 @@ export class CoordinatorRuntime<State extends ShardState> {
     return `${this.#options.topic}-${partition}`
   }
 
-  /** Another node leads it, or it is gone. */
+  /** Closes the shard of a partition that this node no longer leads. */
   onResigned(partition: number): void {
     const served = this.#served.get(partition)
     if (served === undefined) return
@@ -128,24 +135,24 @@ export class CoordinatorRuntime<State extends ShardState> {
     for (const partition of [...this.#served.keys()]) this.onResigned(partition)
   }
 
-  /** The shard of a partition, in any state; undefined when this node does not lead it. */
+  /** Returns a partition's shard in any state; undefined if this node does not lead the partition. */
   shard(partition: number): Shard<State> | undefined {
     return this.#served.get(partition)?.shard
   }
 
-  /** A copy: operations on one may close others. */
+  /** Returns a copy of the list, because an operation on one shard may close others. */
   activeShards(): readonly Shard<State>[] {
     return [...this.#served.values()].map(({ shard }) => shard).filter(({ isActive }) => isActive)
   }
 
-  /** True while at least one shard still loads: lists are incomplete then. */
+  /** True while at least one shard is loading, which would make a listing incomplete. */
   get isLoading(): boolean {
     return [...this.#served.values()].some(
       ({ shard }) => shard.errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
     )
   }
 
-  /** Shards that still load do not hear of it. */
+  /** Passes a metadata change to the active shards. Shards that are still loading are skipped. */
   onMetadata(delta: MetadataDelta, image: MetadataImage): void {
     for (const { state } of this.activeShards()) state.onMetadata(delta, image)
   }
@@ -161,7 +168,7 @@ export class CoordinatorRuntime<State extends ShardState> {
     return shard.write(operation)
   }
 
-  /** Reads what is committed; `refused` when the shard is not here or still loads. */
+  /** Reads the committed state. Returns the error response if the shard is not on this node or is still loading. */
   read<Response>(
     partition: number,
     look: (state: State, committedEpoch: number) => Response,
@@ -179,13 +186,14 @@ export class CoordinatorRuntime<State extends ShardState> {
     if (outcome.kind === 'loaded') return this.#start(shard, shard.start(outcome.endOffset))
     if (outcome.kind === 'abandoned') return this.onResigned(shard.partition)
     const { clock, logger, wheel } = this.#options
-    logger.log('error', 'a coordinator partition cannot be loaded', {
+    logger.log('error', 'failed to load coordinator partition', {
       partition: this.#nameOf(shard.partition),
       error: outcome.error.message,
       retryMs,
     })
     shard.close()
-    // No other node serves its groups while this one leads, and a lack of descriptors or memory passes.
+    // Retry, because no other node can serve these groups while this one is leader, and a shortage of file
+    // descriptors or memory is usually temporary.
     served.retry = wheel.schedule(clock.monotonicMs() + retryMs, () =>
       this.#load(log, Math.min(2 * retryMs, RETRY_MS_MAX)),
     )

@@ -2,98 +2,101 @@ import type { Completion } from '@samsa/base'
 import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
 import type { SnapshotRegistry } from './snapshot-registry.ts'
 
-/** A record as it stands in a coordinator's log: framed key and value; null is a tombstone. */
+/** A record in a coordinator's log, with encoded key and value. A null value is a tombstone. */
 export interface CoordinatorRecord {
   readonly key: Uint8Array
   readonly value: Uint8Array | null
 }
 
-/** Where a record stands in its log, or will once it is written. */
+/** The log position that a record has, or will have once it is written. */
 export interface RecordPlace {
   readonly offset: number
-  /** −1 for a record outside of any transaction. */
+  /** −1 for a non-transactional record. */
   readonly producerId: number
 }
 
-/** What a batch has to do with the transaction of a producer. */
+/** The producer transaction that a batch belongs to. */
 export interface BatchTransaction {
   readonly producerId: number
   readonly producerEpoch: number
-  /** The batch is the marker that ends it; the decision has no records then. */
+  /** Set if the batch is the transaction's end marker. The operation then has no records. */
   readonly end?: TransactionEnd
 }
 
 export interface TransactionEnd {
   readonly isCommitted: boolean
-  /** Of the transaction coordinator that asks for it. */
+  /** Epoch of the transaction coordinator that requested the marker. */
   readonly coordinatorEpoch: number
 }
 
-/** What a write operation decided. Nothing durable has changed yet: replaying the records does that. */
+/** The result of a write operation. Durable state changes only when its records are replayed. */
 export interface Decided<Response> {
   readonly records: readonly CoordinatorRecord[]
   /**
-   * A value leaves when the records (and all before them) are committed. A completion is the
-   * operation's own affair: it is parked, and settles whenever it likes.
+   * A plain value is sent once these and all earlier records are committed. A `Completion` is a parked response
+   * that the operation completes itself.
    */
   readonly response: Response | Completion<Response>
   /**
-   * False where the records may go into several batches, so that a crash may leave the first ones
-   * alone; all into one batch by default.
+   * Defaults to true: all records go into one batch. If false, they may span batches, and a crash may persist only
+   * the first ones.
    */
   readonly isAtomic?: boolean
-  /** The records belong to a transaction, or end one: they have a batch of their own. */
+  /** Set if the records belong to a transaction or end one. They then get their own batch. */
   readonly transaction?: BatchTransaction | undefined
   /**
-   * What does not wait for the commit: runs once the records are replayed, and when they cannot be
-   * written at all.
+   * Runs right after the records are replayed, without waiting for the commit. Also runs if they are too large to
+   * write.
    */
   onDecided?(): void
-  /** The records are committed. */
+  /** Runs when the records are committed. */
   onCommitted?(): void
   /**
-   * They were not written and have been undone; `errorCode` is the log's. REQUEST_TIMED_OUT: they
-   * have not been committed in time, and may be later.
+   * Runs with the log's error code if the write failed and was rolled back. With REQUEST_TIMED_OUT nothing is
+   * rolled back, and the records may still commit.
    */
   onFailed?(errorCode: number): void
 }
 
-/** One change of a shard. Runs synchronously, on the latest state. */
+/** One change to a shard. Runs synchronously against the latest state. */
 export interface WriteOperation<State, Response> {
-  /** For logs and metrics. */
+  /** Operation name for logs and metrics. */
   readonly name: string
   decide(state: State, nowMs: number): Decided<Response>
-  /** The answer when the shard is not here, still loads, or the records could not be written. */
+  /**
+   * Builds the error response for a shard that is not on this node, is still loading, or failed to write the
+   * records.
+   */
   refused(errorCode: number): Response
 }
 
-/** The durable and soft state of one partition of a coordinator's topic. */
+/** The durable and in-memory state of one partition of a coordinator's topic. */
 export interface ShardState {
   /**
-   * Applies one record to the durable state, in the epoch that the registry is in. The same at run
-   * time and when loading; key and value are views that live for the call. Throws only on a record
-   * that cannot be read; unknown record types are skipped.
+   * Applies one record to the durable state, in the registry's current epoch. Used both at run time and while
+   * loading. Key and value are views that are valid only during the call. Throws only if the record cannot be
+   * decoded; unknown record types are skipped.
    */
   replay(record: CoordinatorRecord, place: RecordPlace): void
-  /** A transaction has ended: what it wrote counts from now on, or never did. Otherwise as `replay`. */
+  /** Applies a transaction marker, which commits or discards the transaction's records. The rules of `replay` apply. */
   replayMarker(producerId: number, isCommitted: boolean): void
   /**
-   * Everything is loaded, what is not committed yet included: timers of what was found begin now. Yields
-   * where a turn of the loop should end; operations run once it is over.
+   * Called after the whole log is loaded, including uncommitted records, to start timers. Yields to end an event
+   * loop turn. The shard accepts operations once the iteration finishes.
    */
   onLoaded(): Iterable<void>
-  /** The metadata of the cluster has changed. Told once operations run. */
+  /** Called on cluster metadata changes, only while the shard is active. */
   onMetadata(delta: MetadataDelta, image: MetadataImage): void
-  /** Not the coordinator any more: parked requests are answered, timers cancelled. */
+  /** Called when this node stops being the coordinator, to fail parked requests and cancel timers. */
   onClosed(): void
 }
 
 export type ShardFactory<State extends ShardState> = (context: ShardContext<State>) => State
 
-/** What a state may use of its shard. */
+/** The parts of a shard that its state may use. */
 export interface ShardContext<State extends ShardState> {
   readonly registry: SnapshotRegistry
   readonly partition: number
-  /** Runs a write operation of the shard itself (expired session, due rebalance). */
+  /** Runs an internally triggered write operation, such as a session expiry or rebalance timeout. */
   submit<Response>(operation: WriteOperation<State, Response>): void
 }

@@ -4,10 +4,10 @@ import type { AppendOutcome, CommitWaiter, CoordinatorLog } from './coordinator-
 import type { BatchTransaction, CoordinatorRecord } from './operation.ts'
 import type { ShardLog } from './shard.ts'
 
-/** A builder keeps the room that its largest batch took: one that made a larger one is let go. */
+/** A batch builder keeps its largest buffer, so it is discarded after building a batch above this size. */
 const BUILDER_BYTES_MAX = 64 * 1024
 
-/** A shard's records as batches of its partition (`__consumer_offsets`-n and the like). */
+/** Writes a shard's records as batches to its partition, such as `__consumer_offsets-3`. */
 export class PartitionShardLog implements ShardLog {
   readonly #partition: CoordinatorLog
   readonly #tools: BatchTools
@@ -62,7 +62,7 @@ export class PartitionShardLog implements ShardLog {
   }
 }
 
-/** Coordinators do not count their batches: each begins with sequence 0, as in Apache Kafka. */
+/** Coordinators do not track sequence numbers. Every batch has base sequence 0, as in Apache Kafka. */
 function fieldsOf({ producerId, producerEpoch }: BatchTransaction) {
   return { producerId, producerEpoch, baseSequence: 0, isTransactional: true }
 }

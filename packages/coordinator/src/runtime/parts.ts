@@ -2,14 +2,17 @@ import { RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import type { BatchTransaction, CoordinatorRecord, Decided } from './operation.ts'
 import { recordBytesMax } from './record-size.ts'
 
-/** Records that stay in one batch. */
+/** Records that must stay in the same batch. */
 export interface Part {
   readonly records: CoordinatorRecord[]
   bytesMax: number
   readonly transaction: BatchTransaction | undefined
 }
 
-/** The decision's records by the batches that they may be split into; undefined: they fit in none. */
+/**
+ * Splits an operation's records into parts that each fit in one batch. Returns undefined if a record or an atomic
+ * write is too large.
+ */
 export function partsOf(decided: Decided<unknown>, batchBytesMax: number): Part[] | undefined {
   const { records, transaction, isAtomic = true } = decided
   if (records.length === 0 && transaction?.end === undefined) return []
@@ -30,7 +33,7 @@ export function partsOf(decided: Decided<unknown>, batchBytesMax: number): Part[
   return parts
 }
 
-/** How many offsets it takes: a marker is one record. */
+/** Number of log offsets that the part uses. A transaction marker uses one. */
 export function offsetsOf({ records }: Part): number {
   return Math.max(records.length, 1)
 }

@@ -1,12 +1,12 @@
 import { varintBytes } from '@samsa/protocol'
 import type { CoordinatorRecord } from './operation.ts'
 
-/** Attributes, timestamp delta (0: all records of a batch have its time), count of headers (0). */
+/** One byte each for the attributes, the timestamp delta (always 0) and the header count (always 0). */
 const FIXED_BYTES = 3
-/** A batch has fewer than 2^31 records: an offset delta takes no more. */
+/** Maximum varint size of an offset delta, because a batch has fewer than 2^31 records. */
 const OFFSET_DELTA_BYTES_MAX = 5
 
-/** What a record takes in an uncompressed batch, at most; exact but for the offset delta. */
+/** Upper bound on a record's size in an uncompressed batch. Exact except for the offset delta. */
 export function recordBytesMax({ key, value }: CoordinatorRecord): number {
   const body =
     FIXED_BYTES +

@@ -1,8 +1,8 @@
 import { ErrorCode } from '@samsa/protocol'
 
 /**
- * What a client is told where its coordinator could not write: errors of logs would mean nothing to it.
- * Those that pass make it try again here, a lost partition makes it look for its coordinator anew.
+ * Maps a log write error to an error that a coordinator's client understands. Transient errors make the client
+ * retry; loss of the partition makes it rediscover its coordinator.
  */
 export function coordinatorRefusal(errorCode: number): number {
   switch (errorCode) {

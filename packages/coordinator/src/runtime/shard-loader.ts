@@ -15,8 +15,8 @@ import type { CoordinatorLog } from './coordinator-log.ts'
 import type { CoordinatorRecord, RecordPlace } from './operation.ts'
 
 /**
- * How a load ended: everything up to the log's end replayed, the partition lost meanwhile (another leader
- * may have had its log cut), or its bytes unreadable.
+ * The result of loading a shard. `loaded`: replayed to the log end. `abandoned`: leadership was lost, and the log
+ * may have been truncated. `failed`: the log could not be read.
  */
 export type LoadOutcome =
   | { readonly kind: 'loaded'; readonly recordsCount: number; readonly endOffset: Offset }
@@ -26,29 +26,29 @@ export type LoadOutcome =
 export interface LoadOptions {
   readonly tools: BatchTools
   readonly clock: Clock
-  /** Bytes that a read asks for; a larger batch is read whole all the same. */
+  /** Bytes per read. A larger batch is still read whole. */
   readonly readBytesMax: number
-  /** What is replayed next, up to the next call, stands below `nextOffset`. */
+  /** Called before each batch. The records replayed until the next call have offsets below `nextOffset`. */
   onBatch(nextOffset: Offset): void
   replay(record: CoordinatorRecord, place: RecordPlace): void
   replayMarker(producerId: number, isCommitted: boolean): void
-  /** The disk has changed a batch: what is in it is left out, from one offset up to another. */
+  /** Called with the offset range of a corrupt batch that was skipped. */
   onSkipped(from: Offset, to: Offset): void
-  /** False once the shard was closed: the load stops. */
+  /** Returns false once the shard is closed, which stops the load. */
   isWanted(): boolean
 }
 
-/** Records replayed in one turn of the loop: about a millisecond. */
+/** Maximum records replayed per event loop turn, about one millisecond of work. */
 const TURN_RECORDS_MAX = 500
-/** The same for their bytes, batch by batch. */
+/** Maximum record bytes replayed per event loop turn. */
 const TURN_BYTES_MAX = 256 * 1024
 
 type Done = (outcome: LoadOutcome) => void
 
 /**
- * Replays a partition from its log start to its log end, in reads and turns of bounded size, letting
- * I/O pass between them: a large partition does not stall the node. A batch that is corrupt costs what it
- * says, not all the others: groups go on from an earlier commit.
+ * Replays a partition from log start to log end. Reads and event loop turns are bounded in size, so a large
+ * partition does not stall the node. A corrupt batch is skipped, and the affected groups continue from an earlier
+ * commit.
  */
 export class ShardLoader {
   readonly #partition: CoordinatorLog
@@ -99,7 +99,7 @@ export class ShardLoader {
     done({ kind: 'failed', error: new Error(text) })
   }
 
-  /** Replays for one turn; then the next turn, or the next read. */
+  /** Replays records for one event loop turn, then schedules the next turn or the next read. */
   #turn(read: LogRead, steps: Iterator<void>, done: Done): void {
     let isOver = true
     try {
@@ -116,7 +116,7 @@ export class ShardLoader {
     })
   }
 
-  /** Yields where a turn ends. */
+  /** Replays the records of one read, yielding at the end of each event loop turn. */
   *#replaying(read: LogRead): Generator<void, void> {
     let records = 0
     let bytes = 0
@@ -156,7 +156,7 @@ export class ShardLoader {
   }
 }
 
-/** A batch may go over the border of two pieces. */
+/** Joins the buffers of a read, because a batch may span two of them. */
 function contiguous(pieces: readonly Uint8Array[]): readonly Uint8Array[] {
   return pieces.length < 2 ? pieces : [Buffer.concat(pieces)]
 }

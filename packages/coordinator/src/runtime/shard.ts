@@ -24,7 +24,6 @@ import { offsetsOf, type Part, partsOf } from './parts.ts'
 import { SnapshotRegistry } from './snapshot-registry.ts'
 import { WaitingList } from './waiting-list.ts'
 
-/** The log of a shard. */
 export interface ShardLog extends BatchLog {
   readonly highWatermark: Offset
   whenCommitted(waiter: CommitWaiter): void
@@ -35,32 +34,32 @@ export interface ShardServices {
   readonly clock: Clock
   readonly wheel: Wheel
   readonly logger: Logger
-  /** How long an answer waits for its commit (`offsets.commit.timeout.ms`). */
+  /** How long a response waits for its records to commit (`offsets.commit.timeout.ms`). */
   readonly commitTimeoutMs: () => number
-  /** Somebody else has written to the log: the state lacks that, and has to be loaded anew. */
+  /** Called when another writer has appended to the log. The state lacks those records and must be reloaded. */
   readonly onOutOfStep: () => void
 }
 
 /**
- * One partition of a coordinator: its state and the single queue of its changes.
+ * One partition of a coordinator: its state and its single queue of changes.
  *
- * | state    | means                                    | becomes                             |
- * | -------- | ---------------------------------------- | ----------------------------------- |
- * | loading  | the log is being replayed                | starting: `start` · closed: `close` |
- * | starting | the state makes ready what it found      | active: all is ready · closed       |
- * | active   | operations run                           | closed                              |
- * | closed   | everything is refused, NOT_COORDINATOR   | –                                   |
+ * | state | meaning | next states |
+ * | --- | --- | --- |
+ * | loading | the log is being replayed | starting: `start` · closed: `close` |
+ * | starting | `onLoaded` is running | active · closed |
+ * | active | operations run | closed |
+ * | closed | operations get NOT_COORDINATOR | – |
  *
- * Before it is active, operations are refused with COORDINATOR_LOAD_IN_PROGRESS.
+ * Until the shard is active, operations get COORDINATOR_LOAD_IN_PROGRESS.
  *
- * A change goes through these epochs of the registry, which are offsets of the log:
+ * A change passes through three registry epochs, which are log offsets:
  *
  * committed ≤ written ≤ writing
  *
- * Operations are decided on the latest state, at the writing epoch. One batch at a time is handed to
- * the log, what is decided meanwhile gathers into the next. It moves the written epoch, and the high
- * watermark the committed one, which lets the answers go. A batch that is refused undoes itself and all
- * that was decided after it, but not what was written before.
+ * Operations run against the latest state, at the writing epoch. One batch is appended at a time, and operations
+ * that run meanwhile accumulate in the next batch. An append advances the written epoch. The high watermark
+ * advances the committed epoch, which releases the responses. A rejected batch is rolled back with all later
+ * operations; earlier appends are kept.
  */
 export class Shard<State extends ShardState> {
   readonly partition: number
@@ -72,12 +71,12 @@ export class Shard<State extends ShardState> {
   readonly #waiting: WaitingList
   readonly #commitWaiter: { awaitedOffset: Offset } & CommitWaiter
   #phase: 'loading' | 'starting' | 'active' | 'closed'
-  /** End of what is in the log, by the offsets that this shard has loaded and written. */
+  /** The log end offset, based on what this shard has loaded and appended. */
   #writtenEpoch: number
-  /** Where the log ended when it was loaded. */
+  /** The log end offset when loading finished. */
   #loadedEpoch: number
   #isCommitting: boolean
-  /** `#commitWaiter` waits. */
+  /** True while `#commitWaiter` is registered with the log. */
   #isAwaitingCommit: boolean
 
   constructor(
@@ -131,12 +130,12 @@ export class Shard<State extends ShardState> {
     return this.#phase === 'closed'
   }
 
-  /** Loaded records lie above the high watermark: the leader before may have acknowledged them. */
+  /** True while some loaded records are above the high watermark. The previous leader may have acknowledged them. */
   get hasUncommittedLoad(): boolean {
     return this.registry.committedEpoch < this.#loadedEpoch
   }
 
-  /** NONE when operations may run, else why not. */
+  /** NONE if the shard is active, else the error code for operations. */
   get errorCode(): number {
     if (this.#phase === 'active') return ErrorCode.NONE
     return this.#phase === 'closed'
@@ -144,17 +143,14 @@ export class Shard<State extends ShardState> {
       : ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
   }
 
-  /** This node goes on as the leader, in a new epoch. Its log is the same, and so is the state. */
+  /** Continues as leader in a new leader epoch, with the same log and state. */
   continueIn(leaderEpoch: LeaderEpoch): void {
     this.#writer.leaderEpoch = leaderEpoch
   }
 
-  /**
-   * What is loaded next stands below `nextOffset` in the log: committed if the high watermark is that
-   * far, else on its way there.
-   */
+  /** Starts loading records below `nextOffset`. They count as committed once the high watermark reaches that offset. */
   beginLoaded(nextOffset: Offset): void {
-    assert(this.#phase === 'loading', 'records are loaded before the shard is active')
+    assert(this.#phase === 'loading', 'records may be loaded only while the shard is loading')
     this.registry.begin(nextOffset)
     this.#writtenEpoch = nextOffset
     this.#commit()
@@ -164,15 +160,12 @@ export class Shard<State extends ShardState> {
     this.state.replay(record, place)
   }
 
-  /** The end of a transaction, found in the log. */
+  /** Replays a transaction marker found while loading. */
   replayLoadedMarker(producerId: number, isCommitted: boolean): void {
     this.state.replayMarker(producerId, isCommitted)
   }
 
-  /**
-   * Everything up to the log's end is loaded: makes the state ready, yielding where a turn of the loop
-   * should end.
-   */
+  /** Activates the shard after the whole log is loaded. Yields to end an event loop turn. */
   *start(endOffset: Offset): Generator<void, void> {
     if (this.#phase !== 'loading') return
     this.beginLoaded(endOffset)
@@ -182,7 +175,7 @@ export class Shard<State extends ShardState> {
     if (this.#phase === 'starting') this.#phase = 'active'
   }
 
-  /** Nothing more is committed here: `errorCode` says why to those who wait for it. */
+  /** Closes the shard. Operations that are waiting for a commit fail with `errorCode`. */
   close(errorCode: number = ErrorCode.NOT_COORDINATOR): void {
     if (this.#phase === 'closed') return
     const hasStarted = this.#phase !== 'loading'
@@ -192,7 +185,7 @@ export class Shard<State extends ShardState> {
     if (hasStarted) this.state.onClosed()
   }
 
-  /** Decides now; effect and answer come when what they rest on is committed. */
+  /** Runs the operation now. Its effect and response complete once the state it depends on is committed. */
   write<Response>(operation: WriteOperation<State, Response>): Admission<Response> {
     const { errorCode } = this
     if (errorCode !== ErrorCode.NONE) {
@@ -237,14 +230,14 @@ export class Shard<State extends ShardState> {
     this.#commit()
   }
 
-  /** What was decided since rests on what is lost. */
+  /** Rolls back all unwritten operations, because they may depend on the rejected batch. */
   #refused(errorCode: number): void {
     if (!this.isClosed) this.#undoAfter(this.#writtenEpoch, errorCode)
   }
 
   /**
-   * What is written and below the high watermark is committed; it is waited for the rest. Answers may
-   * bring the next operations, whose own answers come after them.
+   * Commits what is both written and below the high watermark, and waits for the rest. A response may synchronously
+   * trigger more operations; their responses are sent afterwards.
    */
   #commit(): void {
     if (this.#isCommitting) return
@@ -283,7 +276,7 @@ function refuseTooLarge<State, Response>(
   decided.onDecided?.()
   decided.onFailed?.(ErrorCode.MESSAGE_TOO_LARGE)
   const { response } = decided
-  // A completion is the operation's own promise: it keeps that itself.
+  // A parked response is completed by the operation itself.
   const isParked = response instanceof Completion
   return {
     effect: undefined,

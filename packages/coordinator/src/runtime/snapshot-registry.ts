@@ -1,14 +1,14 @@
 import { assert } from '@samsa/base'
 
-/** State that can be read as it was at an older epoch, and taken back to one. */
+/** State that can be read at an older epoch and reverted to one. */
 export interface Revertible {
-  /** Undoes every change of `key` made after `epoch`. */
+  /** Undoes every change to `key` made after `epoch`. */
   revertKey(key: unknown, epoch: number): void
-  /** Forgets how `key` was before `epoch` and earlier: nobody will ask. */
+  /** Discards the undo history of `key` up to and including `epoch`, which is committed. */
   forgetKey(key: unknown, epoch: number): void
 }
 
-/** What changed in an epoch: `owners[i]` has changed `keys[i]`, each pair once. */
+/** The changes of one epoch: `owners[i]` changed `keys[i]`. Each pair appears once. */
 interface Step {
   readonly epoch: number
   readonly owners: Revertible[]
@@ -16,12 +16,11 @@ interface Step {
 }
 
 /**
- * The time line of a shard's durable state. Every change belongs to an epoch: the offset behind its last
- * record in the log, where that will stand once it is written. What is committed is read at the
- * committed epoch while later epochs are on their way, and a failed write is undone.
+ * Versions a shard's durable state. Every change belongs to an epoch: the log offset after its last record. Readers
+ * see the committed epoch while later epochs are pending, and a failed write can be rolled back.
  *
- * `committedEpoch < epochs of the steps ≤ writingEpoch`, ascending; a change is made in the epoch
- * that `begin` set, and leaves no step while that is the committed one (loading).
+ * Invariant: `committedEpoch < epochs of the steps ≤ writingEpoch`, in ascending order. A change belongs to the
+ * epoch set by `begin`. No step is recorded while that epoch is the committed one (during loading).
  */
 export class SnapshotRegistry {
   #committedEpoch: number
@@ -38,18 +37,21 @@ export class SnapshotRegistry {
     return this.#committedEpoch
   }
 
-  /** Epoch that changes made now belong to. */
+  /** The epoch that new changes belong to. */
   get writingEpoch(): number {
     return this.#writingEpoch
   }
 
-  /** Changes from here on belong to `epoch`, which never goes back. */
+  /** Assigns subsequent changes to `epoch`, which must not decrease. */
   begin(epoch: number): void {
-    assert(epoch >= this.#writingEpoch, `epoch ${epoch} is behind ${this.#writingEpoch}`)
+    assert(
+      epoch >= this.#writingEpoch,
+      `epoch ${epoch} is below the writing epoch ${this.#writingEpoch}`,
+    )
     this.#writingEpoch = epoch
   }
 
-  /** A map is about to change `key` in the writing epoch, for the first time in it. */
+  /** Records that a map is about to change `key` for the first time in the writing epoch. */
   touch(owner: Revertible, key: unknown): void {
     const last = this.#steps.at(-1)
     const step = last?.epoch === this.#writingEpoch ? last : this.#addStep()
@@ -57,10 +59,16 @@ export class SnapshotRegistry {
     step.keys.push(key)
   }
 
-  /** Everything up to `epoch` is committed: readers of the committed state see it now. */
+  /** Marks everything up to `epoch` as committed and visible to readers of the committed state. */
   commit(epoch: number): void {
-    assert(epoch >= this.#committedEpoch, `commit ${epoch} is behind ${this.#committedEpoch}`)
-    assert(epoch <= this.#writingEpoch, `commit ${epoch} is beyond ${this.#writingEpoch}`)
+    assert(
+      epoch >= this.#committedEpoch,
+      `cannot commit epoch ${epoch}: below the committed epoch ${this.#committedEpoch}`,
+    )
+    assert(
+      epoch <= this.#writingEpoch,
+      `cannot commit epoch ${epoch}: above the writing epoch ${this.#writingEpoch}`,
+    )
     this.#committedEpoch = epoch
     let count = 0
     for (const { epoch: stepEpoch, owners, keys } of this.#steps) {
@@ -71,9 +79,12 @@ export class SnapshotRegistry {
     this.#steps.splice(0, count)
   }
 
-  /** Undoes everything after `epoch`, which is not below the committed one. */
+  /** Undoes all changes after `epoch`, which must not be below the committed epoch. */
   revert(epoch: number): void {
-    assert(epoch >= this.#committedEpoch, `${epoch} is committed and stays`)
+    assert(
+      epoch >= this.#committedEpoch,
+      `cannot revert to epoch ${epoch}: below the committed epoch`,
+    )
     for (;;) {
       const step = this.#steps.at(-1)
       if (step === undefined || step.epoch <= epoch) break

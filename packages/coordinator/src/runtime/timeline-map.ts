@@ -1,15 +1,15 @@
 import type { Revertible, SnapshotRegistry } from './snapshot-registry.ts'
 
-/** How a key was before its first change in `epoch`; `undefined` means absent. */
+/** A key's value before its first change in `epoch`; `undefined` if the key was absent. */
 interface Past<Value> {
   readonly epoch: number
   readonly before: Value | undefined
 }
 
 /**
- * A map on a time line: writes and plain reads see the latest state, `…At` reads an older epoch.
- * Values are immutable, since an older epoch may still refer to them. Reading the latest state costs
- * what a Map costs; the past of a key exists only while it is uncommitted.
+ * A versioned map. Writes and plain reads use the latest state; the `…At` methods read an older epoch. Values must
+ * be immutable, because an older epoch may still refer to them. Reading the latest state costs the same as a Map,
+ * and a key has history only while it has uncommitted changes.
  */
 export class TimelineMap<
   Key,
@@ -60,13 +60,13 @@ export class TimelineMap<
     return this.#latest.values()
   }
 
-  /** The value as of `epoch`, which is not below the committed one. */
+  /** Returns the value as of `epoch`, which must not be below the committed epoch. */
   getAt(key: Key, epoch: number): Value | undefined {
     const past = this.#past.get(key)?.find((entry) => entry.epoch > epoch)
     return past === undefined ? this.#latest.get(key) : past.before
   }
 
-  /** Every entry as of `epoch`: those that are there still, and those deleted since. */
+  /** Iterates over the entries as of `epoch`, including those deleted since. */
   *entriesAt(epoch: number): IterableIterator<[Key, Value]> {
     for (const key of this.#latest.keys()) {
       const value = this.getAt(key, epoch)
@@ -92,7 +92,7 @@ export class TimelineMap<
   forgetKey(key: unknown, epoch: number): void {
     const past = this.#past.get(key as Key)
     if (past === undefined) return
-    // Epochs ascend: usually nothing is younger, and there is nothing left to remember.
+    // Fast path: epochs ascend, so if the last entry is committed, the whole history can be dropped.
     if ((past.at(-1) as Past<Value>).epoch <= epoch) this.#past.delete(key as Key)
     else
       this.#keep(
@@ -103,7 +103,7 @@ export class TimelineMap<
 
   #remember(key: Key): void {
     const { writingEpoch, committedEpoch } = this.#registry
-    // Loading: what is replayed is committed already, nobody will ask how it was before.
+    // Records replayed during loading are already committed and need no undo history.
     if (writingEpoch <= committedEpoch) return
     const past = this.#past.get(key)
     if (past?.at(-1)?.epoch === writingEpoch) return

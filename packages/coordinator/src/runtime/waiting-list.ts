@@ -3,7 +3,7 @@ import { ErrorCode } from '@samsa/protocol'
 import type { Decided, WriteOperation } from './operation.ts'
 
 interface Waiting {
-  /** Epoch of the operation's last record, or of the state it saw when it has none. */
+  /** Epoch of the operation's last record or, if it has no records, of the state it read. */
   readonly epoch: number
   readonly deadlineMs: number
   readonly effect: Completion<void>
@@ -12,8 +12,8 @@ interface Waiting {
 }
 
 /**
- * Operations that are decided and not committed yet, in order. One timer for all of them, while there
- * are any: who waits longer than `timeoutMs` is told REQUEST_TIMED_OUT, its records stay.
+ * Operations that are waiting for their commit, in order, with one shared timer. An operation that waits longer
+ * than `timeoutMs` gets REQUEST_TIMED_OUT, but its records are not rolled back.
  */
 export class WaitingList {
   readonly #wheel: Wheel
@@ -34,7 +34,10 @@ export class WaitingList {
     return this.#entries.length
   }
 
-  /** Effect and answer, which come once `epoch` is committed; the answer of a parked one when it likes. */
+  /**
+   * Adds an operation whose effect and response complete once `epoch` is committed. A parked response completes
+   * independently.
+   */
   add<State, Response>(
     epoch: number,
     operation: WriteOperation<State, Response>,
@@ -70,7 +73,7 @@ export class WaitingList {
     return { effect, response: answer }
   }
 
-  /** Everything up to `epoch` is committed. */
+  /** Completes all operations up to `epoch`. */
   committed(epoch: number): void {
     let count = 0
     while (count < this.#entries.length && (this.#entries[count] as Waiting).epoch <= epoch) count++
@@ -79,7 +82,7 @@ export class WaitingList {
     settleEffects(entries)
   }
 
-  /** Everything after `epoch` is undone. */
+  /** Fails all operations after `epoch`, which have been rolled back. */
   failAfter(epoch: number, errorCode: number): void {
     let from = this.#entries.length
     while (from > 0 && (this.#entries[from - 1] as Waiting).epoch > epoch) from--
@@ -115,7 +118,10 @@ export class WaitingList {
   }
 }
 
-/** An effect lets the next request in, which is to find all that became of the write, not half of it. */
+/**
+ * Effects are resolved last. Resolving one admits the connection's next request, which must see the complete
+ * outcome of the write.
+ */
 function settleEffects(entries: readonly Waiting[]): void {
   for (const { effect } of entries) effect.resolve()
 }

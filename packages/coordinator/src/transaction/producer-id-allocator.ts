@@ -12,11 +12,11 @@ import { mapLater } from '../group/later.ts'
 import type { NextProducerId, ProducerIds } from './producer-ids.ts'
 
 export interface ProducerIdAllocatorOptions {
-  /** Asks the controller for the next block; may settle at once. */
+  /** Requests the next block of producer ids from the controller. May complete immediately. */
   allocateBlock(): ProducerIdsBlock | Completion<ProducerIdsBlock>
 }
 
-/** Blocks for a registered broker, from the active controller wherever that is (KIP-730). */
+/** Allocates producer id blocks for a registered broker from the active controller (KIP-730). */
 export function blocksThroughChannel(
   channel: ControllerChannel,
   brokerId: NodeId,
@@ -34,7 +34,7 @@ export function blocksThroughChannel(
   }
 }
 
-/** The same where the controller is in this process. */
+/** Allocates producer id blocks from the controller in this process. */
 export function blocksFromController(
   controller: Controller,
   brokerId: NodeId,
@@ -47,19 +47,19 @@ export function blocksFromController(
   }
 }
 
-/** The next block is asked for when so large a part of the current one is used up, as in Kafka. */
+/** The next block is requested once this fraction of the current block is used, as in Kafka. */
 const PREFETCH_AT = 0.9
 
 /**
- * Producer ids of this node. Ids that were not given out when the node stops are lost: they come by
- * the thousand, out of 2^63.
+ * Hands out this node's producer ids. Ids still unused at shutdown are lost, which is harmless: a block has 1,000
+ * of 2^63 ids.
  */
 export class ProducerIdAllocator implements ProducerIds {
   readonly #options: ProducerIdAllocatorOptions
   readonly #waiting: Completion<NextProducerId>[]
   #next: number
   #end: number
-  /** Where the next block is asked for. */
+  /** The producer id at which the next block is requested. */
   #prefetchAt: number
   #prefetched: ProducerIdsBlock | undefined
   #isAsking: boolean
@@ -120,7 +120,7 @@ export class ProducerIdAllocator implements ProducerIds {
     }
   }
 
-  /** Clients ask again after a while, as when a coordinator still loads. */
+  /** Fails the waiting requests with COORDINATOR_LOAD_IN_PROGRESS, which clients retry. */
   #refuseWaiting(): void {
     const errorCode = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
     for (const completion of this.#waiting.splice(0)) {

@@ -1,13 +1,13 @@
 import type { Completion, ProducerId } from '@samsa/base'
 
 export interface NextProducerId {
-  /** NONE, or COORDINATOR_LOAD_IN_PROGRESS while the controller does not answer. */
+  /** NONE, or COORDINATOR_LOAD_IN_PROGRESS if the controller did not respond. */
   readonly errorCode: number
   readonly producerId: ProducerId
 }
 
-/** Hands out producer ids from blocks that the controller allocated (ProducerIdsRecord). */
+/** Hands out producer ids from blocks allocated by the controller (ProducerIdsRecord). */
 export interface ProducerIds {
-  /** Rejected only on a bug; an unreachable controller answers COORDINATOR_LOAD_IN_PROGRESS. */
+  /** Rejects only on a bug. An unreachable controller results in COORDINATOR_LOAD_IN_PROGRESS. */
   next(): Completion<NextProducerId>
 }

@@ -56,23 +56,23 @@ const defaults: Readonly<Record<string, number>> = {
   'offsets.topic.num.partitions': 50,
 }
 
-/** `max.message.bytes` of topics. */
+/** The topic's `max.message.bytes`. */
 export const BATCH_BYTES_MAX = 1_048_588
 
 function configOf(numbers: Readonly<Record<string, number>>): NodeConfig {
   const config = {
     number: (key: string): number => {
       const value = numbers[key] ?? defaults[key]
-      if (value === undefined) throw new Error(`groups do not read ${key}`)
+      if (value === undefined) throw new Error(`unexpected config key ${key}`)
       return value
     },
     topics: { of: () => ({ maxMessageBytes: BATCH_BYTES_MAX }) },
   }
-  // Groups read nothing else.
+  // The group coordinator reads no other configs.
   return config as unknown as NodeConfig
 }
 
-/** Counts instead of random bytes, so that runs are alike. */
+/** A counter in place of random bytes, so that runs are deterministic. */
 class CountingRandom implements Random {
   #next: number
 
@@ -102,10 +102,10 @@ class CountingRandom implements Random {
 export const topicIdOf = (seed: number): Uuid =>
   uuid(Buffer.concat([Buffer.alloc(12, 1), Buffer.from([0, 0, 0, seed])]).toString('base64url'))
 
-/** Each leader gives out ids of its own. */
+/** Size of each leader's separate range of generated ids. */
 const IDS_EACH = 1_000_000
 
-/** A response that came, or undefined while it waits. */
+/** Holds a response; `value` is undefined while it is pending. */
 export class Call<Response> {
   value: Response | undefined
 
@@ -122,9 +122,9 @@ export class Call<Response> {
     )
   }
 
-  /** The response, which has to be there. */
+  /** Returns the response. Throws if it is still pending. */
   get now(): Response {
-    if (this.value === undefined) throw new Error('it is still waiting')
+    if (this.value === undefined) throw new Error('the response is still pending')
     return this.value
   }
 }
@@ -140,10 +140,7 @@ export interface JoinOptions {
   readonly type?: string
 }
 
-/**
- * A coordinator of one partition, in memory and in time that the test moves. `restart` is another one
- * on the same log.
- */
+/** An in-memory coordinator for one partition, with a manual clock. */
 export class GroupBench {
   readonly clock: ManualClock
   readonly wheel: Wheel
@@ -163,7 +160,7 @@ export class GroupBench {
     this.coordinator = this.#create()
   }
 
-  /** Loaded and ready; with `isLoading`, before that. */
+  /** Starts a coordinator and waits for it to load, unless `isLoading` is set. */
   static async start(
     numbers: Readonly<Record<string, number>> = {},
     options: { readonly partition?: MemoryPartition; readonly isLoading?: boolean } = {},
@@ -189,8 +186,8 @@ export class GroupBench {
   }
 
   /**
-   * Another coordinator, as after SIGKILL: whatever is in the log of `partition` is there, nothing else.
-   * `failedOver` gives that of another node.
+   * Starts a new coordinator as after SIGKILL, with only the log of `partition`. Pass the result of `failedOver` to
+   * simulate another node.
    */
   async restart(partition: MemoryPartition = this.partition.reopened()): Promise<void> {
     this.coordinator.close()
@@ -206,7 +203,7 @@ export class GroupBench {
     return until(isLoaded, 'the groups are loaded')
   }
 
-  /** Topics come and go. */
+  /** Publishes created and deleted topics. */
   publish(made: readonly (readonly [string, Uuid])[], deleted: readonly string[] = []): void {
     const before = this.#image
     const gone = deleted.map((name) => before.topics.byName(name)!)
@@ -265,7 +262,7 @@ export class GroupBench {
     return new Call(this.coordinator.leaveGroup(leaveGroupRequest({ groupId, members })).response)
   }
 
-  /** Commits offset `value` for partitions 0 … of a topic; answers the error codes. */
+  /** Commits `values` as the offsets of partitions 0, 1, … of a topic. Returns the error codes. */
   commit(
     groupId: string,
     options: {
@@ -308,7 +305,7 @@ export class GroupBench {
     )
   }
 
-  /** Forgets offsets of partitions 0 … of a topic; the error codes, the group's first. */
+  /** Deletes the offsets of a topic's first `count` partitions. Returns the error codes, starting with the group's. */
   forget(groupId: string, topic: string, count: number = 1): Call<number[]> {
     const partitions = Array.from({ length: count }, (_, partitionIndex) =>
       offsetDeleteRequestTopicPartition({ partitionIndex }),
@@ -323,7 +320,7 @@ export class GroupBench {
     )
   }
 
-  /** Offsets of a group as `topic-partition: offset`; the error, where there is one. */
+  /** Fetches a group's offsets as `topic-partition: offset`, or the error code. */
   offsets(groupId: string, requireStable: boolean = false): Call<Record<string, number> | number> {
     const group = offsetFetchRequestGroup({ groupId, topics: null })
     const fetched = this.coordinator.fetchOffsets(group, requireStable)
@@ -353,7 +350,7 @@ export class GroupBench {
       .sort()
   }
 
-  /** A group that is stable with one member; the leader's id. */
+  /** Creates a stable group with one member and returns its member id. */
   async stable(groupId: string, options: JoinOptions = {}): Promise<string> {
     const joined = this.join(groupId, options)
     await this.clock.advance(3000)
@@ -364,7 +361,7 @@ export class GroupBench {
   }
 }
 
-/** A consumer's subscription, version 0. */
+/** Encodes a version 0 consumer subscription. */
 export function subscribed(...topics: readonly string[]): Uint8Array {
   const parts = topics.flatMap((topic) => [0, topic.length, ...Buffer.from(topic)])
   return Uint8Array.from([0, 0, 0, 0, 0, topics.length, ...parts, 255, 255, 255, 255])

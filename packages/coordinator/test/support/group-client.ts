@@ -3,14 +3,14 @@ import type { Call, GroupBench } from './group-bench.ts'
 
 const GROUP = 'g'
 
-/** A consumer that does what consumers do, a step at a time. */
+/** A simulated consumer that runs the group protocol one step at a time. */
 export class GroupClient {
   readonly instance: string | undefined
   id = ''
   generation = -1
-  /** Has an assignment of `generation`, as far as it knows. */
+  /** True if the client believes that it has an assignment for `generation`. */
   isStable = false
-  /** Gone without a word: does nothing any more. */
+  /** True if the client has died without leaving the group. */
   isGone = false
   #join: Call<JoinGroupResponse> | undefined
   #sync: Call<SyncGroupResponse> | undefined
@@ -38,13 +38,13 @@ export class GroupClient {
     this.id = ''
   }
 
-  /** The process begins anew: it has forgotten its id. */
+  /** Simulates a process restart, which loses the member id. */
   begin(): void {
     this.#forget()
     this.id = ''
   }
 
-  /** The connection is gone, and with it whatever was asked on it. */
+  /** Drops the connection and its pending requests. */
   disconnect(): void {
     this.#forget()
   }

@@ -19,11 +19,11 @@ import { storeEnded, syncGroup } from '../../src/group/classic/sync.ts'
 import { unloadGroup } from '../../src/group/classic/unload.ts'
 import type { StoredGroup } from '../../src/group/group-records.ts'
 
-/*
- * A transcript is a text file. A line that begins with `>` is a command: its name, a label where there
- * is an answer to wait for, and JSON. What follows it is written by the run: effects with `!`, answers
- * that come at once with `<`, and how the group stands then with `=`. Lines with `#` and empty lines
- * are the author's. `UPDATE_GOLDEN=1` writes the file anew; a person reads the difference.
+/**
+ * A transcript is a text file. A line starting with `>` is a command: a name, a label if there is a response to
+ * wait for, and JSON. The run generates the lines after it: effects (`!`), immediate responses (`<`) and the
+ * resulting group state (`=`). Comments (`#`) and empty lines are written by hand. `UPDATE_GOLDEN=1` regenerates
+ * the file; review the diff.
  */
 
 interface Fields {
@@ -48,13 +48,13 @@ interface Fields {
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1')
 
-/** Metadata of a protocol as consumers send it: version 0, and topics. */
+/** Encodes a consumer's protocol metadata: version 0 and the topics. */
 function subscription(topics: readonly string[]): Uint8Array {
   const parts = topics.flatMap((topic) => [0, topic.length, ...Buffer.from(topic)])
   return Uint8Array.from([0, 0, 0, 0, 0, topics.length, ...parts])
 }
 
-/** Runs one group by itself: no shard, no clock, no wheel. */
+/** Runs one group in isolation, without a shard, clock or timer wheel. */
 class Run {
   group: ClassicGroup = new ClassicGroup('g', 0)
   nowMs = 0
@@ -129,7 +129,7 @@ class Run {
         this.group = ClassicGroup.from('g', this.#stored!)
         return undefined
       default:
-        throw new Error(`no command ${name}`)
+        throw new Error(`unknown command ${name}`)
     }
   }
 
@@ -182,9 +182,9 @@ class Run {
 
   #shown(effect: GroupEffect): string {
     switch (effect.kind) {
-      case 'answerJoin':
+      case 'joinResponse':
         return `! join ${this.#joins.get(effect.to)}: ${joinText(effect.response)}`
-      case 'answerSync':
+      case 'syncResponse':
         return `! sync ${this.#joins.get(effect.to)}: ${syncText(effect.response)}`
       case 'store':
         this.#stores.push(effect)
@@ -235,7 +235,7 @@ function ofWhat(initial: InitialDelay | null): string {
   return initial === null ? '' : ` of ${initial.delayMs + initial.remainingMs}`
 }
 
-/** What differs from a response that says nothing. */
+/** Formats the fields that differ from a default response. */
 function differing(response: object, plain: object): string {
   const entries = Object.entries(response).filter(
     ([key, value]) =>
@@ -264,7 +264,7 @@ function storedText({ members, ...group }: StoredGroup): string {
   return `${Object.values(group).map(String).join(' ')} [${assigned.join(' ')}]`
 }
 
-/** Runs the commands of a transcript; its text as the run makes it. */
+/** Runs a transcript's commands and returns the regenerated text. */
 function runTranscript(recorded: string): string {
   let run = new Run()
   const lines: string[] = []
@@ -280,7 +280,7 @@ function runTranscript(recorded: string): string {
   return lines.join('\n')
 }
 
-/** The text of a transcript and what a run makes of it, the same when all is as it was. */
+/** Returns a transcript's recorded and regenerated text, which are equal if behavior is unchanged. */
 export function groupTranscript(name: string): { readonly recorded: string; readonly run: string } {
   const path = fileURLToPath(new URL(`../transcripts/${name}.txt`, import.meta.url))
   const recorded = readFileSync(path, 'utf8')

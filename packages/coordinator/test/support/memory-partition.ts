@@ -21,29 +21,29 @@ interface Held {
 }
 
 /**
- * A partition whose log is in memory: reads come a turn later, appends at once, unless they are held.
- * What is written is committed, as with one replica, unless followers lag.
+ * An in-memory partition. Reads complete on the next event loop turn, and appends immediately unless held. Writes
+ * commit at once, as with one replica, unless followers lag.
  */
 export class MemoryPartition implements CoordinatorLog {
   readonly topic = '__consumer_offsets'
   readonly partition: number
   leaderEpoch: LeaderEpoch = leaderEpoch(0)
-  /** What the next appends are refused with; 0 for none. */
+  /** Error code for the next appends; 0 for none. */
   refusal = 0
-  /** Appends wait until `release`. */
+  /** If true, appends wait until `release`. */
   isHolding = false
-  /** What is written is not committed until `catchUp`. */
+  /** If true, writes are not committed until `catchUp`. */
   isLagging = false
   readsCount = 0
-  /** Reads that are not released. */
+  /** Number of reads that have not been released. */
   openReads = 0
   readError = 0
-  /** The batch that the disk has changed; −1 for none. */
+  /** Offset of a corrupt batch; −1 for none. */
   corruptOffset = -1
   logStartOffset = 0
   readonly #batches: Kept[]
   readonly #watermark: Watermark
-  /** What was committed under leaders before, whether or not this one knows. */
+  /** End of the records committed under earlier leaders, even if this leader does not know it. */
   #endBefore: number
   #held: Held[]
 
@@ -59,7 +59,7 @@ export class MemoryPartition implements CoordinatorLog {
     return Math.max(this.#endBefore, this.highWatermark)
   }
 
-  /** The same log under a new leader: what a restart finds. */
+  /** Returns the same log in a new leader epoch, as after a restart. */
   reopened(): MemoryPartition {
     const partition = new MemoryPartition(this.partition, this.#batches)
     partition.leaderEpoch = leaderEpoch(this.leaderEpoch + 1)
@@ -67,8 +67,8 @@ export class MemoryPartition implements CoordinatorLog {
   }
 
   /**
-   * Another replica becomes the leader, and this one leads no more. It has what is committed, and at most
-   * so many `uncommitted` batches more; its high watermark may be behind (`known`).
+   * Moves leadership to another replica. It has all committed batches and at most `uncommitted` more. `known` sets
+   * its high watermark, which may lag.
    */
   failedOver(
     options: { readonly uncommitted?: number; readonly known?: number } = {},
@@ -122,7 +122,7 @@ export class MemoryPartition implements CoordinatorLog {
   }
 
   appendWritten(batch: Uint8Array, expected: LeaderEpoch): Completion<AppendOutcome> {
-    assert(expected === this.leaderEpoch, `an append in epoch ${expected} comes too late`)
+    assert(expected === this.leaderEpoch, `an append used the stale leader epoch ${expected}`)
     const completion = new Completion<AppendOutcome>()
     this.#held.push({ batch, completion })
     if (!this.isHolding) this.release()
@@ -133,7 +133,7 @@ export class MemoryPartition implements CoordinatorLog {
     this.#watermark.add(waiter)
   }
 
-  /** Followers have so many batches more; all, and whatever comes, where that is left out. */
+  /** Replicates this many more batches. Without an argument, replicates everything and stops lagging. */
   catchUp(batches?: number): void {
     this.isLagging = batches !== undefined
     const missing = this.#batches.filter(({ nextOffset }) => nextOffset > this.highWatermark)
@@ -141,7 +141,7 @@ export class MemoryPartition implements CoordinatorLog {
     if (last !== undefined) this.#watermark.moveTo(last.nextOffset)
   }
 
-  /** Ends the appends that are held, with `refusal` or in the log. */
+  /** Completes the held appends, with the injected error code if there is one. */
   release(): void {
     const held = this.#held
     this.#held = []
@@ -170,7 +170,7 @@ export class MemoryPartition implements CoordinatorLog {
       }
       const isFirst = pieces.length === 0
       if (sizeBytes + batch.bytes.length > maxBytes && !(isFirst && minOneBatch)) break
-      // A copy, spoilt on release: whoever keeps a view of it is found out.
+      // Return a copy that is overwritten on release, to catch code that keeps a view of it.
       pieces.push(Uint8Array.from(batch.bytes))
       sizeBytes += batch.bytes.length
       nextOffset = batch.nextOffset

@@ -25,15 +25,15 @@ export const textOf = ({ key, value }: CoordinatorRecord): TextRecord => ({
   value: value === null ? null : Buffer.from(value).toString(),
 })
 
-/** A shard's log whose appends end, and are committed, when and how the test says. */
+/** A shard log whose appends and commits are controlled by the test. */
 export class ScriptedLog implements ShardLog {
   batchBytesMax: number
-  /** Batches that are in the log, in order; a marker has no records. */
+  /** The appended batches, in order. A marker has no records. */
   readonly batches: (readonly TextRecord[])[] = []
   readonly transactions: (BatchTransaction | undefined)[] = []
-  /** Ends appends by itself, at once. */
+  /** If true, appends complete immediately. */
   isImmediate = false
-  /** Where the next batch will stand. */
+  /** Offset of the next batch. */
   endOffset = 0
   readonly #watermark = new Watermark()
   #built: readonly TextRecord[] = []
@@ -52,7 +52,7 @@ export class ScriptedLog implements ShardLog {
     return this.batches.flat()
   }
 
-  /** Of a log in which all offsets are records of `batches`. */
+  /** The committed records. Valid only if every offset is a record in `batches`. */
   get committed(): readonly TextRecord[] {
     return this.written.slice(0, this.highWatermark)
   }
@@ -83,13 +83,13 @@ export class ScriptedLog implements ShardLog {
     this.#watermark.add(waiter)
   }
 
-  /** The append in flight is written and committed (`errorCode` 0), as with one replica, or refused. */
+  /** Writes and commits the append in flight, as with one replica, or rejects it if `errorCode` is not 0. */
   end(errorCode: number): void {
     if (errorCode === 0) this.#watermark.moveTo(this.endOffset + this.#offsetsInFlight())
     this.write(errorCode)
   }
 
-  /** The append in flight is written, or refused: nothing is committed by that. */
+  /** Writes or rejects the append in flight, without committing it. */
   write(errorCode: number = 0): void {
     const append = this.#take()
     if (errorCode !== 0) {
@@ -101,17 +101,17 @@ export class ScriptedLog implements ShardLog {
     append.completion.resolve({ errorCode, lastOffset: offset(this.endOffset - 1) })
   }
 
-  /** Followers have the log up to `endOffset`. */
+  /** Replicates the log up to `endOffset`. */
   commit(endOffset: number = this.endOffset): void {
     this.#watermark.moveTo(endOffset)
   }
 
-  /** Another node leads: what is not committed will not be here. */
+  /** Simulates loss of leadership by failing all commit waiters. */
   lose(errorCode: number): void {
     this.#watermark.refuseAll(errorCode)
   }
 
-  /** It broke instead of answering. */
+  /** Fails the append in flight with an exception. */
   breakDown(error: Error): void {
     this.#take().completion.reject(error)
   }

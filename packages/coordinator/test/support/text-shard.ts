@@ -11,7 +11,7 @@ import { TimelineMap } from '../../src/runtime/timeline-map.ts'
 import { ManualClock } from '@samsa/testkit/by-hand'
 import { ScriptedLog, textOf } from './scripted-log.ts'
 
-/** The plainest state there is: texts by key. */
+/** A minimal shard state: strings by key. */
 export class TextState implements ShardState {
   readonly texts: TimelineMap<string, string>
   readonly context: ShardContext<TextState>
@@ -30,7 +30,7 @@ export class TextState implements ShardState {
     else this.texts.set(key, value)
   }
 
-  /** The end of a transaction is a text like others, so that it is undone and read like them. */
+  /** Stores a transaction's outcome as an ordinary entry, so that it is reverted and read like the others. */
   replayMarker(producerId: number, isCommitted: boolean): void {
     this.texts.set(`producer ${producerId}`, isCommitted ? 'committed' : 'aborted')
   }
@@ -55,7 +55,7 @@ export class TextState implements ShardState {
   }
 }
 
-/** In one go. */
+/** Starts the shard without yielding. */
 export function start(shard: Shard<TextState>, endOffset: number = 0): void {
   for (const _turn of shard.start(offset(endOffset))) continue
 }
@@ -67,7 +67,7 @@ export interface TextShard {
   readonly log: ScriptedLog
   readonly clock: ManualClock
   readonly wheel: Wheel
-  /** How often the shard has asked to be loaded anew. */
+  /** Returns how often the shard has requested a reload. */
   readonly outOfStep: () => number
 }
 
@@ -90,15 +90,15 @@ export function textShard(
   return { shard, log, clock, wheel, outOfStep: () => outOfStepCount }
 }
 
-/** What became of an operation: undefined while it waits. */
+/** The outcome of an operation; `value` is undefined while it is pending. */
 export interface Answer {
   readonly name: string
   value: string | undefined
-  /** The operation lets the next request of its connection in. */
+  /** True once the operation admits its connection's next request. */
   hasTakenEffect: boolean
 }
 
-/** Runs the operation and keeps its answer; `answered` gets the names in the order of the answers. */
+/** Runs the operation and records its outcome. Its name is appended to `responded` when it responds. */
 export function ask(
   shard: Shard<TextState>,
   operation: WriteOperation<TextState, string>,
@@ -121,7 +121,7 @@ export function ask(
   return answer
 }
 
-/** An operation that writes what `records` says and answers `done`. */
+/** An operation that writes `records` and responds with `done`. */
 export function writing(
   name: string,
   records: readonly CoordinatorRecord[],

@@ -1,7 +1,7 @@
 import { offset, type Offset } from '@samsa/base'
 import type { CommitWaiter } from '../../src/runtime/coordinator-log.ts'
 
-/** A high watermark that moves when the test says so, and those who wait for it. */
+/** A high watermark that the test advances, with its waiters. */
 export class Watermark {
   #value: number
   #waiters: CommitWaiter[] = []
@@ -14,7 +14,7 @@ export class Watermark {
     return offset(this.#value)
   }
 
-  /** Tells of commits in order of offset, as a partition does. */
+  /** Advances the high watermark and notifies waiters in offset order, like a real partition. */
   moveTo(value: number): void {
     this.#value = Math.max(this.#value, value)
     const reached = this.#waiters.filter(({ awaitedOffset }) => awaitedOffset <= this.#value)

@@ -9,42 +9,45 @@ export const CONSUMER_PROTOCOL_TYPE = 'consumer'
 export const NO_ASSIGNMENT: Uint8Array = new Uint8Array(0)
 
 /**
- * A group with its members as they are now; what of it is durable is a `StoredGroup`. It begins as
- * what was stored, or empty; a group without members needs no such object.
+ * The in-memory state of a classic group and its members. The durable part is a `StoredGroup`. An instance starts
+ * empty or from the stored state; a group without members needs no instance.
  *
- * Invariants: a member is in `members` or its id in `pendingJoin`, never both; `leaderId` is a member,
- * or null when there is none; `awaitingJoinCount` members wait for an answer to their JoinGroup.
+ * Invariants: a member is in `members` or its id is in `pendingJoin`, never both. `leaderId` is a member, or null
+ * if there are no members. `awaitingJoinCount` is the number of members waiting for a JoinGroup response.
  */
 export class ClassicGroup {
   readonly groupId: string
   state: GroupState
   previousState: GroupState
-  /** Wall time of the last change of state. */
+  /** Wall-clock time of the last state change. */
   stateTimestampMs: number
   generation: number
-  /** Null until a first member has joined. */
+  /** Null until the first member joins. */
   protocolType: string | null
-  /** Chosen at the end of the last rebalance; null without members. */
+  /** The protocol selected at the end of the last rebalance; null if the group has no members. */
   protocol: string | null
   leaderId: string | null
-  /** By member id, in order of joining. */
+  /** Members by member id, in join order. */
   readonly members: Map<string, Member>
-  /** Member ids by instance id. */
+  /** Member ids by group instance id. */
   readonly staticMembers: Map<string, string>
-  /** Ids handed out (MEMBER_ID_REQUIRED) whose bearers have not come back yet. */
+  /** Member ids returned with MEMBER_ID_REQUIRED whose clients have not rejoined yet. */
   readonly pendingJoin: Set<string>
-  /** Members whose SyncGroup of this generation has not come yet. */
+  /** Members that have not sent SyncGroup in this generation yet. */
   readonly pendingSync: Set<string>
   awaitingJoinCount: number
-  /** Its first record is on its way: until that is committed, there is no group for others to see. */
+  /** True until the group's first record is committed. Until then, other clients cannot see the group. */
   isBeingCreated: boolean
-  /** The wait for members ended meanwhile: the generation begins once the group is created. */
+  /**
+   * The join phase ended while the group's first record was uncommitted. The generation starts once that record
+   * commits.
+   */
   isJoinDue: boolean
-  /** Somebody came while the first rebalance waited: it may wait again. */
+  /** A member joined during the initial rebalance delay, so the delay may be extended. */
   hasNewMember: boolean
-  /** Of all members of this generation; null when they do not say. */
+  /** Topics subscribed to by the members of this generation; null if the subscriptions are unknown. */
   topics: ReadonlySet<string> | null
-  /** How many members speak a protocol. */
+  /** Number of members that support each protocol. */
   readonly #speakers: Map<string, number>
 
   constructor(groupId: string, nowMs: number) {
@@ -85,7 +88,7 @@ export class ClassicGroup {
     return group
   }
 
-  /** What a record says of the group, with these assignments. */
+  /** Builds the group's stored form with the given assignments. */
   toStored(assignmentOf: (member: Member) => Uint8Array): StoredGroup {
     return {
       protocolType: this.protocolType,
@@ -114,7 +117,7 @@ export class ClassicGroup {
     return this.members.size === this.awaitingJoinCount && this.pendingJoin.size === 0
   }
 
-  /** The most patient member's; 0 without members. */
+  /** The largest rebalance timeout of any member; 0 if there are no members. */
   get rebalanceTimeoutMs(): number {
     let timeoutMs = 0
     for (const member of this.members.values()) {
@@ -138,7 +141,10 @@ export class ClassicGroup {
     const { memberId, groupInstanceId } = member
     if (this.members.size === 0) this.protocolType = protocolType
     if (groupInstanceId !== null) {
-      assert(!this.staticMembers.has(groupInstanceId), `instance ${groupInstanceId} joins twice`)
+      assert(
+        !this.staticMembers.has(groupInstanceId),
+        `group instance ${groupInstanceId} is already a member`,
+      )
       this.staticMembers.set(groupInstanceId, memberId)
     }
     this.leaderId ??= memberId
@@ -148,7 +154,7 @@ export class ClassicGroup {
     this.pendingJoin.delete(memberId)
   }
 
-  /** Takes away a member, or an id that was handed out. Whoever waits for an answer has had it before. */
+  /** Removes a member or a pending member id. The caller must first respond to the member's parked requests. */
   remove(memberId: string): void {
     const member = this.members.get(memberId)
     if (member !== undefined) {
@@ -173,17 +179,17 @@ export class ClassicGroup {
     this.#count(member, 1)
   }
 
-  /** The member's JoinGroup waits (again), or waits no more. */
+  /** Sets or clears the member's parked JoinGroup request. */
   setAwaitingJoin(member: Member, waiter: Member['awaitingJoin']): void {
     if (waiter !== undefined && member.awaitingJoin === undefined) this.awaitingJoinCount++
     if (waiter === undefined && member.awaitingJoin !== undefined) this.awaitingJoinCount--
     member.awaitingJoin = waiter
   }
 
-  /** An instance goes on under another member id. Whoever waited under the old one has been told. */
+  /** Gives a static member a new member id. The caller must first respond to requests parked under the old id. */
   renameStatic(old: Member, memberId: string): Member {
     const { groupInstanceId, clientId, clientHost } = old
-    assert(groupInstanceId !== null, `${old.memberId} is no static member`)
+    assert(groupInstanceId !== null, `${old.memberId} is not a static member`)
     const member = new Member(
       { memberId, groupInstanceId, clientId, clientHost },
       old,
@@ -200,14 +206,14 @@ export class ClassicGroup {
     return member
   }
 
-  /** Whether a member with these protocols can be one of the group. */
+  /** Whether a member with these protocols is compatible with the group. */
   accepts(protocolType: string, protocols: MemberTerms['protocols']): boolean {
     if (this.state === 'Empty') return protocolType !== '' && protocols.length > 0
     if (this.protocolType !== protocolType) return false
     return protocols.some(({ name }) => this.#isSpokenByAll(name))
   }
 
-  /** The protocol that most members prefer of those that all speak. */
+  /** Selects the protocol that most members prefer among those that all members support. */
   selectProtocol(): string {
     const votes = new Map<string, number>()
     for (const { protocols } of this.members.values()) {
@@ -215,11 +221,11 @@ export class ClassicGroup {
       if (choice !== undefined) votes.set(choice.name, (votes.get(choice.name) ?? 0) + 1)
     }
     const best = mostVotes(votes)
-    assert(best !== undefined, `no protocol is spoken by all members of group ${this.groupId}`)
+    assert(best !== undefined, `no protocol is supported by all members of group ${this.groupId}`)
     return best
   }
 
-  /** The rebalance is over: a generation with a protocol for those who are there, or an empty one. */
+  /** Ends the join phase and starts the next generation: with a selected protocol, or Empty if no members remain. */
   beginGeneration(nowMs: number): void {
     this.generation++
     this.pendingSync.clear()
@@ -235,8 +241,8 @@ export class ClassicGroup {
   }
 
   /**
-   * The leader, where it has rejoined, else the first member that has. False when nobody has, so that
-   * there is no generation to begin.
+   * Keeps the group leader if it has rejoined, else elects the first member that has. Returns false if no member
+   * has rejoined.
    */
   electJoinedLeader(): boolean {
     if (this.leaderId === null) return false

@@ -3,18 +3,18 @@ import type { JoinGroupResponse, SyncGroupResponse } from '@samsa/protocol'
 import type { StoredGroup } from '../group-records.ts'
 import type { MemberTerms } from './member.ts'
 
-/** How a wait for members goes on: the first rebalance of a group is prolonged while members come. */
+/** State of the initial rebalance delay, which is extended while new members keep joining. */
 export interface InitialDelay {
   readonly delayMs: number
-  /** What is left of the rebalance timeout after it. */
+  /** Rebalance timeout that remains after this delay. */
   readonly remainingMs: number
 }
 
-/** What a store was for, so that the group goes on once its record is committed, or is not. */
+/** Why a group record was written. Determines how the group continues when the write commits or fails. */
 export type AfterStore =
-  /** The group has come to be. */
+  /** The group was created. */
   | { readonly kind: 'created' }
-  /** Its last member is gone. */
+  /** The last member left the group. */
   | { readonly kind: 'emptied' }
   | {
       readonly kind: 'assigned'
@@ -26,23 +26,26 @@ export type AfterStore =
       readonly memberId: string
       readonly oldMemberId: string
       readonly oldTerms: MemberTerms
-      /** Before the change; clients that cannot skip an assignment are not told of the new one. */
+      /**
+       * The group leader before the id change. Clients that cannot skip assignment get this id instead of the new
+       * one.
+       */
       readonly oldLeaderId: string | null
       readonly canSkipAssignment: boolean
     }
 
 /**
- * What a decision of a group wants done, in this order. A timer of a kind (a session, by member)
- * replaces the one before it. At most one store comes out of a decision.
+ * A side effect requested by a group state change; effects run in order. Starting a timer replaces the previous
+ * timer of the same kind (for sessions, of the same member). One step produces at most one `store` effect.
  */
 export type GroupEffect =
   | {
-      readonly kind: 'answerJoin'
+      readonly kind: 'joinResponse'
       readonly to: Completion<JoinGroupResponse>
       readonly response: JoinGroupResponse
     }
   | {
-      readonly kind: 'answerSync'
+      readonly kind: 'syncResponse'
       readonly to: Completion<SyncGroupResponse>
       readonly response: SyncGroupResponse
     }
@@ -52,16 +55,16 @@ export type GroupEffect =
   | {
       readonly kind: 'joinTimer'
       readonly delayMs: number
-      /** Null once the group has had members: time is up when it ends. */
+      /** Null except in the initial rebalance. If null, the timer is never extended. */
       readonly initial: InitialDelay | null
     }
   | { readonly kind: 'endJoinTimer' }
   | { readonly kind: 'syncTimer'; readonly timeoutMs: number; readonly generation: number }
   | { readonly kind: 'endSyncTimer' }
-  /** For the log. */
+  /** A debug log line. */
   | { readonly kind: 'note'; readonly text: string }
 
-/** `group.*` of the configuration, as it is now. */
+/** Current values of the `group.*` configs. */
 export interface GroupSettings {
   /** `group.initial.rebalance.delay.ms` */
   readonly initialRebalanceDelayMs: number
@@ -69,7 +72,7 @@ export interface GroupSettings {
   readonly groupSizeMax: number
 }
 
-/** One decision: what it knows, and what it wants. */
+/** One step of the group state machine: its inputs and the effects it has produced. */
 export interface GroupTurn {
   readonly nowMs: number
   readonly settings: GroupSettings

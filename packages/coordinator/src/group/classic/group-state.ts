@@ -3,13 +3,15 @@ import { assert } from '@samsa/base'
 /**
  * States of a classic group.
  *
- * | state               | means                                    | becomes                                                                       |
- * | ------------------- | ---------------------------------------- | ----------------------------------------------------------------------------- |
- * | Empty               | no members; offsets, and ids handed out   | PreparingRebalance: a member joins · Dead                                     |
- * | PreparingRebalance  | waits until all members have (re)joined   | CompletingRebalance: all joined, or time is up · Empty: all are gone · Dead   |
- * | CompletingRebalance | waits for the leader's assignments        | Stable: they are stored · PreparingRebalance: a member joins, leaves, is lost, misses the sync; the store failed · Dead |
- * | Stable              | every member has its assignment           | PreparingRebalance: a member joins, leaves, is lost · Dead                    |
- * | Dead                | deleted, or another node's from now on    | –                                                                             |
+ * | state | meaning | next states |
+ * | --- | --- | --- |
+ * | Empty | no members; may have offsets and pending member ids | PreparingRebalance: a member joins · Dead |
+ * | PreparingRebalance | waiting for all members to (re)join | CompletingRebalance: all joined, or timeout · Empty:
+ * all left · Dead |
+ * | CompletingRebalance | waiting for the leader's assignments | Stable: assignments stored · PreparingRebalance: a
+ * member joins, leaves, expires or misses the sync, or the write failed · Dead |
+ * | Stable | every member has its assignment | PreparingRebalance: a member joins, leaves or expires · Dead |
+ * | Dead | deleted, or moved to another coordinator | – |
  */
 export type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead'
 
@@ -22,7 +24,7 @@ const NEXT: Readonly<Record<GroupState, readonly GroupState[]>> = {
 }
 
 export function assertTransition(groupId: string, from: GroupState, to: GroupState): void {
-  assert(NEXT[from].includes(to), `group ${groupId} cannot go from ${from} to ${to}`)
+  assert(NEXT[from].includes(to), `group ${groupId} cannot transition from ${from} to ${to}`)
 }
 
 export function canPrepareRebalance(state: GroupState): boolean {

@@ -3,8 +3,8 @@ import type { ClassicGroup } from './classic-group.ts'
 import { generationRefusal } from './validate-member.ts'
 
 /**
- * What a member's heartbeat is told. After NONE and REBALANCE_IN_PROGRESS its session goes on: the
- * caller sees to it, so that a heartbeat makes no effect of its own.
+ * Returns the error code for a member's heartbeat. After NONE or REBALANCE_IN_PROGRESS the caller extends the
+ * session, so a heartbeat needs no effect list.
  */
 export function heartbeat(
   group: ClassicGroup,
@@ -19,8 +19,8 @@ export function heartbeat(
 }
 
 /**
- * Whether a member, or somebody who only keeps offsets in the group, may commit offsets now. A consumer
- * that manages its own partitions (generation −1) may while the group has no members.
+ * Checks whether a client may commit offsets for this group now. A consumer with manual partition assignment
+ * (generation −1) may commit only while the group has no members.
  */
 export function commitRefusal(
   group: ClassicGroup,

@@ -5,22 +5,22 @@ import type { GroupTurn } from './effects.ts'
 import type { Member, MemberIdentity, MemberTerms } from './member.ts'
 import { joinRefusal } from './responses.ts'
 
-/** A member, or one to be, asks to be part of the group. */
+/** A JoinGroup request from a new or existing member. */
 export interface JoinCommand extends MemberIdentity, MemberTerms {
-  /** '' for a member that has none; `newMemberId` is its own then. */
+  /** Empty if the member has no id yet; it then gets `newMemberId`. */
   readonly memberId: string
   readonly newMemberId: string
   readonly protocolType: string
-  /** KIP-394 (v4): an id is handed out first, and the member comes back with it. */
+  /** KIP-394 (v4 and later): the coordinator first returns a member id, and the client rejoins with it. */
   readonly requiresMemberId: boolean
-  /** KIP-814 (v9) */
+  /** KIP-814 (v9 and later): the leader can be instructed to skip computing the assignment. */
   readonly canSkipAssignment: boolean
-  /** What the client says (KIP-800); null when nothing. */
+  /** The client's reason for joining (KIP-800); null if it gave none. */
   readonly reason: string | null
   readonly waiter: Completion<JoinGroupResponse>
 }
 
-/** The member's terms are these from now on, and this JoinGroup is the one that waits. */
+/** Updates the member's timeouts and protocols and parks this JoinGroup request in place of any earlier one. */
 export function takeOver(
   group: ClassicGroup,
   member: Member,
@@ -28,9 +28,9 @@ export function takeOver(
   turn: GroupTurn,
 ): void {
   if (member.awaitingJoin !== undefined) {
-    // It asked again on another connection: the first question has nobody to hear the answer.
+    // The member resent JoinGroup on another connection, so fail the earlier, abandoned request.
     const response = joinRefusal(ErrorCode.REBALANCE_IN_PROGRESS, member.memberId)
-    turn.effects.push({ kind: 'answerJoin', to: member.awaitingJoin, response })
+    turn.effects.push({ kind: 'joinResponse', to: member.awaitingJoin, response })
   }
   group.update(member, command)
   group.setAwaitingJoin(member, command.waiter)

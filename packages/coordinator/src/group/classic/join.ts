@@ -8,7 +8,10 @@ import { joined, joinRefusal } from './responses.ts'
 import { replaceStaticMember } from './static-member.ts'
 import { memberRefusal } from './validate-member.ts'
 
-/** How long a new member's JoinGroup waits: it cannot send heartbeats yet, and may be gone. */
+/**
+ * Session timeout of a new member while its JoinGroup is parked. The member cannot send heartbeats yet and may have
+ * died.
+ */
 export const NEW_MEMBER_SESSION_MS = 300_000
 
 export function joinGroup(group: ClassicGroup, command: JoinCommand, turn: GroupTurn): void {
@@ -23,7 +26,7 @@ export function joinGroup(group: ClassicGroup, command: JoinCommand, turn: Group
   else joinWithId(group, command, turn)
 }
 
-/** Members that are there already do not count as coming. */
+/** Checks `group.max.size`. Existing members do not count as additions. */
 function hasRoom(group: ClassicGroup, memberId: string, turn: GroupTurn): boolean {
   const { groupSizeMax } = turn.settings
   switch (group.state) {
@@ -31,7 +34,8 @@ function hasRoom(group: ClassicGroup, memberId: string, turn: GroupTurn): boolea
     case 'Dead':
       return true
     case 'PreparingRebalance':
-      // Those who wait count, not all members: if the limit has come down, the last to rejoin are out.
+      // Count only members that have rejoined. If `group.max.size` was lowered, the last ones to rejoin are
+      // removed.
       return (
         group.members.get(memberId)?.awaitingJoin !== undefined ||
         group.awaitingJoinCount < groupSizeMax
@@ -42,7 +46,7 @@ function hasRoom(group: ClassicGroup, memberId: string, turn: GroupTurn): boolea
   }
 }
 
-/** The last to rejoin a group that is full is no member any more. */
+/** Removes a member that tried to rejoin a full group. */
 function turnAway(group: ClassicGroup, memberId: string, turn: GroupTurn): void {
   const member = group.members.get(memberId)
   if (member !== undefined) removeMember(group, member, turn)
@@ -85,16 +89,17 @@ function joinWithId(group: ClassicGroup, command: JoinCommand, turn: GroupTurn):
   }
   switch (group.state) {
     case 'PreparingRebalance':
-      return rejoin(group, member, command, 'rejoins', turn)
+      return rejoin(group, member, command, 'rejoined', turn)
     case 'CompletingRebalance':
-      // The answer to its first JoinGroup may have been lost.
+      // The response to the member's earlier JoinGroup may have been lost.
       if (member.speaks(command.protocols)) return tell(group, command, turn)
-      return rejoin(group, member, command, 'has changed what it joins with', turn)
+      return rejoin(group, member, command, 'rejoined with changed metadata', turn)
     case 'Stable':
-      // A leader asks for a new assignment this way, whatever it comes with.
-      if (group.isLeader(memberId)) return rejoin(group, member, command, 'leads and rejoins', turn)
+      // A JoinGroup from the group leader always triggers a rebalance, even if its metadata is unchanged.
+      if (group.isLeader(memberId))
+        return rejoin(group, member, command, 'rejoined as group leader', turn)
       if (member.speaks(command.protocols)) return tell(group, command, turn)
-      return rejoin(group, member, command, 'has changed what it joins with', turn)
+      return rejoin(group, member, command, 'rejoined with changed metadata', turn)
     case 'Empty':
     case 'Dead':
       return refuse(command, ErrorCode.UNKNOWN_MEMBER_ID, memberId, turn)
@@ -120,7 +125,7 @@ function addMember(
   member.awaitingJoin = command.waiter
   group.add(member, command.protocolType)
   turn.effects.push({ kind: 'session', memberId, timeoutMs: NEW_MEMBER_SESSION_MS })
-  rebalance(group, `member ${memberId} joins${because(command)}`, turn)
+  rebalance(group, `member ${memberId} joined${because(command)}`, turn)
 }
 
 function rejoin(
@@ -136,10 +141,10 @@ function rejoin(
 
 function tell(group: ClassicGroup, command: JoinCommand, turn: GroupTurn): void {
   const response = joined(group, command.memberId)
-  turn.effects.push({ kind: 'answerJoin', to: command.waiter, response })
+  turn.effects.push({ kind: 'joinResponse', to: command.waiter, response })
 }
 
 function refuse(command: JoinCommand, errorCode: number, memberId: string, turn: GroupTurn): void {
   const response = joinRefusal(errorCode, memberId)
-  turn.effects.push({ kind: 'answerJoin', to: command.waiter, response })
+  turn.effects.push({ kind: 'joinResponse', to: command.waiter, response })
 }

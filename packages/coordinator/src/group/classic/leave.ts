@@ -5,12 +5,12 @@ import { completeJoinIfReady, rebalance, removeMember } from './rebalance.ts'
 import { memberRefusal } from './validate-member.ts'
 
 export interface LeavingMember {
-  /** '' for a static member that an administrator names by its instance. */
+  /** Empty if an administrator removes a static member by its group instance id. */
   readonly memberId: string
   readonly groupInstanceId: string | null
 }
 
-/** Members leave, each for itself; one rebalance for all of them. */
+/** Removes each member independently, then triggers a single rebalance. */
 export function leaveGroup(
   group: ClassicGroup,
   leaving: readonly LeavingMember[],
@@ -24,12 +24,12 @@ export function leaveGroup(
   })
   if (left.length === 0) return results
   if (group.state === 'Stable' || group.state === 'CompletingRebalance') {
-    rebalance(group, `members leave: ${left.join(', ')}`, turn)
+    rebalance(group, `members left: ${left.join(', ')}`, turn)
   } else completeJoinIfReady(group, turn)
   return results
 }
 
-/** A group that has nobody of that name. */
+/** LeaveGroup results for a group without members: UNKNOWN_MEMBER_ID for each. */
 export function leaveNobody(leaving: readonly LeavingMember[]): LeaveGroupResponseMember[] {
   return leaving.map(({ memberId, groupInstanceId }) =>
     leaveGroupResponseMember({

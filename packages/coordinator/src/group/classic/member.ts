@@ -1,7 +1,7 @@
 import type { Completion } from '@samsa/base'
 import type { JoinGroupResponse, SyncGroupResponse } from '@samsa/protocol'
 
-/** A way of sharing work that a member speaks, in its order of preference. */
+/** An assignment protocol that a member supports. Members list them in order of preference. */
 export interface MemberProtocol {
   readonly name: string
   readonly metadata: Uint8Array
@@ -9,10 +9,10 @@ export interface MemberProtocol {
 
 export interface MemberIdentity {
   readonly memberId: string
-  /** A static member's (KIP-345); null for a dynamic one. */
+  /** Set for a static member (KIP-345); null for a dynamic member. */
   readonly groupInstanceId: string | null
   readonly clientId: string
-  /** `/` and the address, as Apache Kafka writes it. */
+  /** The client address prefixed with `/`, as Apache Kafka writes it. */
   readonly clientHost: string
 }
 
@@ -22,7 +22,7 @@ export interface MemberTerms {
   readonly protocols: readonly MemberProtocol[]
 }
 
-/** An id that was handed out is not one: its bearer has not joined yet. */
+/** A member of a classic group. A pending member id (MEMBER_ID_REQUIRED) has no `Member` until its client rejoins. */
 export class Member implements MemberIdentity {
   readonly memberId: string
   readonly groupInstanceId: string | null
@@ -32,11 +32,14 @@ export class Member implements MemberIdentity {
   sessionTimeoutMs: number
   protocols: readonly MemberProtocol[]
   assignment: Uint8Array
-  /** Never answered yet: it has no id to send heartbeats with, so its session may end while it waits. */
+  /**
+   * True until the member's first JoinGroup response. A new member has no id to heartbeat with, so its session can
+   * expire while it waits.
+   */
   isNew: boolean
-  /** JoinGroup that waits for the others. */
+  /** The parked JoinGroup request, waiting for the other members to join. */
   awaitingJoin: Completion<JoinGroupResponse> | undefined
-  /** SyncGroup that waits for the leader's. */
+  /** The parked SyncGroup request, waiting for the leader's assignments. */
   awaitingSync: Completion<SyncGroupResponse> | undefined
 
   constructor(identity: MemberIdentity, terms: MemberTerms, assignment: Uint8Array) {
@@ -57,18 +60,18 @@ export class Member implements MemberIdentity {
     return this.groupInstanceId !== null
   }
 
-  /** Whoever waits for an answer of ours owes no heartbeat. */
+  /** A member with a parked JoinGroup or SyncGroup request does not have to send heartbeats. */
   get hasSatisfiedHeartbeat(): boolean {
     if (this.isNew) return false
     return this.awaitingJoin !== undefined || this.awaitingSync !== undefined
   }
 
-  /** Undefined when it does not speak the protocol. */
+  /** The member's metadata for a protocol; undefined if the member does not support the protocol. */
   metadataFor(protocol: string | null): Uint8Array | undefined {
     return this.protocols.find(({ name }) => name === protocol)?.metadata
   }
 
-  /** Whether it comes with what it came with last time, in the same order. */
+  /** Whether the protocols and their metadata equal those of the member's last join, in the same order. */
   speaks(protocols: readonly MemberProtocol[]): boolean {
     return (
       protocols.length === this.protocols.length &&

@@ -1,11 +1,11 @@
 import { javaHash } from '@samsa/protocol'
 
-/** Buckets of a Java HashMap of up to twelve entries. */
+/** Bucket count of a Java HashMap with up to twelve entries. */
 const BUCKETS = 16
 
 /**
- * The choice with most votes; undefined without any. On a tie the one that Apache Kafka takes: it
- * counts in a Java HashMap, whose order is that of the hashes.
+ * Returns the name with the most votes; undefined if there are no votes. Ties are broken as in Apache Kafka, by the
+ * iteration order of a Java HashMap.
  */
 export function mostVotes(votes: ReadonlyMap<string, number>): string | undefined {
   let best: string | undefined

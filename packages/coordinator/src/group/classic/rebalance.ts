@@ -5,15 +5,15 @@ import { canPrepareRebalance } from './group-state.ts'
 import type { Member } from './member.ts'
 import { answerJoin, answerSync, joined, joinRefusal, synced, syncRefusal } from './responses.ts'
 
-/** A rebalance where the group's state allows to begin one; else the one under way may be over now. */
+/** Starts a rebalance if the group's state allows it. Otherwise checks whether the current join phase is complete. */
 export function rebalance(group: ClassicGroup, reason: string, turn: GroupTurn): void {
   if (canPrepareRebalance(group.state)) prepareRebalance(group, reason, turn)
   else completeJoinIfReady(group, turn)
 }
 
 /**
- * Members are to rejoin. Those that wait for an assignment are told so; the others learn it from their
- * next heartbeat. A group that was empty waits a while for more members to come.
+ * Starts a rebalance. Members waiting for an assignment get REBALANCE_IN_PROGRESS now, the others on their next
+ * heartbeat. A previously empty group first waits for more members.
  */
 export function prepareRebalance(group: ClassicGroup, reason: string, turn: GroupTurn): void {
   if (group.state === 'CompletingRebalance') {
@@ -27,19 +27,22 @@ export function prepareRebalance(group: ClassicGroup, reason: string, turn: Grou
     turn.effects.push({ kind: 'joinTimer', delayMs, initial: { delayMs, remainingMs } })
   }
   group.transitionTo('PreparingRebalance', turn.nowMs)
-  note(turn, `generation ${group.generation} ends: ${reason}`)
+  note(turn, `rebalancing group in generation ${group.generation}: ${reason}`)
   if (isInitial) return
   if (group.hasAllJoined) completeJoin(group, turn)
   else turn.effects.push({ kind: 'joinTimer', delayMs: group.rebalanceTimeoutMs, initial: null })
 }
 
-/** Ends the wait for members if none is missing. A first rebalance ends by its timer alone. */
+/** Completes the join phase if all members have joined. An initial rebalance completes only by its timer. */
 export function completeJoinIfReady(group: ClassicGroup, turn: GroupTurn): void {
   if (group.state !== 'PreparingRebalance' || group.previousState === 'Empty') return
   if (group.hasAllJoined) completeJoin(group, turn)
 }
 
-/** Time is up for those who have not (re)joined, unless a first rebalance is prolonged. */
+/**
+ * Handles the join timeout: completes the join phase without the missing members, or extends the initial rebalance
+ * delay.
+ */
 export function joinTimerEnded(
   group: ClassicGroup,
   initial: InitialDelay | null,
@@ -56,8 +59,8 @@ export function joinTimerEnded(
 }
 
 /**
- * The next generation, of those who are there, once there is a group at all. Dynamic members that have not rejoined are out; static
- * ones stay until their session ends.
+ * Starts the next generation, deferred until the group's first record is committed. Dynamic members that have not
+ * rejoined are removed; static members stay until their session expires.
  */
 export function completeJoin(group: ClassicGroup, turn: GroupTurn): void {
   turn.effects.push({ kind: 'endJoinTimer' })
@@ -69,10 +72,11 @@ export function completeJoin(group: ClassicGroup, turn: GroupTurn): void {
     if (member.awaitingJoin !== undefined || member.isStatic) continue
     group.remove(member.memberId)
     turn.effects.push({ kind: 'endSession', memberId: member.memberId })
-    note(turn, `member ${member.memberId} has not rejoined`)
+    note(turn, `removed member ${member.memberId}: it did not rejoin in time`)
   }
   if (!group.electJoinedLeader() && group.members.size > 0) {
-    // Static members that are all away: until their sessions end there is nobody to lead.
+    // Only static members remain and none has rejoined, so there is no leader. Keep waiting until one rejoins or
+    // their sessions expire.
     turn.effects.push({ kind: 'joinTimer', delayMs: group.rebalanceTimeoutMs, initial: null })
     return
   }
@@ -82,7 +86,7 @@ export function completeJoin(group: ClassicGroup, turn: GroupTurn): void {
     turn.effects.push({ kind: 'store', group: stored, after: { kind: 'emptied' } })
     return
   }
-  note(turn, `generation ${group.generation} begins with ${group.members.size} members`)
+  note(turn, `generation ${group.generation} started with ${group.members.size} members`)
   for (const member of group.members.values()) {
     answerJoin(group, member, joined(group, member.memberId), turn)
     extendSession(member, turn)
@@ -96,7 +100,7 @@ export function completeJoin(group: ClassicGroup, turn: GroupTurn): void {
   })
 }
 
-/** Members that have not asked for their assignment in time are out. */
+/** Removes the members that did not send SyncGroup in time. */
 export function syncTimerEnded(group: ClassicGroup, generation: number, turn: GroupTurn): void {
   if (generation !== group.generation || group.pendingSync.size === 0) return
   if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return
@@ -105,14 +109,14 @@ export function syncTimerEnded(group: ClassicGroup, generation: number, turn: Gr
     group.remove(memberId)
     turn.effects.push({ kind: 'endSession', memberId })
   }
-  prepareRebalance(group, `no SyncGroup came in time from ${missing.join(', ')}`, turn)
+  prepareRebalance(group, `timed out waiting for SyncGroup from ${missing.join(', ')}`, turn)
 }
 
-/** Nothing was heard of a member, or of the bearer of an id that was handed out. */
+/** Handles the session timeout of a member or of a pending member id. */
 export function sessionEnded(group: ClassicGroup, memberId: string, turn: GroupTurn): void {
   if (group.pendingJoin.has(memberId)) {
     group.remove(memberId)
-    note(turn, `the id ${memberId} was never used`)
+    note(turn, `pending member id ${memberId} expired unused`)
     completeIfLastMissing(group, turn)
     return
   }
@@ -120,11 +124,11 @@ export function sessionEnded(group: ClassicGroup, memberId: string, turn: GroupT
   if (member === undefined || member.hasSatisfiedHeartbeat) return
   removeMember(group, member, turn)
   if (group.state === 'Stable' || group.state === 'CompletingRebalance') {
-    rebalance(group, `the session of member ${memberId} ended`, turn)
+    rebalance(group, `session of member ${memberId} expired`, turn)
   } else completeIfLastMissing(group, turn)
 }
 
-/** A member is out; its JoinGroup, if one waits, is told to begin anew. */
+/** Removes a member. Its parked JoinGroup or SyncGroup request gets UNKNOWN_MEMBER_ID. */
 export function removeMember(group: ClassicGroup, member: Member, turn: GroupTurn): void {
   answerJoin(group, member, joinRefusal(ErrorCode.UNKNOWN_MEMBER_ID, ''), turn)
   answerSync(member, syncRefusal(ErrorCode.UNKNOWN_MEMBER_ID), turn)
@@ -132,7 +136,7 @@ export function removeMember(group: ClassicGroup, member: Member, turn: GroupTur
   turn.effects.push({ kind: 'endSession', memberId: member.memberId })
 }
 
-/** Every member has its assignment; those that wait for it are answered. */
+/** Stores each member's assignment and responds to the parked SyncGroup requests. */
 export function assign(
   group: ClassicGroup,
   assignments: ReadonlyMap<string, Uint8Array>,
@@ -145,7 +149,7 @@ export function assign(
   group.transitionTo('Stable', turn.nowMs)
 }
 
-/** Nobody gets an assignment in this generation; those that wait for one are told the error. */
+/** Clears this generation's assignments and fails the parked SyncGroup requests with `errorCode`. */
 export function dropAssignments(group: ClassicGroup, errorCode: number, turn: GroupTurn): void {
   for (const member of group.members.values()) {
     member.assignment = NO_ASSIGNMENT
@@ -158,7 +162,7 @@ export function extendSession(member: Member, turn: GroupTurn): void {
   turn.effects.push({ kind: 'session', memberId, timeoutMs: sessionTimeoutMs })
 }
 
-/** The member's SyncGroup came; the last one ends the wait for them. */
+/** Records a member's SyncGroup request. Cancels the sync timer once all members have sent one. */
 export function syncArrived(group: ClassicGroup, memberId: string, turn: GroupTurn): void {
   group.pendingSync.delete(memberId)
   if (group.pendingSync.size === 0) turn.effects.push({ kind: 'endSyncTimer' })

@@ -14,7 +14,10 @@ export function joinRefusal(errorCode: number, memberId: string): JoinGroupRespo
   return joinGroupResponse({ errorCode, memberId, protocolName: null })
 }
 
-/** The generation as a member is to know it; the leader sees what all members came with. */
+/**
+ * Builds the JoinGroup response for the current generation. Only the leader's response lists the members and their
+ * metadata.
+ */
 export function joined(group: ClassicGroup, memberId: string): JoinGroupResponse {
   const response = joinGroupResponse({
     generationId: group.generation,
@@ -47,7 +50,7 @@ export function synced(group: ClassicGroup, member: Member): SyncGroupResponse {
   })
 }
 
-/** Answers the member's JoinGroup, if one waits. */
+/** Responds to the member's parked JoinGroup request, if there is one. */
 export function answerJoin(
   group: ClassicGroup,
   member: Member,
@@ -57,14 +60,14 @@ export function answerJoin(
   const { awaitingJoin } = member
   if (awaitingJoin === undefined) return
   group.setAwaitingJoin(member, undefined)
-  turn.effects.push({ kind: 'answerJoin', to: awaitingJoin, response })
+  turn.effects.push({ kind: 'joinResponse', to: awaitingJoin, response })
 }
 
-/** Answers the member's SyncGroup; false if none waits. */
+/** Responds to the member's parked SyncGroup request. Returns false if there is none. */
 export function answerSync(member: Member, response: SyncGroupResponse, turn: GroupTurn): boolean {
   const { awaitingSync } = member
   if (awaitingSync === undefined) return false
   member.awaitingSync = undefined
-  turn.effects.push({ kind: 'answerSync', to: awaitingSync, response })
+  turn.effects.push({ kind: 'syncResponse', to: awaitingSync, response })
   return true
 }

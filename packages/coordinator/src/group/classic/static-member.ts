@@ -9,9 +9,9 @@ import { answerJoin, answerSync, joined, joinRefusal, syncRefusal } from './resp
 type Renamed = AfterStore & { readonly kind: 'renamed' }
 
 /**
- * A static member has begun anew and does not know its id any more: it goes on under a new one, with
- * its assignment, and the old id is fenced. While the group is stable that needs no rebalance, unless
- * the choice of the protocol changes with it.
+ * Handles a restarted static member that joins without a member id. The member gets a new id and keeps its
+ * assignment, and the old id is fenced. A stable group does not rebalance unless the selected protocol would
+ * change.
  */
 export function replaceStaticMember(
   group: ClassicGroup,
@@ -25,13 +25,13 @@ export function replaceStaticMember(
   const member = rename(group, old, command.newMemberId, turn)
   takeOver(group, member, command, turn)
   extendSession(member, turn)
-  const reason = `instance ${member.groupInstanceId} goes on as ${member.memberId}`
+  const reason = `static member ${member.groupInstanceId} rejoined as ${member.memberId}`
   if (group.state === 'CompletingRebalance') {
-    // The leader may know the old id only: its assignment would miss the new one.
+    // The leader may know only the old member id, so its assignment would omit the new one.
     prepareRebalance(group, `${reason}${because(command)}`, turn)
   } else if (group.state !== 'Stable') completeJoinIfReady(group, turn)
   else if (group.selectProtocol() !== group.protocol) {
-    rebalance(group, `${reason}, with another protocol${because(command)}`, turn)
+    rebalance(group, `${reason} and changed the group protocol${because(command)}`, turn)
   } else {
     turn.effects.push({
       kind: 'store',
@@ -48,7 +48,10 @@ export function replaceStaticMember(
   }
 }
 
-/** The new id is stored, or the old one is back. */
+/**
+ * Finishes a static member's id change: responds if the new id was stored, or restores the old id if the write
+ * failed.
+ */
 export function renameStored(
   group: ClassicGroup,
   after: Renamed,
@@ -65,7 +68,7 @@ export function renameStored(
   if (after.canSkipAssignment) {
     response.skipAssignment = group.isLeader(after.memberId)
   } else {
-    // A leader that cannot be told to skip the assignment must not take itself for one.
+    // A client without KIP-814 cannot skip the assignment, so it must not learn that it is the group leader.
     response.leader = after.oldLeaderId ?? ''
     response.members = []
   }
@@ -87,7 +90,7 @@ function undo(
   extendSession(rename(group, member, oldMemberId, turn), turn)
 }
 
-/** Whoever waits under the old id is fenced. */
+/** Changes a static member's id. Requests parked under the old id get FENCED_INSTANCE_ID. */
 function rename(group: ClassicGroup, old: Member, memberId: string, turn: GroupTurn): Member {
   const fenced = ErrorCode.FENCED_INSTANCE_ID
   answerJoin(group, old, joinRefusal(fenced, old.memberId), turn)

@@ -3,18 +3,18 @@ import type { Member } from './member.ts'
 
 const NO_TOPICS: ReadonlySet<string> = new Set()
 
-/** Members and the protocol in which they say what they subscribe to. */
+/** The parts of a group that are needed to read its members' subscriptions. */
 export interface Subscribers {
   readonly isConsumerGroup: boolean
-  /** Null before one is chosen. */
+  /** Null until a protocol is selected. */
   readonly protocol: string | null
   readonly members: ReadonlyMap<string, Pick<Member, 'metadataFor'>>
 }
 
 /**
- * Topics that the members of a consumer group have subscribed to, whose offsets do not expire while the
- * group lives (KIP-211). Null where nobody can tell: another protocol type, or metadata that is not
- * what consumers send.
+ * Returns the topics that a consumer group's members subscribe to. Offsets of these topics do not expire while the
+ * group is active (KIP-211). Returns null if the topics are unknown: the protocol type is not `consumer`, or the
+ * metadata cannot be parsed.
  */
 export function subscribedTopics(group: Subscribers): ReadonlySet<string> | null {
   if (!group.isConsumerGroup) return null
@@ -28,7 +28,7 @@ export function subscribedTopics(group: Subscribers): ReadonlySet<string> | null
   return topics
 }
 
-/** Reads what all versions of a subscription begin with: the version and the topics. */
+/** Reads the prefix that all subscription versions share: the version and the topics. */
 function addTopics(metadata: Uint8Array, topics: Set<string>): boolean {
   try {
     const reader = new Reader(metadata)

@@ -7,12 +7,12 @@ import { answerJoin, answerSync, joinRefusal, synced, syncRefusal } from './resp
 import { renameStored } from './static-member.ts'
 import { generationRefusal } from './validate-member.ts'
 
-/** A member asks for its assignment; the leader brings those of all. */
+/** A SyncGroup request. The group leader's request carries the assignments of all members. */
 export interface SyncCommand {
   readonly memberId: string
   readonly groupInstanceId: string | null
   readonly generation: number
-  /** Null where the version has none (before v5). */
+  /** Null before SyncGroup v5. */
   readonly protocolType: string | null
   readonly protocol: string | null
   readonly assignments: ReadonlyMap<string, Uint8Array>
@@ -24,18 +24,18 @@ export function syncGroup(group: ClassicGroup, command: SyncCommand, turn: Group
   const refusal = syncRefusalOf(group, command)
   const member = group.members.get(memberId)
   if (refusal !== ErrorCode.NONE || member === undefined) {
-    turn.effects.push({ kind: 'answerSync', to: waiter, response: syncRefusal(refusal) })
+    turn.effects.push({ kind: 'syncResponse', to: waiter, response: syncRefusal(refusal) })
     return
   }
   if (group.state === 'Stable') {
     syncArrived(group, memberId, turn)
-    turn.effects.push({ kind: 'answerSync', to: waiter, response: synced(group, member) })
+    turn.effects.push({ kind: 'syncResponse', to: waiter, response: synced(group, member) })
     return
   }
   if (member.awaitingSync !== undefined) {
-    // It asked again on another connection: the first question has nobody to hear the answer.
+    // The member resent SyncGroup on another connection, so fail the earlier, abandoned request.
     const response = syncRefusal(ErrorCode.REBALANCE_IN_PROGRESS)
-    turn.effects.push({ kind: 'answerSync', to: member.awaitingSync, response })
+    turn.effects.push({ kind: 'syncResponse', to: member.awaitingSync, response })
   }
   member.awaitingSync = waiter
   syncArrived(group, memberId, turn)
@@ -52,8 +52,8 @@ export function syncGroup(group: ClassicGroup, command: SyncCommand, turn: Group
 }
 
 /**
- * What was to be stored is committed (`refusal` NONE), or is not. The group may have moved on
- * meanwhile: then nothing is to be done.
+ * Continues after the write of a group record has committed (`errorCode` is NONE) or failed. Does nothing if the
+ * group's state has changed in the meantime.
  */
 export function storeEnded(
   group: ClassicGroup,
@@ -66,7 +66,8 @@ export function storeEnded(
       group.isBeingCreated = false
       return refusal === ErrorCode.NONE ? created(group, turn) : notCreated(group, refusal, turn)
     case 'emptied':
-      // An older generation is in the log then; nobody is left to care, and it ends there as well.
+      // If the write failed, the log keeps an older generation. That is harmless: no member is waiting, and after a
+      // reload its sessions expire too.
       return
     case 'renamed':
       return renameStored(group, after, refusal, turn)
@@ -74,19 +75,19 @@ export function storeEnded(
       if (group.state !== 'CompletingRebalance' || group.generation !== after.generation) return
       if (refusal === ErrorCode.NONE) return assign(group, after.assignments, turn)
       dropAssignments(group, refusal, turn)
-      rebalance(group, `error ${refusal} when the assignments were stored`, turn)
+      rebalance(group, `storing the assignments failed with error ${refusal}`, turn)
     }
   }
 }
 
-/** The wait for its first members may be over already. */
+/** The group's first record is committed. The initial rebalance delay may already have ended. */
 function created(group: ClassicGroup, turn: GroupTurn): void {
   const isDue = group.isJoinDue
   group.isJoinDue = false
   if (isDue && group.state === 'PreparingRebalance') completeJoin(group, turn)
 }
 
-/** The group never came to be: whoever has joined it since, or wants an assignment, is told. */
+/** Writing the group's first record failed. Fails all parked JoinGroup and SyncGroup requests. */
 function notCreated(group: ClassicGroup, refusal: number, turn: GroupTurn): void {
   for (const member of group.members.values()) {
     answerJoin(group, member, joinRefusal(refusal, ''), turn)

@@ -3,7 +3,7 @@ import type { ClassicGroup } from './classic-group.ts'
 import type { GroupTurn } from './effects.ts'
 import { answerJoin, answerSync, joinRefusal, syncRefusal } from './responses.ts'
 
-/** The group is another node's from now on: whoever waits looks for its coordinator anew. */
+/** Unloads a group that has moved to another coordinator. Parked requests get NOT_COORDINATOR. */
 export function unloadGroup(group: ClassicGroup, turn: GroupTurn): void {
   for (const member of group.members.values()) {
     answerJoin(group, member, joinRefusal(ErrorCode.NOT_COORDINATOR, member.memberId), turn)

@@ -2,8 +2,8 @@ import { ErrorCode } from '@samsa/protocol'
 import type { ClassicGroup } from './classic-group.ts'
 
 /**
- * NONE for a member of the group under its own name; FENCED_INSTANCE_ID when its instance goes on under
- * another member id (KIP-345).
+ * Returns NONE for a current member, and FENCED_INSTANCE_ID if its group instance id now belongs to another member
+ * id (KIP-345).
  */
 export function memberRefusal(
   group: ClassicGroup,
@@ -18,7 +18,7 @@ export function memberRefusal(
   return group.members.has(memberId) ? ErrorCode.NONE : ErrorCode.UNKNOWN_MEMBER_ID
 }
 
-/** As `memberRefusal`; ILLEGAL_GENERATION for a member that speaks of another generation than the group's. */
+/** Like `validateMember`, but also returns ILLEGAL_GENERATION if the generation is not the group's current one. */
 export function generationRefusal(
   group: ClassicGroup,
   memberId: string,

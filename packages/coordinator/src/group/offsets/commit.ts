@@ -12,21 +12,20 @@ import { commitRefusal } from '../classic/heartbeat.ts'
 import { type CommittedOffset, offsetRecord } from '../group-records.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 
-/** From here on an unknown group is told apart from an old generation. */
+/** First OffsetCommit version that distinguishes an unknown group from a stale generation. */
 const GROUP_ID_NOT_FOUND_SINCE = 9
-/** The node's own retention. */
+/** The retention time that selects the broker's default. */
 const DEFAULT_RETENTION_MS = -1n
 
 export interface CommitLimits {
   readonly version: number
-  /** `offset.metadata.max.bytes`; in characters, as Apache Kafka counts them. */
+  /** `offset.metadata.max.bytes`, counted in characters as Apache Kafka does. */
   readonly metadataCharactersMax: number
 }
 
 /**
- * Stores what a member has consumed, or what somebody without a group keeps here. The request is
- * refused as a whole where its sender is none of the group; partitions only for metadata that is too
- * long.
+ * Commits offsets for a group member or for a consumer with manual assignment. The whole request fails if the
+ * sender is not a valid member. Individual partitions fail only if their metadata is too long.
  */
 export function commitOffsets(
   shard: GroupShard,
@@ -60,7 +59,7 @@ export function commitOffsets(
   return { records, response: offsetCommitResponse({ topics }) }
 }
 
-/** Every partition with the same error. */
+/** Builds a response with the same error for every partition. */
 export function refuseCommit(
   request: Pick<OffsetCommitRequest, 'topics'>,
   errorCode: number,
@@ -81,7 +80,7 @@ export function refuseCommit(
 
 function refusalOf(shard: GroupShard, request: OffsetCommitRequest, version: number): number {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request
-  // Its members are not known here.
+  // This coordinator does not track the members of unsupported group types.
   if (shard.others.has(groupId)) return ErrorCode.UNKNOWN_MEMBER_ID
   const live = shard.live.get(groupId)
   if (live !== undefined) return commitRefusal(live.group, memberId, groupInstanceId, generation)
@@ -108,7 +107,10 @@ function toStore(
   }
 }
 
-/** −1 where the node's retention holds. Any int64 may come. */
+/**
+ * Returns the expiry timestamp, or −1 for the broker's default retention. Clamps the result, because clients may
+ * send any int64.
+ */
 function expiryOf(retentionTimeMs: bigint, nowMs: number): number {
   if (retentionTimeMs === DEFAULT_RETENTION_MS) return -1
   const expiryMs = nowMs + Number(retentionTimeMs)

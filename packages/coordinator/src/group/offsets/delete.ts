@@ -10,9 +10,9 @@ import type { GroupShard } from '../shard/group-shard.ts'
 import { LATEST } from './offset-store.ts'
 
 /**
- * Forgets offsets of topics that no member of the group reads (KIP-496); partitions without an offset
- * are fine as they are. Members that are no consumers do not say what they read: while there are
- * such, nothing is deleted.
+ * Deletes offsets of topics that no group member subscribes to (KIP-496). A partition without an offset is not an
+ * error. Nothing is deleted while the group has members that are not consumers, because their subscriptions are
+ * unknown.
  */
 export function deleteOffsets(
   shard: GroupShard,

@@ -4,29 +4,32 @@ import { groupTombstone, offsetTombstone, type StoredOffset } from '../group-rec
 import type { GroupShard } from '../shard/group-shard.ts'
 import { LATEST } from './offset-store.ts'
 
-/** When the retention of an offset begins; null: the group's offsets do not expire now (KIP-211). */
+/**
+ * Returns the time from which an offset's retention is counted. Null if the group's offsets currently do not expire
+ * (KIP-211).
+ */
 type RetentionStart = ((stored: StoredOffset) => number) | null
 
-/** What is known of a group for this purpose. */
+/** The group state that offset expiry depends on. */
 interface Expiring {
   readonly isEmpty: boolean
   readonly retentionStart: RetentionStart
-  /** Subscribed topics, whose offsets stay. */
+  /** Subscribed topics, whose offsets do not expire. */
   readonly topics: ReadonlySet<string> | null
 }
 
 /**
- * Tombstones for offsets of a group that have outlived their retention, and for the group itself when
- * nobody is in it and no offset is left.
+ * Returns tombstones for a group's expired offsets, and for the group itself if it has no members and no offsets
+ * left.
  *
- * | group                                   | retention begins                                  |
- * | --------------------------------------- | ------------------------------------------------- |
- * | without members ever                    | with the commit                                   |
- * | empty now                               | when it became empty                              |
- * | stable consumers, topics that are known | with the commit, but for topics they subscribe to |
- * | any other                               | never                                             |
+ * | group | retention is counted from |
+ * | --- | --- |
+ * | never had members | the commit |
+ * | empty | the time it became empty |
+ * | stable consumer group with known subscriptions | the commit; subscribed topics never expire |
+ * | any other | never expires |
  *
- * An offset that was committed with a retention of its own expires by that, where any may expire.
+ * An offset committed with its own retention time uses that instead, provided that it may expire at all.
  */
 export function expireGroup(
   shard: GroupShard,
@@ -53,7 +56,7 @@ export function expireGroup(
   return records
 }
 
-/** Tombstones for a group's offsets of a topic that is deleted. */
+/** Returns tombstones for a group's offsets of a deleted topic. */
 export function forgetTopic(
   shard: GroupShard,
   groupId: string,
@@ -62,7 +65,7 @@ export function forgetTopic(
 ): CoordinatorRecord[] {
   const records: CoordinatorRecord[] = []
   for (const { partition, stored } of shard.offsets.entriesOfTopic(groupId, topic.name)) {
-    // Committed since, to a topic that was made anew under the name.
+    // Keep an offset that was committed for a recreated topic with the same name.
     if (isOtherTopic(stored)) continue
     records.push(offsetTombstone(groupId, topic.name, partition, shard.writer))
   }
@@ -87,7 +90,7 @@ function expiring(shard: GroupShard, groupId: string): Expiring | undefined {
   const group = shard.live.get(groupId)?.group
   const { protocolType, stateTimestampMs } = group ?? stored
   const state = group?.state ?? 'Empty'
-  // Ids that were handed out are on their way back: the group lives on for them.
+  // Keep a group that has pending member ids, because those clients are about to rejoin.
   const isEmpty = state === 'Empty' && (group === undefined || group.pendingJoin.size === 0)
   const topics = group?.topics ?? null
   if (protocolType === null) return { isEmpty, topics, retentionStart: byCommit }

@@ -10,15 +10,15 @@ import {
 import { isOtherTopic, type StoredOffset } from '../group-records.ts'
 import type { GroupShard } from '../shard/group-shard.ts'
 
-/** How a fetch looks at offsets. */
+/** Which version of the offsets an OffsetFetch request reads. */
 export interface FetchView {
-  /** The committed epoch, or `LATEST` where the answer waits for what it has seen. */
+  /** The committed epoch, or `LATEST` if the response is held until the state it read is committed. */
   readonly epoch: number
-  /** KIP-447: what a transaction has under way is told as such. */
+  /** KIP-447: report offsets of open transactions as UNSTABLE_OFFSET_COMMIT. */
   readonly requireStable: boolean
 }
 
-/** Offsets of one group. A group that does not exist has none, which is no error. */
+/** Fetches the offsets of one group. An unknown group has no offsets and is not an error. */
 export function fetchOffsets(
   shard: GroupShard,
   { groupId, topics }: OffsetFetchRequestGroup,
@@ -48,7 +48,7 @@ function allOffsets(
 ): OffsetFetchResponseGroupTopic[] {
   const topics: OffsetFetchResponseGroupTopic[] = []
   let last: OffsetFetchResponseGroupTopic | undefined
-  // Offsets of one topic come one after the other.
+  // `entries` returns the offsets grouped by topic.
   for (const { topic, partition, stored } of shard.offsets.entries(groupId, view.epoch)) {
     if (last?.name !== topic) {
       last = { name: topic, topicId: ZERO_UUID, partitions: [], unknownTaggedFields: null }
@@ -87,7 +87,7 @@ function told(
   }
 }
 
-/** A partition without an offset; `errorCode` says why, where it is known. */
+/** The result for a partition without an offset, with an optional error code. */
 export function nothing(
   partitionIndex: number,
   errorCode: number = ErrorCode.NONE,
@@ -106,7 +106,7 @@ function unstable(partitionIndex: number): OffsetFetchResponseGroupTopicPartitio
   return nothing(partitionIndex, ErrorCode.UNSTABLE_OFFSET_COMMIT)
 }
 
-/** All partitions of a topic without an offset, for the same reason. */
+/** The result for a topic whose partitions all have no offset and the same error code. */
 export function nothingOf(
   name: string,
   topicId: Uuid,

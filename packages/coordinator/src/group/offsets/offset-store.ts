@@ -5,19 +5,19 @@ import type { StoredOffset } from '../group-records.ts'
 type ByPartition = TimelineMap<number, StoredOffset>
 type ByTopic = TimelineMap<string, ByPartition>
 
-/** An offset and what it is of. */
+/** A committed offset with its topic and partition. */
 export interface OffsetEntry {
   readonly topic: string
   readonly partition: number
   readonly stored: StoredOffset
 }
 
-/** Sees the latest state, uncommitted changes included. */
+/** Epoch value that reads the latest state, including uncommitted changes. */
 export const LATEST: number = Infinity
 
 /**
- * Committed offsets by group, topic and partition, on the shard's time line. `epoch` arguments: the
- * committed epoch, or `LATEST`.
+ * Committed offsets by group, topic and partition, versioned by the shard's snapshot registry. An `epoch` argument
+ * is the committed epoch or `LATEST`.
  */
 export class OffsetStore {
   readonly #registry: SnapshotRegistry
@@ -28,7 +28,7 @@ export class OffsetStore {
     this.#groups = new TimelineMap(registry)
   }
 
-  /** Offsets that are committed, or about to be. */
+  /** Number of stored offsets, including those whose records are not replicated yet. */
   get size(): number {
     let count = 0
     for (const topics of this.#groups.values()) {
@@ -37,7 +37,7 @@ export class OffsetStore {
     return count
   }
 
-  /** Groups that have an offset at least. */
+  /** Number of groups with at least one offset. */
   get groupsCount(): number {
     return this.#groups.size
   }
@@ -95,7 +95,7 @@ export class OffsetStore {
     return differ(LATEST, epoch) || differ(epoch, LATEST)
   }
 
-  /** Latest offsets of one topic. */
+  /** Iterates over a group's latest offsets for one topic. */
   *entriesOfTopic(groupId: string, topic: string): Iterable<OffsetEntry> {
     const partitions = this.#groups.get(groupId)?.get(topic)
     if (partitions === undefined) return

@@ -4,8 +4,8 @@ import type { StoredOffset } from '../group-records.ts'
 import { LATEST, OffsetStore } from './offset-store.ts'
 
 /**
- * Offsets that transactions have written and not ended: found when loading a log of Apache Kafka,
- * since transactions are not served here. They count once the marker says that they are committed.
+ * Offsets written by open transactions, found when loading a log written by Apache Kafka. They take effect when a
+ * commit marker ends the transaction.
  */
 export class OpenTransactions {
   readonly #registry: SnapshotRegistry
@@ -31,7 +31,7 @@ export class OpenTransactions {
     offsets.set(groupId, topic, partition, stored)
   }
 
-  /** A tombstone takes what is pending along. */
+  /** An offset tombstone also deletes pending transactional offsets of the partition. */
   delete(groupId: string, topic: string, partition: number): void {
     for (const offsets of this.#byProducer.values()) offsets.delete(groupId, topic, partition)
   }
@@ -48,12 +48,12 @@ export class OpenTransactions {
     return false
   }
 
-  /** Latest pending offsets of a group. */
+  /** Iterates over a group's pending transactional offsets. */
   *entries(groupId: string): Iterable<{ readonly topic: string; readonly partition: number }> {
     for (const offsets of this.#byProducer.values()) yield* offsets.entries(groupId, LATEST)
   }
 
-  /** The transaction is over. Whatever was committed after its record stays. */
+  /** Ends a transaction. Its offsets do not overwrite offsets that were committed later in the log. */
   end(producerId: number, isCommitted: boolean, offsets: OffsetStore): void {
     const pending = this.#byProducer.get(producerId)
     if (pending === undefined) return

@@ -49,7 +49,7 @@ import { LATEST, OffsetStore } from '../offsets/offset-store.ts'
 import { OpenTransactions } from '../offsets/open-transactions.ts'
 import { LiveGroups, type LiveGroup } from './live-groups.ts'
 
-/** Writes what it takes to forget offsets of topics that are deleted. */
+/** Writes tombstones for the offsets of deleted topics. */
 export interface TopicsForgetter {
   forgetTopics(
     shard: GroupShard,
@@ -62,20 +62,19 @@ export interface GroupShardOptions {
   readonly wheel: Wheel
   readonly logger: Logger
   readonly settings: GroupSettings
-  /** For records that are made here; shards may share it. */
+  /** Buffer for encoding records. Shards may share one. */
   readonly writer: Writer
   readonly forgetter: TopicsForgetter
 }
 
-/** Members that are taken over in one turn of the loop. */
+/** Maximum number of members restored per event loop turn after a load. */
 const TURN_MEMBERS_MAX = 200
 
 /**
- * The groups of one partition of `__consumer_offsets`.
+ * The groups of one `__consumer_offsets` partition.
  *
- * Durable, changed by `replay` alone: `groups` as their last records have them, `offsets`, and what
- * `transactions` have not ended. Soft: `live`, the groups that have members now. A group exists while
- * it is in `groups`.
+ * Durable state, changed only by `replay`: `groups` (each group's latest record), `offsets` and `transactions`.
+ * In-memory state: `live`, the groups that currently have members. A group exists while it is in `groups`.
  */
 export class GroupShard implements ShardState {
   readonly groups: TimelineMap<string, StoredGroup>
@@ -83,8 +82,8 @@ export class GroupShard implements ShardState {
   readonly transactions: OpenTransactions
   readonly live: LiveGroups
   /**
-   * Groups of kinds that are not served here (consumer groups of KIP-848, share and streams groups),
-   * whose records stay in the log. What is told of their offsets is all that is done with them.
+   * Groups of unsupported types (KIP-848 consumer groups, share groups, streams groups). Their records stay in the
+   * log, and only their offsets are served.
    */
   readonly others: TimelineMap<string, true>
   readonly writer: Writer
@@ -123,14 +122,14 @@ export class GroupShard implements ShardState {
     ) {
       this.#replayOther(decoded.message.groupId, value)
     }
-    // What is left belongs to groups of other kinds as well: it stays in the log.
+    // All remaining record types belong to unsupported group types. They are ignored and stay in the log.
   }
 
   replayMarker(producerId: number, isCommitted: boolean): void {
     this.transactions.end(producerId, isCommitted, this.offsets)
   }
 
-  /** Members of what was loaded have a whole session to be heard of. */
+  /** Restores the members of the loaded groups, each with a full session timeout. */
   *onLoaded(): Generator<void, void> {
     let members = 0
     for (const [groupId, stored] of this.groups.entries()) {
@@ -210,7 +209,7 @@ export class GroupShard implements ShardState {
     return errorCode
   }
 
-  /** Something was heard of the member, if it is one. */
+  /** Restarts the member's session timer. Does nothing for an unknown member. */
   extendSession({ group, timers }: LiveGroup, memberId: string): void {
     const member = group.members.get(memberId)
     if (member !== undefined) timers.startSession(memberId, member.sessionTimeoutMs)
@@ -226,7 +225,7 @@ export class GroupShard implements ShardState {
     return this.live.decided(live, turn, leaveGroupResponse({ members: results }))
   }
 
-  /** The group and all of its offsets, where nobody is in it. */
+  /** Deletes an empty group and all of its offsets. */
   deleteGroup(groupId: string): Decided<number> {
     if (!this.groups.has(groupId)) return { records: [], response: ErrorCode.GROUP_ID_NOT_FOUND }
     if (this.others.has(groupId) || this.stateOf(groupId) !== 'Empty') {
@@ -246,12 +245,12 @@ export class GroupShard implements ShardState {
     }
   }
 
-  /** Of a group that exists. */
+  /** Returns the state of an existing group. */
   stateOf(groupId: string): GroupState {
     return this.live.get(groupId)?.group.state ?? 'Empty'
   }
 
-  /** Members that a record tells of are members again, and have a whole session to be heard of. */
+  /** Restores members from the group record and restarts their session timers. */
   #restore(groupId: string, stored: StoredGroup): void {
     if (stored.members.length === 0) return
     const live = this.live.add(ClassicGroup.from(groupId, stored))
@@ -259,7 +258,11 @@ export class GroupShard implements ShardState {
     for (const member of live.group.members.values()) extendSession(member, turn)
     const { groupSizeMax } = this.#options.settings
     if (live.group.members.size > groupSizeMax) {
-      prepareRebalance(live.group, `there are more than ${groupSizeMax} members`, turn)
+      prepareRebalance(
+        live.group,
+        `the group has more than ${groupSizeMax} members (group.max.size)`,
+        turn,
+      )
     }
     this.live.perform(live, turn)
   }
@@ -296,7 +299,7 @@ export class GroupShard implements ShardState {
     else this.transactions.set(producerId, group, topic, partition, stored)
   }
 
-  /** The group as it is now; made where there is none, if `mayCreate`. */
+  /** Returns the in-memory group. Creates an unknown group only if `mayCreate` is set. */
   #open(groupId: string, mayCreate: boolean, nowMs: number): LiveGroup | undefined {
     const live = this.live.get(groupId)
     if (live !== undefined) return live
@@ -305,15 +308,15 @@ export class GroupShard implements ShardState {
     return mayCreate ? this.live.add(new ClassicGroup(groupId, nowMs)) : undefined
   }
 
-  /** Neither on its way into the log nor out of it. */
+  /** Whether the group exists in both the committed and the latest state. */
   #exists(groupId: string): boolean {
     const { committedEpoch } = this.#registry
     return this.groups.has(groupId) && this.groups.getAt(groupId, committedEpoch) !== undefined
   }
 
   /**
-   * What a member is told at once. Where it rests on a record that is on its way (the group's first, or one
-   * that the leader before has left) it is taken out of the effects, to leave when that is committed.
+   * If `dependsOnUncommitted`, removes the member's immediate response from the effects and returns it, so that it
+   * is sent only after the commit. The uncommitted record is the group's first or one left by the previous leader.
    */
   #answerOf<Response>(
     { effects }: GroupTurn,
@@ -329,7 +332,7 @@ export class GroupShard implements ShardState {
     return waiter
   }
 
-  /** Its members have their assignments by a record that is not committed yet. */
+  /** Whether the group is Stable because of a record that is not committed yet. */
   #isStableSoon({ groupId, state }: ClassicGroup): boolean {
     return state === 'Stable' && !this.#isSettled(groupId)
   }
@@ -339,7 +342,7 @@ export class GroupShard implements ShardState {
     return this.groups.get(groupId) === this.groups.getAt(groupId, committedEpoch)
   }
 
-  /** One for each partition, also for what transactions have not ended. */
+  /** Returns one tombstone per partition, including partitions with only pending transactional offsets. */
   #offsetTombstones(groupId: string): CoordinatorRecord[] {
     const records: CoordinatorRecord[] = []
     for (const { topic, partition } of this.offsets.entries(groupId, LATEST)) {

@@ -1,7 +1,7 @@
 import type { Clock, Timer, Wheel } from '@samsa/base'
 import type { InitialDelay } from '../classic/effects.ts'
 
-/** Told what has run out; the group decides what it means. */
+/** Receives a group's timer expirations. */
 export interface TimerListener {
   onSession(memberId: string): void
   onJoin(initial: InitialDelay | null): void
@@ -10,15 +10,14 @@ export interface TimerListener {
 
 interface Session {
   deadlineMs: number
-  /** When the timer runs: at the deadline, or before it. */
+  /** When the timer fires: at or before the session deadline. */
   timerMs: number
   timer: Timer
 }
 
 /**
- * Timers of one group: a session for each member, and one each for joins and syncs. A session that is
- * extended only moves its deadline; the timer looks again when it runs, so that a heartbeat costs a
- * look-up.
+ * The timers of one group: a session timer per member, a join timer and a sync timer. Extending a session only
+ * updates its deadline, which the timer rechecks when it fires. A heartbeat therefore costs one map lookup.
  */
 export class GroupTimers {
   readonly #clock: Clock
@@ -39,7 +38,7 @@ export class GroupTimers {
     this.#isClosed = false
   }
 
-  /** The member is to be heard of within `timeoutMs`, whatever was agreed before. */
+  /** Sets the member's session to expire in `timeoutMs`, replacing any earlier deadline. */
   startSession(memberId: string, timeoutMs: number): void {
     if (this.#isClosed) return
     const deadlineMs = this.#clock.monotonicMs() + timeoutMs
@@ -71,7 +70,8 @@ export class GroupTimers {
       this.#join = undefined
       this.#listener.onJoin(initial)
     }
-    // A first rebalance waits for whoever may come; later ones for members that owe an answer.
+    // The initial rebalance delay is a plain timer. Later rebalances wait for known members to rejoin, so they use
+    // a liveness timer.
     this.#join =
       initial === null
         ? this.#wheel.scheduleLiveness(deadlineMs, ended)
@@ -97,7 +97,7 @@ export class GroupTimers {
     this.#sync = undefined
   }
 
-  /** Nothing runs after this, nor can anything be started. */
+  /** Cancels all timers and ignores later attempts to start one. */
   close(): void {
     this.#isClosed = true
     for (const { timer } of this.#sessions.values()) timer.cancel()

@@ -10,7 +10,7 @@ import { coordinatorRefusal } from '../../runtime/refusal.ts'
 import { groupRecord, type StoredGroup } from '../group-records.ts'
 import { GroupTimers } from './group-timers.ts'
 
-/** A group with members, or about to have some. */
+/** A group that has members or pending joins, with its timers. */
 export interface LiveGroup {
   readonly group: ClassicGroup
   readonly timers: GroupTimers
@@ -22,20 +22,23 @@ export interface LiveGroupsOptions {
   readonly logger: Logger
   readonly settings: GroupSettings
   readonly writer: Writer
-  /** Runs what a timer or the end of a store makes of a group as an operation of the shard. */
+  /** Runs a group state change, triggered by a timer or a completed write, as a shard operation. */
   submit(name: string, decide: () => Decided<void>): void
-  /** The group as it is committed, and nothing newer is on its way; else undefined. */
+  /** Returns the committed group; undefined if the group has an uncommitted record. */
   settled(groupId: string): StoredGroup | undefined
 }
 
 /**
- * The soft state of a shard: groups with members, their parked requests and timers. Carries out what
- * the groups decide. Groups without members need nothing here.
+ * The in-memory state of a shard: groups with members, their parked requests and their timers. Executes the effects
+ * of group state changes. Groups without members have no entry.
  */
 export class LiveGroups {
   readonly #options: LiveGroupsOptions
   readonly #groups: Map<string, LiveGroup>
-  /** Effects in the order of the decisions; answers may bring the next request while they are run. */
+  /**
+   * Effects in the order they were produced. Queued because sending a response may synchronously trigger the next
+   * request.
+   */
   #queue: { readonly live: LiveGroup; readonly effect: GroupEffect }[]
   #isPerforming: boolean
 
@@ -74,7 +77,7 @@ export class LiveGroups {
     return live
   }
 
-  /** It has no members: what was handed out is void. */
+  /** Drops a group without members. Its pending member ids become invalid. */
   drop(groupId: string): void {
     const live = this.#groups.get(groupId)
     if (live === undefined) return
@@ -87,7 +90,7 @@ export class LiveGroups {
     return { nowMs: clock.wallMs(), settings, effects: [] }
   }
 
-  /** What a decision comes to as an operation of the shard. */
+  /** Converts a group step into the result of a shard write operation. */
   decided<Response>(
     live: LiveGroup,
     { effects }: GroupTurn,
@@ -107,12 +110,12 @@ export class LiveGroups {
     }
   }
 
-  /** Carries out a decision that stores nothing. */
+  /** Executes the effects of a step that writes no record. */
   perform(live: LiveGroup, { effects }: GroupTurn): void {
     this.#perform(live, effects)
   }
 
-  /** The shard is another node's from now on. */
+  /** Unloads all groups because the shard has moved to another node. */
   unload(): void {
     for (const live of [...this.#groups.values()]) {
       const turn = this.newTurn()
@@ -161,9 +164,9 @@ export class LiveGroups {
 
   #performOne({ group, timers }: LiveGroup, effect: GroupEffect): void {
     switch (effect.kind) {
-      case 'answerJoin':
+      case 'joinResponse':
         return effect.to.resolve(effect.response)
-      case 'answerSync':
+      case 'syncResponse':
         return effect.to.resolve(effect.response)
       case 'session':
         return timers.startSession(effect.memberId, effect.timeoutMs)
@@ -184,7 +187,7 @@ export class LiveGroups {
     }
   }
 
-  /** A group that says no more than its record does needs no object. */
+  /** Drops the in-memory group once it holds nothing beyond its committed record. */
   #forgetIfIdle({ group }: LiveGroup): void {
     const { groupId } = group
     if (group.state === 'Dead') return this.drop(groupId)
