@@ -1,28 +1,28 @@
 import type { TlsSettings } from '@samsa/base'
 
-/** A client's side of one SASL exchange. */
+/** The client side of one SASL exchange. */
 export interface SaslClient {
   /**
-   * What to send next, given the server's last message (empty at first); undefined once the exchange is
-   * complete. Rejects where the server has not proved itself.
+   * Returns the next message to send, given the server's last one (empty at first); undefined once the exchange is
+   * complete. Rejects if the server fails to authenticate itself.
    */
   respond(challenge: Uint8Array): Promise<Uint8Array | undefined>
 }
 
 /** Credentials for one mechanism, shared by all connections of a client. */
 export interface SaslLogin {
-  /** As SaslHandshake names it. */
+  /** The mechanism name used in SaslHandshake. */
   readonly mechanism: string
-  /** Absent where the server learns it from a token. */
+  /** Absent if the server takes the user name from a token. */
   readonly username?: string
   begin(): SaslClient
 }
 
-/** What secures outgoing connections; neither part for PLAINTEXT. */
+/** TLS and SASL settings for outgoing connections. Both are absent for PLAINTEXT. */
 export interface ClientSecurity {
-  /** Called for each connection: certificates are renewed. */
+  /** Called for each connection, so that renewed certificates are used. */
   readonly tls?: (() => TlsSettings) | undefined
   readonly login?: SaslLogin | undefined
-  /** A login or a TLS handshake has failed; the message says where and why. */
+  /** Called when a SASL login or TLS handshake fails, with a message that says where and why. */
   readonly onFailure?: ((message: string) => void) | undefined
 }

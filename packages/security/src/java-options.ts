@@ -1,6 +1,6 @@
 type Environment = Readonly<Record<string, string | undefined>>
 
-/** The variables whose options reach the JVM of Kafka's scripts. A later one overrides an earlier one. */
+/** The environment variables that Kafka's scripts pass to the JVM. Later ones override earlier ones. */
 const OPTION_VARIABLES = [
   'JAVA_TOOL_OPTIONS',
   'JDK_JAVA_OPTIONS',
@@ -14,18 +14,18 @@ const OPTION_VARIABLES = [
 ] as const
 
 export interface JavaProperty {
-  /** The environment variable that sets it. */
+  /** The environment variable that sets the property. */
   readonly variable: string
   readonly value: string
 }
 
-/** The Java system properties (`-Dname=value`) that the environment sets, with `${other.property}` replaced. */
+/** Returns the Java system properties (`-Dname=value`) set in the environment, with `${other.property}` expanded. */
 export function javaSystemProperties(environment: Environment): ReadonlyMap<string, JavaProperty> {
   const found = new Map<string, JavaProperty>()
   for (const variable of OPTION_VARIABLES) {
     for (const [word] of (environment[variable] ?? '').matchAll(/(?:"[^"]*"|'[^']*'|\S)+/g)) {
       const option = word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2')
-      // A second `=` makes Java skip the files of its own security settings.
+      // Accept `==`, which makes Java ignore the files in its own security settings.
       const [, name, value] = /^-D([^=]+)==?(.+)$/s.exec(option) ?? []
       if (name !== undefined && value !== undefined) found.set(name, { variable, value })
     }

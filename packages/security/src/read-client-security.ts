@@ -14,7 +14,10 @@ import { choiceOf } from './tls/values.ts'
 
 type Variables = Parameters<typeof javaSystemProperties>[0]
 
-/** librdkafka's files look like Java's. Skipping its keys would, for one, trust other authorities than meant. */
+/**
+ * librdkafka config files resemble Java's, so their keys are rejected. Ignoring them could, for example, trust the
+ * wrong CAs.
+ */
 const librdkafkaKeys: ReadonlyMap<string, string> = new Map([
   ['ssl.ca.location', 'ssl.truststore.location'],
   ['ssl.ca.pem', 'ssl.truststore.certificates'],
@@ -28,8 +31,8 @@ const librdkafkaKeys: ReadonlyMap<string, string> = new Map([
 ])
 
 /**
- * TLS and login from the properties of Kafka's Java client. Without `sasl.jaas.config`, the environment's `variables`
- * may name a JAAS file. Rejects with `SecurityConfigError`.
+ * Reads TLS and SASL settings from Kafka Java client properties. If `sasl.jaas.config` is not set, the environment
+ * `variables` may name a JAAS file. Rejects with `SecurityConfigError`.
  */
 export async function readClientSecurity(
   given: ReadonlyMap<string, string>,
@@ -48,14 +51,14 @@ export async function readClientSecurity(
     if (java !== undefined && !given.has(java)) {
       throw new SecurityConfigError(
         key,
-        `this is a key of librdkafka: write the Java client's ${java}`,
+        `this is a librdkafka key: use the Java client's ${java} instead`,
       )
     }
     if (protocol !== undefined || value.trim() === '') continue
     if (/^(ssl|sasl)\./.test(key) || nearestName(key, ['security.protocol']) !== undefined) {
       throw new SecurityConfigError(
         'security.protocol',
-        `it is missing, so ${escapeUnprintable(key)} would have no effect: set it to SSL, SASL_SSL, SASL_PLAINTEXT or PLAINTEXT`,
+        `not set, so ${escapeUnprintable(key)} would have no effect: set it to SSL, SASL_SSL, SASL_PLAINTEXT or PLAINTEXT`,
       )
     }
   }

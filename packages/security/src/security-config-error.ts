@@ -1,12 +1,12 @@
 import { BrokerError } from '@samsa/base'
 
-/** A property that cannot be used. The message is one sentence that names the key, and never shows a secret. */
+/** An invalid security property. The message is one sentence that names the key and never contains a secret. */
 export class SecurityConfigError extends BrokerError {
   override readonly name = 'SecurityConfigError'
   readonly code = 'SECURITY_CONFIG_INVALID'
   readonly key: string
 
-  /** `complaint` says what is wrong and what to do. */
+  /** `problem` says what is wrong and what to do. */
   constructor(key: string, complaint: string, options?: ErrorOptions) {
     super(`${key}: ${complaint}`, options)
     this.key = key

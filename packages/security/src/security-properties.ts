@@ -1,12 +1,12 @@
-/** Kafka's `ssl.*` and `sasl.*` properties of a client, or as they hold for one listener. */
+/** Kafka's `ssl.*` and `sasl.*` properties for a client or for one listener. */
 export interface SecurityProperties {
-  /** What was given for the key, which has no listener's prefix; undefined where nothing was. */
+  /** Returns the value of a key given without a listener prefix; undefined if it is not set. */
   get(key: string): string | undefined
-  /** The key as the user wrote it, or should: for errors. */
+  /** Returns the key as the user wrote it or should write it, for error messages. */
   nameOf(key: string): string
 }
 
-/** Those of a client, whose keys have no prefixes. */
+/** Wraps a client's properties, whose keys have no prefixes. */
 export function clientProperties(given: ReadonlyMap<string, string>): SecurityProperties {
   return { get: (key) => given.get(key), nameOf: (key) => key }
 }

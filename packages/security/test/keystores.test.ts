@@ -1,4 +1,4 @@
-/** Stores as keytool and openssl write them. */
+/** Tests with stores that keytool and openssl generate. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { X509Certificate } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -108,14 +108,14 @@ describe('with openssl', () => {
     ['ec', '-legacy -certpbe PBE-SHA1-RC2-128 -keypbe PBE-SHA1-2DES -nomaciter', 'x'],
     ['ec', '-certpbe NONE -keypbe NONE -nomac', 'x'],
   ] as const)(
-    'PKCS12 gives the key and its whole chain: %s %s',
+    'PKCS12 yields the key and its whole chain: %s %s',
     async ([name, flags, password]) => {
       const file = openssl(`pkcs12 -export -in ${name}.pem ${flags} -passout pass:${password}`)
       expect((await read(keystore('file', password), file)).identity).toEqual(identities[name])
     },
   )
 
-  test('PKCS12 may have the open lengths and split strings of BER', async () => {
+  test('PKCS12 may use BER’s indefinite lengths and constructed strings', async () => {
     const open = (tag: number, ...parts: Buffer[]) =>
       Buffer.concat([Buffer.of(tag, 0x80), ...parts, Buffer.alloc(2)])
     const file = new Der(bytesOf('ec.p12'))
@@ -133,7 +133,7 @@ describe('with openssl', () => {
     ['rsa', 'rsa -traditional -aes256'],
     ['ec', 'ec -des3'],
   ] as const)(
-    'an encrypted key on one line opens with its password only: %s %s',
+    'an encrypted key on one line opens only with its password: %s %s',
     async ([name, command]) => {
       const given = {
         'ssl.keystore.type': 'PEM',
@@ -149,14 +149,17 @@ describe('with openssl', () => {
     },
   )
 
-  test("a truststore trusts plain certificates, and of a key's chain only the first", async () => {
+  test('a truststore trusts plain certificates and only the first of a key’s chain', async () => {
     const file = openssl('pkcs12 -export -nokeys -in root.pem -passout pass:store-secret')
     expect((await read(truststore('file'), file)).trusted).toEqual(root.chain)
     expect((await read(truststore('ec.p12'))).trusted).toEqual(identities.ec.chain.slice(0, 1))
   })
 
   test.for([
-    [keystore('ec.p12', 'other'), 'ssl.keystore.password: ec.p12 does not open with this password'],
+    [
+      keystore('ec.p12', 'other'),
+      'ssl.keystore.password: ec.p12 cannot be opened with this password',
+    ],
     [{ 'ssl.keystore.location': 'ec.p12' }, 'ssl.keystore.password: ec.p12 is encrypted'],
     [keystore('none'), 'ssl.keystore.location: none does not exist'],
     [keystore('.'), 'ssl.keystore.location: . is a directory'],
@@ -165,11 +168,11 @@ describe('with openssl', () => {
       { 'ssl.truststore.location': 'ec.p12', 'ssl.truststore.type': 'PEM' },
       'set the type to PKCS12',
     ],
-  ] as const)('a mistake names its key: $1', async ([given, message]) => {
+  ] as const)('an error names its key: $1', async ([given, message]) => {
     await expect(read(given)).rejects.toThrow(message)
   })
 
-  test('two billion iterations are refused, not computed', async () => {
+  test('two billion iterations are rejected without being computed', async () => {
     const file = new Der(bytesOf('ec.p12'))
     const mac = sequence(
       file.child(2).child(0).encoded,
@@ -181,7 +184,7 @@ describe('with openssl', () => {
     ).rejects.toThrow('iterations')
   })
 
-  test('damaged PKCS12 is reported in one sentence, or reads the same', async () => {
+  test('corrupt PKCS12 gives a one-sentence error or the same result', async () => {
     expect.hasAssertions()
     await expectDamageIsReported(keystore('file'), bytesOf('ec.p12'))
   })
@@ -197,7 +200,7 @@ describe('with openssl', () => {
     expect(() => verify('-CAfile root.pem -purpose sslclient')).toThrow('purpose')
   })
 
-  test("openssl's own authority issues certificates", () => {
+  test('a CA created by openssl can issue certificates', () => {
     openssl('req -x509 -key rsa.pem -subj /CN=theirs -out theirs.pem')
     const theirs = { key: identities.rsa.key, chain: [String(bytesOf('theirs.pem'))] }
     write('issued.pem', issueCertificate(theirs, { subject: { CN: 'a' }, nowMs }).chain.join(''))
@@ -251,12 +254,15 @@ describe('with keytool', () => {
   test.for([
     { ...keystore('both.jks'), ...keyPassword, 'ssl.keystore.type': 'pkcs12' },
     keystore('both.p12'),
-  ])('of several keys each role takes its own, whichever type is named: %#', async (given) => {
-    expect((await read(given, undefined, 'server')).identity).toEqual(identities.ec)
-    expect((await read(given)).identity).toEqual(identities.rsa)
-  })
+  ])(
+    'with several keys each role picks its own, whichever store type is set: %#',
+    async (given) => {
+      expect((await read(given, undefined, 'server')).identity).toEqual(identities.ec)
+      expect((await read(given)).identity).toEqual(identities.rsa)
+    },
+  )
 
-  test('PKCS12 with the algorithms of old Javas is read', async () => {
+  test('PKCS12 with the algorithms of old Java versions is read', async () => {
     const rc2 = Buffer.from('2a864886f70d010c0106', 'hex')
     expect(bytesOf('legacy.p12').includes(rc2)).toBe(true)
     expect((await read(keystore('legacy.p12'))).identity).toEqual(identities.rsa)
@@ -273,15 +279,15 @@ describe('with keytool', () => {
   })
 
   test.for([
-    [keystore('both.jks', 'other'), 'ssl.keystore.password: both.jks does not open'],
-    [keystore('both.jks'), 'ssl.key.password: both.jks holds an encrypted key'],
-    [keystore('trust.jks'), 'ssl.keystore.location: trust.jks holds no private key'],
+    [keystore('both.jks', 'other'), 'ssl.keystore.password: both.jks cannot be opened'],
+    [keystore('both.jks'), 'ssl.key.password: both.jks contains an encrypted key'],
+    [keystore('trust.jks'), 'ssl.keystore.location: trust.jks contains no private key'],
     [{ 'ssl.truststore.location': 'trust.p12' }, 'ssl.truststore.password: trust.p12 is encrypted'],
-  ] as const)('a mistake names its key: $1', async ([given, message]) => {
+  ] as const)('an error names its key: $1', async ([given, message]) => {
     await expect(read(given)).rejects.toThrow(message)
   })
 
-  test('damaged JKS is reported in one sentence, or reads the same', async () => {
+  test('corrupt JKS gives a one-sentence error or the same result', async () => {
     expect.hasAssertions()
     await expectDamageIsReported({ ...keystore('file'), ...keyPassword }, bytesOf('both.jks'))
   })

@@ -82,7 +82,7 @@ beforeEach(() => {
 })
 
 describe('a listener', () => {
-  /** What logs in with a token, and gives the user or the reason for the refusal. */
+  /** Returns a function that logs in with a token and returns the user name or the failure reason. */
   function listener(
     audience = 'other, kafka',
     more: Record<string, string> = {},
@@ -111,18 +111,18 @@ describe('a listener', () => {
 
   test.for([
     [{ exp: 1 }, 'has expired'],
-    [{ exp: undefined }, 'no claim exp'],
+    [{ exp: undefined }, 'no exp claim'],
     [{ nbf: 2 ** 40 }, 'not valid yet'],
-    [{ nbf: String(2 ** 40) }, 'nbf is no number'],
+    [{ nbf: String(2 ** 40) }, 'nbf claim is not a number'],
     [{ aud: ['shop'] }, 'audience'],
     [{ aud: undefined }, 'audience'],
     [{ iss: 'them' }, 'issuer'],
-    [{ sub: '' }, 'no claim sub'],
-  ] as const)('refuses the claims %o', async ([claims, reason]) => {
+    [{ sub: '' }, 'no sub claim'],
+  ] as const)('rejects the claims %o', async ([claims, reason]) => {
     expect(await listener()(await sign(claims))).toContain(reason)
   })
 
-  test('that expects no audience refuses tokens that are meant for one', async () => {
+  test('that expects no audience rejects tokens that name one', async () => {
     expect(await listener('')(await sign())).toContain('audience')
   })
 
@@ -142,17 +142,18 @@ describe('a listener', () => {
     expect(log).toHaveBeenCalledTimes(count)
   })
 
-  test("takes the provider's signature alone, and bad tokens cause only a few fetches", async () => {
+  test('accepts only the provider’s signature, and bad tokens cause only a few fetches', async () => {
     const logIn = listener()
     const good = await sign()
     expect(await Promise.all([logIn(good), logIn(good, 'n,a=alice,')])).toEqual(['alice', 'alice'])
     expect(await logIn(good, 'n,a=bob,')).toContain('another user')
     const unsigned = unsecuredJwt(jwtPart(good, 'claims'))
     for (const token of [unsigned, await sign({}, 'new'), await sign({}, 'new', 'old'), 'x']) {
-      expect(await logIn(token)).toContain('no key')
+      expect(await logIn(token)).toContain('not signed by any')
     }
     const unknown = await sign({}, 'new')
-    for (let count = 0; count < 20; count++) expect(await logIn(unknown)).toContain('no key')
+    for (let count = 0; count < 20; count++)
+      expect(await logIn(unknown)).toContain('not signed by any')
     expect(asked).toHaveLength(5)
   })
 
@@ -167,7 +168,7 @@ describe('a listener', () => {
   test('does not fetch again before the configured backoff', async () => {
     const logIn = listener('kafka', { 'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms': '5000' })
     expect(await logIn(await sign())).toBe('alice')
-    expect(await logIn(await sign({}, 'new'))).toContain('no key')
+    expect(await logIn(await sign({}, 'new'))).toContain('not signed by any')
     expect(asked).toHaveLength(1)
   })
 
@@ -187,9 +188,9 @@ describe('a listener', () => {
     [{ kid: 'a' }, [{ kid: 'a' }, { kid: 'a' }], 'alice'],
     [{ kid: 'a' }, [{ kid: 'a', key_ops: ['sign', 'verify'] }], 'alice'],
     [{ kid: 'a' }, [{ kid: 'a', x: 'damaged' }, { kid: 'a' }], 'alice'],
-    [{ kid: 'a' }, [{ kid: 'a', use: 'enc' }], 'no key'],
-    [{ kid: 'a' }, [{ kid: 'a', key_ops: ['encrypt'] }], 'no key'],
-    [{ kid: 'a' }, [{ kid: 'b' }], 'no key'],
+    [{ kid: 'a' }, [{ kid: 'a', use: 'enc' }], 'not signed by any'],
+    [{ kid: 'a' }, [{ kid: 'a', key_ops: ['encrypt'] }], 'not signed by any'],
+    [{ kid: 'a' }, [{ kid: 'b' }], 'not signed by any'],
   ] as const)('with the header %j and the keys %j gives %j', async ([header, keys, result]) => {
     const [own, other] = [pairs.old, pairs.new].map((each) =>
       each.publicKey.export({ format: 'jwk' }),
@@ -201,7 +202,7 @@ describe('a listener', () => {
     expect(await listener()(token)).toContain(result)
   })
 
-  test('takes the user from another claim, and allows for clocks as configured', async () => {
+  test('reads the user from another claim and applies the configured clock skew', async () => {
     const token = await sign({ email: 'a@example.com', exp: nowMs / 1000 - 60 })
     const more = {
       'sasl.oauthbearer.sub.claim.name': 'email',
@@ -211,7 +212,7 @@ describe('a listener', () => {
     expect(await listener('kafka', more)(token)).toBe('a@example.com')
   })
 
-  test('drops a withdrawn key as soon as configured', async () => {
+  test('drops a withdrawn key after the configured refresh interval', async () => {
     const logIn = listener('kafka', {
       'sasl.oauthbearer.jwks.endpoint.refresh.ms': '2000',
       'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': '1000',
@@ -220,7 +221,7 @@ describe('a listener', () => {
     expect(await logIn(token)).toBe('alice')
     publish('new')
     nowMs += 2001
-    await expect.poll(() => logIn(token), { timeout: 30_000 }).toContain('no key')
+    await expect.poll(() => logIn(token), { timeout: 30_000 }).toContain('not signed by any')
   })
 
   test('follows a change of keys, and keeps them while the provider is down', async () => {
@@ -229,7 +230,7 @@ describe('a listener', () => {
     publish('new')
     nowMs += 10_000
     expect(await logIn(await sign({}, 'new'))).toBe('alice')
-    expect(await logIn(await sign())).toContain('no key')
+    expect(await logIn(await sign())).toContain('not signed by any')
     answer(503)
     nowMs += 3_600_000
     expect(await logIn(await sign({}, 'new'))).toBe('alice')
@@ -238,7 +239,7 @@ describe('a listener', () => {
 })
 
 describe('a client', () => {
-  /** What gives the first message of its next login. */
+  /** Returns a function that produces the first message of the next login. */
   function client(more: Record<string, string> = {}): () => Promise<string> {
     const login = readSaslLogin(
       propertiesWith({ 'sasl.oauthbearer.token.endpoint.url': url, ...more }),
@@ -247,7 +248,7 @@ describe('a client', () => {
     return async () => Buffer.from((await login.begin().respond(new Uint8Array()))!).toString()
   }
 
-  test('asks for a token with its credentials, and again after a share of its life', async () => {
+  test('requests a token with its credentials, and again after a fraction of its lifetime', async () => {
     const next = client({ 'sasl.login.refresh.window.factor': '0.5' })
     const token = await sign()
     answer(200, { access_token: token })
@@ -287,15 +288,15 @@ describe('a client', () => {
     files.set('/token', `${token}\n`)
     expect(await next()).toContain(token)
     files.set('/token', 'a private note')
-    await expect(next()).rejects.toThrow(/^the token is no JWT$/)
+    await expect(next()).rejects.toThrow(/^the OAuth token is not a JWT$/)
   })
 
-  test('follows no redirect, and bounds the size and time of a response', async () => {
+  test('follows no redirects, and limits the size and time of a response', async () => {
     answer(302)
     await expect(client()()).rejects.toThrow('HTTP status 302')
     expect(asked).toHaveLength(1)
     answer(200, { access_token: 'x'.repeat(1_048_576) })
-    await expect(client()()).rejects.toThrow('more than 1048576 bytes')
+    await expect(client()()).rejects.toThrow('larger than 1048576 bytes')
     serve = (_, response) => void response.write('{')
     const hasty = client({
       'sasl.login.connect.timeout.ms': '50',
@@ -304,7 +305,7 @@ describe('a client', () => {
     await expect(hasty()).rejects.toThrow('no response within 100 ms')
   })
 
-  test('gives its secret to no provider that it does not trust, whatever the environment says', async () => {
+  test('never sends its secret to an untrusted provider, even with NODE_TLS_REJECT_UNAUTHORIZED=0', async () => {
     vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0')
     onTestFinished(() => void vi.unstubAllEnvs())
     const jaas = `${loginModules.OAUTHBEARER} required clientId=id clientSecret=secret;`

@@ -32,14 +32,14 @@ const names = (...each: Buffer[]): Buffer =>
 
 interface Options {
   readonly by?: TlsIdentity
-  /** Without any, the certificate has version 1. */
+  /** Without extensions, the certificate has version 1. */
   readonly extensions?: readonly Buffer[]
   readonly key?: string
   readonly isExpired?: boolean
   readonly isSha1?: boolean
 }
 
-/** Without key identifiers, and with any mistake. */
+/** Builds a certificate without key identifiers, optionally with defects. */
 function certificate(CN: string, options: Options = {}): TlsIdentity {
   const { by, extensions = [], isExpired = false, isSha1 = false, key = createKey() } = options
   const name = encodeSubject({ CN })
@@ -101,7 +101,7 @@ describe.for(['client', 'server'] as const)("a %s's certificate", (role) => {
     ['of an intermediate below the second', leaf(ca('middle', { by: twin })), [root, twin]],
     ['with anyExtendedKeyUsage', leaf(root, usage(ANY_USAGE_OID)), [root]],
     ['whose chain has an expired cross-certificate', leaf(ca('middle', { by: cross })), [root]],
-    ['that is trusted itself and is no CA', noCa, [noCa]],
+    ['that is trusted itself and is not a CA', noCa, [noCa]],
   ] as const)('%s is accepted', async ([, identity, trusted]) => {
     await expect(handshake(identity, trusted)).resolves.toBeUndefined()
   })
@@ -111,7 +111,7 @@ describe.for(['client', 'server'] as const)("a %s's certificate", (role) => {
   const permitted = sequence(der(tags.explicit, sequence(dnsName('example.com'))))
   const expiredTwin = ca('root', { isExpired: true })
 
-  // OpenSSL rejects all of these for the twin's name alone, so the second search decides.
+  // OpenSSL rejects all of these because two CAs share a name, so the fallback path search decides.
   test.for([
     ['of a third CA with that name', leaf(ca('root'))],
     ['that has expired', certificate('peer', { by: twin, isExpired: true })],
@@ -141,7 +141,7 @@ describe.for(['client', 'server'] as const)("a %s's certificate", (role) => {
   })
 })
 
-/** Passes the bytes on in small pieces, each in a turn of its own. */
+/** Forwards the bytes in small chunks, one per event loop turn. */
 async function trickle(from: Socket, to: Socket): Promise<void> {
   for await (const bytes of from as AsyncIterable<Buffer>) {
     for (let at = 0; at < bytes.length; at += 32) {
@@ -157,7 +157,7 @@ test.for([
   ['TLSv1.3', true],
   ['TLSv1.3', false],
 ] as const)(
-  'in a %s handshake that arrives in pieces, the second CA of a name is trusted: %s',
+  'in a fragmented %s handshake, the second CA with the same name is trusted: %s',
   async ([version, isTrusted]) => {
     const twin = ca('root')
     const endOf = async (role: TlsRole, by: TlsIdentity): Promise<TlsSettings> => {

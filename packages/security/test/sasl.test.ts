@@ -25,13 +25,13 @@ describe('JAAS', () => {
   })
 
   test.for([
-    [' ', 'it is empty'],
-    ['M p="hunter2";', "lacks the flag 'required' at line 1, column 3"],
-    ['M required p="hunter2"', "lacks ';' at its end"],
-    ['M required\n p="hunter2;', 'lacks a value between quotes at line 2, column 4'],
-    ['M required p=my hunter2;', "lacks '='"],
-    ['M required p=my;hunter2;', 'one login module only'],
-  ] as const)('refuses %j without showing it', ([text, complaint]) => {
+    [' ', 'the value is empty'],
+    ['M p="hunter2";', "expected the flag 'required' at line 1, column 3"],
+    ['M required p="hunter2"', "expected ';' at the end of the text"],
+    ['M required\n p="hunter2;', 'expected a quoted value at line 2, column 4'],
+    ['M required p=my hunter2;', "expected '='"],
+    ['M required p=my;hunter2;', 'only one login module'],
+  ] as const)('rejects %j without quoting it', ([text, complaint]) => {
     expect(() => parseJaasValue(text, 'key')).toThrow(complaint)
     expect(() => parseJaasValue(text, 'key')).toThrow(/^key: (?!.*hunter2)/)
   })
@@ -39,7 +39,7 @@ describe('JAAS', () => {
   const section = (name: string, password: string): string =>
     `${name} { ${loginModules.PLAIN} required username=a password="${password}"; };`
 
-  /** The first message of a client that has no `sasl.jaas.config`. */
+  /** Returns the first message of a client that has no `sasl.jaas.config`. */
   async function logIn(variables: Record<string, string>, path: string, text: string) {
     const given = new Map([
       ['security.protocol', 'SASL_PLAINTEXT'],
@@ -93,24 +93,24 @@ describe('SCRAM', () => {
     return { client, ...parseClientFirst(textOf(await client.respond(new Uint8Array())))! }
   }
 
-  test('a name may hold commas and equals signs', async () => {
+  test('a name may contain commas and equals signs', async () => {
     expect((await begin()).name).toBe('a,b=2C')
   })
 
-  test.for([4095, 16_385, 2 ** 40])('the client refuses %d iterations', async (iterations) => {
+  test.for([4095, 16_385, 2 ** 40])('the client rejects %d iterations', async (iterations) => {
     const { client, nonce } = await begin()
     await expect(client.respond(Buffer.from(`r=${nonce}x,s=AAAA,i=${iterations}`))).rejects.toThrow(
-      'allowed are 4096 to 16384',
+      'the allowed range is 4096 to 16384',
     )
   })
 
-  test('the client refuses a foreign nonce, and a server that does not know the password', async () => {
+  test('the client rejects a foreign nonce and a server that does not know the password', async () => {
     const { client, nonce } = await begin()
     const challenge = Buffer.from(`r=${nonce}x,s=AAAA,i=4096`)
     await expect((await begin()).client.respond(challenge)).rejects.toThrow('another exchange')
     await client.respond(challenge)
     await expect(client.respond(Buffer.from(`v=${'A'.repeat(43)}=`))).rejects.toThrow(
-      'has not proved',
+      'did not prove',
     )
   })
 

@@ -22,7 +22,7 @@ const settings: TlsSettings = {
   checksHostName: true,
 }
 
-/** This machine, with TLS on every connection. */
+/** Uses this machine's real network, with TLS on every connection. */
 async function securedWorld(tls: TlsSettings): Promise<DoorWorld> {
   const real = createNodeDoors()
   const net: Net = {

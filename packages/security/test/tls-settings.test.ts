@@ -80,46 +80,46 @@ describe('ssl.* properties', () => {
       inline(issue(past)),
     ],
     [/chain: .*not valid before 2030-01-10T23/, inline(issue({ nowMs: nowMs + DAY_MS }))],
-    [/chain: .*no certificate that fits the private key/, { 'ssl.keystore.key': issue().key }],
+    [/chain: .*no certificate that matches the private key/, { 'ssl.keystore.key': issue().key }],
     [
       /chain: .*"CN=root" did not sign "CN=node"/,
       inline({ ...node, chain: node.chain.toSpliced(1, 1) }),
     ],
-    [/chain: .*cut short/, { 'ssl.keystore.certificate.chain': node.chain.join('').slice(0, -99) }],
+    [/chain: .*truncated/, { 'ssl.keystore.certificate.chain': node.chain.join('').slice(0, -99) }],
     [/^ssl.keystore.key: .*backslash/, { 'ssl.keystore.key': node.key.split('\n')[0] }],
     [/^ssl.keystore.key: .*2 private keys/, { 'ssl.keystore.key': node.key + root.key }],
-    [/^ssl.keystore.key: it is needed/, { 'ssl.keystore.key': '' }],
+    [/^ssl.keystore.key: required when/, { 'ssl.keystore.key': '' }],
     [/^ssl.keystore.location: a TLS listener needs/, inline({ key: '', chain: [] })],
     [/^ssl.keystore.location: .*not both/, { 'ssl.keystore.location': 'file' }],
-    [/^ssl.truststore.location: it takes a path/, { 'ssl.truststore.location': node.key }],
-    [/^ssl.keystore.password: remove it/, { 'ssl.keystore.password': 'secret' }],
-    [/^ssl.keystore.type: set it to PEM/, { 'ssl.keystore.type': 'JKS' }],
+    [/^ssl.truststore.location: the value must be a path/, { 'ssl.truststore.location': node.key }],
+    [/^ssl.keystore.password: remove this key/, { 'ssl.keystore.password': 'secret' }],
+    [/^ssl.keystore.type: must be PEM/, { 'ssl.keystore.type': 'JKS' }],
     [/^ssl.client.auth: "true"/, { 'ssl.client.auth': 'true' }],
     [/^ssl.enabled.protocols: versions before/, { 'ssl.enabled.protocols': 'TLSv1.1' }],
-    [/^ssl.cipher.suites: "HIGH"/, { 'ssl.cipher.suites': 'HIGH' }],
+    [/^ssl.cipher.suites: unknown cipher suite "HIGH"/, { 'ssl.cipher.suites': 'HIGH' }],
     [/^ssl.cipher.suites: none/, { 'ssl.cipher.suites': 'SSL_RSA_WITH_RC4_128_SHA' }],
     [/^ssl.engine.factory.class: /, { 'ssl.engine.factory.class': 'com.example.Engines' }],
-  ] as const)('a mistake names its key: %s', async ([message, given]) => {
+  ] as const)('an error names its key: %s', async ([message, given]) => {
     await expect(read(given)).rejects.toThrow(message)
   })
 })
 
 describe('trust', () => {
-  test('any link of a chain may be trusted, and a renewed authority', () => {
+  test('any certificate of a chain may be trusted, as may a renewed CA', () => {
     for (const pem of [...node.chain, ...renewAuthority(middle, { nowMs }, root).chain]) {
       expect(whyUntrusted(node, [pem], 'server', nowMs)).toBeUndefined()
     }
   })
 
   test.for([
-    ['signed by no authority', node, createAuthority({ subject: { CN: 'root' }, nowMs })],
+    ['not signed by any CA', node, createAuthority({ subject: { CN: 'root' }, nowMs })],
     ['in the truststore expired', node, renewAuthority(root, past)],
     ['usage clientAuth', issue({ usages: ['server'] }), root],
-  ] as const)('a refusal says why: %s', ([reason, identity, { chain }]) => {
+  ] as const)('a rejection gives its reason: %s', ([reason, identity, { chain }]) => {
     expect(whyUntrusted(identity, chain, 'client', nowMs)).toContain(reason)
   })
 
-  test('nothing is issued for bad options, or by a certificate that is no authority', () => {
+  test('nothing is issued for invalid options or by a certificate that is not a CA', () => {
     for (const options of [
       { hosts: ['a:9092'] },
       { hosts: ['1.2.3.400'] },
@@ -128,10 +128,8 @@ describe('trust', () => {
     ]) {
       expect(() => issue(options)).toThrow(RangeError)
     }
-    expect(() => issueCertificate(node, { subject: { CN: 'a' }, nowMs })).toThrow(
-      'no certificate authority',
-    )
-    expect(() => renewAuthority(middle, { nowMs })).toThrow('by its issuer')
+    expect(() => issueCertificate(node, { subject: { CN: 'a' }, nowMs })).toThrow('not a CA')
+    expect(() => renewAuthority(middle, { nowMs })).toThrow('requires its issuer')
   })
 })
 
@@ -142,7 +140,7 @@ describe('principals', () => {
     principalMapping(propertiesOf({ 'ssl.principal.mapping.rules': rules }))
   const duke = certificateOf({ CN: 'Duke.K', OU: 'Ops', O: 'Shop, Inc' })
 
-  // The names are those that Apache Kafka 4.3.1 gives.
+  // The expected names are those that Apache Kafka 4.3.1 returns.
   test.for([
     ['DEFAULT', 'CN=Duke.K,OU=Ops,O=Shop\\, Inc'],
     ['RULE:^CN=(.*?),OU=Dev.*$/$1/ ,\n RULE:^CN=(.*?),OU=(.*?),.*$/$1@$2/L,DEFAULT', 'duke.k@ops'],
@@ -170,15 +168,15 @@ describe('principals', () => {
     'RULE:[a&&b]/c/',
     'RULE:[a[b]]/c/',
     'RULE:(?x)a/b/',
-  ])('%s is refused', (rules) => {
+  ])('%s is rejected', (rules) => {
     expect(() => mapping(rules)).toThrow(/^ssl.principal.mapping.rules: /)
   })
 
-  test('(?i) does not take the Kelvin sign for a K', () => {
+  test('(?i) does not match the Kelvin sign as K', () => {
     expect(mapping('RULE:(?i)CN=kafka/admin/')(certificateOf({ CN: '\u212Aafka' }))).toBeUndefined()
   })
 
-  test('a subject that is too long, cut or no UTF-8 has no principal', () => {
+  test('a subject that is too long, truncated or invalid UTF-8 has no principal', () => {
     const garbled = Uint8Array.from(duke).with(duke.indexOf('Duke'), 0xff)
     for (const certificate of [
       certificateOf({ CN: 'a'.repeat(3000) }),

@@ -22,7 +22,7 @@ const folder = mkdtempSync(join(tmpdir(), 'samsa-pkcs12-'))
 
 afterAll(() => rmSync(folder, { recursive: true }))
 
-test('a keystore gives its key and chain back, with its password alone', () => {
+test('a keystore returns its key and chain only with the right password', () => {
   const [entry] = readPkcs12(stores.key, 'secret').keys
   expect(entry!.unlock('secret')!.export({ type: 'pkcs8', format: 'pem' })).toBe(alice.key)
   expect(entry!.certificates.map(String)).toEqual(alice.chain)

@@ -2,16 +2,19 @@ import { Der } from './read.ts'
 import { tags } from './tags.ts'
 import { extensionOids, extensionsOf } from './x509.ts'
 
-/** Bits in the first byte of the key usage. */
+/** Bits in the first byte of the X.509 key usage extension. */
 export const keyUsageBits = {
   digitalSignature: 0x80,
   keyEncipherment: 0x20,
   keyCertSign: 0x04,
 } as const
 
-/** The extensions of one certificate (RFC 5280, section 4.2). Every method throws RangeError on malformed ones. */
+/**
+ * The extensions of one certificate (RFC 5280, section 4.2). Every method throws RangeError for a malformed
+ * extension.
+ */
 export class Extensions {
-  /** OIDs. */
+  /** OIDs of all extensions. */
   readonly all: readonly string[]
   readonly critical: readonly string[]
   readonly #values: ReadonlyMap<string, Buffer>
@@ -25,16 +28,17 @@ export class Extensions {
     this.all = entries.map(({ id }) => id)
     this.critical = entries.filter(({ isCritical }) => isCritical).map(({ id }) => id)
     this.#values = new Map(entries.map(({ id, value }) => [id, value]))
-    if (this.#values.size < entries.length) throw new RangeError('an extension appears twice')
+    if (this.#values.size < entries.length)
+      throw new RangeError('a certificate extension appears twice')
   }
 
-  /** Whether the key usage has one of the `keyUsageBits`. Without the extension every usage is allowed. */
+  /** Whether the key usage includes any of the given `keyUsageBits`. Without the extension, every usage is allowed. */
   allowsKeyUsage(bits: number): boolean {
     const value = this.#valueOf(extensionOids.keyUsage)
     return value === undefined || ((value.content[1] ?? 0) & bits) !== 0
   }
 
-  /** How many CAs may be below this one; -1 if its basic constraints do not make it a CA. */
+  /** Returns how many intermediate CAs may follow this one; -1 if its basic constraints do not mark it as a CA. */
   pathLength(): number {
     const [flag, limit] = this.#valueOf(extensionOids.basicConstraints)?.children() ?? []
     return isTrue(flag) ? (limit?.count() ?? Infinity) : -1

@@ -1,19 +1,22 @@
-/** Reads ASN.1 (X.690): DER, and the open lengths and split strings that some writers of PKCS12 take from BER. */
+/**
+ * Reads ASN.1 (X.690): DER, plus the indefinite lengths and constructed strings of BER that some PKCS12 writers
+ * use.
+ */
 import { tags } from './tags.ts'
 
 const DEPTH_MAX = 32
 const OID_BYTES_MAX = 64
 const CONSTRUCTED = 0x20
 
-/** A view of one value. Every method throws RangeError where the bytes are not what it reads. */
+/** A view of one ASN.1 value. Every method throws RangeError if the bytes are not of the expected type. */
 export class Der {
   readonly tag: number
   readonly content: Buffer
-  /** With tag and length. */
+  /** The value's full encoding, including tag and length. */
   readonly encoded: Buffer
   readonly #depth: number
 
-  /** The value that `bytes` begin with. */
+  /** Parses the value at the start of `bytes`. */
   constructor(bytes: Buffer, depth: number = 0) {
     if (depth > DEPTH_MAX) throw new RangeError('ASN.1 values are nested too deeply')
     this.#depth = depth
@@ -26,13 +29,14 @@ export class Der {
       while (bytes.readUInt16BE(end) !== 0)
         end += new Der(bytes.subarray(end), depth + 1).encoded.length
     } else end += first < 0x80 ? first : bytes.readUIntBE(2, first - 0x80)
-    if (end > bytes.length) throw new RangeError('an ASN.1 value is cut short')
+    if (end > bytes.length) throw new RangeError('an ASN.1 value is truncated')
     this.content = bytes.subarray(start, end)
     this.encoded = bytes.subarray(0, isOpen ? end + 2 : end)
   }
 
   children(): Der[] {
-    if ((this.tag & CONSTRUCTED) === 0) throw new RangeError('an ASN.1 value has no parts')
+    if ((this.tag & CONSTRUCTED) === 0)
+      throw new RangeError('an ASN.1 value is not a constructed type')
     const children: Der[] = []
     for (let at = 0; at < this.content.length;) {
       const child = new Der(this.content.subarray(at), this.#depth + 1)
@@ -44,7 +48,7 @@ export class Der {
 
   child(index: number): Der {
     const child = this.children()[index]
-    if (child === undefined) throw new RangeError('an ASN.1 value lacks a part')
+    if (child === undefined) throw new RangeError('an ASN.1 value is missing an element')
     return child
   }
 
@@ -53,17 +57,17 @@ export class Der {
     return Buffer.concat(this.children().map((child) => child.octets()))
   }
 
-  /** An INTEGER of up to six bytes, without a sign. */
+  /** Reads an unsigned INTEGER of up to six bytes. */
   count(): number {
-    if (this.tag !== tags.integer) throw new RangeError('an ASN.1 value is no integer')
+    if (this.tag !== tags.integer) throw new RangeError('an ASN.1 value is not an integer')
     return this.content.readUIntBE(0, this.content.length)
   }
 
-  /** `2.5.4.3` */
+  /** Reads an object identifier in dotted form, such as `2.5.4.3`. */
   oid(): string {
     const { content, tag } = this
     if (tag !== tags.oid || content.length > OID_BYTES_MAX || (content.at(-1) ?? 0x80) >= 0x80) {
-      throw new RangeError('an ASN.1 value is no object identifier')
+      throw new RangeError('an ASN.1 value is not an object identifier')
     }
     const arcs: bigint[] = []
     let arc = 0n

@@ -1,4 +1,4 @@
-/** The first bytes of ASN.1 values (X.690). */
+/** ASN.1 tag bytes (X.690). */
 export const tags = {
   boolean: 0x01,
   integer: 0x02,
@@ -16,8 +16,8 @@ export const tags = {
   bmpString: 0x1e,
   sequence: 0x30,
   set: 0x31,
-  /** Plus the field's number. */
+  /** Add the field number to get an implicit context-specific tag. */
   implicit: 0x80,
-  /** Plus the field's number. */
+  /** Add the field number to get an explicit context-specific tag. */
   explicit: 0xa0,
 } as const

@@ -20,7 +20,7 @@ export function oid(dotted: string): Buffer {
   return der(tags.oid, Buffer.from(bytes))
 }
 
-/** Whole seconds; years before 2050 have two digits (RFC 5280, section 4.1.2.5). */
+/** Encodes a time in whole seconds. Years before 2050 have two digits (RFC 5280, section 4.1.2.5). */
 export function time(wallMs: number): Buffer {
   const text = isoTime(wallMs).replace(/[-:T]|\.\d+/g, '')
   return text < '2050'

@@ -1,8 +1,8 @@
-/** What RFC 5280 says of certificates and `X509Certificate` does not show. */
+/** Certificate fields from RFC 5280 that Node's `X509Certificate` does not expose. */
 import { Der } from './read.ts'
 import { tags } from './tags.ts'
 
-/** The attributes that RFC 2253 has keywords for. */
+/** OIDs of the name attributes that have keywords in RFC 2253. */
 export const attributeOids = {
   DC: '0.9.2342.19200300.100.1.25',
   C: '2.5.4.6',
@@ -15,7 +15,7 @@ export const attributeOids = {
   CN: '2.5.4.3',
 } as const
 
-/** Extended key usages. */
+/** OIDs of the extended key usages for TLS. */
 export const usageOids = { server: '1.3.6.1.5.5.7.3.1', client: '1.3.6.1.5.5.7.3.2' } as const
 
 export const ANY_USAGE_OID = '2.5.29.37.0'
@@ -38,7 +38,7 @@ export type TlsRole = 'server' | 'client'
 
 export function subjectOf(certificate: Uint8Array): Der {
   const signed = new Der(Buffer.from(certificate)).child(0)
-  // Version 1 leaves its number out.
+  // Version 1 certificates omit the version field.
   return signed.child(signed.child(0).tag === tags.explicit ? 5 : 4)
 }
 

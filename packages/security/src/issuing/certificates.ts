@@ -1,6 +1,6 @@
 /**
- * Issues X.509 certificates (RFC 5280). Authorities and what they issue are `TlsIdentity`s, plain PEM: they can be
- * stored anywhere, and an authority that another tool made serves too. Bad options throw RangeError.
+ * Issues X.509 certificates (RFC 5280). CAs and issued certificates are `TlsIdentity` values in plain PEM, so they
+ * can be stored anywhere, and a CA from another tool works too. Invalid options throw RangeError.
  */
 import {
   createHash,
@@ -20,22 +20,22 @@ import { extensionOids, extensionsOf, subjectOf, type TlsRole, usageOids } from 
 import { encodeHost, encodeSubject, type Subject } from './names.ts'
 
 export interface Validity {
-  /** It is valid from an hour before this, since clocks differ. */
+  /** The certificate is valid from one hour before this time, to allow for clock skew. */
   readonly nowMs: number
-  /** From `nowMs`; 365 by default. */
+  /** Days of validity from `nowMs`; 365 by default. */
   readonly days?: number | undefined
 }
 
 export interface IssuingOptions extends Validity {
   readonly subject: Subject
-  /** P-256 by default. RSA has 2048 bits, and holds the thread for a tenth of a second or more. */
+  /** Defaults to EC (P-256). RSA keys have 2048 bits, and generating one blocks the thread for 100 ms or more. */
   readonly keyType?: 'ec' | 'rsa' | undefined
 }
 
 export interface CertificateOptions extends IssuingOptions {
-  /** DNS names and IP addresses. */
+  /** Subject alternative names: DNS names and IP addresses. */
   readonly hosts?: readonly string[] | undefined
-  /** Both by default, as a broker needs. */
+  /** Defaults to both server and client, as a broker needs. */
   readonly usages?: readonly TlsRole[] | undefined
 }
 
@@ -54,22 +54,25 @@ const ids = {
   rsaWithSha256: '1.2.840.113549.1.1.11',
 } as const
 
-/** A root, with a new key unless one is given as PEM. Its `chain` is its one certificate, which is what peers trust. */
+/**
+ * Creates a root CA, with a new key unless one is given as PEM. Its `chain` holds the single certificate that peers
+ * trust.
+ */
 export function createAuthority(options: IssuingOptions, key?: string): TlsIdentity {
   const root = newParty(options, key)
   return certify(root, root, options, authorityExtensions())
 }
 
-/** An intermediate authority. */
+/** Issues an intermediate CA. */
 export function issueAuthority(issuer: TlsIdentity, options: IssuingOptions): TlsIdentity {
   return certify(newParty(options), readAuthority(issuer), options, authorityExtensions())
 }
 
-/** A server's or client's certificate with a new key. The chain ends with the issuer's whole chain. */
+/** Issues a server or client certificate with a new key. Its chain includes the issuer's whole chain. */
 export function issueCertificate(issuer: TlsIdentity, options: CertificateOptions): TlsIdentity {
   const { hosts = [], usages = ['server', 'client'], keyType } = options
   if (usages.length === 0) throw new RangeError('a certificate needs at least one usage')
-  // digitalSignature, and for RSA keyEncipherment; the first byte counts the unused bits.
+  // digitalSignature, plus keyEncipherment for RSA. The first byte is the number of unused bits.
   const keyUsage = keyType === 'rsa' ? Buffer.of(5, 0xa0) : Buffer.of(7, 0x80)
   return certify(newParty(options), readAuthority(issuer), options, [
     critical(ids.basicConstraints, sequence()),
@@ -82,8 +85,8 @@ export function issueCertificate(issuer: TlsIdentity, options: CertificateOption
 }
 
 /**
- * The same name, key and constraints for a new time: the old and the new certificate each vouch for all that
- * either issued. An intermediate needs its `issuer`.
+ * Renews a CA with the same name, key and constraints, so that the old and the new certificate both verify
+ * everything either issued. An intermediate CA needs its `issuer`.
  */
 export function renewAuthority(
   authority: TlsIdentity,
@@ -93,7 +96,7 @@ export function renewAuthority(
   const party = readAuthority(authority)
   const old = new X509Certificate(authority.chain[0] ?? '')
   if (issuer === undefined && !old.verify(old.publicKey)) {
-    throw new RangeError('an intermediate authority is renewed by its issuer')
+    throw new RangeError('renewing an intermediate CA requires its issuer')
   }
   const rewritten: readonly string[] = [ids.subjectKeyId, ids.authorityKeyId]
   const kept = extensionsOf(old.raw).filter((each) => !rewritten.includes(each.child(0).oid()))
@@ -106,7 +109,7 @@ export function renewAuthority(
   )
 }
 
-/** A private key as PEM. */
+/** Generates a private key as PEM. */
 export function createKey(keyType?: IssuingOptions['keyType']): string {
   const publicKeyEncoding = { type: 'spki', format: 'der' } as const
   const privateKeyEncoding = { type: 'pkcs8', format: 'pem' } as const
@@ -127,9 +130,9 @@ function newParty({ subject, keyType }: IssuingOptions, pem = createKey(keyType)
 function readAuthority({ key: pem, chain }: TlsIdentity): Party {
   const key = createPrivateKey(pem)
   const certificate = new X509Certificate(chain[0] ?? '')
-  if (!certificate.ca) throw new RangeError('the issuer is no certificate authority')
+  if (!certificate.ca) throw new RangeError('the issuer is not a CA')
   if (!certificate.checkPrivateKey(key))
-    throw new RangeError("the issuer's key does not fit its certificate")
+    throw new RangeError("the issuer's key does not match its certificate")
   const found = extensionsOf(certificate.raw).find(
     (each) => each.child(0).oid() === ids.subjectKeyId,
   )
@@ -178,7 +181,7 @@ function certify(
 function signatureAlgorithm({ asymmetricKeyType: type }: KeyObject): Buffer {
   if (type === 'ec') return sequence(oid(ids.ecdsaWithSha256))
   if (type === 'rsa') return sequence(oid(ids.rsaWithSha256), der(tags.null))
-  throw new RangeError(`an authority signs with an EC or RSA key, not with ${type}`)
+  throw new RangeError(`a CA must sign with an EC or RSA key, not ${type}`)
 }
 
 function authorityExtensions(): Buffer[] {

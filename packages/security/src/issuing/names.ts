@@ -2,7 +2,10 @@ import { tags } from '../der/tags.ts'
 import { der, oid, sequence } from '../der/write.ts'
 import { attributeOids } from '../der/x509.ts'
 
-/** `{ CN: 'alice', O: 'shop' }` is the principal `CN=alice,O=shop`, whatever the order here. */
+/**
+ * A certificate subject. `{ CN: 'alice', O: 'shop' }` becomes the principal `CN=alice,O=shop`, regardless of key
+ * order.
+ */
 export type Subject = { readonly CN: string } & {
   readonly [Keyword in keyof typeof attributeOids]?: string
 }
@@ -20,11 +23,11 @@ export function encodeSubject(subject: Subject): Buffer {
   return sequence(...parts)
 }
 
-/** A GeneralName: a DNS name, with or without `*.`, or an IP address. */
+/** Encodes a GeneralName: a DNS name (optionally with `*.`) or an IP address. */
 export function encodeHost(host: string): Buffer {
   const isIpv6 = /^\[?[\da-f.]*:[\da-f:.]+\]?$/i.test(host)
   const written = isIpv6 ? `[${host.replace(/[[\]]/g, '')}]` : host
-  // URL checks addresses, and writes them and international names in one way.
+  // `URL` validates and normalizes IP addresses and internationalized names.
   const name =
     isIpv6 || !/[\s/\\:@?#%]/.test(host) ? URL.parse(`http://${written}`)?.hostname : undefined
   if (name === undefined || !(isIpv6 || /^(\*\.)?[\w.-]+$/.test(name))) {

@@ -1,4 +1,4 @@
-/** Writes PKCS12 (RFC 7292) as Java reads it: AES-256 for the key, SHA-256 for the file's integrity. */
+/** Writes PKCS12 (RFC 7292) that Java can read, with AES-256 for the key and SHA-256 for the integrity check. */
 import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto'
 import type { TlsIdentity } from '@samsa/base'
 import { tags } from '../der/tags.ts'
@@ -8,7 +8,7 @@ import { pkcs12Ids as ids } from '../tls/stores/pkcs12.ts'
 
 const SHA_256 = '2.16.840.1.101.3.4.2.1'
 const ANY_USAGE = '2.5.29.37.0'
-/** Few, since generated passwords need no stretching. */
+/** A low count suffices, because generated passwords need no key stretching. */
 const ITERATIONS = 100
 
 export function keystoreOf({ key, chain }: TlsIdentity, alias: string, password: string): Buffer {
@@ -26,7 +26,7 @@ export function keystoreOf({ key, chain }: TlsIdentity, alias: string, password:
   return storeOf([bag(ids.encryptedKeyBag, encrypted, own), ...certificates], password)
 }
 
-/** `trusted` has a certificate as PEM for each alias. */
+/** Builds a PKCS12 truststore. `trusted` maps each alias to a PEM certificate. */
 export function truststoreOf(trusted: ReadonlyMap<string, string>, password: string): Buffer {
   const isTrusted = attribute(ids.trustedByJava, oid(ANY_USAGE))
   const bags = [...trusted].map(([alias, pem]) =>

@@ -3,7 +3,7 @@ import { SecurityConfigError } from '../security-config-error.ts'
 import { translateJavaRegExp } from '../tls/principal/java-regexp.ts'
 import { readSecretFile, type SecretSources } from './secret-sources.ts'
 
-/** `${provider:path:name}` in the value of `key`. */
+/** A `${provider:path:name}` placeholder in the value of `key`. */
 export interface Placeholder {
   readonly key: string
   readonly provider: string
@@ -11,7 +11,7 @@ export interface Placeholder {
   readonly name: string
 }
 
-/** The one parameter that each provider has. */
+/** A config provider's allow-list, which is its only parameter. */
 interface AllowList {
   readonly key: string
   readonly value: string | undefined
@@ -22,7 +22,7 @@ interface ProviderClass {
   readonly read: (placeholder: Placeholder, allowed: AllowList, sources: SecretSources) => string
 }
 
-/** From the root, or from the root of a drive on Windows. */
+/** Matches an absolute path, including one with a Windows drive letter. */
 const ABSOLUTE_PATH = /^(?:\/|([a-z]:)[/\\])/i
 const PACKAGE = 'org.apache.kafka.common.config.provider'
 const classes: ReadonlyMap<string, ProviderClass> = new Map([
@@ -31,7 +31,10 @@ const classes: ReadonlyMap<string, ProviderClass> = new Map([
   [`${PACKAGE}.EnvVarConfigProvider`, { parameter: 'allowlist.pattern', read: readVariable }],
 ])
 
-/** What Kafka's own providers (KIP-297, 632, 887, 993) have for it. Throws `SecurityConfigError`. */
+/**
+ * Resolves a placeholder with one of Kafka's built-in config providers (KIP-297, 632, 887, 993). Throws
+ * `SecurityConfigError`.
+ */
 export function providedValue(
   placeholder: Placeholder,
   given: ReadonlyMap<string, string>,
@@ -42,11 +45,11 @@ export function providedValue(
   if (found === undefined) {
     refuse(
       `${prefix}class`,
-      `set it to ${PACKAGE}.FileConfigProvider, .DirectoryConfigProvider or .EnvVarConfigProvider; no other Java class is loaded`,
+      `set it to ${PACKAGE}.FileConfigProvider, .DirectoryConfigProvider or .EnvVarConfigProvider; other Java classes are not supported`,
     )
   }
   const key = `${prefix}param.${found.parameter}`
-  // A mistyped allow-list would allow everything.
+  // Reject unknown parameters, because a misspelled allow-list key would allow everything.
   const stray = given.keys().find((each) => each.startsWith(`${prefix}param.`) && each !== key)
   if (stray !== undefined) refuse(stray, `this provider's only parameter is ${found.parameter}`)
   return found.read(placeholder, { key, value: given.get(key)?.trim() }, sources)
@@ -60,8 +63,9 @@ function readProperty(
   const { key, name } = placeholder
   const path = allowedPath(placeholder, allowed)
   const parsed = parseProperties(readSecretFile(sources, path, key))
-  // The parser's complaint may quote a secret.
-  if (!parsed.ok) refuse(key, `${path} is no properties file: write each backslash twice`)
+  // Omit the parser's error message, which may quote a secret.
+  if (!parsed.ok)
+    refuse(key, `${path} is not a valid properties file: escape each backslash by doubling it`)
   return parsed.value.get(name) ?? refuse(key, `${path} has no property ${name}`)
 }
 
@@ -72,7 +76,8 @@ function readWholeFile(
 ): string {
   const { key, name } = placeholder
   const path = allowedPath(placeholder, allowed)
-  if (/[/\\]/.test(name)) refuse(key, `${name} is a path: name a file directly in ${path}`)
+  if (/[/\\]/.test(name))
+    refuse(key, `${name} must be the name of a file directly in ${path}, not a path`)
   return readSecretFile(sources, `${path}/${name}`, key)
 }
 
@@ -91,11 +96,14 @@ function patternOf({ key, value = '.*' }: AllowList): RegExp {
   try {
     return new RegExp(`^(?:${translateJavaRegExp(value)})$`, 'u')
   } catch (error) {
-    return refuse(key, `the pattern cannot be used (${(error as Error).message})`)
+    return refuse(key, `invalid pattern (${(error as Error).message})`)
   }
 }
 
-/** Goes by names, as Kafka does: the files of a mounted Kubernetes secret are symbolic links. */
+/**
+ * Checks the allow-list by path name without resolving links, as Kafka does. The files of a mounted Kubernetes
+ * Secret are symbolic links.
+ */
 function allowedPath({ key, path, provider }: Placeholder, allowed: AllowList): string {
   if (path === '') refuse(key, `the path is missing: write \${${provider}:PATH:NAME}`)
   if (!allowed.value) return path

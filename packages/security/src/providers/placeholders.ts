@@ -3,25 +3,25 @@ import { providedValue } from './config-provider.ts'
 import type { SecretSources } from './secret-sources.ts'
 
 /**
- * `${provider:name}` or `${provider:path:name}`; the path may begin with a Windows drive. No part holds a brace,
- * which keeps the search linear.
+ * Matches `${provider:name}` or `${provider:path:name}`; the path may start with a Windows drive. No part may
+ * contain a brace, which keeps matching linear.
  */
 const PLACEHOLDER = /\$\{([^{}:]*):(?:((?:[A-Za-z]:[/\\])?[^{}:]*):)?([^{}]*)\}/g
 const SECURITY_KEY = /(^|\.)(ssl|sasl|secret)\.|^super\.users$/
 
-/** Whether the key declares a provider's class or one of its parameters. */
+/** Whether the key declares a config provider's class or one of its parameters. */
 export function isProviderKey(key: string): boolean {
   return /^config\.providers\..+\.(class$|param\.)/.test(key)
 }
 
-/** Whether the value has a placeholder that, left as it is, could count as a password or a user's name. */
+/** Whether the value has a placeholder that, if left unresolved, could be taken as a password or user name. */
 export function hasSecurityPlaceholder(key: string, value: string): boolean {
   return SECURITY_KEY.test(key) && value.search(PLACEHOLDER) >= 0
 }
 
 /**
- * The value of `key` with what the providers in `config.providers` have for its placeholders. What they
- * give is not searched again. Throws `SecurityConfigError` where Kafka would keep the placeholder as text.
+ * Returns the value of `key` with its placeholders resolved by the providers in `config.providers`. Resolution is
+ * not recursive. Throws `SecurityConfigError` in cases where Kafka would keep the placeholder as text.
  */
 export function resolvePlaceholders(
   key: string,
@@ -39,10 +39,10 @@ export function resolvePlaceholders(
       return providedValue({ key, provider, path: path ?? '', name }, given, sources)
     }
     if (!SECURITY_KEY.test(key)) return whole
-    // It is not quoted: it may be part of a password after all.
+    // Do not quote the placeholder, because it may really be part of a password.
     throw new SecurityConfigError(
       key,
-      'it has a placeholder whose provider is not listed in config.providers',
+      'the value has a placeholder whose provider is not listed in config.providers',
     )
   }
   return (given.get(key) ?? '').replaceAll(PLACEHOLDER, resolve)

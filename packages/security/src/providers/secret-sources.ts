@@ -1,19 +1,19 @@
 import { escapeUnprintable } from '@samsa/base'
 import { SecurityConfigError } from '../security-config-error.ts'
 
-/** Where values are kept that a configuration only names. */
+/** The environment variables and files from which config providers read values. */
 export interface SecretSources {
   readonly environment: Readonly<Record<string, string | undefined>>
   readonly readFile: (path: string) => Uint8Array
 }
 
-/** Throws `SecurityConfigError` for `key`. */
+/** Reads a file as text. Throws a `SecurityConfigError` that names `key`. */
 export function readSecretFile({ readFile }: SecretSources, path: string, key: string): string {
   try {
     return Buffer.from(readFile(path)).toString()
   } catch (error) {
     const { code, message } = error as Error & { code?: string }
-    const reason = code === 'ENOENT' ? 'there is no such file' : message
+    const reason = code === 'ENOENT' ? 'no such file' : message
     throw new SecurityConfigError(key, escapeUnprintable(`cannot read ${path}: ${reason}`), {
       cause: error,
     })

@@ -1,4 +1,4 @@
-// Kafka's configuration selects behaviour by the names of Java classes. These are the ones that are built in.
+// Kafka configs select behavior by Java class name. This file lists the classes that Samsa emulates.
 import { SecurityConfigError } from '../security-config-error.ts'
 import type { SecurityProperties } from '../security-properties.ts'
 import type { JaasEntry } from './jaas/parse-jaas.ts'
@@ -14,7 +14,7 @@ export const loginModules: Readonly<Record<MechanismName, string>> = {
   OAUTHBEARER: `${PACKAGE}oauthbearer.OAuthBearerLoginModule`,
 }
 
-/** By key, below `PACKAGE`. */
+/** Supported class names by config key, relative to `PACKAGE`. */
 const classes: Readonly<Record<string, readonly string[]>> = {
   'sasl.server.callback.handler.class': [
     'plain.internals.PlainServerCallbackHandler',
@@ -49,13 +49,17 @@ const classes: Readonly<Record<string, readonly string[]>> = {
 
 const CHOICE = 'use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER'
 
-/** `given` is undefined where the key is not set. Throws `SecurityConfigError`, as the others here do. */
+/**
+ * Parses a SASL mechanism name. `given` is undefined if the key is not set. Throws `SecurityConfigError`, like the
+ * other functions in this file.
+ */
 export function mechanismNamed(given: string | undefined, key: string): MechanismName {
   const name = given?.trim() ?? 'GSSAPI'
   if (Object.hasOwn(loginModules, name)) return name as MechanismName
   if (name !== 'GSSAPI')
-    throw new SecurityConfigError(key, `'${name}' is no SASL mechanism; ${CHOICE}.`)
-  const kerberos = given === undefined ? 'its default, GSSAPI (Kerberos),' : 'GSSAPI (Kerberos)'
+    throw new SecurityConfigError(key, `unknown SASL mechanism '${name}'; ${CHOICE}.`)
+  const kerberos =
+    given === undefined ? 'the default mechanism, GSSAPI (Kerberos),' : 'GSSAPI (Kerberos)'
   throw new SecurityConfigError(key, `${kerberos} is not supported; ${CHOICE}.`)
 }
 
@@ -64,7 +68,7 @@ export function checkLoginModule({ key, module }: JaasEntry): void {
   if (known.has(module)) return
   const complaint = module.endsWith('.Krb5LoginModule')
     ? `Kerberos is not supported; ${CHOICE}.`
-    : `the login module ${module} is not built in, and no Java classes are loaded; use one of ${[...known].join(', ')}.`
+    : `the login module ${module} is not built in, and Samsa cannot load Java classes; use one of ${[...known].join(', ')}.`
   throw new SecurityConfigError(key, complaint)
 }
 
@@ -72,7 +76,7 @@ export function checkClasses(properties: SecurityProperties): void {
   for (const [key, known] of Object.entries(classes)) {
     const name = properties.get(key)?.trim()
     if (!name || known.some((own) => PACKAGE + own === name)) continue
-    const complaint = `${name} is not built in, and no Java classes are loaded; remove the key.`
+    const complaint = `${name} is not built in, and Samsa cannot load Java classes; remove the key.`
     throw new SecurityConfigError(properties.nameOf(key), complaint)
   }
 }

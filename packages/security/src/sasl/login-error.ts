@@ -1,10 +1,10 @@
 import { BrokerError } from '@samsa/base'
 
-/** Why a client cannot go on with its login. The message shows no secret. */
+/** A client's SASL login failed. The message never contains a secret. */
 export class SaslLoginError extends BrokerError {
   override readonly name = 'SaslLoginError'
   readonly code = 'SASL_LOGIN_FAILED'
-  /** The same login may succeed later: an OAuth provider was out of reach. */
+  /** True if the login may succeed later, because an OAuth provider was unreachable. */
   readonly isRetriable: boolean
 
   constructor(message: string, isRetriable: boolean = false) {

@@ -10,15 +10,15 @@ import {
 
 export const JAAS_KEY = 'sasl.jaas.config'
 
-/** All that is configured for one mechanism, of a client or of a listener. */
+/** The configuration of one SASL mechanism, for a client or a listener. */
 export interface MechanismConfig {
   readonly mechanism: MechanismName
   readonly properties: SecurityProperties
-  /** Its login module; one without options where none is given. */
+  /** The mechanism's login module entry. Has no options if none is configured. */
   readonly jaas: JaasEntry
 }
 
-/** `section`: of a JAAS file, which counts where `sasl.jaas.config` is not set. Throws `SecurityConfigError`. */
+/** `section` comes from a JAAS file and is used if `sasl.jaas.config` is not set. Throws `SecurityConfigError`. */
 export function readMechanismConfig(
   mechanism: MechanismName,
   properties: SecurityProperties,
@@ -31,24 +31,24 @@ export function readMechanismConfig(
   if (text === undefined) section.forEach(checkNoSystemProperty)
   const module = loginModules[mechanism]
   const own = entries.filter((entry) => entry.module === module)
-  // Java takes a user name and password from any module, and people rely on that.
+  // Fall back to any entry. Java takes a user name and password from any module, and users rely on that.
   const [first = entries[0] ?? { module, options: new Map(), key }, ...others] = own
   const options = new Map([...others.toReversed(), first].flatMap((entry) => [...entry.options]))
   return { mechanism, properties, jaas: { ...first, options } }
 }
 
-/** In a file, Java replaces `${property}`. Taken literally, the placeholder would be the password. */
+/** Java expands `${property}` in JAAS files. Reject it, or the placeholder itself would become the password. */
 function checkNoSystemProperty({ key, options }: JaasEntry): void {
   for (const [name, value] of options) {
     if (!/\$\{[\w.]+\}/.test(value)) continue
     throw new SecurityConfigError(
       key,
-      `the option ${name} refers to a Java system property; write the value itself.`,
+      `the option ${name} refers to a Java system property, which is not supported; use the literal value.`,
     )
   }
 }
 
-/** On a listener, `MECHANISM.key` wins over `key`; a JAAS value counts with that prefix only. */
+/** On a listener, `MECHANISM.key` overrides `key`. `sasl.jaas.config` is read only with the mechanism prefix. */
 export function mechanismProperties(
   listener: SecurityProperties,
   mechanism: MechanismName,
@@ -63,10 +63,10 @@ export function mechanismProperties(
 export function numberOf(properties: SecurityProperties, key: string, otherwise: number): number {
   const value = Number(properties.get(key)?.trim() || otherwise)
   if (Number.isFinite(value)) return value
-  throw new SecurityConfigError(properties.nameOf(key), 'it has to be a number.')
+  throw new SecurityConfigError(properties.nameOf(key), 'the value must be a number.')
 }
 
-/** The options whose names begin with `prefix`, by the rest of their names. */
+/** Returns the JAAS options that start with `prefix`, keyed by the rest of their names. */
 export function optionsBelow({ options }: JaasEntry, prefix: string): Map<string, string> {
   const below = [...options].filter(([name]) => name.startsWith(prefix))
   return new Map(below.map(([name, value]) => [name.slice(prefix.length), value]))

@@ -1,13 +1,13 @@
-// PLAIN (RFC 4616): authorization id, user name and password in one message, with NUL between them.
+// SASL PLAIN (RFC 4616): one message with the authorization id, user name and password, separated by NUL.
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { SaslLogin } from '../client-security.ts'
 import { failed, type SaslServer } from './sasl-server.ts'
 import { textOf } from './sasl-text.ts'
 
-/** Digests have one length, so comparing them says nothing about that of the password. */
+/** Digests all have the same length, so comparing them does not leak the password's length. */
 const digestOf = (password: string): Uint8Array => createHash('sha256').update(password).digest()
 
-/** It has no state: one serves all exchanges. */
+/** The PLAIN server is stateless, so one instance serves all exchanges. */
 export function plainServer(passwords: ReadonlyMap<string, string>): SaslServer {
   const digests = new Map([...passwords].map(([name, password]) => [name, digestOf(password)]))
   const decoy = digestOf('')
@@ -21,7 +21,7 @@ export function plainServer(passwords: ReadonlyMap<string, string>): SaslServer 
       if (expected === undefined) return failed('unknown user')
       if (!isSame) return failed(`wrong password for ${name}`)
       if (authorizationId !== '' && authorizationId !== name) {
-        return failed(`${name} asked to act as another user`)
+        return failed(`${name} tried to act as another user`)
       }
       return { kind: 'complete', message: new Uint8Array(), identity: { name } }
     },

@@ -23,16 +23,19 @@ export interface SaslServerEnvironment extends SaslEnvironment {
   readonly logger: Pick<Logger, 'log'>
 }
 
-/** A mechanism of a listener whose configuration was found good. */
+/** A listener's SASL mechanism with a validated configuration. */
 export interface EnabledMechanism {
   readonly name: MechanismName
   /** `connections.max.reauth.ms`; 0 or less for no limit. */
   readonly sessionMsMax: number
-  /** Returns what begins an exchange. */
+  /** Returns a factory that creates the server side of each exchange. */
   readonly serve: (environment: SaslServerEnvironment) => () => SaslServer
 }
 
-/** Pure. `section`: the listener's in a JAAS file. Throws `SecurityConfigError`. */
+/**
+ * Reads a listener's SASL mechanisms without doing I/O. `section` is the listener's section of a JAAS file. Throws
+ * `SecurityConfigError`.
+ */
 export function readEnabledMechanisms(
   listener: SecurityProperties,
   section: readonly JaasEntry[] | undefined,
@@ -69,7 +72,7 @@ function servingOf(config: MechanismConfig): EnabledMechanism['serve'] {
     const example = `${loginModules.PLAIN} required user_NAME="PASSWORD";`
     throw new SecurityConfigError(
       jaas.key,
-      `PLAIN is enabled and has no users; list them: ${example}`,
+      `PLAIN is enabled but has no users; list them like this: ${example}`,
     )
   }
   const server = plainServer(passwords)

@@ -10,7 +10,10 @@ import type { SaslEnvironment } from './sasl-environment.ts'
 import { scramMechanisms } from './scram/scram-credential.ts'
 import { ScramLogin } from './scram/scram-login.ts'
 
-/** A client's login from `sasl.mechanism`, `sasl.jaas.config` and their like. Throws `SecurityConfigError`. */
+/**
+ * Creates a client login from `sasl.mechanism`, `sasl.jaas.config` and related properties. Throws
+ * `SecurityConfigError`.
+ */
 export function readSaslLogin(
   properties: SecurityProperties,
   environment: SaslEnvironment,
@@ -21,7 +24,7 @@ export function readSaslLogin(
   return saslLoginOf(readMechanismConfig(mechanism, properties, section), environment)
 }
 
-/** Throws `SecurityConfigError`. */
+/** Creates a client login for a mechanism. Throws `SecurityConfigError`. */
 export function saslLoginOf(config: MechanismConfig, environment: SaslEnvironment): SaslLogin {
   const { jaas, mechanism } = config
   if (mechanism === 'OAUTHBEARER') return oauthLogin(config, environment)

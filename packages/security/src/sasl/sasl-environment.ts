@@ -1,12 +1,12 @@
 import type { Clock, FetchHttps, Random } from '@samsa/base'
 
-/** What the mechanisms need of the world. */
+/** The external dependencies of the SASL mechanisms. */
 export interface SaslEnvironment {
   readonly clock: Clock
   readonly random: Random
-  /** Ends work in the background, which is the fetching of an OAuth provider's keys. */
+  /** Stops background fetching of an OAuth provider's keys. */
   readonly signal?: AbortSignal
-  /** For OAUTHBEARER with a provider or a token file. */
+  /** Needed for OAUTHBEARER with a provider or a token file. */
   readonly oauth?: {
     readonly fetchHttps: FetchHttps
     readonly readFile: (path: string) => Promise<Uint8Array>

@@ -1,25 +1,25 @@
-/** The user that a client has proved to be. */
+/** The identity of an authenticated client. */
 export interface SaslIdentity {
   readonly name: string
   readonly isTokenAuthenticated?: boolean
-  /** Wall time at which its credential expires, where it does. */
+  /** Wall-clock time at which the client's credential expires, if it does. */
   readonly expiresAtMs?: number | undefined
 }
 
-/** What a server makes of one message of the client. */
+/** The server's result for one client message. */
 export type SaslStep =
   | { readonly kind: 'challenge'; readonly message: Uint8Array }
   | { readonly kind: 'complete'; readonly message: Uint8Array; readonly identity: SaslIdentity }
-  /** `reason` is for the log alone, and holds no secret. */
+  /** `reason` is only logged, and never contains a secret. */
   | { readonly kind: 'failed'; readonly reason: string }
 
-/** A server's side of one SASL exchange. */
+/** The server side of one SASL exchange. */
 export interface SaslServer {
-  /** What the client reads whatever was wrong, where the mechanism has words of its own for that. */
+  /** The mechanism's own error text, if it has one. Sent to the client for every kind of failure. */
   readonly failureText?: string
-  /** Why it is going to fail, where the last challenge was an error. Some clients ignore that and carry on. */
+  /** Returns the failure reason if the last challenge was an error. Some clients ignore that challenge and continue. */
   pendingFailure?(): string | undefined
-  /** `message` is valid during the call only. Not called again after `complete` or `failed`. */
+  /** `message` is valid only during the call. Not called again after `complete` or `failed`. */
   evaluate(message: Uint8Array): SaslStep | Promise<SaslStep>
 }
 

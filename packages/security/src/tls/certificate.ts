@@ -3,12 +3,12 @@ import { isoTime } from '@samsa/base'
 import { ANY_USAGE_OID, type TlsRole, usageOids } from '../der/x509.ts'
 import { subjectName } from './principal/subject-name.ts'
 
-/** For messages. */
+/** Returns the certificate's subject in quotes, for error messages. */
 export function quotedName(certificate: X509Certificate): string {
   return `"${subjectName(certificate.raw) ?? certificate.serialNumber}"`
 }
 
-/** Compares names only. */
+/** Compares issuer names only, without verifying the signature. */
 export function isNamedIssuer(certificate: X509Certificate, issuer: X509Certificate): boolean {
   return certificate.issuer === issuer.subject || certificate.checkIssued(issuer)
 }
@@ -17,7 +17,7 @@ export function isSignedBy(certificate: X509Certificate, issuer: X509Certificate
   return isNamedIssuer(certificate, issuer) && certificate.verify(issuer.publicKey)
 }
 
-/** "expired at …"; undefined while it is valid. */
+/** Returns a phrase such as "expired at …"; undefined while the certificate is valid. */
 export function whyOutOfDate(certificate: X509Certificate, nowMs: number): string | undefined {
   const fromMs = certificate.validFromDate.getTime()
   const toMs = certificate.validToDate.getTime()
@@ -25,7 +25,7 @@ export function whyOutOfDate(certificate: X509Certificate, nowMs: number): strin
   return nowMs > toMs ? `expired at ${isoTime(toMs)}` : undefined
 }
 
-/** A certificate without extended key usages serves all. */
+/** A certificate without extended key usages may be used in any role. */
 export function servesAs(certificate: X509Certificate, role: TlsRole): boolean {
   const usages = certificate.keyUsage as readonly string[] | undefined
   return usages?.some((usage) => usage === usageOids[role] || usage === ANY_USAGE_OID) ?? true

@@ -10,7 +10,7 @@ import { tags } from '../der/tags.ts'
 import { extensionOids, type TlsRole } from '../der/x509.ts'
 import { isNamedIssuer, servesAs, whyOutOfDate } from './certificate.ts'
 
-/** A peer chooses its chain, and must not choose how long the search takes. */
+/** Bounds the search time, because the peer controls the chain. */
 const SIGNATURE_CHECKS_MAX = 24
 const RSA_BITS_MIN = 2048
 const CURVES: ReadonlySet<string | undefined> = new Set(['prime256v1', 'secp384r1', 'secp521r1'])
@@ -25,7 +25,7 @@ const mayBeCritical: ReadonlySet<string> = new Set([
   extensionOids.alternativeNames,
   extensionOids.certificatePolicies,
 ])
-/** These restrict a certificate even if they are not marked critical. */
+/** Extensions that restrict a certificate even if they are not marked critical. */
 const uncheckedRestrictions: ReadonlySet<string> = new Set([
   extensionOids.nameConstraints,
   extensionOids.policyConstraints,
@@ -34,14 +34,17 @@ const uncheckedRestrictions: ReadonlySet<string> = new Set([
 ])
 
 export interface PathSearch {
-  /** As the peer sent it: its own certificate first, the others in any order. */
+  /** The chain as the peer sent it: its own certificate first, the others in any order. */
   readonly chain: readonly X509Certificate[]
   readonly trusted: readonly X509Certificate[]
   readonly role: TlsRole
   readonly nowMs: number
 }
 
-/** Whether the peer's certificate is trusted itself, or has a valid path to a trusted CA. Throws on malformed ones. */
+/**
+ * Whether the peer's certificate is directly trusted or has a valid path to a trusted CA. Throws for a malformed
+ * certificate.
+ */
 export function hasCertificationPath({ chain, nowMs, role, trusted }: PathSearch): boolean {
   const candidates = [...trusted, ...chain.slice(1)]
   let checksLeft = SIGNATURE_CHECKS_MAX
@@ -63,10 +66,10 @@ export function hasCertificationPath({ chain, nowMs, role, trusted }: PathSearch
   return chain[0] !== undefined && leadsToTrust(chain[0], [])
 }
 
-/** How many CAs may be below the certificate; -1 if it may not sign certificates at all. */
+/** Returns how many intermediate CAs may follow this certificate; -1 if it may not sign certificates. */
 export function pathLengthOf(certificate: X509Certificate, isTrusted: boolean): number {
   const isVersion1 = new Der(certificate.raw).child(0).child(0).tag !== tags.explicit
-  // Version 1 has no extensions with which a root could say that it is a CA.
+  // Version 1 certificates have no extensions to mark a CA, so a trusted self-issued one counts as a root.
   if (isVersion1) return isTrusted && certificate.issuer === certificate.subject ? Infinity : -1
   const extensions = new Extensions(certificate.raw)
   return extensions.allowsKeyUsage(keyUsageBits.keyCertSign) ? extensions.pathLength() : -1

@@ -8,7 +8,7 @@ const CHAIN_LENGTH_MAX = 16
 const KEYS_MAX = 64
 const RSA_BITS_MIN = 2048
 
-/** Of several keys, the first usable one that is meant for the role, else the first one. Throws `StoreError`. */
+/** Picks the first usable key that is valid for the role, or else the first key. Throws `StoreError`. */
 export function chooseIdentity(
   { keys }: Store,
   password: string | undefined,
@@ -16,7 +16,7 @@ export function chooseIdentity(
   nowMs: number,
 ): TlsIdentity {
   if (keys.length > KEYS_MAX)
-    throw new StoreError('store', `holds more than ${KEYS_MAX} private keys`)
+    throw new StoreError('store', `contains more than ${KEYS_MAX} private keys`)
   let fallback: TlsIdentity | undefined
   let firstError: unknown
   for (const entry of keys) {
@@ -33,25 +33,26 @@ export function chooseIdentity(
       firstError ??= error
     }
   }
-  // A key for the other role does not make up for one that has expired.
+  // Do not fall back to a key for the other role if another key was unusable, for example expired.
   if (fallback !== undefined && firstError === undefined) return fallback
   throw (
     firstError ??
-    new StoreError('store', 'holds no private key: a keystore needs a key and its certificate')
+    new StoreError('store', 'contains no private key: a keystore needs a key and its certificate')
   )
 }
 
-/** A CA certificate in a keystore's chain that is not valid now. */
+/** A CA certificate in a keystore's chain that is expired or not yet valid. */
 export interface OutOfDateIssuer {
-  /** In the chain; 1 signed the key's own certificate. */
+  /** Position in the chain. 1 is the issuer of the key's own certificate. */
   readonly index: number
-  /** Names the certificate and its date. */
+  /** The certificate's name and the relevant date. */
   readonly description: string
 }
 
 /**
- * A peer that trusts a CA lower in the chain, or has a renewed copy, needs none of these. That is usual for a root
- * that an older one has cross-signed. Roots are left out: peers always go by their own copy.
+ * Lists expired or not yet valid intermediate CAs. They are harmless if peers trust a CA lower in the chain or have
+ * a renewed copy, as is common with cross-signed roots. Self-signed roots are omitted, because peers use their own
+ * copy.
  */
 export function outOfDateIssuers({ chain }: TlsIdentity, nowMs: number): OutOfDateIssuer[] {
   return chain.flatMap((pem, index) => {
@@ -67,7 +68,7 @@ function unlock(entry: KeyEntry, password: string | undefined): KeyObject {
   if (key === undefined)
     throw new StoreError(
       'keyPassword',
-      'holds an encrypted key, whose password is wrong or missing',
+      'contains an encrypted key whose password is wrong or missing',
     )
   if (
     key.asymmetricKeyType === 'dsa' ||
@@ -75,7 +76,7 @@ function unlock(entry: KeyEntry, password: string | undefined): KeyObject {
   ) {
     throw new StoreError(
       'store',
-      `holds a key that is too weak: take EC, or RSA with at least ${RSA_BITS_MIN} bits`,
+      `contains a key that is too weak: use EC, or RSA with at least ${RSA_BITS_MIN} bits`,
     )
   }
   return key
@@ -87,23 +88,23 @@ function chainOf(
   nowMs: number,
 ): X509Certificate[] {
   const refusal = (message: string): StoreError => new StoreError('certificates', message)
-  // A renewed certificate may lie beside the old one.
+  // Prefer a valid certificate, because the store may have both a renewed one and the old one.
   const best = (fits: (certificate: X509Certificate) => boolean): X509Certificate | undefined => {
     const found = certificates.filter(fits)
     return found.find((each) => whyOutOfDate(each, nowMs) === undefined) ?? found[0]
   }
   const chain: X509Certificate[] = []
   let next = best((each) => each.checkPrivateKey(key))
-  if (next === undefined) throw refusal('holds no certificate that fits the private key')
+  if (next === undefined) throw refusal('contains no certificate that matches the private key')
   while (next !== undefined) {
     const last: X509Certificate = next
     if (chain.push(last) > CHAIN_LENGTH_MAX)
-      throw refusal(`holds a chain of more than ${CHAIN_LENGTH_MAX} certificates`)
-    // Peers may not need an issuer's certificate: see `outOfDateIssuers`.
+      throw refusal(`contains a chain of more than ${CHAIN_LENGTH_MAX} certificates`)
+    // Check only the key's own certificate. Peers may not need the issuers: see `outOfDateIssuers`.
     const outOfDate = chain.length > 1 ? undefined : whyOutOfDate(last, nowMs)
     if (outOfDate !== undefined)
       throw refusal(
-        `holds the certificate ${quotedName(last)}, which ${outOfDate}: replace it, or check the clock`,
+        `contains the certificate ${quotedName(last)}, which ${outOfDate}: replace it, or check the clock`,
       )
     if (isSignedBy(last, last)) break
     next = best((each) => !chain.includes(each) && isSignedBy(last, each))
@@ -113,7 +114,7 @@ function chainOf(
     )
     if (stray !== undefined) {
       throw refusal(
-        `holds a broken chain: ${quotedName(stray)} did not sign ${quotedName(last)}, so add the certificate that did`,
+        `contains a broken chain: ${quotedName(stray)} did not sign ${quotedName(last)}, so add the certificate that did`,
       )
     }
   }

@@ -8,11 +8,11 @@ import { hasCertificationPath, pathLengthOf } from './certification-path.ts'
 /** Java's `jdk.tls.maxCertificateChainLength`. */
 const CHAIN_LENGTH_MAX = 10
 
-/** Java's rules for the certificates of peers in `role`, as far as they differ from OpenSSL's and are safe. */
+/** Applies Java's rules for the certificates of peers in `role`, if they differ from OpenSSL's and are safe. */
 export class JavaPeerRules implements TlsPeerRules {
-  /** Undefined: the public CAs. */
+  /** The trusted certificates; undefined to use the public CAs. */
   readonly #trusted: readonly X509Certificate[] | undefined
-  /** OpenSSL lets these sign others if their key usage says so. */
+  /** Trusted certificates that are not CAs. OpenSSL would let them sign others if their key usage allows it. */
   readonly #trustedNonCas: readonly X509Certificate[]
   readonly #role: TlsRole
 
@@ -30,7 +30,7 @@ export class JavaPeerRules implements TlsPeerRules {
     nowMs: number,
   ): Error | undefined {
     const [trusted, role] = [this.#trusted, this.#role]
-    // With RSA key exchange a server's key decrypts and does not sign.
+    // With RSA key exchange, a server's key decrypts instead of signing.
     const usages =
       keyUsageBits.digitalSignature | (role === 'server' ? keyUsageBits.keyEncipherment : 0)
     if (!orFalse(() => new Extensions(encoded[0]!).allowsKeyUsage(usages))) {
@@ -50,12 +50,15 @@ export class JavaPeerRules implements TlsPeerRules {
   }
 
   namesHost(certificate: Uint8Array, host: string): boolean | undefined {
-    // Java too is stricter about wildcards in certificates of public CAs.
+    // Applies only with a truststore. Java is also stricter about wildcards in certificates from public CAs.
     return this.#trusted && orFalse(() => namesHost(certificate, host))
   }
 }
 
-/** An address must be among the alternative names. The last CN counts only if no DNS name is among them. */
+/**
+ * Matches a host name against a certificate. An IP address must be a subject alternative name. The last CN is used
+ * only if there are no DNS alternative names.
+ */
 function namesHost(certificate: Uint8Array, host: string): boolean {
   if (/^[\d.]+$|:/.test(host)) return new X509Certificate(certificate).checkIP(host) !== undefined
   const names = new Extensions(certificate).dnsNames()
@@ -88,12 +91,12 @@ function matchesLabel(pattern: string, label: string): boolean {
   )
 }
 
-/** `code` is OpenSSL's for the same fault. */
+/** `code` is OpenSSL's error code for the same problem. */
 function rejection(code: string): Error {
   return Object.assign(new Error(code), { code })
 }
 
-/** A malformed certificate fails the check that reads it. */
+/** Treats an exception from a malformed certificate as a failed check. */
 function orFalse(check: () => boolean): boolean {
   try {
     return check()

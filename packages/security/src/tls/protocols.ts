@@ -4,17 +4,20 @@ import type { SecurityProperties } from '../security-properties.ts'
 import { choiceOf, invalid, listOf } from './values.ts'
 
 const VERSIONS: readonly TlsVersion[] = ['TLSv1.2', 'TLSv1.3']
-/** Many configurations still list them; Java has them switched off too. */
+/** Old TLS versions that many configs still list. They are ignored, as Java also disables them. */
 const OLD_VERSIONS = ['TLSv1.1', 'TLSv1', 'SSLv3', 'SSLv2Hello']
 
 const TLS13_SUITE = /^TLS_(AES_128_GCM_SHA256|AES_256_GCM_SHA384|CHACHA20_POLY1305_SHA256)$/
 const TLS12_SUITE =
   /^TLS_((ECDHE_ECDSA|ECDHE_RSA|RSA)_WITH_AES_(128_(GCM_SHA256|CBC_SHA|CBC_SHA256)|256_(GCM_SHA384|CBC_SHA))|ECDHE_(ECDSA|RSA)_WITH_(AES_256_CBC_SHA384|CHACHA20_POLY1305_SHA256)|RSA_WITH_AES_256_CBC_SHA256)$/
-/** Java knows them and Samsa does not offer them. Leaving one out allows nothing that the list forbids. */
+/**
+ * Cipher suites that Java knows and Samsa does not offer. Ignoring one never enables anything that the list
+ * forbids.
+ */
 const OLD_SUITE =
   /^(TLS|SSL)_((DHE?|ECDH)_\w+_WITH_\w+|\w+_WITH_(3DES|DES|DES40|RC4|NULL)_\w+|EMPTY_RENEGOTIATION_INFO_SCSV)$/
 
-/** As in Java, a version is off where the list of cipher suites has none for it. */
+/** As in Java, a TLS version is disabled if the cipher suite list has no suite for it. */
 export function readProtocols(
   properties: SecurityProperties,
   role: TlsRole,
@@ -28,7 +31,7 @@ export function readProtocols(
     throw invalid(
       properties,
       key,
-      `"${unknown}" is unknown: take Java's names, like TLS_AES_128_GCM_SHA256 or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256`,
+      `unknown cipher suite "${unknown}": use Java's names, such as TLS_AES_128_GCM_SHA256 or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256`,
     )
   }
   const usable = names.filter((name) => enabled.some((version) => version === versionOf(name)))
@@ -36,7 +39,7 @@ export function readProtocols(
     throw invalid(
       properties,
       key,
-      `none of them is offered with ${enabled.join(' or ')}: add one that is, or remove the list`,
+      `none of these cipher suites is supported with ${enabled.join(' or ')}: add a supported one, or remove the list`,
     )
   return {
     versions: enabled.filter((version) => usable.some((name) => versionOf(name) === version)),
@@ -49,7 +52,7 @@ function readVersions(properties: SecurityProperties, role: TlsRole): readonly T
   const listed = listOf(properties, key)
   const unknown = listed.find((name) => ![...VERSIONS, ...OLD_VERSIONS].includes(name))
   if (unknown !== undefined)
-    throw invalid(properties, key, `"${unknown}" is unknown: take TLSv1.2, TLSv1.3 or both`)
+    throw invalid(properties, key, `unknown TLS version "${unknown}": use TLSv1.2, TLSv1.3 or both`)
   const versions = VERSIONS.filter((version) => listed.length === 0 || listed.includes(version))
   if (versions.length === 0)
     throw invalid(
@@ -57,7 +60,7 @@ function readVersions(properties: SecurityProperties, role: TlsRole): readonly T
       key,
       'versions before TLSv1.2 are not supported: add TLSv1.2 or TLSv1.3',
     )
-  // In Java it caps what a client offers, and leaves a server alone.
+  // In Java, `ssl.protocol` caps the version that a client offers and does not affect servers.
   const protocol = choiceOf(properties, 'ssl.protocol', ['TLSv1.3', 'TLSv1.2', 'TLS', 'SSL'])
   if (role === 'client' && protocol === 'TLSv1.2' && versions.includes(protocol)) return [protocol]
   return versions

@@ -9,7 +9,7 @@ import { type TlsSources, withStore } from './stores/open-store.ts'
 import { type Store, StoreError } from './stores/store.ts'
 import { choiceOf, invalid, textOf } from './values.ts'
 
-/** Keys that choose Java code, with the values that mean its standard behaviour. */
+/** Keys that select Java implementations, with the values that mean Java's default behavior. */
 const javaChoices: Readonly<Record<string, readonly string[]>> = {
   'ssl.engine.factory.class': ['org.apache.kafka.common.security.ssl.DefaultSslEngineFactory'],
   'ssl.provider': ['SunJSSE'],
@@ -24,7 +24,7 @@ const javaChoices: Readonly<Record<string, readonly string[]>> = {
   ],
 }
 
-/** One end of TLS from Kafka's `ssl.*` properties. Rejects with `SecurityConfigError`. */
+/** Reads the TLS settings of a client or server from Kafka's `ssl.*` properties. Rejects with `SecurityConfigError`. */
 export async function readTlsSettings(
   properties: SecurityProperties,
   role: TlsRole,
@@ -43,7 +43,7 @@ export async function readTlsSettings(
       storePassword === undefined &&
       textOf(properties, 'ssl.keystore.type')?.toUpperCase() !== 'PEM'
     ) {
-      throw new StoreError('password', 'is encrypted: give its password')
+      throw new StoreError('password', 'is encrypted: set its password')
     }
     return chooseIdentity(
       store,
@@ -81,17 +81,17 @@ function readHostNameCheck(properties: SecurityProperties): boolean {
   throw invalid(
     properties,
     key,
-    `${JSON.stringify(text)} is unknown: take https, or leave the value empty to skip the check of host names`,
+    `unknown algorithm ${JSON.stringify(text)}: use https, or leave the value empty to disable host name verification`,
   )
 }
 
-/** Bundles of authorities often hold some that have expired: one valid certificate is enough. */
+/** CA bundles often contain expired certificates, so one valid certificate is enough. */
 function checkUsable({ trusted }: Store, nowMs: number): void {
   const [first] = trusted
-  if (first === undefined) throw new StoreError('certificates', 'holds no trusted certificate')
+  if (first === undefined) throw new StoreError('certificates', 'contains no trusted certificate')
   if (trusted.some((certificate) => whyOutOfDate(certificate, nowMs) === undefined)) return
   throw new StoreError(
     'certificates',
-    `holds no valid certificate: ${quotedName(first)} ${whyOutOfDate(first, nowMs)}`,
+    `contains no valid certificate: ${quotedName(first)} ${whyOutOfDate(first, nowMs)}`,
   )
 }

@@ -4,8 +4,9 @@ import type { TlsRole } from '../der/x509.ts'
 import { isSignedBy, quotedName, servesAs, whyOutOfDate } from './certificate.ts'
 
 /**
- * Why a peer with this truststore would refuse the identity in that role, as a clause; undefined where no reason
- * shows. It finds mistakes in a configuration early. It admits no peer: OpenSSL does, in the handshake.
+ * Returns why a peer with this truststore would reject the identity in this role, as a clause; undefined if no
+ * problem is found. Used only to detect config mistakes early. OpenSSL does the real verification during the
+ * handshake.
  */
 export function whyUntrusted(
   identity: TlsIdentity,
@@ -23,7 +24,7 @@ export function whyUntrusted(
     const outOfDate = whyOutOfDate(link, nowMs)
     if (outOfDate !== undefined) return about(link, outOfDate)
     if (!servesAs(link, role)) return about(link, `lacks the extended key usage ${role}Auth`)
-    if (index > 0 && !link.ca) return about(link, 'signs others but is no authority')
+    if (index > 0 && !link.ca) return about(link, 'signs other certificates but is not a CA')
     const found = anchors.filter(
       (anchor) => anchor.raw.equals(link.raw) || isSignedBy(link, anchor),
     )
@@ -33,5 +34,5 @@ export function whyUntrusted(
     const issuer = chain[index + 1]
     if (issuer === undefined || !isSignedBy(link, issuer)) break
   }
-  return about(own, 'is signed by no authority in the truststore')
+  return about(own, 'is not signed by any CA in the truststore')
 }

@@ -10,7 +10,7 @@ export function invalid(
   return new SecurityConfigError(properties.nameOf(key), escapeUnprintable(complaint))
 }
 
-/** Trimmed, as Kafka trims every value; undefined where it is empty. */
+/** Returns the value trimmed, as Kafka does; undefined if it is empty. */
 export function textOf(properties: SecurityProperties, key: string): string | undefined {
   return properties.get(key)?.trim() || undefined
 }
@@ -22,7 +22,7 @@ export function listOf(properties: SecurityProperties, key: string): string[] {
     .filter((item) => item !== '')
 }
 
-/** One of `choices`, written in any case. */
+/** Returns the entry of `choices` that matches the value, ignoring case. */
 export function choiceOf<Choice extends string>(
   properties: SecurityProperties,
   key: string,
@@ -31,10 +31,10 @@ export function choiceOf<Choice extends string>(
   const text = textOf(properties, key)
   const choice = choices.find((each) => each.toLowerCase() === text?.toLowerCase())
   if (text === undefined || choice !== undefined) return choice
-  if (/^["']/.test(text)) throw invalid(properties, key, 'write the value without quotes')
+  if (/^["']/.test(text)) throw invalid(properties, key, 'remove the quotes around the value')
   throw invalid(
     properties,
     key,
-    `"${text}" is not supported: take ${choices.join(', ').replace(/, (?!.*, )/, ' or ')}`,
+    `"${text}" is not supported: use ${choices.join(', ').replace(/, (?!.*, )/, ' or ')}`,
   )
 }

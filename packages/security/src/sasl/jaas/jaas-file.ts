@@ -4,7 +4,10 @@ import { type JaasFile, parseJaasFile } from './parse-jaas.ts'
 /** The Java system property that names a JAAS file. */
 export const JAAS_FILE_PROPERTY = 'java.security.auth.login.config'
 
-/** `location` is a path or a `file:` URL; `key` names it in errors. Rejects with `SecurityConfigError`. */
+/**
+ * Loads a JAAS file from a path or `file:` URL. `key` identifies the setting in errors. Rejects with
+ * `SecurityConfigError`.
+ */
 export async function loadJaasFile(
   location: string,
   key: string,
@@ -18,10 +21,10 @@ export async function loadJaasFile(
   return parseJaasFile(Buffer.from(bytes).toString(), key)
 }
 
-/** Java's `file:` URLs may be relative, and need not escape anything, so `URL` cannot read them. */
+/** Parsed by hand, because Java's `file:` URLs may be relative and unescaped, which `URL` does not handle. */
 function pathOf(location: string, key: string): string {
   if (/^(https?|ftp|jar):/i.test(location)) {
-    throw new SecurityConfigError(key, 'only local files are read; give a path or a file: URL.')
+    throw new SecurityConfigError(key, 'only local files are supported; use a path or a file: URL.')
   }
   const [, path] = /^file:(?:\/\/(?:localhost)?(?=\/))?(.*)$/is.exec(location) ?? []
   if (path === undefined) return location

@@ -10,7 +10,7 @@ const controls: Readonly<Record<string, string>> = {
   v: '\v',
 }
 
-/** As Java's StreamTokenizer does: C's escapes and octal ones; any other character stands for itself. */
+/** Unescapes like Java's StreamTokenizer: C escapes and octal escapes. Any other escaped character is literal. */
 function unescaped(quoted: string): string {
   return quoted.replaceAll(
     /\\(?:([0-3][0-7]{2}|[0-7]{1,2})|(.))/gs,
@@ -21,13 +21,13 @@ function unescaped(quoted: string): string {
   )
 }
 
-/** Reads JAAS text. Its errors say where and never what: any word may be a part of a password. */
+/** Tokenizes JAAS text. Errors give a position but never quote the text, because any word may be part of a password. */
 export class JaasTokens {
   readonly #text: string
   readonly #key: string
   #at: number
 
-  /** `key`: the property that errors name. */
+  /** `key` is the property that errors name. */
   constructor(text: string, key: string) {
     this.#text = text
     this.#key = key
@@ -39,7 +39,7 @@ export class JaasTokens {
     return this.#at === this.#text.length
   }
 
-  /** Takes the sign where it comes next. */
+  /** Consumes the punctuation character if it is next. */
   takes(sign: string): boolean {
     if (this.#text[this.#at] !== sign) return false
     this.#at++
@@ -51,7 +51,7 @@ export class JaasTokens {
     if (!this.takes(sign)) throw this.#lacks(`'${sign}'`)
   }
 
-  /** A word, or text in quotes. */
+  /** Reads a bare word or a quoted string. */
   word(what: string, form: RegExp = /[^\s"'=;{}/]+/y): string {
     const quoted = this.#match(/"(?:[^"\\\r\n]|\\.)*"|'(?:[^'\\\r\n]|\\.)*'/sy)
     const word = quoted === undefined ? this.#match(form) : unescaped(quoted.slice(1, -1))
@@ -63,11 +63,11 @@ export class JaasTokens {
   #lacks(what: string): SecurityConfigError {
     const lines = this.#text.slice(0, this.#at).split('\n')
     const place = this.isAtEnd
-      ? 'its end'
+      ? 'the end of the text'
       : `line ${lines.length}, column ${lines.at(-1)!.length + 1}`
     return new SecurityConfigError(
       this.#key,
-      `the JAAS text lacks ${what} at ${place}; an entry reads: LoginModule required name="value";`,
+      `invalid JAAS syntax: expected ${what} at ${place}; an entry has the form: LoginModule required name="value";`,
     )
   }
 

@@ -2,10 +2,10 @@ import { SecurityConfigError } from '../../security-config-error.ts'
 import { JaasTokens } from './jaas-tokens.ts'
 
 export interface JaasEntry {
-  /** The name of a Java class, which is compared and never loaded. */
+  /** The login module's Java class name, which is only compared and never loaded. */
   readonly module: string
   readonly options: ReadonlyMap<string, string>
-  /** The property that it comes from, for errors. */
+  /** The property that the entry came from, for error messages. */
   readonly key: string
 }
 
@@ -19,34 +19,37 @@ function readEntry(tokens: JaasTokens, key: string): JaasEntry {
   while (!tokens.takes(';')) {
     const name = tokens.word("';'")
     tokens.expect('=')
-    options.set(name, tokens.word('a value between quotes'))
+    options.set(name, tokens.word('a quoted value'))
   }
   return { module, options, key }
 }
 
-/** A value of `sasl.jaas.config`. Throws `SecurityConfigError`. */
+/** Parses a `sasl.jaas.config` value. Throws `SecurityConfigError`. */
 export function parseJaasValue(text: string, key: string): JaasEntry {
   const tokens = new JaasTokens(text, key)
   if (tokens.isAtEnd) {
-    throw new SecurityConfigError(key, 'it is empty; give it a login module, or remove the key.')
+    throw new SecurityConfigError(
+      key,
+      'the value is empty; specify a login module, or remove the key.',
+    )
   }
   const entry = readEntry(tokens, key)
   if (tokens.isAtEnd) return entry
   throw new SecurityConfigError(
     key,
-    "it goes on after its first ';', and may hold one login module only.",
+    "unexpected text after the first ';'; only one login module is allowed.",
   )
 }
 
-/** `Name { entry; … };` any number of times. Throws `SecurityConfigError`. */
+/** Parses a JAAS file with any number of `Name { entry; … };` sections. Throws `SecurityConfigError`. */
 export function parseJaasFile(text: string, key: string): JaasFile {
   const tokens = new JaasTokens(text, key)
   const sections = new Map<string, JaasEntry[]>()
   while (!tokens.isAtEnd) {
-    const name = tokens.word('the name of a section')
+    const name = tokens.word('a section name')
     tokens.expect('{')
     if (sections.has(name))
-      throw new SecurityConfigError(key, `it has two sections ${name}; keep one.`)
+      throw new SecurityConfigError(key, `the JAAS file has two sections named ${name}; keep one.`)
     const entries: JaasEntry[] = []
     while (!tokens.takes('}')) entries.push(readEntry(tokens, key))
     tokens.expect(';')

@@ -1,6 +1,6 @@
 export type JsonObject = ReadonlyMap<string, unknown>
 
-/** Empty where the text is no JSON object. */
+/** Parses a JSON object. Returns an empty map for any other text. */
 export function jsonObjectOf(text: string): JsonObject {
   try {
     const value: unknown = JSON.parse(text)
@@ -11,13 +11,13 @@ export function jsonObjectOf(text: string): JsonObject {
   }
 }
 
-/** Header or claims of a JSON Web Token (RFC 7519), not verified. */
+/** Decodes the header or claims of a JSON Web Token (RFC 7519) without verifying it. */
 export function jwtPart(token: string, part: 'header' | 'claims'): JsonObject {
   const encoded = token.split('.', 2)[part === 'header' ? 0 : 1] ?? ''
   return jsonObjectOf(Buffer.from(encoded, 'base64url').toString())
 }
 
-/** A claim of time, in ms. */
+/** Returns a time claim in milliseconds. */
 export function timeClaim(claims: JsonObject, name: 'exp' | 'iat' | 'nbf'): number | undefined {
   const seconds = claims.get(name)
   return typeof seconds === 'number' ? seconds * 1000 : undefined

@@ -1,9 +1,9 @@
 import { createPublicKey, type JsonWebKey, type KeyObject } from 'node:crypto'
 import type { JsonObject } from './jwt.ts'
 
-/** A token that names no key is tried against this many, so that its cost is bounded. */
+/** Maximum keys to try for a token without a key id, which bounds its cost. */
 const CANDIDATES_MAX = 16
-/** Leaves out `none` and the algorithms with a shared secret. */
+/** Excludes `none` and the shared-secret algorithms. */
 const SIGNATURE_ALGORITHM = /^([REP]S(256|384|512)|EdDSA|Ed25519)$/
 
 /** A public key of a JSON Web Key Set (RFC 7517). */
@@ -12,7 +12,7 @@ export interface SigningKey {
   readonly key: KeyObject
 }
 
-/** The keys that can verify signatures. Unreadable ones are skipped, as they are in Apache Kafka. */
+/** Returns the keys that can verify signatures. Unreadable keys are skipped, as in Apache Kafka. */
 export function readSigningKeys(keys: readonly unknown[]): SigningKey[] {
   return keys.flatMap((jwk) => {
     const members: JsonObject = new Map(Object.entries(jwk ?? {}))
@@ -33,7 +33,7 @@ export function isSignatureAlgorithm(name: unknown): boolean {
   return typeof name === 'string' && SIGNATURE_ALGORITHM.test(name)
 }
 
-/** Whether one of the keys that the token's header allows has signed the token. */
+/** Whether the token is signed by one of the keys that match its header. */
 export async function isSignedByAny(
   keys: readonly SigningKey[],
   token: string,

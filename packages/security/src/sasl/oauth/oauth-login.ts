@@ -5,7 +5,7 @@ import type { SaslEnvironment } from '../sasl-environment.ts'
 import { SEPARATOR } from './oauth-server.ts'
 import { readTokenSource } from './token-sources.ts'
 
-/** The client's side of OAUTHBEARER (RFC 7628), with extensions (KIP-342). Throws `SecurityConfigError`. */
+/** The client side of OAUTHBEARER (RFC 7628), with extensions (KIP-342). Throws `SecurityConfigError`. */
 export function oauthLogin(config: MechanismConfig, environment: SaslEnvironment): SaslLogin {
   const nextToken = readTokenSource(config, environment)
   const extensions = ['extension_', 'unsecuredLoginExtension_']
@@ -13,8 +13,9 @@ export function oauthLogin(config: MechanismConfig, environment: SaslEnvironment
     .map(([name, value]) => `${name}=${value}`)
   const firstMessage = async (): Promise<Uint8Array> => {
     const token = await nextToken()
-    // A file that was named by mistake must not travel to the broker.
-    if (!/^[\w-]+\.[\w-]+\.[\w-]*$/.test(token)) throw new SaslLoginError('the token is no JWT')
+    // Check the format, so that the content of a mistakenly configured file is not sent to the broker.
+    if (!/^[\w-]+\.[\w-]+\.[\w-]*$/.test(token))
+      throw new SaslLoginError('the OAuth token is not a JWT')
     return Buffer.from(['n,,', `auth=Bearer ${token}`, ...extensions, SEPARATOR].join(SEPARATOR))
   }
   return {
@@ -24,7 +25,8 @@ export function oauthLogin(config: MechanismConfig, environment: SaslEnvironment
       return {
         respond(challenge) {
           if (++round === 1) return firstMessage()
-          if (round > 2) return Promise.reject(new SaslLoginError('the broker refuses the token'))
+          if (round > 2)
+            return Promise.reject(new SaslLoginError('the broker rejected the OAuth token'))
           return Promise.resolve(challenge.length === 0 ? undefined : Buffer.from(SEPARATOR))
         },
       }

@@ -5,12 +5,15 @@ import type { TokenResult } from './token-claims.ts'
 
 export type TokenValidator = (token: string) => TokenResult | Promise<TokenResult>
 
-/** Between the parts of a client's message; alone, it acknowledges an error. */
+/** Separates the parts of a client message. Sent alone, it acknowledges an error. */
 export const SEPARATOR = '\u0001'
 const PARTS_MAX = 100
 const INVALID_TOKEN = '{"status":"invalid_token"}'
 
-/** One exchange of OAUTHBEARER (RFC 7628). A bad token gets a challenge first, and fails on its acknowledgement. */
+/**
+ * The server side of one OAUTHBEARER exchange (RFC 7628). An invalid token first gets an error challenge, and the
+ * exchange fails when the client acknowledges it.
+ */
 export function oauthServer(validate: TokenValidator): SaslServer {
   let refusal: string | undefined
   const stepOf = (result: TokenResult, actsAs: string | undefined): SaslStep => {
@@ -19,7 +22,7 @@ export function oauthServer(validate: TokenValidator): SaslServer {
       return { kind: 'challenge', message: Buffer.from(INVALID_TOKEN) }
     }
     if (actsAs !== undefined && actsAs !== escapeName(result.value.name)) {
-      return stepOf(failure('the client asked to act as another user'), undefined)
+      return stepOf(failure('the client tried to act as another user'), undefined)
     }
     return { kind: 'complete', message: new Uint8Array(), identity: result.value }
   }

@@ -7,35 +7,38 @@ export interface ProviderKeysOptions {
   readonly ask: AskProvider
   readonly clock: Clock
   readonly logger: Pick<Logger, 'log'>
-  /** Ends all fetching. */
+  /** Aborts all fetching of keys. */
   readonly signal: AbortSignal | undefined
-  /** Older keys are fetched again. */
+  /** Maximum age of the keys before they are fetched again. */
   readonly ageMsMax: number
-  /** Between two fetches. It doubles with each fetch that fails or brings no new keys. */
+  /** Minimum delay between fetches. Doubles with each fetch that fails or returns no new keys. */
   readonly backoffMs: number
   readonly backoffMsMax: number
 }
 
-/** While the provider works, a token that fits no key is probably bad: its login waits this long at most. */
+/**
+ * Maximum time that a login waits for an unknown key while the provider is healthy. Such a token is probably
+ * invalid.
+ */
 const UNKNOWN_KEY_WAIT_MS = 1000
 
 /**
- * The public keys of an OAuth provider (JWKS), kept while it is down. Clients treat a rejected login as final, so a
- * login waits for the next fetch if that may bring its key.
+ * Caches an OAuth provider's public keys (JWKS), also while the provider is down. Clients treat a rejected login as
+ * fatal, so a login waits for the next fetch if that may return its key.
  */
 export class ProviderKeys {
   readonly #options: ProviderKeysOptions
   #keys: readonly SigningKey[]
-  /** The key set as JSON, to notice a change. */
+  /** The key set as JSON, to detect changes. */
   #published: string
   #refreshing: Promise<void> | undefined
   #hasFailed: boolean
   #backoffMs: number
-  /** Monotonic: when the last successful fetch ended, and when the next one may begin. */
+  /** Monotonic times: when the last successful fetch ended, and when the next fetch may start. */
   #fetchedMs: number
   #nextMs: number
 
-  /** Begins the first fetch. */
+  /** Starts the first fetch. */
   constructor(options: ProviderKeysOptions) {
     this.#options = options
     this.#keys = []
@@ -48,14 +51,14 @@ export class ProviderKeys {
     void this.#refreshWithRetries()
   }
 
-  /** Whether one of the keys has signed the token. */
+  /** Whether the token is signed by one of the provider's keys. */
   async haveSigned(token: string): Promise<boolean> {
     const { ageMsMax, clock } = this.#options
     const header = jwtPart(token, 'header')
     if (!isSignatureAlgorithm(header.get('alg'))) return false
     if (clock.monotonicMs() >= Math.max(this.#fetchedMs + ageMsMax, this.#nextMs)) {
       const refreshed = this.#refresh()
-      // A login with a known key does not wait again for a provider that has failed.
+      // Once the provider has failed, a login with a known key does not wait for it again.
       if (!this.#hasFailed) await refreshed
     }
     const tried = this.#keys
@@ -72,7 +75,7 @@ export class ProviderKeys {
     while (this.#hasFailed && this.#nextMs < startMs + backoffMsMax && signal?.aborted !== true)
   }
 
-  /** All callers share one fetch. */
+  /** Concurrent callers share one fetch. */
   #refresh(): Promise<void> {
     this.#refreshing ??= this.#whenDue()
       .then(() => (this.#options.signal?.aborted === true ? undefined : this.#fetch()))
@@ -100,14 +103,14 @@ export class ProviderKeys {
     if (clock.monotonicMs() > this.#nextMs + backoffMsMax) this.#backoffMs = 0
     try {
       const keys = (await ask({ headers: { accept: 'application/json' } })).get('keys')
-      if (!Array.isArray(keys)) throw new Error('the response is no JSON Web Key Set')
+      if (!Array.isArray(keys)) throw new Error('the response is not a JSON Web Key Set')
       this.#update(keys)
       this.#hasFailed = false
       this.#fetchedMs = clock.monotonicMs()
     } catch (error) {
-      // The retries of one outage are logged only once they have slowed down.
+      // Log an outage's first failure, and later retries only at the maximum backoff.
       if (!this.#hasFailed || this.#backoffMs >= backoffMsMax) {
-        logger.log('warn', 'the keys of the OAuth provider cannot be fetched', {
+        logger.log('warn', "failed to fetch the OAuth provider's signing keys", {
           reason: (error as Error).message,
         })
       }

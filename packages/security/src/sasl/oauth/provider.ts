@@ -12,10 +12,10 @@ export const TOKEN_URL_KEY = 'sasl.oauthbearer.token.endpoint.url'
 export const ALLOWED_URLS_KEY = 'samsa.oauthbearer.allowed.urls'
 
 const RESPONSE_BYTES_MAX = 1_048_576
-/** For connecting, and again for the response. */
+/** Default timeout for connecting, and separately for the response. */
 const TIMEOUT_MS = 5000
 
-/** One request to an OAuth provider. Rejects with `SaslLoginError`. */
+/** Sends one request to an OAuth provider. Rejects with `SaslLoginError`. */
 export type AskProvider = (request: Pick<HttpsRequest, 'body' | 'headers'>) => Promise<JsonObject>
 
 function httpsUrlOf(properties: SecurityProperties, key: string): string {
@@ -23,13 +23,13 @@ function httpsUrlOf(properties: SecurityProperties, key: string): string {
   if (/^https:\/\/[^\s/@]+(\/\S*)?$/.test(url)) return url
   throw new SecurityConfigError(
     properties.nameOf(key),
-    'it has to be an https:// URL, without a user or password.',
+    'the value must be an https:// URL without a user name or password.',
   )
 }
 
 /**
- * Clients can alter a node's configs, and must not make it read files or call other servers that way
- * (CVE-2025-27817). Throws `SecurityConfigError`.
+ * Checks provider URLs against the allow-list. Clients can alter a node's configs, and must not be able to make it
+ * read files or call other servers (CVE-2025-27817). Throws `SecurityConfigError`.
  */
 export function checkProviderUrls(
   properties: SecurityProperties,
@@ -49,10 +49,10 @@ export function oauthAccess(
   key: string,
 ): NonNullable<SaslEnvironment['oauth']> {
   if (oauth !== undefined) return oauth
-  throw new SecurityConfigError(key, 'this program reads no URLs; use another mechanism.')
+  throw new SecurityConfigError(key, 'this program cannot fetch URLs; use another SASL mechanism.')
 }
 
-/** The endpoint that `key` names. As in Kafka, its `ssl.*` settings are options of the login module. */
+/** Creates a client for the endpoint in `key`. As in Kafka, its `ssl.*` settings are options of the login module. */
 export function providerAt(
   key: string,
   { jaas, properties }: MechanismConfig,
@@ -74,12 +74,12 @@ export function providerAt(
         fetchHttps({ ...request, url, tls, timeMsMax, responseBytesMax: RESPONSE_BYTES_MAX }),
       )
       .catch((error: Error) => {
-        const reason = error.message || 'it cannot be reached'
+        const reason = error.message || 'the server is unreachable'
         throw new SaslLoginError(`${name}: ${reason}`, !(error instanceof SecurityConfigError))
       })
     if (status === 200) return jsonObjectOf(text)
     throw new SaslLoginError(
-      `${name} answered with HTTP status ${status}`,
+      `${name} returned HTTP status ${status}`,
       status >= 500 || status === 429,
     )
   }

@@ -18,7 +18,10 @@ type CreateValidator = (environment: SaslEnvironment, logger: Pick<Logger, 'log'
 const HANDLER_KEY = 'sasl.server.callback.handler.class'
 const ISSUER_KEY = 'sasl.oauthbearer.expected.issuer'
 
-/** How a listener checks tokens. Unsecured ones have to be asked for. Throws `SecurityConfigError`. */
+/**
+ * Reads a listener's token validation config. Unsecured tokens must be enabled explicitly. Throws
+ * `SecurityConfigError`.
+ */
 export function readValidator(config: MechanismConfig): CreateValidator {
   const { jaas, properties } = config
   const handler = properties.get(HANDLER_KEY)
@@ -26,14 +29,14 @@ export function readValidator(config: MechanismConfig): CreateValidator {
     if (handler?.includes('Unsecured') !== true) return signedTokens(config)
     throw new SecurityConfigError(
       properties.nameOf(HANDLER_KEY),
-      `it takes unsigned tokens although ${JWKS_URL_KEY} is set; remove one of the two.`,
+      `this handler accepts unsigned tokens, but ${JWKS_URL_KEY} is set; remove one of the two.`,
     )
   }
   if (handler ? handler.includes('Unsecured') : optionsBelow(jaas, 'unsecured').size > 0)
     return unsecuredTokens(config)
   throw new SecurityConfigError(
     properties.nameOf(JWKS_URL_KEY),
-    'OAUTHBEARER is enabled and has no keys to check tokens with; set it, or for tests give the login module unsecuredLoginStringClaim_sub="NAME".',
+    'OAUTHBEARER is enabled but has no keys to verify tokens with; set this URL, or for tests add the login module option unsecuredLoginStringClaim_sub="NAME".',
   )
 }
 
@@ -62,17 +65,20 @@ function signedTokens(config: MechanismConfig): CreateValidator {
   )
   return (environment, logger) => {
     const { clock, signal } = environment
-    // Some providers sign the tokens of all their tenants with the same keys.
+    // Warn, because some providers sign the tokens of all their tenants with the same keys.
     if (rules.issuer === undefined) {
       const key = properties.nameOf(ISSUER_KEY)
-      logger.log('warn', `OAUTHBEARER takes tokens of any issuer that has these keys: set ${key}`)
+      logger.log(
+        'warn',
+        `OAUTHBEARER accepts tokens from any issuer that uses these keys: set ${key}`,
+      )
     }
     const ask = providerAt(JWKS_URL_KEY, config, environment)
     const keys = new ProviderKeys({ ask, clock, logger, signal, ageMsMax, backoffMs, backoffMsMax })
     return async (token) =>
       (await keys.haveSigned(token))
         ? validateClaims(jwtPart(token, 'claims'), rules, clock.wallMs())
-        : failure('no key of the provider has signed the token')
+        : failure("the token is not signed by any of the provider's keys")
   }
 }
 
@@ -86,11 +92,11 @@ function unsecuredTokens(config: MechanismConfig): CreateValidator {
   return ({ clock }, logger) => {
     logger.log(
       'warn',
-      `OAUTHBEARER takes unsigned tokens, so any client can be any user: outside tests, set ${config.properties.nameOf(JWKS_URL_KEY)}`,
+      `OAUTHBEARER accepts unsigned tokens, so any client can be any user: outside tests, set ${config.properties.nameOf(JWKS_URL_KEY)}`,
     )
     return (token) =>
       jwtPart(token, 'header').get('alg') === 'none' && token.endsWith('.')
         ? validateClaims(jwtPart(token, 'claims'), rules, clock.wallMs())
-        : failure('the token is not an unsecured one')
+        : failure('the token is not an unsecured JWT')
   }
 }

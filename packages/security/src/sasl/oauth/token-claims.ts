@@ -2,14 +2,17 @@ import { failure, type Result, success } from '@samsa/base'
 import type { SaslIdentity } from '../sasl-server.ts'
 import { type JsonObject, timeClaim } from './jwt.ts'
 
-/** Whose a token is, or for the log why it is refused. */
+/** The token's identity, or the reason for rejecting it, which is only logged. */
 export type TokenResult = Result<SaslIdentity, string>
 
 export interface ClaimRules {
   readonly subjectClaim: string
   readonly skewMs: number
   readonly issuer: string | undefined
-  /** Empty: a token may name none (RFC 7519, section 4.1.3). Undefined: any. */
+  /**
+   * Accepted audiences. If empty, the token must not name any (RFC 7519, section 4.1.3). If undefined, any is
+   * accepted.
+   */
   readonly audiences: readonly string[] | undefined
   readonly scopeClaim: string
   readonly requiredScopes: readonly string[]
@@ -20,14 +23,15 @@ export function validateClaims(claims: JsonObject, rules: ClaimRules, nowMs: num
   const listed = (claim: string): unknown[] => [claims.get(claim) ?? []].flat()
   const name = claims.get(subjectClaim)
   if (typeof name !== 'string' || name.trim() === '')
-    return failure(`the token has no claim ${subjectClaim}`)
+    return failure(`the token has no ${subjectClaim} claim`)
   const endMs = timeClaim(claims, 'exp')
-  if (endMs === undefined) return failure('the token has no claim exp')
+  if (endMs === undefined) return failure('the token has no exp claim')
   if (nowMs >= endMs + skewMs) return failure('the token has expired')
-  if (typeof (claims.get('nbf') ?? 0) !== 'number') return failure('the claim nbf is no number')
+  if (typeof (claims.get('nbf') ?? 0) !== 'number')
+    return failure("the token's nbf claim is not a number")
   if (nowMs + skewMs < (timeClaim(claims, 'nbf') ?? 0)) return failure('the token is not valid yet')
   if (issuer !== undefined && claims.get('iss') !== issuer) {
-    return failure("the token's issuer is not sasl.oauthbearer.expected.issuer")
+    return failure("the token's issuer does not match sasl.oauthbearer.expected.issuer")
   }
   const named = listed('aud')
   if (
@@ -39,6 +43,6 @@ export function validateClaims(claims: JsonObject, rules: ClaimRules, nowMs: num
   }
   const scopes = listed(rules.scopeClaim)
   if (!rules.requiredScopes.every((scope) => scopes.includes(scope)))
-    return failure('the token lacks a scope')
+    return failure('the token lacks a required scope')
   return success({ name, expiresAtMs: endMs > nowMs ? endMs : endMs + skewMs })
 }

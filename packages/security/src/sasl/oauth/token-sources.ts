@@ -12,13 +12,16 @@ import { textOf } from '../sasl-text.ts'
 import { jwtPart, timeClaim, unsecuredJwt } from './jwt.ts'
 import { oauthAccess, providerAt, TOKEN_URL_KEY } from './provider.ts'
 
-/** Gives the token for the next login. */
+/** Returns the token for the next login. */
 export type TokenSource = () => Promise<string>
 
-/** Also after a failure: connections are retried far more often than a provider should be asked. */
+/**
+ * Minimum interval between token requests, also after a failure. Connections retry much more often than a provider
+ * should be called.
+ */
 const REQUEST_INTERVAL_MS_MIN = 1000
 
-/** Throws `SecurityConfigError`. */
+/** Creates the configured OAuth token source. Throws `SecurityConfigError`. */
 export function readTokenSource(
   config: MechanismConfig,
   environment: SaslEnvironment,
@@ -27,7 +30,7 @@ export function readTokenSource(
   if (!url) return unsecured(config, environment.clock)
   if (url.startsWith('file:')) {
     const { readFile } = oauthAccess(environment, TOKEN_URL_KEY)
-    // Read for each login: Kubernetes replaces such files.
+    // Read the file on every login, because Kubernetes replaces such files.
     return async () => textOf(await readFile(decodeURI(url.replace(/^file:(\/\/)?/, '')))).trim()
   }
   const share = numberOf(config.properties, 'sasl.login.refresh.window.factor', 0.8)
@@ -39,13 +42,13 @@ function unsecured({ jaas, properties }: MechanismConfig, clock: Clock): TokenSo
   if (claims.size === 0) {
     throw new SecurityConfigError(
       properties.nameOf(TOKEN_URL_KEY),
-      'a login with OAUTHBEARER needs a token; give the https:// URL of the provider.',
+      "an OAUTHBEARER login needs a token; set this to the provider's https:// URL.",
     )
   }
   for (const [name, value] of optionsBelow(jaas, 'unsecuredLoginNumberClaim_'))
     claims.set(name, Number(value))
   for (const [name, value] of optionsBelow(jaas, 'unsecuredLoginListClaim_')) {
-    // A list begins with its delimiter.
+    // The first character of a list claim is its delimiter.
     claims.set(name, value.slice(1).split(value.charAt(0)))
   }
   const lifetimeSeconds = numberOf(optionProperties(jaas), 'unsecuredLoginLifetimeSeconds', 3600)
@@ -57,7 +60,7 @@ function unsecured({ jaas, properties }: MechanismConfig, clock: Clock): TokenSo
   }
 }
 
-/** RFC 6749, section 4.4. */
+/** The OAuth client credentials grant (RFC 6749, section 4.4). */
 function clientCredentials(config: MechanismConfig, environment: SaslEnvironment): TokenSource {
   const { jaas, properties } = config
   const isEncoded = properties.get('sasl.oauthbearer.header.urlencode')?.trim() === 'true'
@@ -66,7 +69,7 @@ function clientCredentials(config: MechanismConfig, environment: SaslEnvironment
     if (value) return isEncoded ? encodeURIComponent(value) : value
     throw new SecurityConfigError(
       properties.nameOf(key),
-      `tokens are requested with a client id and secret; set it, or ${option} in ${jaas.key}.`,
+      `token requests need a client id and secret; set this key, or ${option} in ${jaas.key}.`,
     )
   }
   const id = required('sasl.oauthbearer.client.credentials.client.id', 'clientId')
@@ -82,11 +85,11 @@ function clientCredentials(config: MechanismConfig, environment: SaslEnvironment
   return async () => {
     const token = (await ask({ headers, body })).get('access_token')
     if (typeof token === 'string') return token
-    throw new SaslLoginError('the response of the OAuth provider has no access_token')
+    throw new SaslLoginError("the OAuth provider's response has no access_token")
   }
 }
 
-/** A token is used for `share` of its life, and to its end while the provider fails. */
+/** Reuses a token for the fraction `share` of its lifetime, or until it expires while the provider is failing. */
 function cached(request: TokenSource, share: number, clock: Clock): TokenSource {
   let last = { token: '', endMs: -Infinity }
   let current: Promise<string> | undefined

@@ -2,7 +2,7 @@ import { createHash, createHmac, pbkdf2Sync } from 'node:crypto'
 
 export interface ScramMechanism {
   readonly name: 'SCRAM-SHA-256' | 'SCRAM-SHA-512'
-  /** As records and admin requests have it. */
+  /** The mechanism's code in metadata records and admin requests. */
   readonly code: number
   readonly hash: 'sha256' | 'sha512'
   readonly hashBytes: number
@@ -13,11 +13,11 @@ export const scramMechanisms: readonly ScramMechanism[] = [
   { name: 'SCRAM-SHA-512', code: 2, hash: 'sha512', hashBytes: 64 },
 ]
 
-/** Kafka's bounds, for both mechanisms. */
+/** Kafka's iteration limits for both SCRAM mechanisms. */
 export const SCRAM_ITERATIONS_MIN = 4096
 export const SCRAM_ITERATIONS_MAX = 16_384
 
-/** What a server keeps of a password (RFC 5802, section 3). */
+/** The values that a server stores for a SCRAM password (RFC 5802, section 3). */
 export interface ScramCredential {
   readonly salt: Uint8Array
   readonly iterations: number
@@ -25,7 +25,7 @@ export interface ScramCredential {
   readonly serverKey: Uint8Array
 }
 
-/** Takes milliseconds, by design. Like Kafka it takes the password's UTF-8 as it is, without SASLprep. */
+/** Deliberately takes milliseconds. Like Kafka, uses the password's UTF-8 bytes without SASLprep. */
 export function saltPassword(
   { hash, hashBytes }: ScramMechanism,
   password: string,

@@ -15,15 +15,15 @@ import { hmac, newNonce, parseServerFirst, type ServerFirst, xor } from './scram
 export interface ScramUser {
   readonly username: string
   readonly password: string
-  /** The two are the id and the HMAC of a delegation token. */
+  /** True if the user name and password are a delegation token's id and HMAC. */
   readonly isToken: boolean
 }
 
-/** A user has one salt; a delegation token has one for each broker. */
+/** Size of the salted password cache. A user has one salt, but a delegation token has one per broker. */
 const SALTS_MAX = 256
 const HEADER = 'n,,'
 
-/** The client's side of SCRAM. It salts its password once, not for each connection. */
+/** The client side of SCRAM. The salted password is cached across connections. */
 export class ScramLogin implements SaslLogin {
   readonly mechanism: string
   readonly username: string
@@ -49,7 +49,7 @@ export class ScramLogin implements SaslLogin {
     }
   }
 
-  /** Yields the client's messages, and is resumed with the server's. */
+  /** Yields the client's messages and is resumed with the server's. */
   *#exchange(): Generator<Uint8Array, undefined, string> {
     const scram = this.#scram
     const { isToken, username } = this.#user
@@ -68,7 +68,9 @@ export class ScramLogin implements SaslLogin {
     const signature = Buffer.from(/^v=([^,]*)/.exec(final)?.[1] ?? '', 'base64')
     const expected = hmac(scram, serverKey, signed)
     if (signature.length !== expected.length || !timingSafeEqual(signature, expected)) {
-      throw new SaslLoginError('the broker has not proved that it knows the password')
+      throw new SaslLoginError(
+        "the broker's SCRAM signature is invalid: it did not prove that it knows the password",
+      )
     }
   }
 
@@ -86,12 +88,14 @@ export class ScramLogin implements SaslLogin {
 function readChallenge(challenge: string, nonce: string): ServerFirst {
   const first = parseServerFirst(challenge)
   if (first?.nonce.startsWith(nonce) !== true) {
-    throw new SaslLoginError("the broker's challenge is malformed, or of another exchange")
+    throw new SaslLoginError(
+      "the broker's SCRAM challenge is malformed or belongs to another exchange",
+    )
   }
   if (first.iterations < SCRAM_ITERATIONS_MIN || first.iterations > SCRAM_ITERATIONS_MAX) {
     const allowed = `${SCRAM_ITERATIONS_MIN} to ${SCRAM_ITERATIONS_MAX}`
     throw new SaslLoginError(
-      `the broker asks for ${first.iterations} iterations, allowed are ${allowed}`,
+      `the broker requested ${first.iterations} SCRAM iterations, but the allowed range is ${allowed}`,
     )
   }
   return first

@@ -1,4 +1,4 @@
-// The messages of SCRAM (RFC 5802, section 7), without channel binding and mandatory extensions, as in Kafka.
+// SCRAM messages (RFC 5802, section 7). As in Kafka, channel binding and mandatory extensions are not supported.
 import { createHmac, createSecretKey } from 'node:crypto'
 import type { Random } from '@samsa/base'
 import { textOf, unescapeName } from '../sasl-text.ts'
@@ -10,7 +10,7 @@ export interface ClientFirst {
   readonly bare: string
   readonly name: string
   readonly nonce: string
-  /** `name` is the id of a delegation token (KIP-48). */
+  /** True if `name` is the id of a delegation token (KIP-48). */
   readonly isToken: boolean
 }
 
@@ -28,7 +28,7 @@ export interface ServerFirst {
 }
 
 const NONCE_BYTES = 18
-/** A server keeps and echoes the first message of a client that has proved nothing yet. */
+/** Limits the first message, which the server stores and echoes before the client has authenticated. */
 const CLIENT_FIRST_LENGTH_MAX = 8192
 const EXTENSIONS = '(?:,[A-Za-z]+=[^,]+){0,32}'
 const NONCE = '[!-+\\--~]+'
@@ -37,7 +37,7 @@ const clientFirst = new RegExp(`^(n,(?:a=([^,]+))?,)(n=([^,]+),r=(${NONCE})(${EX
 const clientFinal = new RegExp(`^(c=(${BASE64}),r=(${NONCE})${EXTENSIONS}),p=(${BASE64})$`)
 const serverFirst = new RegExp(`^r=(${NONCE}),s=(${BASE64}),i=(\\d+)${EXTENSIONS}$`)
 
-/** Undefined also where the client asks to act as another user. */
+/** Returns undefined for a malformed message, or if the client tries to act as another user. */
 export function parseClientFirst(text: string): ClientFirst | undefined {
   if (text.length > CLIENT_FIRST_LENGTH_MAX) return undefined
   const match = clientFirst.exec(text)
@@ -68,7 +68,8 @@ export function newNonce(random: Random): string {
 }
 
 export function hmac({ hash }: ScramMechanism, key: Uint8Array, text: string): Uint8Array {
-  // Given bare bytes, Node 24 takes three times as long: it finds out by exceptions that they are no key object.
+  // Pass a key object. With raw bytes, Node 24 is three times slower, because it detects the key type through
+  // exceptions.
   return createHmac(hash, createSecretKey(key)).update(text).digest()
 }
 

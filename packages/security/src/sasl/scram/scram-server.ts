@@ -16,11 +16,14 @@ import {
   xor,
 } from './scram-messages.ts'
 
-/** What a name stands for. A name that cannot log in gets one too, so that its exchange looks like any other. */
+/**
+ * The SCRAM credential for a name. Unknown names get a decoy, so that their exchange is indistinguishable from a
+ * real one.
+ */
 export interface ScramAccount {
   readonly salt: Uint8Array
   readonly iterations: number
-  /** Undefined where the name cannot log in. */
+  /** Undefined if the name cannot log in. */
   readonly identity: SaslIdentity | undefined
   keys(): Pick<ScramCredential, 'storedKey' | 'serverKey'>
 }
@@ -75,9 +78,11 @@ export class ScramServer implements SaslServer {
       return failed('malformed final message')
     }
     if (final.nonce === first.nonce + nonce) {
-      return failed('the client repeats its nonce, as librdkafka before 2.6.1 does: upgrade it')
+      return failed(
+        'the client repeated its nonce, as librdkafka before 2.6.1 does: upgrade the client',
+      )
     }
-    if (final.nonce !== nonce) return failed('the nonce is not that of this exchange')
+    if (final.nonce !== nonce) return failed('the nonce does not match this exchange')
     const { serverKey, storedKey } = account.keys()
     const signed = `${first.bare},${text},${final.withoutProof}`
     const clientKey = xor(final.proof, hmac(mechanism, storedKey, signed))
@@ -92,7 +97,7 @@ export class ScramServer implements SaslServer {
       )
     if (!isProved && first.isToken) {
       return failed(
-        `wrong HMAC for token ${first.name}, or this node's delegation.token.secret.key is not the controller's`,
+        `wrong HMAC for token ${first.name}, or this node's delegation.token.secret.key differs from the controller's`,
       )
     }
     if (!isProved) return failed(`wrong password for ${first.name}`)

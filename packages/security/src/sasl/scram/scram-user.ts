@@ -1,7 +1,7 @@
 import type { Random } from '@samsa/base'
 import { saltPassword, SCRAM_ITERATIONS_MIN, type ScramMechanism } from './scram-credential.ts'
 
-/** A user's credential as it is handed to a cluster. */
+/** A user's SCRAM credential in the form that is sent to a cluster. */
 export interface ScramUser {
   readonly name: string
   readonly mechanism: ScramMechanism
@@ -27,7 +27,7 @@ export function scramUser(user: NewScramUser, random: Pick<Random, 'bytes'>): Sc
 
 const SALT_SOURCE_BYTES = 17
 
-/** 130 bits in base 36, as Java's client makes them: a salt's looks do not tell where it comes from. */
+/** Formats 130 bits in base 36 like Java's client, so that a salt's format does not reveal its origin. */
 export function saltOf(source: Uint8Array): Uint8Array {
   const number = BigInt(`0x${Buffer.from(source).toString('hex')}`)
   return Buffer.from(BigInt.asUintN(130, number).toString(36))

@@ -1,12 +1,16 @@
 /**
- * Rewrites a Java regular expression for JavaScript's `u` flag. What would match differently throws SyntaxError,
- * here or when it is compiled: a rule that means something else would give a client another's rights.
+ * Translates a Java regular expression for JavaScript's `u` flag. Constructs that would match differently throw
+ * SyntaxError, here or on compilation, because a changed mapping rule could give a client another user's
+ * permissions.
  */
 
 const LINE_END = String.raw`\n\r\x85\u2028\u2029`
 const END = String.raw`(?=(?:\r\n|[${LINE_END}])?$)`
 
-/** As the inside of a class. Java's are ASCII only. */
+/**
+ * Java's character classes, as the content of a JavaScript `[…]`. Java's shorthand and POSIX classes are ASCII
+ * only.
+ */
 const classes: Readonly<Record<string, string>> = {
   '\\d': '\\d',
   '\\D': '\\D',
@@ -65,7 +69,7 @@ function classInside(text: string): string {
   for (let first = atoms.shift(); first !== undefined; first = atoms.shift()) {
     inside += atom(first)
     const [dash, last] = atoms
-    // Behind a class, as in `[\w-.]`, a dash is itself.
+    // After a class, as in `[\w-.]`, a dash is literal.
     if (dash !== '-' || last === undefined || first in classes) continue
     if (last in classes) throw unsupported(`${first}-${last}`)
     inside += `-${atom(last)}`
@@ -74,7 +78,7 @@ function classInside(text: string): string {
   return inside
 }
 
-/** One character or named class, as the inside of a class. */
+/** Translates one character or named class to the content of a `[…]`. */
 function atom(token: string): string {
   const named = classes[token]
   if (named !== undefined) return named
@@ -83,7 +87,10 @@ function atom(token: string): string {
   return `\\u{${token.codePointAt(token.startsWith('\\') ? 1 : 0)?.toString(16)}}`
 }
 
-/** Java's `(?i)` knows ASCII only; JavaScript's flag would take the Kelvin sign for a K. */
+/**
+ * Adds both cases of ASCII letters. Java's `(?i)` is ASCII only, whereas JavaScript's flag would match the Kelvin
+ * sign as K.
+ */
 function withBothCases(inside: string): string {
   const lower = 'abcdefghijklmnopqrstuvwxyz'
   const letters =

@@ -1,4 +1,7 @@
-/** `ssl.principal.mapping.rules` (KIP-371): `RULE:pattern/replacement/[L|U]` and `DEFAULT`, between commas. */
+/**
+ * Parses `ssl.principal.mapping.rules` (KIP-371): a comma-separated list of `RULE:pattern/replacement/[L|U]` and
+ * `DEFAULT`.
+ */
 import type { SecurityProperties } from '../../security-properties.ts'
 import { invalid } from '../values.ts'
 import { translateJavaRegExp } from './java-regexp.ts'
@@ -10,8 +13,9 @@ const RULE = /^(?:DEFAULT|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))\s*
 type Rule = (subject: string) => string | undefined
 
 /**
- * From a certificate (DER) to its user's name, without `User:`. Undefined where no rule matches or the subject
- * cannot be read: such a client is refused. Throws `SecurityConfigError` for bad rules.
+ * Returns a function that maps a DER certificate to a user name, without `User:`. It returns undefined, and the
+ * client is rejected, if no rule matches or the subject is unreadable. Throws `SecurityConfigError` for invalid
+ * rules.
  */
 export function principalMapping(
   properties: SecurityProperties,
@@ -35,7 +39,8 @@ function readRules(properties: SecurityProperties): Rule[] {
       throw invalid(
         properties,
         KEY,
-        `"${rest}" begins with no rule: write DEFAULT or RULE:pattern/replacement/ (then L or U, if any), with commas between rules`,
+        `"${rest}" does not start with a valid rule: use DEFAULT or RULE:pattern/replacement/ (optionally ` +
+          'followed by L or U), separated by commas',
       )
     }
     try {
@@ -44,9 +49,9 @@ function readRules(properties: SecurityProperties): Rule[] {
       )
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error
-      // V8 quotes the translated pattern before its reason.
+      // Strip the translated pattern, which V8 quotes before the reason.
       const reason = error.message.replace(/^Invalid regular expression: [^]*: /, '')
-      throw invalid(properties, KEY, `RULE:${pattern}/${replacement}/ cannot be used: ${reason}`)
+      throw invalid(properties, KEY, `RULE:${pattern}/${replacement}/ is invalid: ${reason}`)
     }
     rest = rest.slice(text.length)
   }
@@ -60,14 +65,18 @@ function compile(pattern: string, replacement: string, letterCase: string | unde
   const template = translateReplacement(replacement, source)
   return (subject) => {
     if (!whole.test(subject)) return undefined
-    // Kafka searches anew instead of using the whole match. Without anchors that differs, and ACLs depend on it.
+    // Like Kafka, search again instead of using the whole match. The result differs for unanchored patterns, and
+    // ACLs depend on it.
     const name = subject.replace(anywhere, template)
     if (letterCase === 'L') return name.toLowerCase()
     return letterCase === 'U' ? name.toUpperCase() : name
   }
 }
 
-/** In JavaScript as in Kafka, `$4` of three groups is itself and `$12` of three is `$1` and a 2. */
+/**
+ * Translates a Java replacement string. In both JavaScript and Kafka, with three groups `$4` is literal and `$12`
+ * is `$1` followed by 2.
+ */
 function translateReplacement(replacement: string, source: string): string {
   const empty = new RegExp(`|${source}`, 'u').exec('')
   const groups = (empty?.length ?? 1) - 1
@@ -77,7 +86,8 @@ function translateReplacement(replacement: string, source: string): string {
       if (escaped !== undefined) return escaped === '$' ? '$$' : escaped
       if (name !== undefined && name in (empty?.groups ?? {})) return `$<${name}>`
       if (digits === '0') return '$&'
-      if (digits === undefined || groups === 0) throw new SyntaxError(`${token} names no group`)
+      if (digits === undefined || groups === 0)
+        throw new SyntaxError(`${token} does not refer to a capture group`)
       return token
     },
   )

@@ -2,7 +2,7 @@ import type { Der } from '../../der/read.ts'
 import { tags } from '../../der/tags.ts'
 import { attributeOids, subjectOf } from '../../der/x509.ts'
 
-/** Mapping rules are regular expressions that backtrack, so what they run on is bounded. */
+/** Limits the subject size, because mapping rules are backtracking regular expressions. */
 const SUBJECT_BYTES_MAX = 2048
 
 const oneByteStrings: readonly number[] = [
@@ -13,8 +13,8 @@ const oneByteStrings: readonly number[] = [
 ]
 
 /**
- * A certificate's subject as Java's `X500Principal.getName()` writes it (RFC 2253), which is how ACLs name it.
- * Undefined where it is too long, or any part of it cannot be read.
+ * Formats a certificate's subject like Java's `X500Principal.getName()` (RFC 2253), the form used in ACLs. Returns
+ * undefined if it is too long or any part is unreadable.
  */
 export function subjectName(certificate: Uint8Array): string | undefined {
   try {
@@ -38,7 +38,7 @@ function attributeText(attribute: Der): string {
   return `${keyword ?? id}=${text === undefined ? `#${value.encoded.toString('hex')}` : escape(text)}`
 }
 
-/** Throws on broken text: replacement characters would give two subjects one name. */
+/** Throws for invalid text, because replacement characters could give two subjects the same name. */
 function decode({ tag, content }: Der): string | undefined {
   if (oneByteStrings.includes(tag)) return content.toString('latin1')
   if (tag !== tags.utf8String && tag !== tags.bmpString) return undefined

@@ -1,4 +1,7 @@
-/** Reads Java's own keystore format: magic, version, counted entries, and a SHA-1 of the password and all that. */
+/**
+ * Reads the JKS keystore format: magic, version, entry count, entries, and a SHA-1 over the password and that
+ * content.
+ */
 import { hash, type KeyObject, X509Certificate } from 'node:crypto'
 import { Der } from '../../der/read.ts'
 import { type KeyEntry, pkcs8Key, type Store, utf16BigEndian, wrongPassword } from './store.ts'
@@ -6,21 +9,21 @@ import { type KeyEntry, pkcs8Key, type Store, utf16BigEndian, wrongPassword } fr
 const SHA1_BYTES = 20
 const KEY_ENTRY = 1
 const TRUSTED_ENTRY = 2
-/** Part of the format. */
+/** A fixed string defined by the JKS format. */
 const INTEGRITY_SALT = 'Mighty Aphrodite'
 
-/** Without a password its integrity is not checked, as in Java. */
+/** As in Java, integrity is not checked if no password is given. */
 export function readJks(bytes: Buffer, password: string | undefined): Store {
   let at = 4
   const take = (count: number): Buffer => {
-    if (count > bytes.length - at) throw new RangeError('the file is cut short')
+    if (count > bytes.length - at) throw new RangeError('the file is truncated')
     return bytes.subarray(at, (at += count))
   }
   const int = (): number => take(4).readUInt32BE()
   const skipText = (): Buffer => take(take(2).readUInt16BE())
   const version = int()
   const certificate = (): X509Certificate => {
-    // Its type, always "X.509".
+    // Skip the certificate type, which is always "X.509".
     if (version !== 1) skipText()
     return new X509Certificate(take(int()))
   }
@@ -28,7 +31,7 @@ export function readJks(bytes: Buffer, password: string | undefined): Store {
   const trusted: X509Certificate[] = []
   for (let entries = int(); entries > 0; entries--) {
     const kind = int()
-    // Alias and time of creation.
+    // Skip the alias and creation time.
     skipText()
     take(8)
     if (kind === TRUSTED_ENTRY) trusted.push(certificate())
@@ -41,9 +44,9 @@ export function readJks(bytes: Buffer, password: string | undefined): Store {
         certificates,
         sharesCertificates: false,
       })
-      // Java trusts a key's own certificate too, but not the rest of its chain.
+      // Java also trusts a key's own certificate, but not the rest of its chain.
       trusted.push(...certificates.slice(0, 1))
-    } else throw new RangeError('unknown kind of entry')
+    } else throw new RangeError('unknown JKS entry type')
   }
   const covered = bytes.subarray(0, at)
   const digest = take(SHA1_BYTES)
@@ -56,7 +59,7 @@ export function readJks(bytes: Buffer, password: string | undefined): Store {
   return { keys, trusted }
 }
 
-/** A salt, the key XORed with a chain of hashes, and a hash of the key. */
+/** Decrypts a JKS key entry: a salt, the key XORed with a hash chain, and a hash of the key. */
 function unlock(locked: Buffer, password: string): KeyObject | undefined {
   const key = Buffer.from(locked.subarray(SHA1_BYTES, -SHA1_BYTES))
   let mask = locked.subarray(0, SHA1_BYTES)

@@ -1,4 +1,7 @@
-/** Finds the store that properties name, by Kafka's rules for which of them go together. */
+/**
+ * Opens the keystore or truststore named in the properties, enforcing Kafka's rules on which properties may be
+ * combined.
+ */
 import { escapeUnprintable, propertiesTextOf } from '@samsa/base'
 import { tags } from '../../der/tags.ts'
 import { SecurityConfigError } from '../../security-config-error.ts'
@@ -9,25 +12,28 @@ import { readPem } from './pem.ts'
 import { readPkcs12 } from './pkcs12.ts'
 import { type Store, StoreError } from './store.ts'
 
-/** Twenty times all public authorities together. `readFile` should stop here too. */
+/** Maximum store size, twenty times that of all public CAs together. `readFile` should enforce it too. */
 export const STORE_BYTES_MAX: number = 4 * 1024 * 1024
 
 export interface TlsSources {
-  /** The message of what it throws is shown. */
+  /** The message of any error that this throws is shown to the user. */
   readFile(path: string): Promise<Uint8Array>
-  /** Wall time, at which certificates have to be valid. */
+  /** Wall-clock time at which certificates must be valid. */
   readonly nowMs: number
 }
 
 type StoreKind = 'keystore' | 'truststore'
 
-/** Certificates, then key. */
+/** The properties for inline PEM: certificates first, then the key. */
 const inlineKeys = {
   keystore: ['ssl.keystore.certificate.chain', 'ssl.keystore.key'],
   truststore: ['ssl.truststore.certificates'],
 } as const
 
-/** What `use` makes of the store; undefined where none is set. All failures become `SecurityConfigError`s. */
+/**
+ * Opens a store and returns the result of `use`; undefined if none is configured. All failures become
+ * `SecurityConfigError`.
+ */
 export async function withStore<Value>(
   properties: SecurityProperties,
   kind: StoreKind,
@@ -46,9 +52,9 @@ export async function withStore<Value>(
     })
     return use(readStoreFile(bytes, isPem, properties.get(`ssl.${kind}.password`)?.trim()))
   } catch (error) {
-    // No cause is kept: a parser's own message could quote a key.
+    // Drop the cause, because a parser's message could quote a private key.
     const { part, message } =
-      error instanceof StoreError ? error : new StoreError('store', 'is damaged or cut short')
+      error instanceof StoreError ? error : new StoreError('store', 'is corrupt or truncated')
     const blamed = {
       store: path === undefined ? (inlineKeys[kind].at(-1) ?? location) : location,
       certificates: path === undefined ? inlineKeys[kind][0] : location,
@@ -65,7 +71,7 @@ export async function withStore<Value>(
   }
 }
 
-/** Returns whether the type is PEM. */
+/** Validates the combination of store properties. Returns whether the store type is PEM. */
 function checkCombination(properties: SecurityProperties, kind: StoreKind): boolean {
   const [type, location, password] = [
     `ssl.${kind}.type`,
@@ -81,31 +87,32 @@ function checkCombination(properties: SecurityProperties, kind: StoreKind): bool
   if (inline !== undefined) {
     const given = properties.nameOf(inline)
     const missing = inlineKeys[kind].find((key) => !has(key))
-    if (missing !== undefined) refuse(missing, `it is needed with ${given}`)
-    if (!isPem) refuse(type, `set it to PEM, since ${given} is given`)
-    if (has(location)) refuse(location, `give either this or ${given}, not both`)
+    if (missing !== undefined) refuse(missing, `required when ${given} is set`)
+    if (!isPem) refuse(type, `must be PEM when ${given} is set`)
+    if (has(location)) refuse(location, `set either this or ${given}, not both`)
     const cut = inlineKeys[kind].find((key) => !textOf(properties, key)?.includes('--END'))
     if (cut !== undefined) {
       refuse(
         cut,
-        'the value is no whole PEM text from -----BEGIN to -----END (in a properties file, end each of its lines but the last with a backslash)',
+        'the value is not complete PEM text from -----BEGIN to -----END (in a properties file, end every line except the last with a backslash)',
       )
     }
   } else if (has(password) && !has(location))
-    refuse(location, `it is needed with ${properties.nameOf(password)}`)
+    refuse(location, `required when ${properties.nameOf(password)} is set`)
   if (/--BEGIN|[\w+/]{256}/.test(textOf(properties, location) ?? '')) {
-    refuse(location, `it takes a path; PEM text goes into ${inlineKeys[kind].join(' and ')}`)
+    refuse(location, `the value must be a path; put PEM text in ${inlineKeys[kind].join(' and ')}`)
   }
   if (isPem && has(password)) {
     refuse(
       password,
-      `remove it, since a PEM ${kind} has none${kind === 'keystore' ? ' (an encrypted key takes ssl.key.password)' : ''}`,
+      `remove this key, because a PEM ${kind} has no ` +
+        `password${kind === 'keystore' ? ' (for an encrypted key, use ssl.key.password)' : ''}`,
     )
   }
   return isPem
 }
 
-/** JKS and PKCS12 go by the content, as in Java, whose keytool writes PKCS12 into files called .jks. */
+/** Detects JKS and PKCS12 by content, as Java does. keytool writes PKCS12 even to files named .jks. */
 function readStoreFile(content: Uint8Array, isPem: boolean, password: string | undefined): Store {
   if (content.length === 0) throw new StoreError('store', 'is empty')
   if (content.length > STORE_BYTES_MAX)
@@ -114,11 +121,11 @@ function readStoreFile(content: Uint8Array, isPem: boolean, password: string | u
   const isJks = bytes.toString('hex', 0, 4) === 'feedfeed'
   if (isJks || (bytes[0] === tags.sequence && bytes.subarray(2, 9).includes('020103', 0, 'hex'))) {
     if (isPem)
-      throw new StoreError('type', `is no PEM file: set the type to ${isJks ? 'JKS' : 'PKCS12'}`)
+      throw new StoreError('type', `is not a PEM file: set the type to ${isJks ? 'JKS' : 'PKCS12'}`)
     return isJks ? readJks(bytes, password) : readPkcs12(bytes, password)
   }
   const text = propertiesTextOf(bytes)
-  if (!text.includes('--BEGIN')) throw new StoreError('store', 'is no JKS, PKCS12 or PEM file')
+  if (!text.includes('--BEGIN')) throw new StoreError('store', 'is not a JKS, PKCS12 or PEM file')
   if (!isPem) throw new StoreError('type', 'is a PEM file: set the type to PEM')
   return readPem(text, text)
 }

@@ -1,11 +1,14 @@
-/** Encryption and MACs by password: PKCS#5 (RFC 8018) and PKCS#12 (RFC 7292, appendix B). */
+/** Password-based encryption and MACs: PKCS#5 (RFC 8018) and PKCS#12 (RFC 7292, appendix B). */
 import { createDecipheriv, createHmac, hash, type KeyObject, pbkdf2Sync } from 'node:crypto'
 import type { Der } from '../../der/read.ts'
 import { tags } from '../../der/tags.ts'
 import { decryptRc2 } from './rc2.ts'
 import { pkcs8Key, StoreError, utf16BigEndian } from './store.ts'
 
-/** For a whole store, since they hold the thread. keytool's stores take 30,000, its old ones 200,000. */
+/**
+ * Limit on hash iterations per store, because they block the thread. keytool's stores need 30,000, and its old ones
+ * 200,000.
+ */
 const ITERATIONS_MAX = 2_500_000
 const SALT_BYTES_MAX = 1024
 const PBES2 = '1.2.840.113549.1.5.13'
@@ -52,16 +55,19 @@ export interface Derivation {
   readonly iterations: number
 }
 
-/** One for each store, whose iterations it counts. */
+/** Use one instance per store, because it counts that store's iterations. */
 export class PasswordCrypto {
   #iterations = 0
 
-  /** Of an EncryptedPrivateKeyInfo; undefined where the password is wrong. */
+  /** Decrypts an EncryptedPrivateKeyInfo. Returns undefined if the password is wrong. */
   decryptKey(info: Der, password: string): KeyObject | undefined {
     return this.decrypt(info.child(0), info.child(1).octets(), password, pkcs8Key)
   }
 
-  /** Undefined where the password is wrong. At times the padding fits all the same, and only `read` notices. */
+  /**
+   * Returns undefined if the password is wrong. Sometimes the padding is valid by chance, and only `read` detects
+   * it.
+   */
   decrypt<Value>(
     algorithm: Der,
     encrypted: Buffer,
@@ -113,7 +119,7 @@ export class PasswordCrypto {
         Buffer.concat([Buffer.from(password), from.salt]),
         from.iterations,
       )
-      // Node has no single DES; triple DES with one key three times is the same.
+      // Node has no single DES. Triple DES with the same key three times is equivalent.
       return ['des-ede3-cbc', Buffer.alloc(24, derived.subarray(0, 8)), derived.subarray(8, 16)]
     }
     const [cipher, keyBytes] = known(pkcs12Ciphers, algorithm)
@@ -127,12 +133,12 @@ export class PasswordCrypto {
   #derivation(password: string, salt: Der, count: Der | undefined): Derivation {
     const iterations = count?.count() ?? 1
     if (iterations < 1 || salt.content.length > SALT_BYTES_MAX)
-      throw new RangeError('bad parameters')
+      throw new RangeError('invalid key derivation parameters')
     this.#iterations += iterations
     if (this.#iterations > ITERATIONS_MAX) {
       throw new StoreError(
         'store',
-        `asks for more than ${ITERATIONS_MAX} iterations of password hashing: export it again with fewer`,
+        `requires more than ${ITERATIONS_MAX} iterations of password hashing: export it again with fewer`,
       )
     }
     return { password, salt: salt.octets(), iterations }
@@ -176,7 +182,7 @@ function pkcs12Derive(
   while (derived.length < bytes) {
     const hashed = hashRepeatedly(digest, input, iterations)
     derived = Buffer.concat([derived, hashed])
-    // Each block but the purpose's, as one number, grows by the hash and 1.
+    // Add the hash plus 1 to each input block except the first, treating each as a big-endian integer.
     for (let start = blockBytes; start < input.length; start += blockBytes) {
       for (let at = blockBytes - 1, carry = 1; at >= 0; at--, carry >>= 8) {
         carry += input.readUInt8(start + at) + hashed.readUInt8(at % hashed.length)

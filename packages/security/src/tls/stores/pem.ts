@@ -1,4 +1,4 @@
-/** Reads PEM (RFC 7468) with any white space or none: a value in a properties file loses its line breaks. */
+/** Reads PEM (RFC 7468) with any whitespace or none, because values in properties files lose their line breaks. */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { Der } from '../../der/read.ts'
 import { PasswordCrypto } from './password-crypto.ts'
@@ -6,15 +6,16 @@ import { type Store, StoreError } from './store.ts'
 
 interface Block {
   readonly label: string
-  /** Without white space. */
+  /** The block's content without whitespace. */
   readonly body: string
 }
 
-/** A file has both in one text. */
+/** For a PEM file, both arguments are the same text. */
 export function readPem(certificateText: string, keyText: string): Store {
   const certificates = certificatesOf(certificateText)
   const keys = blocksOf(keyText, 'PRIVATE KEY')
-  if (keys.length > 1) throw new StoreError('store', `holds ${keys.length} private keys: keep one`)
+  if (keys.length > 1)
+    throw new StoreError('store', `contains ${keys.length} private keys: keep one`)
   return {
     keys: keys.map((block) => ({
       unlock: (password) => unlock(block, password),
@@ -31,12 +32,12 @@ function certificatesOf(text: string): X509Certificate[] {
       ({ body }) => new X509Certificate(Buffer.from(body, 'base64')),
     )
   } catch {
-    throw new StoreError('certificates', 'holds a certificate that is damaged or cut short')
+    throw new StoreError('certificates', 'contains a corrupt or truncated certificate')
   }
 }
 
 function blocksOf(text: string, kind: string): Block[] {
-  // From an environment variable, line breaks may arrive as `\n`.
+  // In environment variables, line breaks may appear as a literal `\n`.
   const spaced = text.replace(/\\[rn]?/g, ' ').replace(/\s+/g, ' ')
   return spaced
     .split('--BEGIN ')
@@ -44,7 +45,7 @@ function blocksOf(text: string, kind: string): Block[] {
     .flatMap((part) => {
       const label = part.slice(0, part.indexOf('-')).trim()
       const end = part.indexOf('-----END ')
-      if (end < 0) throw new RangeError('a PEM block has no end')
+      if (end < 0) throw new RangeError('a PEM block has no END line')
       if (!label.endsWith(kind)) return []
       return [{ label, body: part.slice(label.length, end).replace(/^[ -]+| /g, '') }]
     })

@@ -1,4 +1,4 @@
-/** Reads PKCS12 (RFC 7292). Node can only pass such a file to a TLS context, with one password and one key. */
+/** Reads PKCS12 (RFC 7292). Node itself can only pass such a file to a TLS context, with one password and one key. */
 import { X509Certificate } from 'node:crypto'
 import { Der } from '../../der/read.ts'
 import { PasswordCrypto } from './password-crypto.ts'
@@ -15,7 +15,7 @@ export const pkcs12Ids = {
   trustedByJava: '2.16.840.1.113894.746875.1.1',
 } as const
 
-/** Without a password its integrity is not checked, as in Java. */
+/** As in Java, integrity is not checked if no password is given. */
 export function readPkcs12(bytes: Buffer, password: string | undefined): Store {
   const file = new Der(bytes)
   const content = file.child(1).child(1).child(0).octets()
@@ -39,11 +39,11 @@ export function readPkcs12(bytes: Buffer, password: string | undefined): Store {
     const certificate = new X509Certificate(value.child(1).child(0).octets())
     certificates.push(certificate)
     const attributes = (bag.children()[2]?.children() ?? []).map((each) => each.child(0).oid())
-    // Java trusts a key's own certificate too, but not the rest of its chain.
+    // Java also trusts a key's own certificate, but not the rest of its chain.
     if (attributes.includes(pkcs12Ids.trustedByJava) || attributes.includes(pkcs12Ids.localKeyId))
       trusted.push(certificate)
   }
-  // `openssl pkcs12 -nokeys` marks nothing, and can only mean a truststore.
+  // `openssl pkcs12 -nokeys` marks no certificate as trusted, but such a file can only be meant as a truststore.
   return { keys, trusted: keys.length === 0 && trusted.length === 0 ? certificates : trusted }
 }
 
@@ -63,6 +63,7 @@ function bagsOf(safe: Der, passwords: PasswordCrypto, password: string | undefin
 
 function listOf(bytes: Buffer): Der[] {
   const list = new Der(bytes)
-  if (list.encoded.length !== bytes.length) throw new RangeError('bytes follow the list')
+  if (list.encoded.length !== bytes.length)
+    throw new RangeError('unexpected bytes after an ASN.1 sequence')
   return list.children()
 }

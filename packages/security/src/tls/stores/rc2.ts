@@ -1,6 +1,6 @@
 /**
- * Decrypts RC2 (RFC 2268). Older keytools and OpenSSL 1 encrypt the certificates of a PKCS12 file with it, and
- * Node has it only behind a flag of the process.
+ * Decrypts RC2 (RFC 2268). Older keytool versions and OpenSSL 1 use it for the certificates in PKCS12 files, and
+ * Node supports it only with a command-line flag.
  */
 
 const PITABLE =
@@ -14,7 +14,7 @@ const PITABLE =
   '0d38341bab33ffb0bb480c5fb9b1cd2ec5f3db47e5a59c770aa62068fe7fc1ad'
 const ROTATIONS = [1, 2, 3, 5]
 
-/** CBC with PKCS#5 padding; all bits of the key are effective. Throws where the padding is wrong. */
+/** Decrypts CBC with PKCS#5 padding; all key bits are effective. Throws if the padding is invalid. */
 export function decryptRc2(key: Buffer, iv: Buffer, encrypted: Buffer): Buffer {
   const expanded = expandKey(key)
   const plain = Buffer.from(encrypted)
@@ -24,7 +24,7 @@ export function decryptRc2(key: Buffer, iv: Buffer, encrypted: Buffer): Buffer {
     plain.writeBigUInt64BE(plain.readBigUInt64BE(at) ^ previous.readBigUInt64BE(at), at)
   }
   const padding = plain.at(-1) ?? 0
-  if (padding < 1 || padding > 8) throw new RangeError('wrong padding')
+  if (padding < 1 || padding > 8) throw new RangeError('invalid padding')
   return plain.subarray(0, -padding)
 }
 

@@ -1,24 +1,24 @@
 import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:crypto'
 
-/** What a keystore or truststore holds, whatever its format. */
+/** The content of a keystore or truststore, in any format. */
 export interface Store {
   readonly keys: readonly KeyEntry[]
-  /** What it trusts as a truststore. */
+  /** The certificates that are trusted if this is used as a truststore. */
   readonly trusted: readonly X509Certificate[]
 }
 
 export interface KeyEntry {
-  /** Undefined where the password is wrong. */
+  /** Decrypts the key. Returns undefined if the password is wrong. */
   unlock(password: string): KeyObject | undefined
-  /** The key's chain is among them, in any order. */
+  /** Certificates that include the key's chain, in any order. */
   readonly certificates: readonly X509Certificate[]
-  /** Whether other entries' certificates are among them too. */
+  /** Whether `certificates` also includes those of other entries. */
   readonly sharesCertificates: boolean
 }
 
-/** Why a store cannot be used. The message goes on from the store's name: "… holds no private key". */
+/** An unusable store. The message follows the store's name: "… contains no private key". */
 export class StoreError extends Error {
-  /** Decides which property the error names. */
+  /** Determines which property the error names. */
   readonly part: 'store' | 'certificates' | 'password' | 'keyPassword' | 'type'
 
   constructor(part: StoreError['part'], message: string) {
@@ -31,8 +31,8 @@ export function wrongPassword(password: string | undefined): StoreError {
   return new StoreError(
     'password',
     password === undefined
-      ? 'is encrypted: give its password'
-      : 'does not open with this password (or the file is damaged)',
+      ? 'is encrypted: set its password'
+      : 'cannot be opened with this password (or the file is corrupt)',
   )
 }
 
