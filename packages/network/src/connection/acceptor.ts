@@ -7,22 +7,22 @@ export interface AcceptorOptions {
   readonly logger: Logger
   readonly quotas: ConnectionQuotas
   readonly listenerName: string
-  /** So many may wait here; `socket.listen.backlog.size`. */
+  /** Limit on queued connections: `socket.listen.backlog.size`. */
   readonly waitingMax: number
-  /** It is counted from here until it `leave`s the quotas. */
+  /** Takes over an accepted socket. It counts against the quotas until `leave` is called for it. */
   readonly serve: (socket: Socket) => void
 }
 
 /**
- * The door of one listener. A connection that finds no place, or comes too soon after others, waits
- * here unread and in order, as it would in the system's backlog (which Node empties whatever we do); one
- * whose address has too many is closed. Beyond `waitingMax` new ones are closed too.
+ * Applies connection limits to one listener. A connection over the count or rate limit waits here, unread and in
+ * order, as it would in the kernel's backlog, which Node.js always drains. A connection over its IP address's
+ * limit, or beyond `waitingMax`, is closed.
  */
 export class Acceptor {
   readonly #options: AcceptorOptions
   readonly #waiting: Socket[]
   readonly #rejected: RejectedSockets
-  /** Until when the first of them waits for the rate's sake; −1: it has not been asked about. */
+  /** Time until which the rate limit delays the first queued connection; −1 if not yet computed. */
   #firstUntilMs: number
   #timer: Timer | undefined
   #isFull: boolean
@@ -42,7 +42,7 @@ export class Acceptor {
 
   accept(socket: Socket): void {
     const { clock, quotas } = this.#options
-    // First, so that an address over its rate takes neither places nor rate from the others.
+    // Check the per-IP rate first, so that an address over its quota uses up no slots or rate of other clients.
     const closeAfterMs = quotas.admitAddress(socket.remote.host, clock.monotonicMs())
     if (closeAfterMs > 0) return this.#rejected.closeAfter(socket, closeAfterMs)
     if (this.#waiting.length >= this.#options.waitingMax) {
@@ -54,7 +54,7 @@ export class Acceptor {
     if (this.#waiting.length === 1) this.letIn()
   }
 
-  /** Lets in who may come: there may be a place, or limits have changed. */
+  /** Accepts as many queued connections as the limits allow. Call when a slot is freed or the limits change. */
   letIn(): void {
     for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
       if (!this.#isTurnOfFirst()) return
@@ -90,18 +90,18 @@ export class Acceptor {
     const { host } = socket.remote
     if (quotas.enter(listenerName, host)) return serve(socket)
     socket.destroy()
-    logger.log('info', 'connection refused: its address has as many as it may', { address: host })
+    logger.log('info', 'connection refused: max.connections.per.ip reached', { address: host })
   }
 
-  /** Once, until one was let in again. */
+  /** Logs that the queue is full, once until a connection is accepted again. */
   #tellFull(): void {
     if (this.#isFull) return
     this.#isFull = true
     const { logger, listenerName: listener, waitingMax } = this.#options
     logger.log(
       'warn',
-      'connections are refused: as many are open as max.connections allows, or they come faster than ' +
-        'max.connection.creation.rate, and as many wait as socket.listen.backlog.size allows',
+      'rejecting connections: max.connections or max.connection.creation.rate is reached, and the queue ' +
+        '(socket.listen.backlog.size) is full',
       { listener, waitingMax },
     )
   }

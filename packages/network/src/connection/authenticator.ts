@@ -2,15 +2,18 @@ import type { Lease } from '@samsa/base'
 import type { OrderRule } from './effect-gate.ts'
 import type { ResponseSlot } from './response-order.ts'
 
-/** Stands between the frames of one connection and the dispatcher. */
+/** Intercepts a connection's frames before the dispatcher, to authenticate the client. */
 export interface Authenticator {
-  /** Whether the next frame is kept from the dispatcher. A bare SASL token has any `apiKey`. */
+  /**
+   * Whether the authenticator handles the next frame instead of the dispatcher. A bare SASL token can have any
+   * `apiKey`.
+   */
   claims(apiKey: number): boolean
-  /** Owns a frame that it has claimed; the slot is the place of its response. */
+  /** Takes ownership of a claimed frame. Its response goes into `slot`. */
   take(frame: Lease, slot: ResponseSlot): void
-  /** The connection has ended. */
+  /** Called when the connection closes. */
   close(): void
 }
 
-/** A step of a login starts once the requests before it have taken effect. */
+/** A login step starts only after the requests before it have taken effect. */
 export const LOGIN_ORDER: OrderRule = { keepsOwnOrder: false, isOneAtATime: false }

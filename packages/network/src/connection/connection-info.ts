@@ -1,9 +1,9 @@
 import type { Address } from '@samsa/base'
 import type { Principal } from './principal.ts'
 
-/** What handlers may know of the connection that a request came on. */
+/** The details of a request's connection that are available to handlers. */
 export interface ConnectionInfo {
-  /** Unique in the node's life. */
+  /** Connection id, unique until the node restarts. */
   readonly id: number
   readonly listenerName: string
   readonly local: Address
@@ -12,11 +12,11 @@ export interface ConnectionInfo {
   /** From ApiVersions v3+ (KIP-511); `unknown` until then. */
   softwareName: string
   softwareVersion: string
-  /** False once the connection has ended: what waits for it may be dropped. */
+  /** False once the connection has closed. Work pending for it can then be dropped. */
   readonly isOpen: boolean
   /**
-   * Runs once when the peer has hung up or the connection ends, so that what is parked for it (a
-   * Fetch) finishes now; answers a function that takes the callback back.
+   * Calls `callback` once when either side closes the connection, so that a parked fetch can finish early. Returns
+   * a function that unregisters it.
    */
   onClose(callback: () => void): () => void
 }

@@ -1,25 +1,24 @@
 import type { RateWindow } from '../throttling/sampled-rate.ts'
 
-/** Of one listener, or of all listeners of a role together. */
+/** Connection limits of one listener, or of all broker or all controller listeners together. */
 export interface ConnectionBounds {
   /** `max.connections`. */
   readonly connectionsMax: number
-  /** `max.connection.creation.rate`: new connections a second. */
+  /** `max.connection.creation.rate`: new connections per second. */
   readonly newPerSecondMax: number
 }
 
-/** How many connections a node takes; may change while it runs. */
+/** A node's connection limits. They can change at runtime. */
 export interface ConnectionLimits extends ConnectionBounds {
   /** `max.connections.per.ip`. */
   readonly perAddressMax: number
-  /** `max.connections.per.ip.overrides`: by address. */
+  /** `max.connections.per.ip.overrides`, by IP address. */
   readonly perAddressOverrides: ReadonlyMap<string, number>
-  /** By name, upper case: `listener.name.NAME.max.connections`, else the bounds above. */
+  /** Per-listener limits by upper-case name. They default to the node-wide limits. */
   readonly listeners: ReadonlyMap<string, ConnectionBounds>
   readonly rateWindow: RateWindow
 }
 
-/** As many as come. */
 export const unlimitedConnections: ConnectionLimits = {
   connectionsMax: 2_147_483_647,
   newPerSecondMax: 2_147_483_647,

@@ -7,23 +7,26 @@ interface ListenerCount {
   count: number
 }
 
-/** Counts a new connection and returns 0, or returns after how many milliseconds it is to be closed. */
+/**
+ * Records a new connection and returns 0 or, if its address is over quota, the delay in milliseconds before it is
+ * closed.
+ */
 type AdmitAddress = (address: string, nowMs: number) => number
 
 export interface ConnectionQuotasOptions {
   readonly limits: ConnectionLimits
   readonly listenerNames: readonly string[]
-  /** `inter.broker.listener.name`; it is protected where there are others. */
+  /** `inter.broker.listener.name`. If there are other listeners, this one is exempt from the node-wide limits. */
   readonly interBrokerListenerName: string
-  /** Absent where addresses have no quotas. */
+  /** Enforces per-IP connection rate quotas; absent if there are none. */
   readonly admitAddress?: AdmitAddress
 }
 
 /**
- * Counts the connections of some listeners and says who may come in. As in Apache Kafka, the listeners
- * of brokers and those of controllers are counted apart, and clients cannot lock other brokers out:
- * where there are several listeners, the one between brokers has only its own bounds, and what it adds
- * beyond `max.connections` is `excessCount`: so many of the others have to go.
+ * Counts the connections of a set of listeners and enforces their limits. As in Apache Kafka, broker and controller
+ * listeners are counted separately, and clients cannot lock out other brokers: with several listeners, the
+ * inter-broker listener has only its own limits. If it pushes the total above `max.connections`, `excessCount`
+ * client connections must be closed.
  */
 export class ConnectionQuotas {
   readonly admitAddress: AdmitAddress
@@ -52,12 +55,12 @@ export class ConnectionQuotas {
     return this.#count
   }
 
-  /** Connections of unprotected listeners that have to be closed. */
+  /** Number of connections on unprotected listeners that must be closed to meet `max.connections`. */
   get excessCount(): number {
     return Math.max(0, this.#count - this.#limits.connectionsMax)
   }
 
-  /** From now on; the rates are still measured as they were. */
+  /** Replaces the limits. The rate measurement windows stay the same. */
   limit(limits: ConnectionLimits): void {
     this.#limits = limits
   }
@@ -66,7 +69,7 @@ export class ConnectionQuotas {
     return listenerName === this.#interBrokerListenerName && this.#listeners.size > 1
   }
 
-  /** A connection has come to the door: how long it has to wait there for the rate's sake. */
+  /** Records a new connection and returns how long the rate limits delay it. */
   delayMs(listenerName: string, nowMs: number): number {
     const { rate } = this.#listener(listenerName)
     rate.record(1, nowMs)
@@ -82,7 +85,7 @@ export class ConnectionQuotas {
     return this.isProtected(listenerName) || this.#count < this.#limits.connectionsMax
   }
 
-  /** Counts it, and answers true, unless its address has as many as it may. */
+  /** Counts a connection and returns true, or returns false if its address has reached the per-IP limit. */
   enter(listenerName: string, address: string): boolean {
     const count = this.#perAddress.get(address) ?? 0
     const { perAddressMax, perAddressOverrides } = this.#limits
@@ -95,7 +98,7 @@ export class ConnectionQuotas {
 
   leave(listenerName: string, address: string): void {
     const count = this.#perAddress.get(address)
-    assert(count !== undefined, `a connection from ${address} leaves once, after it came`)
+    assert(count !== undefined, `a connection from ${address} left without having entered`)
     if (count === 1) this.#perAddress.delete(address)
     else this.#perAddress.set(address, count - 1)
     this.#listener(listenerName).count--
@@ -104,7 +107,7 @@ export class ConnectionQuotas {
 
   #listener(name: string): ListenerCount {
     const listener = this.#listeners.get(name)
-    assert(listener !== undefined, `listener ${name} is counted`)
+    assert(listener !== undefined, `unknown listener ${name}`)
     return listener
   }
 

@@ -3,9 +3,8 @@ import type { Connection } from './connection.ts'
 import type { NetLimits } from './net-limits.ts'
 
 /**
- * The open connections of a node, and the one timer that ends those that are idle or stuck in the
- * middle of a frame. It looks at all of them at most once per check interval and does not run while
- * there are none.
+ * A node's open connections, with one timer that closes those that are idle or stalled in the middle of a frame.
+ * The timer scans all connections once per interval, and does not run while there are none.
  */
 export class ConnectionTable {
   readonly #clock: Clock
@@ -44,7 +43,7 @@ export class ConnectionTable {
     for (const connection of [...this.#connections]) connection.close(reason)
   }
 
-  /** Closes the `count` that have been silent for longest among those that `mayClose` allows. */
+  /** Closes the `count` longest-idle connections among those that `mayClose` allows. */
   closeLeastActive(
     count: number,
     mayClose: (connection: Connection) => boolean,
@@ -57,10 +56,10 @@ export class ConnectionTable {
 
   #schedule(): void {
     const shortest = Math.min(this.#limits.connectionIdleMsMax, this.#limits.frameMsMax)
-    // A quarter: nobody lives longer than 1.25 times its limit.
+    // Checking at a quarter of the limit closes a connection within 1.25 times its limit.
     const delayMs = Math.max(10, Math.floor(shortest / 4))
     this.#timer = this.#clock.setTimer(delayMs, () => {
-      // After a stall the sockets are read first: what looks idle may have bytes waiting.
+      // Read the sockets first: after an event loop stall, a connection that seems idle may have pending data.
       this.#clock.afterIo(() => {
         this.#timer = undefined
         this.#reap()
@@ -75,7 +74,7 @@ export class ConnectionTable {
       if (connection.isThrottled) continue
       const { partialSinceMs } = connection
       if (partialSinceMs >= 0 && nowMs - partialSinceMs >= this.#limits.frameMsMax) {
-        connection.close(`a frame was not complete within ${this.#limits.frameMsMax} ms`)
+        connection.close(`request not fully received within ${this.#limits.frameMsMax} ms`)
       } else if (nowMs - connection.lastActiveMs >= this.#limits.connectionIdleMsMax) {
         connection.close(`idle for ${this.#limits.connectionIdleMsMax} ms`)
       }

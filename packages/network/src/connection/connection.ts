@@ -17,7 +17,7 @@ import type { RejectedRequestLog } from './rejected-requests.ts'
 import type { RequestTurns } from './request-turns.ts'
 import { ResponseOrder, type ResponseSlot } from './response-order.ts'
 
-/** What a connection asks of the node it belongs to. */
+/** The services that a connection needs from its server. */
 export interface ConnectionHost {
   readonly clock: Clock
   readonly logger: Logger
@@ -31,34 +31,39 @@ export interface ConnectionHost {
   readonly authenticatorOf?:
     | ((connection: Connection, host: ConnectionHost) => Authenticator)
     | undefined
-  /** How requests of this API follow one another; undefined: the API is not served here. */
+  /** The ordering rule for an API's requests; undefined if this listener does not serve the API. */
   orderRule(apiKey: number): OrderRule | undefined
-  /** Decodes and admits one frame; the slot is the place of its response. Owns the frame from here. */
+  /** Takes ownership of a frame, decodes it and passes it to its handler. The response goes into `slot`. */
   admit(connection: Connection, frame: Lease, slot: ResponseSlot): void
   closed(connection: Connection): void
 }
 
-/** About a full TLS record; plain reads bring up to 64 KiB. As a rule more has come behind such a read. */
+/**
+ * A read of this size suggests that more data is waiting. It is about one TLS record; plaintext reads can reach 64
+ * KiB.
+ */
 const FULL_READ_BYTES = 16_000
-/** Of a large request in one turn of the loop: 0.05 ms. */
+/** Bytes of a large request read in one event loop turn, which takes about 0.05 ms. */
 const TURN_READ_BYTES_MAX = 131_072
-/** More than producers send by default: what they send is dearest when it comes in small pieces. */
+/**
+ * Only requests of this size are read over several turns. Default-sized produce requests are smaller, and cheapest
+ * to read at once.
+ */
 const LARGE_REQUEST_BYTES = 2_097_152
 
 /**
- * One client connection: frames in, responses out in request order. It is read only while it has
- * fewer than `connectionInFlightMax` requests in flight, owes less than `connectionUnsentBytesMax`, and
- * none of its requests holds it back (`holdReading`), so a peer that does not read, or sends faster
- * than the disk writes, costs a bounded amount.
+ * One client connection. It reads request frames and sends the responses in request order. It is read only while it
+ * has fewer than `connectionInFlightMax` requests in flight, has less than `connectionUnsentBytesMax` unsent, and
+ * no request has called `holdReading`. This bounds the cost of a peer that does not read, or that sends faster than
+ * the disk writes.
  *
- * | state   | means                                        | leaves by                           |
- * | ------- | -------------------------------------------- | ----------------------------------- |
- * | open    | frames are admitted                          | FIN → ending, reset → gone,         |
- * |         |                                              | what cannot be read → closing       |
- * | closing | nothing is read; what was asked before that  | all sent → gone                     |
- * |         | is answered                                  |                                     |
- * | ending  | no more frames; owed responses still go out  | all sent → gone                     |
- * | gone    | socket ended, memory given back              | –                                   |
+ * | state   | meaning                                        | transitions                 |
+ * | ------- | ---------------------------------------------- | --------------------------- |
+ * | open    | frames are admitted                            | FIN → ending, reset → gone, |
+ * |         |                                                | invalid request → closing   |
+ * | closing | reading stopped; earlier requests still finish | all sent → gone             |
+ * | ending  | peer sent FIN; pending responses are sent      | all sent → gone             |
+ * | gone    | socket closed, memory released                 | –                           |
  */
 export class Connection implements ConnectionInfo, TurnJob {
   readonly id: number
@@ -74,25 +79,25 @@ export class Connection implements ConnectionInfo, TurnJob {
   readonly #gate: EffectGate
   #authenticator: Authenticator | undefined
   #state: 'open' | 'closing' | 'ending' | 'gone'
-  /** A whole frame that may not start yet. */
+  /** A complete frame that cannot be admitted yet. */
   #heldFrame: Lease | undefined
   #heldSinceMs: number
-  /** Of the request that was admitted last. */
+  /** Arrival time of the most recently admitted request. */
   #arrivedMs: number
   #wasHeld: boolean
-  /** What is read now came a while ago. */
+  /** True while stashed bytes, which arrived earlier, are being parsed. */
   #isBehind: boolean
   /** Bytes that arrived after the connection stopped being read. */
   #stash: Uint8Array[]
   #holdsCount: number
   #awaitsHangUp: boolean
   #isThrottled: boolean
-  /** The held frame, or what has not been read, waits for its turn among the connections. */
+  /** Whether the held frame or unread data is waiting for other connections to be served. */
   #awaitsTurn: boolean
   #isPaused: boolean
-  /** A request has come: it is a client of Kafka. */
+  /** Whether a Kafka request has arrived, which rules out a foreign protocol. */
   #hasAsked: boolean
-  /** Of full reads in a row. */
+  /** Bytes received in consecutive full reads. */
   #fullReadBytes: number
   #isReading: boolean
   #isFlushDue: boolean
@@ -110,7 +115,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#host = host
     this.#socket = socket
     this.#sender = new PieceSender(socket, host.chunks, {
-      onSpanLost: (reason) => this.close(`records of an answer: ${reason}`),
+      onSpanLost: (reason) => this.close(`failed to read records for a response: ${reason}`),
       standsBack: (job) => this.#sendOn(job),
     })
     this.#reader = new FrameReader(host.memory, host.limits.frameBytesMax)
@@ -163,17 +168,17 @@ export class Connection implements ConnectionInfo, TurnJob {
     return this.#lastActiveMs
   }
 
-  /** Monotonic time at which the request that is being admitted had come. */
+  /** Monotonic arrival time of the request being admitted. */
   get arrivedMs(): number {
     return this.#arrivedMs
   }
 
-  /** It could not be admitted when it came. */
+  /** Whether the request being admitted had to wait after it arrived. */
   get wasHeld(): boolean {
     return this.#wasHeld
   }
 
-  /** Monotonic time at which a frame began that is still incomplete; −1 without one. */
+  /** Monotonic time at which the current incomplete frame started; −1 if there is none. */
   get partialSinceMs(): number {
     return this.#partialSinceMs
   }
@@ -184,7 +189,10 @@ export class Connection implements ConnectionInfo, TurnJob {
     return () => this.#closeCallbacks.delete(callback)
   }
 
-  /** Between two frames, for those to come; `socket.request.max.bytes` holds in any case. */
+  /**
+   * Sets the size limit and memory for later frames. Call between frames. `socket.request.max.bytes` always
+   * applies.
+   */
   limitFrames(frameBytesMax: number, memory: FrameMemory = this.#host.memory): void {
     this.#reader.memory = memory
     this.#reader.frameBytesMax = Math.min(frameBytesMax, this.#host.limits.frameBytesMax)
@@ -199,7 +207,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     })
   }
 
-  /** Ends the connection at once. */
+  /** Closes the connection immediately. */
   close(reason: string): void {
     if (this.#state === 'gone') return
     this.#logClosing(reason)
@@ -208,8 +216,8 @@ export class Connection implements ConnectionInfo, TurnJob {
   }
 
   /**
-   * Ends the connection without an answer to one request: Kafka's reply to what it cannot read. What was
-   * asked before that is answered first. `slot` is that request's place, where it has got one.
+   * Closes the connection after the responses to earlier requests are sent, as Kafka does for an invalid request.
+   * `slot` is that request's response slot, if it has one.
    */
   closeInOrder(reason: string, slot: ResponseSlot | undefined): void {
     if (this.#state === 'gone') return
@@ -221,7 +229,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#flushLater()
   }
 
-  /** Logs why a request ends the connection. `frame` is absent if the request was not read. */
+  /** Logs why a request causes the connection to close. `frame` is absent if the request was not read. */
   warnRejected(reason: string, frame?: Uint8Array): void {
     this.#host.rejectedRequests.warn(reason, this, frame)
   }
@@ -240,13 +248,13 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#pump()
   }
 
-  /** What it has sent ahead may go on. */
+  /** Continues with pipelined requests after other connections have been served. */
   runTurn(): void {
     this.#awaitsTurn = false
     this.#pump(true)
   }
 
-  /** No further request is taken, until `releaseReading` was called as often. */
+  /** Stops admitting requests until each call is matched by `releaseReading`. */
   holdReading(): void {
     this.#holdsCount++
   }
@@ -256,7 +264,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     if (this.#holdsCount === 0) this.#pump()
   }
 
-  /** While reading is held: the socket is read until bytes come, so that a peer that hangs up is noticed. */
+  /** While reading is held, keeps the socket readable until data arrives, so that a disconnect is noticed. */
   awaitHangUp(): void {
     this.#awaitsHangUp = true
     if (this.#state !== 'open' || !this.#isPaused || this.#stash.length > 0) return
@@ -268,12 +276,12 @@ export class Connection implements ConnectionInfo, TurnJob {
     return this.#isThrottled
   }
 
-  /** No request is taken. The socket is read until bytes come, so that a peer that hangs up is noticed. */
+  /** Stops admitting requests. The socket stays readable until data arrives, so that a disconnect is noticed. */
   beginThrottle(): void {
     this.#isThrottled = true
   }
 
-  /** The wait was not the peer's doing: its deadlines begin anew. */
+  /** Ends the throttle and restarts the idle and frame timeouts, since the peer did not cause the wait. */
   endThrottle(): void {
     this.#isThrottled = false
     this.#lastActiveMs = this.#host.clock.monotonicMs()
@@ -281,7 +289,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#pump()
   }
 
-  /** The answer of a slot is known: `pieces` belong to the socket until `onDone`. */
+  /** Sets a slot's response. The socket owns `pieces` until `onDone` is called. */
   respond(
     slot: ResponseSlot,
     apiKey: number,
@@ -295,7 +303,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#settled(apiKey, rule)
   }
 
-  /** The slot's request gets no response. */
+  /** Completes a slot whose request gets no response. */
   skip(slot: ResponseSlot, apiKey: number, rule: OrderRule): void {
     if (this.#state === 'gone' || slot.state === 'dropped') return
     this.#order.silent(slot)
@@ -308,8 +316,8 @@ export class Connection implements ConnectionInfo, TurnJob {
   }
 
   #flushLater(): void {
-    // Inside a read all answers that are known by its end leave in one write, else by the end of what
-    // is running now: one group of appends answers several requests.
+    // Batch responses into one write: at the end of the current read, or otherwise in a microtask, since one group
+    // of appends completes several requests.
     if (this.#isFlushDue) return
     this.#isFlushDue = true
     if (!this.#isReading) queueMicrotask(this.#flushSoon)
@@ -317,7 +325,7 @@ export class Connection implements ConnectionInfo, TurnJob {
 
   #onData(bytes: Uint8Array): void {
     if (this.#state !== 'open') {
-      // What comes behind something that could not be read is not looked at, nor does it keep this alive.
+      // Data after an invalid request is ignored, and does not count as activity.
       if (this.#state === 'closing') this.#socket.pause()
       return
     }
@@ -329,7 +337,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     const rest = this.#consume(bytes, true)
     if (rest < bytes.length && this.#state === 'open') this.#stash.push(bytes.slice(rest))
     this.#afterRead()
-    // The system would go on reading for megabytes while more has come.
+    // Yield during a large request, because Node.js would keep reading megabytes while data is available.
     const isFull = bytes.length >= FULL_READ_BYTES && this.#isReadingLarge
     this.#fullReadBytes = isFull ? this.#fullReadBytes + bytes.length : 0
     if (!isFull) return
@@ -340,14 +348,17 @@ export class Connection implements ConnectionInfo, TurnJob {
     return this.#reader.hasPartialFrame && this.#reader.sizeBytes >= LARGE_REQUEST_BYTES
   }
 
-  /** The next piece of a file leaves with the next turn, or where many are sent, with a later one. */
+  /**
+   * Schedules the next piece of a file: at the end of this event loop turn if it has time left, otherwise in a
+   * later one.
+   */
   #sendOn(job: TurnJob): void {
     const { clock, turns } = this.#host
     if (turns.hasTime()) clock.endOfTurn(() => job.runTurn())
     else turns.add(job)
   }
 
-  /** It is read again once others have had their turn. */
+  /** Pauses reading until other connections have been served. */
   #standBack(): void {
     this.#fullReadBytes = 0
     if (this.#state !== 'open' || this.#isPaused || this.#awaitsTurn) return
@@ -356,7 +367,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     this.#pause()
   }
 
-  /** Admits frames from `bytes` while the connection may go on; answers how far it came. */
+  /** Admits frames from `bytes` for as long as the connection may be read. Returns the number of bytes consumed. */
   #consume(bytes: Uint8Array, isTurn: boolean): number {
     let at = 0
     let isFirst = isTurn
@@ -383,8 +394,8 @@ export class Connection implements ConnectionInfo, TurnJob {
     if (foreign !== undefined) this.#tellForeign(foreign)
     const reason =
       fault?.kind === 'tooLarge'
-        ? `frame of ${fault.sizeBytes} bytes, allowed are ${fault.sizeBytesMax}`
-        : `frame size ${fault?.sizeBytes ?? 0}`
+        ? `request of ${fault.sizeBytes} bytes exceeds the limit of ${fault.sizeBytesMax}`
+        : `invalid request size ${fault?.sizeBytes ?? 0}`
     if (foreign === undefined) this.warnRejected(reason)
     this.closeInOrder(reason, undefined)
   }
@@ -412,7 +423,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     return this.#socket.unsentBytes + this.#sender.unsentBytes + this.#order.readyBytes
   }
 
-  /** `isTurn`: it need not stand back for other connections. */
+  /** Admits a frame, or holds it if it must wait. With `isTurn`, it need not yield to other connections. */
   #offer(frame: Lease, isTurn: boolean): void {
     const bytes = frame.bytes
     const apiKey =
@@ -466,13 +477,13 @@ export class Connection implements ConnectionInfo, TurnJob {
       this.#isPaused = true
       this.#socket.pause()
     }
-    // Stopped although it may read: only memory is lacking.
+    // The connection stopped only for lack of request memory, so resume when some is released.
     if (this.#stash.length > 0 && this.#mayRead()) {
       this.#reader.memory.whenAvailable(this.#reader.sizeBytes, () => this.#pump())
     }
   }
 
-  /** Goes on where it had to stop: the held frame, then what was stashed, then the socket. */
+  /** Resumes processing: first the held frame, then the stashed bytes, then the socket. */
   #pump(isTurn: boolean = false): void {
     if (this.#state !== 'open' || this.#isReading || this.#awaitsTurn) return
     const held = this.#heldFrame
@@ -500,7 +511,7 @@ export class Connection implements ConnectionInfo, TurnJob {
     }
   }
 
-  /** Sends every leading response that is known, as one vectored write. */
+  /** Sends all ready responses at the head of the queue in one vectored write. */
   #flush(isAfterOthers: boolean = false): void {
     this.#isFlushDue = false
     if (this.#state === 'gone' || this.#sender.isBusy) return
@@ -542,7 +553,7 @@ export class Connection implements ConnectionInfo, TurnJob {
 
   #end(): void {
     if (this.#state === 'gone') return
-    // A peer that has not said its last word might never do so.
+    // In the closing state the peer has not sent FIN and might never do so, so destroy the socket.
     if (this.#state === 'closing') this.#socket.destroy()
     else this.#socket.end()
     this.#gone()

@@ -1,24 +1,24 @@
-/** How requests of an API may follow one another on a connection; see `Handler`. */
+/** How the requests of an API are ordered on a connection; see `Handler`. */
 export interface OrderRule {
   readonly keepsOwnOrder: boolean
   readonly isOneAtATime: boolean
 }
 
 /**
- * The order rule of a connection: a request starts once all earlier ones have taken local effect.
+ * Orders the requests on a connection: a request starts once all earlier ones have taken local effect.
  *
- * | pending on the connection            | next request        | starts                    |
- * | ------------------------------------ | ------------------- | ------------------------- |
- * | no effect                            | any                 | at once                   |
- * | effects of one API that keeps order  | same API            | at once                   |
- * | any other effect                     | any                 | when the effects settled  |
- * | unanswered one-at-a-time API         | same API            | when it has been answered |
+ * | pending on the connection           | next request | starts                   |
+ * | ----------------------------------- | ------------ | ------------------------ |
+ * | no effect                           | any          | immediately              |
+ * | effects of one API that keeps order | same API     | immediately              |
+ * | any other effect                    | any          | when the effects settle  |
+ * | in-flight one-at-a-time API         | same API     | when that has a response |
  */
 export class EffectGate {
   #pendingEffects: number
-  /** API of the pending effects when it is one that keeps its own order; else −1. */
+  /** API key of the pending effects if that API keeps its own order, otherwise −1. */
   #pendingApiKey: number
-  /** One-at-a-time APIs that were asked: none or one, nearly always. */
+  /** One-at-a-time APIs with a request in flight; almost always none or one. */
   #unanswered: readonly number[]
 
   constructor() {

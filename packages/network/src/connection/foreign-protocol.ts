@@ -10,26 +10,26 @@ const httpBeginnings: ReadonlySet<string> = new Set(
 
 export type ForeignProtocol = 'TLS' | 'PLAINTEXT' | 'HTTP' | 'SASL'
 
-/** SaslHandshake: no client begins with it where it does not want to log in. */
+/** API key of SaslHandshake. A client that sends it is configured for SASL. */
 export const SASL_HANDSHAKE_KEY = 17
 
-/** Whose the first four bytes of a connection are, where they are no size of a frame that we would take. */
+/** Identifies TLS or HTTP from the first four bytes of a connection, when they are not a valid frame size. */
 export function foreignProtocol(prefix: Uint8Array): ForeignProtocol | undefined {
   if (prefix[0] === TLS_HANDSHAKE && prefix[1] === TLS_MAJOR_VERSION) return 'TLS'
   return httpBeginnings.has(String.fromCharCode(...prefix)) ? 'HTTP' : undefined
 }
 
 const advice: Readonly<Record<ForeignProtocol, string>> = {
-  TLS: 'a client speaks TLS to a listener without it, and is closed: set its security.protocol to PLAINTEXT',
-  SASL: 'a client wants to log in (SASL) at a listener without it: set its security.protocol to PLAINTEXT',
+  TLS: "closed a TLS connection to a plaintext listener: set the client's security.protocol to PLAINTEXT",
+  SASL: 'a client attempted SASL on a listener without SASL: set its security.protocol to PLAINTEXT',
   PLAINTEXT:
-    'a client speaks plain text to a listener with TLS, and is closed: set its security.protocol to SSL or SASL_SSL',
-  HTTP: "a client speaks HTTP to a listener of Kafka's protocol, and is closed: it has the wrong port",
+    "closed a plaintext connection to a TLS listener: set the client's security.protocol to SSL or SASL_SSL",
+  HTTP: 'closed an HTTP connection to a Kafka listener: the client is using the wrong port',
 }
 
 const LOG_INTERVAL_MS = 60_000
 
-/** Tells who speaks another protocol than ours: each of them once a minute at most, since they try again. */
+/** Logs clients that use the wrong protocol, at most once a minute per protocol, because they retry. */
 export class ForeignProtocolLog {
   readonly #logger: Pick<Logger, 'log'>
   readonly #throttle: LogThrottle

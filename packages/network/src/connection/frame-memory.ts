@@ -1,28 +1,28 @@
 import { assert, type Lease, type MemoryPool } from '@samsa/base'
 
-/** Where the bytes of arriving frames live. `undefined` means: none now, wait for `whenAvailable`. */
+/** Allocates memory for incoming request frames. If none is available, wait for `whenAvailable`. */
 export interface FrameMemory {
-  /** Room for the beginning of a frame of `sizeBytes` (all of it up to the step). */
+  /** Allocates the start of a frame of `sizeBytes`, at most 1 MiB. Returns undefined if no memory is available. */
   first(sizeBytes: number): Lease | undefined
-  /** More room in a lease of `first` that is full; false when there is none now. */
+  /** Grows a full lease from `first`. Returns false if no memory is available. */
   grow(lease: Lease, sizeBytes: number): boolean
-  /** Calls back when there may be room again for more of a frame of `sizeBytes`. */
+  /** Calls back when memory for a frame of `sizeBytes` may be available again. */
   whenAvailable(sizeBytes: number, callback: () => void): void
 }
 
-/** Bytes that may be in use at once, first come first served. */
+/** A memory budget, allocated first come, first served. */
 interface Lane {
   readonly bytesMax: number
   usedBytes: number
   waiting: (() => void)[]
-  /** The one frame that has grown beyond the budget. */
+  /** The one frame that is allowed to exceed the budget. */
   ahead: Lease | undefined
 }
 
-/** Small requests (heartbeats, ApiVersions) have a lane of their own: large ones cannot starve them. */
+/** Small requests (heartbeats, ApiVersions) have their own budget, so large ones cannot starve them. */
 const SMALL_FRAME_BYTES_MAX = 16 * 1024
 const STEP_BYTES = 1024 * 1024
-/** A frame from this size on is not copied each time it has doubled, which takes milliseconds. */
+/** Frames of at least this size get a full-size buffer when they first grow, to avoid copies that take milliseconds. */
 const WHOLE_BYTES_MIN = 4 * 1024 * 1024
 
 export interface FrameBudgetLimits {
@@ -31,10 +31,9 @@ export interface FrameBudgetLimits {
 }
 
 /**
- * Leases from a pool, counted against a budget (`queued.max.request.bytes` of Kafka, here always on).
- * A claimed size reserves nothing: a lease counts ≤ 1 MiB at first, and doubles as bytes arrive. Frames
- * that have all begun could so wait for each other until their deadline: one at a time may therefore go
- * beyond the budget.
+ * Frame memory with a budget, like Kafka's `queued.max.request.bytes` but always on. A frame's declared size
+ * reserves nothing: its lease starts at no more than 1 MiB and doubles as data arrives. Partly received frames
+ * could then block each other until they time out, so one frame at a time may exceed the budget.
  */
 export class BudgetedFrameMemory implements FrameMemory {
   readonly #pool: MemoryPool
@@ -56,7 +55,7 @@ export class BudgetedFrameMemory implements FrameMemory {
   }
 
   grow(lease: Lease, sizeBytes: number): boolean {
-    assert(lease instanceof BudgetedLease, 'a frame grows in the memory that it began in')
+    assert(lease instanceof BudgetedLease, 'a frame must grow in the memory that allocated it')
     const filledBytes = lease.bytes.length
     const wantedBytes = Math.min(sizeBytes, filledBytes * 2)
     const lane = this.#large
@@ -67,7 +66,7 @@ export class BudgetedFrameMemory implements FrameMemory {
     }
     lane.usedBytes += addedBytes
     if (lease.capacityBytes < wantedBytes) {
-      // The system gives pages only as they are written to: a place costs nothing before.
+      // A full-size buffer costs nothing up front, because the OS allocates pages only when they are written.
       const placeBytes = sizeBytes >= WHOLE_BYTES_MIN ? sizeBytes : wantedBytes
       lease.moveTo(this.#pool.lease(placeBytes))
     }
@@ -84,7 +83,7 @@ export class BudgetedFrameMemory implements FrameMemory {
   }
 
   #lease(lane: Lane, sizeBytes: number): Lease | undefined {
-    // One frame is always let in, or a frame above the budget would wait for ever.
+    // Always admit one frame, or a frame larger than the budget would wait forever.
     if (lane.usedBytes > 0 && lane.usedBytes + sizeBytes > lane.bytesMax) return undefined
     lane.usedBytes += sizeBytes
     return new BudgetedLease(this.#pool.lease(sizeBytes), lane)
@@ -108,7 +107,7 @@ class BudgetedLease implements Lease {
     this.#owners = 1
   }
 
-  /** What is counted; there may be room for more behind it. */
+  /** The part of the buffer that counts against the budget. The capacity may be larger. */
   get bytes(): Uint8Array {
     return this.#bytes
   }
@@ -133,7 +132,7 @@ class BudgetedLease implements Lease {
   }
 
   release(): void {
-    assert(this.#owners > 0, 'a frame is released once by each owner')
+    assert(this.#owners > 0, 'a frame must be released only once per owner')
     if (--this.#owners > 0) return
     const lane = this.#lane
     lane.usedBytes -= this.#bytes.length

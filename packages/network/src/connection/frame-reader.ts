@@ -2,7 +2,7 @@ import type { Lease } from '@samsa/base'
 import { foreignProtocol, type ForeignProtocol } from './foreign-protocol.ts'
 import type { FrameMemory } from './frame-memory.ts'
 
-/** Why a connection must end: no answer is sent, as Kafka does. */
+/** An invalid frame size. As in Kafka, the connection is closed without a response. */
 export type FrameFault =
   | { readonly kind: 'size'; readonly sizeBytes: number }
   | { readonly kind: 'tooLarge'; readonly sizeBytes: number; readonly sizeBytesMax: number }
@@ -10,17 +10,16 @@ export type FrameFault =
 const PREFIX_BYTES = 4
 
 /**
- * Cuts a byte stream into frames (int32 size, then that many bytes). Bytes are copied once, from the
- * door's buffer into leased memory that grows with what has arrived: a claimed size alone costs
- * nothing.
+ * Splits a byte stream into frames (an int32 size, then that many bytes). Bytes are copied once, from the socket's
+ * buffer into leased memory that grows as data arrives, so a declared size alone costs nothing.
  *
- * After each `read` look at `fault`, then `isComplete`; when neither holds and bytes are left, memory
- * ran out: come back with the rest once there is some.
+ * After each `read`, check `fault`, then `isComplete`. If neither is set and bytes remain, memory has run out: call
+ * again with the rest when some is available.
  */
 export class FrameReader {
-  /** Of the frames whose size is still to come. */
+  /** Size limit for frames whose size has not been read yet. */
   frameBytesMax: number
-  /** May be replaced between two frames. */
+  /** The frame allocator. It may be replaced between frames. */
   memory: FrameMemory
   readonly #prefix: Uint8Array
   #prefixBytes: number
@@ -44,12 +43,12 @@ export class FrameReader {
     return this.#fault
   }
 
-  /** Whose first words these are, after a fault. */
+  /** After a fault, the protocol that the invalid size bytes seem to belong to. */
   foreignProtocol(): ForeignProtocol | undefined {
     return foreignProtocol(this.#prefix)
   }
 
-  /** Of the frame that is arriving. */
+  /** Size of the frame being received. */
   get sizeBytes(): number {
     return this.#sizeBytes
   }
@@ -58,12 +57,12 @@ export class FrameReader {
     return this.#lease !== undefined && this.#filledBytes === this.#sizeBytes
   }
 
-  /** True between the first byte of a frame and its last: the frame deadline runs then. */
+  /** True between a frame's first and last byte, while the frame timeout applies. */
   get hasPartialFrame(): boolean {
     return this.#prefixBytes > 0 && !this.isComplete
   }
 
-  /** Takes bytes from `at` on, up to the end of one frame; answers where it stopped. */
+  /** Consumes bytes from `at` up to the end of one frame. Returns the position where it stopped. */
   read(bytes: Uint8Array, at: number): number {
     let position = at
     if (this.#prefixBytes < PREFIX_BYTES) {
@@ -89,7 +88,7 @@ export class FrameReader {
     return position
   }
 
-  /** Hands the complete frame over and begins the next one. The lease's bytes are the frame exactly. */
+  /** Returns the complete frame and starts the next one. The lease holds exactly the frame's bytes. */
   take(): Lease {
     const lease = this.#lease as Lease
     this.#lease = undefined
@@ -98,7 +97,7 @@ export class FrameReader {
     return lease
   }
 
-  /** Gives memory back when the connection ends. */
+  /** Releases the memory when the connection closes. */
   discard(): void {
     if (this.#lease !== undefined) this.#lease.release()
     this.#lease = undefined

@@ -1,39 +1,40 @@
 import type { Clock, Timer } from '@samsa/base'
 
-/** Handshakes may take this long before their share holds; requests are slow meanwhile. */
+/** Handshakes may use this much time in a burst before their share is enforced. Requests are slower meanwhile. */
 const BURST_MS = 250
-/** The same for a listener that has just opened: all clients of a restarted broker come at once. */
+/** The burst allowance of a newly opened listener, because all clients of a restarted broker reconnect at once. */
 const OPENING_BURST_MS = 3000
 const OPENING_MS = 20_000
-/** A hello should be answered within this time: after a longer one its client may have given up. */
+/** Target for responding to a ClientHello. After longer, the client may have timed out. */
 const WAIT_MS = 2000
-/** What a handshake costs besides the answer to its hello, which alone can be timed. */
+/** Estimated cost of the rest of a handshake. Only the response to the ClientHello can be timed. */
 const UNTIMED_MS = 0.5
-/** Where turns of the loop are long, handshakes lengthen each by this part instead of by one handshake. */
+/** If event loop turns are long, handshakes may extend each by this fraction instead of by a single handshake. */
 const TURN_SHARE = 0.25
-/** The node counts as serving for so long after a request. */
+/** The node counts as serving requests for this long after the last one. */
 const SERVING_MS = 1000
 
 export interface HandshakePaceOptions {
   readonly clock: Clock
-  /** Of the event loop's time, above 0 and up to 1. */
+  /** Fraction of event loop time that handshakes may use, above 0 and up to 1. */
   readonly share: number
   /** Monotonic time of the latest request. */
   readonly lastRequestMs: () => number
-  /** Answers one hello; false where none waits. */
+  /** Responds to one queued ClientHello. Returns false if there is none. */
   readonly answerNext: () => boolean
 }
 
 /**
- * Decides when a listener answers hellos. An answer signs on the event loop, for up to a millisecond, so
- * requests are read between any two, and a lasting storm gets only a share of the time while requests come.
+ * Schedules a listener's responses to TLS ClientHellos. Each one blocks the event loop for up to 1 ms while
+ * signing, so requests are read in between, and a sustained burst gets only a share of the time while requests are
+ * arriving.
  */
 export class HandshakePace {
   readonly #options: HandshakePaceOptions
   readonly #openedAtMs: number
   #creditMs: number
   #creditedAtMs: number
-  /** Moving average of one handshake. */
+  /** Moving average of the time that one handshake takes. */
   #costMs: number
   #isDue: boolean
   #timer: Timer | undefined
@@ -48,13 +49,13 @@ export class HandshakePace {
     this.#timer = undefined
   }
 
-  /** How many hellos could be answered in time. */
+  /** How many queued ClientHellos can be handled within `WAIT_MS`. */
   capacity(): number {
     const share = this.#isServing(this.#earn()) ? this.#options.share : 1
     return (Math.max(0, this.#creditMs) + share * WAIT_MS) / this.#costMs
   }
 
-  /** A hello waits. */
+  /** Called when a ClientHello is queued. */
   wake(): void {
     if (this.#isDue) return
     this.#isDue = true
@@ -89,7 +90,7 @@ export class HandshakePace {
     return nowMs - this.#options.lastRequestMs() < SERVING_MS
   }
 
-  /** Returns the time. */
+  /** Adds the time credit earned since the last call, and returns the current time. */
   #earn(): number {
     const nowMs = this.#options.clock.monotonicMs()
     const earnedMs = (nowMs - this.#creditedAtMs) * this.#options.share

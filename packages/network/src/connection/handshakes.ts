@@ -7,28 +7,28 @@ import type { ListenerTls } from './listener-definition.ts'
 import { ANONYMOUS, type Principal } from './principal.ts'
 
 export const HANDSHAKE_MS_MAX = 10_000
-/** Hellos that wait for their answer; further connections are closed. */
+/** Limit on queued ClientHellos. Further connections are closed. */
 export const QUEUED_MAX = 1024
-/** Handshakes that wait for their client; the one that has waited longest makes room for the next. */
+/** Limit on handshakes waiting for their client. Beyond it, the longest-waiting one is dropped. */
 export const AWAITED_MAX = 2048
 
 /**
- * Behind a longer wait the newest hello is answered first. In order, a lasting storm would have every answer go
- * to a client that is about to give up.
+ * Once the oldest ClientHello has waited this long, the newest is handled first. Otherwise, under sustained
+ * overload, every response would go to a client that is about to time out.
  */
 const IN_ORDER_MS_MAX = 4000
 const LOG_INTERVAL_MS = 60_000
 const tooMany: HandshakeFailure = {
   kind: 'failed',
-  reason: 'too many other handshakes wait for their turn (samsa.ssl.handshake.time.percent)',
+  reason: 'too many handshakes are queued (samsa.ssl.handshake.time.percent)',
 }
 const late: HandshakeFailure = {
   kind: 'failed',
-  reason: `it was not complete within ${HANDSHAKE_MS_MAX} ms`,
+  reason: `timed out after ${HANDSHAKE_MS_MAX} ms`,
 }
 const stalled: HandshakeFailure = {
   kind: 'failed',
-  reason: `the peer has been silent for longer than ${AWAITED_MAX} others`,
+  reason: `dropped as the longest idle of more than ${AWAITED_MAX} pending handshakes`,
 }
 const unmapped: HandshakeFailure = {
   kind: 'failed',
@@ -44,7 +44,7 @@ export interface HandshakesOptions {
   readonly tls: ListenerTls
   /** Monotonic time of the node's latest request. */
   readonly lastRequestMs: () => number
-  /** One of these two follows each `begin`. */
+  /** Each `begin` is followed by exactly one call of `onSecured` or `onClosed`. */
   readonly onSecured: (socket: Socket, principal: Principal) => void
   readonly onClosed: (remote: Address, hasFailed: boolean) => void
 }
@@ -57,13 +57,13 @@ interface Pending {
 }
 
 /**
- * The TLS handshakes of one listener. Each waits for its client's hello, then in a queue for its turn, then for
- * the client again. Only the queue costs time, so silent clients delay no others. Listeners share neither
- * bounds nor time: a storm on one does not keep brokers out of another.
+ * The TLS handshakes of one listener. Each waits for the ClientHello, then in a queue, then for the client again.
+ * Only the queue uses CPU time, so idle clients delay no others. Each listener has its own limits, so overload on
+ * one does not lock brokers out of another.
  */
 export class Handshakes {
   readonly #options: HandshakesOptions
-  /** Both with the longest wait first. */
+  /** Handshakes waiting for their client, and those queued for a response; both oldest first. */
   readonly #awaited: Set<Pending>
   readonly #queued: Pending[]
   readonly #pace: HandshakePace
@@ -82,7 +82,7 @@ export class Handshakes {
   begin(socket: Socket): void {
     const { clock, door, tls } = this.#options
     const { remote } = socket
-    // Closing costs least before the hello is read.
+    // Rejecting a connection is cheapest before its ClientHello is read.
     if (this.#queued.length >= Math.min(QUEUED_MAX, this.#pace.capacity())) {
       socket.destroy()
       return this.#report(remote, tooMany)

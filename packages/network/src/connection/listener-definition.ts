@@ -2,20 +2,20 @@ import type { TlsSettings } from '@samsa/base'
 import type { Principal } from './principal.ts'
 
 export interface ListenerDefinition {
-  /** Upper case, as in `listeners`. */
+  /** The listener name in upper case. */
   readonly name: string
-  /** '' means all addresses. */
+  /** The host to bind; '' means all interfaces. */
   readonly host: string
   readonly port: number
-  /** Absent where clients speak plain text. */
+  /** Absent on a listener without TLS. */
   readonly tls?: ListenerTls | undefined
 }
 
 export interface ListenerTls {
-  /** Called for each connection: certificates are renewed. */
+  /** The current TLS settings. Called for each connection, because certificates can be reloaded. */
   settings(): TlsSettings
-  /** Of a client's verified certificate (DER); undefined refuses the client. */
+  /** Maps a client's verified DER certificate to a principal. Undefined rejects the client. */
   principalOf(certificate: Uint8Array): Principal | undefined
-  /** Of the event loop's time that a lasting storm of handshakes gets while requests are served. */
+  /** Fraction of event loop time that a sustained burst of handshakes may use while requests are being served. */
   readonly handshakeShare: number
 }

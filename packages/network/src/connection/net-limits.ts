@@ -1,12 +1,12 @@
-/** Bounds of a node's network side; each is a broker config. */
+/** The limits of a node's network layer, each from a broker config. */
 export interface NetLimits {
   /** `socket.request.max.bytes`. */
   readonly frameBytesMax: number
-  /** Requests of one connection that are admitted and not yet answered. */
+  /** Limit on a connection's requests that are admitted and still await their response. */
   readonly connectionInFlightMax: number
-  /** Response bytes that a connection may owe before it is not read any more. */
+  /** Limit on a connection's unsent response bytes, above which it is not read. */
   readonly connectionUnsentBytesMax: number
-  /** Requests that were sent ahead are taken for so long before others have their turn. */
+  /** Time spent on pipelined requests before other connections are served. */
   readonly turnMsMax: number
   /** `connections.max.idle.ms`. */
   readonly connectionIdleMsMax: number
@@ -14,7 +14,7 @@ export interface NetLimits {
   readonly frameMsMax: number
   /** `socket.listen.backlog.size`. */
   readonly backlogMax: number
-  /** `socket.send.buffer.bytes`; −1 leaves it to the system. */
+  /** `socket.send.buffer.bytes`; −1 uses the system default. */
   readonly sendBufferBytes: number
 }
 

@@ -1,12 +1,12 @@
 import type { DiskError, FileSend, FileSpan, NetError, Piece, Socket, TurnJob } from '@samsa/base'
 
-/** Small enough to be in the processor's cache when the system copies it a second time. */
+/** Chunk size, small enough to stay in the CPU cache until the kernel copies it to the socket. */
 const CHUNK_BYTES = 131_072
-/** What is read where the system would send the file but the connection is full: told when it is not. */
+/** If sendfile finds the socket full, this much is read and written normally, to get a callback when it drains. */
 const PROBE_BYTES = 32_768
 const IDLE_CHUNKS_MAX = 16
 
-/** Memory that file spans are read into on their way out: one chunk for each connection that sends one. */
+/** Pool of buffers for reading file spans to send. Each sending connection uses one chunk. */
 export class ChunkBuffers {
   readonly #idle: Uint8Array[]
 
@@ -14,7 +14,7 @@ export class ChunkBuffers {
     this.#idle = []
   }
 
-  /** The one that was given back last: its bytes are the likeliest to be cached. */
+  /** Takes the most recently returned chunk, which is the likeliest to be in the CPU cache. */
   take(): Uint8Array {
     return this.#idle.pop() ?? new Uint8Array(Buffer.allocUnsafeSlow(CHUNK_BYTES).buffer)
   }
@@ -24,19 +24,18 @@ export class ChunkBuffers {
   }
 }
 
-/** What happens to the connection whose answers are sent. */
+/** Callbacks from the sender to its connection. */
 export interface PieceSenderHost {
-  /** Bytes of a span are gone, so the answer that was begun cannot be finished. */
+  /** A span's bytes could not be read, so the partly sent response cannot be completed. */
   onSpanLost(reason: string): void
-  /** More can be sent, once others have had their turn. */
+  /** Schedules `job` to continue sending after other connections have been served. */
   standsBack(job: TurnJob): void
 }
 
 /**
- * Sends the pieces of answers, one group after the other. Bytes go to the socket as they are. Spans of
- * files are sent by the system where it does that. Where it does not, or takes no more just now, a chunk
- * is read and written; when that is taken the rest can be tried again. So an answer costs one chunk,
- * however large it is and however slow the peer.
+ * Sends response pieces, one group at a time. In-memory bytes go straight to the socket, and file spans go through
+ * sendfile if available. If sendfile is unavailable or the socket is full, one chunk is read and written before
+ * trying again. A response therefore needs only one chunk of memory, regardless of its size or the peer's speed.
  */
 export class PieceSender implements TurnJob {
   readonly #socket: Socket
@@ -46,17 +45,17 @@ export class PieceSender implements TurnJob {
   readonly #onRead: (error: DiskError | null, count: number) => void
   readonly #sendFile: FileSend
   #pieces: readonly Piece[]
-  /** The piece that is next, and where in it when it is a span. */
+  /** Index of the next piece, and the position within it if it is a file span. */
   #index: number
   #at: number
   #chunk: Uint8Array | undefined
-  /** What is being read into it. */
+  /** Size of the chunk read in progress. */
   #readBytes: number
-  /** It has taken bytes of a file on this connection. */
+  /** Whether sendfile has worked on this connection. */
   #systemSends: boolean
-  /** It took none at the last try, other than that it was not asked. */
+  /** Whether the last sendfile call found the socket full, as opposed to being unavailable. */
   #isFull: boolean
-  /** Bytes that leave with the next write. */
+  /** Bytes collected for the next write. */
   #group: Uint8Array[]
   #unsentBytes: number
   #done: (() => void) | undefined
@@ -80,17 +79,17 @@ export class PieceSender implements TurnJob {
     this.#done = undefined
   }
 
-  /** A group with spans is under way: the next one has to wait for its `done`. */
+  /** Whether a group with file spans is being sent. The next group must wait for its `done`. */
   get isBusy(): boolean {
     return this.#done !== undefined
   }
 
-  /** Of the group under way: what the socket was not given yet. */
+  /** Bytes of the current group not yet passed to the socket. */
   get unsentBytes(): number {
     return this.#unsentBytes
   }
 
-  /** `done` when all bytes have left or never will; the pieces belong to the sender until then. */
+  /** Calls `done` when all bytes are sent or sending has failed. The sender owns the pieces until then. */
   send(pieces: readonly Piece[], done: () => void): void {
     if (isBytes(pieces)) return this.#socket.write(pieces, done)
     this.#pieces = pieces
@@ -105,7 +104,7 @@ export class PieceSender implements TurnJob {
     this.#next()
   }
 
-  /** Collects bytes up to what has to be read of a span, and reads that. */
+  /** Collects in-memory pieces up to the next file span, then sends or reads that span. */
   #next(): void {
     while (this.#index < this.#pieces.length) {
       const piece = this.#pieces[this.#index]!
@@ -114,7 +113,7 @@ export class PieceSender implements TurnJob {
         this.#index++
         continue
       }
-      // Bytes in front of a span leave with its first chunk, or alone where the system sends the rest.
+      // Bytes before a span are written with its first chunk, or on their own if sendfile is in use.
       if (this.#group.length > 0) {
         if (this.#systemSends) return this.#write()
         return this.#readChunk(piece)
@@ -127,7 +126,7 @@ export class PieceSender implements TurnJob {
       this.#systemSends = true
       this.#unsentBytes -= count
       this.#advance(piece, count)
-      // In turns with other connections: each peer then reads while the next one is sent to.
+      // Alternate with other connections, so that each peer reads while the next one is being sent to.
       if (this.#at > 0) return this.#host.standsBack(this)
     }
     if (this.#group.length === 0) this.#finish()
@@ -154,7 +153,7 @@ export class PieceSender implements TurnJob {
     if (error !== null || count < this.#readBytes) {
       const left = span.byteLength - this.#at
       this.#finish()
-      const missing = `${left} bytes of ${span.byteLength} are not in the file`
+      const missing = `${left} of ${span.byteLength} bytes are missing from the file`
       return this.#host.onSpanLost(error?.message ?? missing)
     }
     this.#group.push(chunk.subarray(0, count))

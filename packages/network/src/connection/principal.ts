@@ -1,8 +1,8 @@
-/** Who speaks on a connection (KIP-103, KIP-226). `ANONYMOUS` without authentication. */
+/** The authenticated identity of a connection (KIP-103, KIP-226); `ANONYMOUS` without authentication. */
 export interface Principal {
   readonly type: string
   readonly name: string
-  /** It has logged in with a delegation token of this principal, and so may not ask for tokens. */
+  /** Whether the client authenticated with a delegation token, in which case it may not request tokens. */
   readonly isTokenAuthenticated?: boolean
 }
 

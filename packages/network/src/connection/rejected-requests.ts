@@ -4,13 +4,16 @@ import type { ConnectionInfo } from './connection-info.ts'
 
 const INTERVAL_MS = 60_000
 const LINES_PER_INTERVAL_MAX = 20
-/** API key, version, correlation id and the length of the client id: the same in every header version. */
+/**
+ * Offset of the client id, after the API key, version, correlation id and client id length, in every header
+ * version.
+ */
 const CLIENT_ID_POSITION = 10
 const CLIENT_ID_BYTES_MAX = 256
 
 /**
- * The protocol has no error response for an unsupported or malformed request, so the client sees only a closed
- * connection and this log is the one place that says why. Clients retry: each is logged once a minute.
+ * Logs why a connection was closed for an unsupported or malformed request. The protocol has no error response for
+ * this, so the log is the only explanation. Clients retry, so each is logged once a minute.
  */
 export class RejectedRequestLog {
   readonly #clock: Pick<Clock, 'monotonicMs'>
@@ -47,13 +50,13 @@ export class RejectedRequestLog {
   }
 }
 
-/** As much of the header as the frame has. */
+/** Reads as many header fields as the frame contains, for the log. */
 function readHeaderFields(frame: Uint8Array): object {
   const bytes = Buffer.from(frame.buffer, frame.byteOffset, frame.length)
   if (bytes.length < CLIENT_ID_POSITION) return {}
   const apiKey = bytes.readInt16BE(0)
   const declared = bytes.readInt16BE(CLIENT_ID_POSITION - 2)
-  // Then it is no request header. It may be a bare SASL token, with a password.
+  // This is not a request header. It may be a bare SASL token containing a password, so log nothing.
   if (CLIENT_ID_POSITION + declared > bytes.length) return {}
   const length = Math.min(declared, CLIENT_ID_BYTES_MAX)
   return {

@@ -1,13 +1,13 @@
 import type { Clock, TurnJob } from '@samsa/base'
 
 /**
- * Shares the event loop between connections that bring or take a lot and the others. In one turn of the
- * loop each connection's first request is taken at once; those behind it, and more of one that is large,
- * only while the turn is younger than `turnMsMax`. Connections with more to do then wait here and go on in
- * order, one step at least.
+ * Shares the event loop fairly between busy connections and the rest. In each turn of the loop, a connection's
+ * first request is admitted immediately. Its further requests, and further data of a large one, are processed only
+ * during the first `turnMsMax` of the turn. Connections with work left are queued here and resume in order, with at
+ * least one step per run.
  *
- * Between two such runs the loop turns once without one. What arrived during a run is then read, written
- * and answered before the next: the log writes at the end of a turn, behind the run.
+ * The loop turns once between two runs, so requests that arrived during a run are read, written and completed
+ * before the next. The log writes at the end of a turn, after the run.
  */
 export class RequestTurns {
   readonly #clock: Clock
@@ -16,7 +16,7 @@ export class RequestTurns {
   readonly #onRun: () => void
   #waiting: TurnJob[]
   #isRunDue: boolean
-  /** −1: no turn is being timed. */
+  /** End of the current turn's time slice; −1 if no turn is being timed. */
   #endMs: number
 
   constructor(clock: Clock, turnMsMax: number) {
@@ -33,14 +33,14 @@ export class RequestTurns {
     return this.#waiting.length
   }
 
-  /** Whether more may be done in this turn by somebody who has had a share of it. */
+  /** Whether the current turn has time left for a connection that has already been served in it. */
   hasTime(): boolean {
     if (this.#endMs >= 0) return this.#clock.monotonicMs() < this.#endMs
     this.#begin()
     return true
   }
 
-  /** Runs `job` once others have had their turn. */
+  /** Runs `job` after other connections have been served. */
   add(job: TurnJob): void {
     this.#waiting.push(job)
     this.#schedule()

@@ -1,24 +1,21 @@
 import type { Piece } from '@samsa/base'
 
-/** What became of one request of a connection, in its place in the order. */
+/** A request's position in its connection's response queue. */
 export interface ResponseSlot {
   /**
-   * `waiting` until its answer is known; `ready` with pieces; `silent`: nothing is sent; `dropped`: it has
-   * no place any more, since the connection ends before it.
+   * `waiting`: no response yet. `ready`: the response is in `pieces`. `silent`: no response is sent. `dropped`: the
+   * connection closes before this request.
    */
   state: 'waiting' | 'ready' | 'silent' | 'dropped'
   pieces: readonly Piece[]
   sizeBytes: number
-  /** Until when it had to wait for answers before it; monotonic, −1 where it did not. */
+  /** Monotonic time until which this response waited for earlier ones; −1 if it did not wait. */
   sentFromMs: number
-  /** Runs when the bytes have left or never will. */
+  /** Called when the bytes have been sent or discarded. */
   onDone: (() => void) | undefined
 }
 
-/**
- * The responses of one connection, handed out in the order in which their requests arrived, whatever
- * the order in which they became known.
- */
+/** Queues a connection's responses and releases them in request order, regardless of when they complete. */
 export class ResponseOrder {
   #slots: ResponseSlot[]
   #readyBytes: number
@@ -61,7 +58,7 @@ export class ResponseOrder {
     slot.state = 'silent'
   }
 
-  /** Takes every leading slot whose answer is known. */
+  /** Removes and returns the completed slots at the head of the queue. */
   takeReady(): readonly ResponseSlot[] {
     let count = 0
     while (count < this.#slots.length && (this.#slots[count] as ResponseSlot).state !== 'waiting') {
@@ -77,13 +74,13 @@ export class ResponseOrder {
     return this.#slots.splice(0, count)
   }
 
-  /** Drops `last` and what came after it; what came before keeps its place. */
+  /** Drops `last` and all later slots. */
   endBefore(last: ResponseSlot): void {
     const at = this.#slots.indexOf(last)
     if (at >= 0) this.#drop(this.#slots.splice(at))
   }
 
-  /** The connection ended: everything that was ready is done with. */
+  /** Drops all slots when the connection closes. */
   discard(): void {
     this.#drop(this.#slots.splice(0))
   }

@@ -26,35 +26,35 @@ export interface ServerOptions {
   readonly listeners: readonly ServedListener[]
 }
 
-/** A listener and who takes what arrives on it: clients and controllers are served differently. */
+/** A listener and the dispatcher for its requests, which differs between broker and controller listeners. */
 export interface ServedListener {
   readonly definition: ListenerDefinition
   readonly dispatcher: Pick<ConnectionHost, 'orderRule' | 'admit'>
-  /** Shared by the listeners that are counted together. */
+  /** Connection limits, shared by the listeners that are counted together. */
   readonly quotas: ConnectionQuotas
-  /** For its requests; shared by the listeners that may take it from each other. */
+  /** Request memory budget, which several listeners may share. */
   readonly memory: FrameMemory
-  /** Absent where clients do not log in. */
+  /** Absent on a listener without SASL. */
   readonly sasl?: SaslListener | undefined
 }
 
-/** Connections of one listener since the node began. */
+/** Connection counters of one listener since the node started. */
 export interface ConnectionTally {
   readonly listenerName: string
   openedCount: number
   closedCount: number
-  /** Of TLS; undefined on a listener without it. */
+  /** TLS handshake counters; undefined on a listener without TLS. */
   readonly handshakes: { completedCount: number; failedCount: number } | undefined
 }
 
-/** A listener's door, for whoever makes room in front of it. */
+/** The components that accept connections for one open listener. */
 interface OpenDoor {
   readonly quotas: ConnectionQuotas
   readonly acceptor: Acceptor
   readonly handshakes: Handshakes | undefined
 }
 
-/** The listeners of a node and all connections that came through them. */
+/** A set of listeners and all their connections. */
 export class Server {
   readonly #options: ServerOptions
   readonly #table: ConnectionTable
@@ -99,12 +99,12 @@ export class Server {
     return this.#tallies
   }
 
-  /** Requests that wait for their turn. */
+  /** Number of connections with work waiting for a later event loop turn. */
   get waitingCount(): number {
     return this.#turns.waitingCount
   }
 
-  /** Real address of a listener once started; undefined for an unknown name. */
+  /** The bound address of a started listener; undefined for an unknown name. */
   address(listenerName: string): Address | undefined {
     return this.#listeners.get(listenerName)?.address
   }
@@ -113,7 +113,7 @@ export class Server {
     return new Map([...this.#listeners].map(([name, listener]) => [name, listener.address]))
   }
 
-  /** Binds every listener, or none: rejects with the door's `NetError` after closing those bound. */
+  /** Binds all listeners or none: on failure it closes those already bound and rejects with `NetError`. */
   async start(): Promise<void> {
     const { net, limits } = this.#options
     try {
@@ -133,7 +133,7 @@ export class Server {
     }
   }
 
-  /** Stops accepting and ends every connection. */
+  /** Stops accepting and closes every connection. */
   async stop(): Promise<void> {
     const listeners = [...this.#listeners.values()]
     this.#listeners.clear()
@@ -145,7 +145,7 @@ export class Server {
     this.#table.closeAll('the node is stopping')
   }
 
-  /** New limits hold at once: who waits may come in, and who is too many goes. */
+  /** Applies new limits immediately: closes excess connections and accepts queued ones. */
   limitConnections(limits: ConnectionLimits): void {
     for (const quotas of new Set(this.#doors.map((door) => door.quotas))) {
       quotas.limit(limits)
@@ -190,7 +190,7 @@ export class Server {
   ): Handshakes | undefined {
     if (tls === undefined) return undefined
     const { clock, logger, net } = this.#options
-    assert(net.tls !== undefined, `the network of listener ${name} has TLS`)
+    assert(net.tls !== undefined, `listener ${name} requires a network with TLS support`)
     return new Handshakes({
       door: net.tls(),
       clock,
@@ -207,13 +207,13 @@ export class Server {
         if (hasFailed) tally.handshakes!.failedCount++
         tally.closedCount++
         quotas.leave(name, remote.host)
-        // Later, because this may be called from within the acceptor.
+        // Deferred, because this callback can run inside the acceptor.
         queueMicrotask(() => this.#letIn(quotas))
       },
     })
   }
 
-  /** One for all connections of a listener: there may be ten thousand. */
+  /** Builds the `ConnectionHost` that all connections of a listener share, since there can be tens of thousands. */
   #hostOf(
     { definition, dispatcher, quotas, memory, sasl }: ServedListener,
     tally: ConnectionTally,
@@ -247,7 +247,10 @@ export class Server {
     for (const door of this.#doors) if (door.quotas === quotas) door.acceptor.letIn()
   }
 
-  /** Other brokers are let in whatever the number of clients, which then have to make room. */
+  /**
+   * Closes the longest-idle client connections if inter-broker connections have pushed the total over
+   * `max.connections`.
+   */
   #closeExcess(quotas: ConnectionQuotas): void {
     const { excessCount } = quotas
     if (excessCount === 0) return
@@ -256,6 +259,6 @@ export class Server {
       .map(({ definition }) => definition.name)
       .filter((name) => !quotas.isProtected(name))
     const mayClose = ({ listenerName }: Connection): boolean => others.includes(listenerName)
-    this.#table.closeLeastActive(excessCount, mayClose, 'more connections than max.connections')
+    this.#table.closeLeastActive(excessCount, mayClose, 'max.connections exceeded')
   }
 }

@@ -7,18 +7,18 @@ import type { RequestContext } from './context.ts'
 import type { ServedApi } from './handler-table.ts'
 
 /**
- * A request between admission and the last byte of its answer. A frame that the request refers to is
- * held until both its effect and its response have settled, whichever is later; any other goes back once
- * it is read, so that a thousand requests that wait hold no memory of their connections'.
+ * A request from admission until the last byte of its response is sent. If the decoded request refers to its frame,
+ * the frame is held until both the effect and the response have settled. Otherwise it is released after decoding,
+ * so parked requests hold no frame memory.
  */
 export class ActiveRequest<Services> {
   readonly served: ServedApi<Services>
   readonly context: RequestContext<Services>
-  /** Undefined where nobody wants to know. */
+  /** Undefined if request metrics are disabled. */
   readonly times: RequestTimes | undefined
   readonly connection: Connection
   readonly #slot: ResponseSlot
-  /** Undefined once it was given back. */
+  /** The request's frame; undefined once released. */
   #frame: Lease | undefined
   #effectIsPending: boolean
   #isAnswered: boolean
@@ -49,14 +49,14 @@ export class ActiveRequest<Services> {
     this.#isAnswered = false
   }
 
-  /** Header and body, until they are given back. */
+  /** The request's header and body. Valid until the frame is released. */
   get frameBytes(): Uint8Array {
     const frame = this.#frame
-    assert(frame !== undefined, 'a frame is looked at before it is given back')
+    assert(frame !== undefined, 'the frame has already been released')
     return frame.bytes
   }
 
-  /** Nobody looks at its bytes any more. */
+  /** Releases the frame once nothing refers to its bytes. */
   releaseFrame(): void {
     const frame = this.#frame
     this.#frame = undefined
@@ -68,7 +68,7 @@ export class ActiveRequest<Services> {
     this.connection.effectBegins(this.context.apiKey, this.served.order)
   }
 
-  /** Its answer is not known yet, though it may have taken effect. */
+  /** Records that the response is pending, although the request may already have taken effect. */
   answerLater(): void {
     if (!this.#effectIsPending && !this.#isAnswered) this.times?.waits()
   }
@@ -80,7 +80,7 @@ export class ActiveRequest<Services> {
     this.connection.effectSettled()
   }
 
-  /** The connection is not read before these have settled, however they do. */
+  /** Stops reading the connection until all of `readAfter` have resolved or rejected. */
   holdReading(readAfter: readonly Completion<void>[]): void {
     const { connection } = this
     const release = (): void => connection.releaseReading()
@@ -102,7 +102,7 @@ export class ActiveRequest<Services> {
   #sent(): void {
     this.context.sent()
     const { connection } = this
-    // Where it has ended first nothing was sent.
+    // If the connection closed first, nothing was sent.
     if (connection.isOpen) this.times?.sent(this.#slot.sentFromMs, connection.lastActiveMs)
   }
 
@@ -118,7 +118,7 @@ export class ActiveRequest<Services> {
     this.connection.closeInOrder(reason, this.#slot)
   }
 
-  /** False when it was answered before (an effect that failed after the answer). */
+  /** Marks the request as completed. Returns false if it already was, as when an effect fails after the response. */
   #answered(): boolean {
     if (this.#isAnswered) return false
     this.#isAnswered = true

@@ -1,6 +1,6 @@
 import type { ApiVersionsResponse } from '@samsa/protocol'
 
-/** Builds the ApiVersions answer from the handler table and the finalized features. */
+/** Builds the ApiVersions response from the handler table and the finalized features. */
 export interface ApiVersionsSource {
   response(version: number): ApiVersionsResponse
 }

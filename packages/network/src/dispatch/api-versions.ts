@@ -3,21 +3,21 @@ import type { ApiVersionsResponse, ApiVersionsResponseApiKey } from '@samsa/prot
 import type { ApiVersionsSource } from './api-versions-source.ts'
 import type { HandlerTable } from './handler-table.ts'
 
-/** A feature this build can run at any level of the range (KIP-584). */
+/** A feature and the range of levels that this build supports (KIP-584). */
 export interface SupportedFeature {
   readonly name: string
   readonly min: number
   readonly max: number
 }
 
-/** The levels that the cluster runs its features at. */
+/** The cluster's finalized feature levels. */
 export interface FinalizedFeatures {
-  /** Grows with every change: the offset of the metadata log. */
+  /** The metadata log offset, which increases with every change. */
   readonly epoch: number
   readonly levels: ReadonlyMap<string, number>
 }
 
-/** Answers from one handler table; the finalized part is asked for each time. */
+/** Builds ApiVersions responses from one handler table, reading the finalized features on each request. */
 export class TableApiVersions implements ApiVersionsSource {
   readonly #keys: readonly ApiVersionsResponseApiKey[]
   readonly #supported: readonly SupportedFeature[]
@@ -38,7 +38,7 @@ export class TableApiVersions implements ApiVersionsSource {
 
   response(version: number): ApiVersionsResponse {
     const { epoch, levels } = this.#finalizedNow()
-    // Clients before v4 take a range that begins at 0 for an error (KAFKA-17011).
+    // Clients before v4 reject a feature range that starts at 0 (KAFKA-17011).
     const supported = this.#supported.filter((feature) => version >= 4 || feature.min > 0)
     return apiVersionsResponse({
       apiKeys: [...this.#keys],

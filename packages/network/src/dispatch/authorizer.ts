@@ -10,24 +10,24 @@ export interface Resource {
   readonly name: string
 }
 
-/** The request for which a right is checked. */
+/** The request being authorized. */
 export interface AuthorizedRequest {
   readonly connection: ConnectionInfo
   readonly apiKey: number
 }
 
 /**
- * The outcomes of a check that belong in the audit log. A check that only filters an answer, or that has
- * an alternative, does not count as a denial.
+ * Which results of an authorization check go to the audit log. A check that only filters a response, or that has an
+ * alternative, is not logged as a denial.
  */
 export type Audited = 'always' | 'ifAllowed' | 'never'
 
 export interface Authorizer {
-  /** False without `authorizer.class.name`. */
+  /** False if `authorizer.class.name` is not set. */
   readonly isEnabled: boolean
-  /** False until the ACLs are loaded: only super users are allowed anything. */
+  /** False until the ACLs are loaded. Until then only super users are allowed. */
   readonly isReady: boolean
-  /** The same value for as long as the rights on a connection stay the same. */
+  /** An opaque token that stays identical while the connection's permissions are unchanged. */
   rightsOf(connection: ConnectionInfo): unknown
   allows(
     request: AuthorizedRequest,

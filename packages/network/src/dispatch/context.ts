@@ -4,24 +4,21 @@ import type { ConnectionInfo } from '../connection/connection-info.ts'
 import type { Charge } from '../throttling/charge.ts'
 import type { AclOperation, Audited, Authorizer, Resource, ResourceType } from './authorizer.ts'
 
-/** A request to a handler that checks rights. */
+/** A request context whose services include an authorizer. */
 export type AuthorizingContext = RequestContext<{ readonly authorizer: Authorizer }>
 
-/**
- * One request on its way: where it came from, and the services of the node that serves it, or those of
- * them that its handler needs.
- */
+/** The context of one request: its connection, its header fields, and the node's services that its handler needs. */
 export class RequestContext<out Services> {
   readonly services: Services
   readonly connection: ConnectionInfo
   readonly apiKey: number
   readonly version: number
   readonly correlationId: number
-  /** As the header gave it; null when absent. */
+  /** The client id from the request header; null if absent. */
   readonly clientId: string | null
-  /** Of the whole frame, without its size. */
+  /** Size of the request frame, excluding the size prefix. */
   readonly requestBytes: number
-  /** Set by the dispatcher where quotas may apply to the request. */
+  /** Set by the dispatcher if quotas may apply to the request. */
   charge: Charge | undefined
   #onSent: (() => void)[] | undefined
 
@@ -46,7 +43,7 @@ export class RequestContext<out Services> {
     return this.connection.principal
   }
 
-  /** Whether the client may do `operation` to `resource`. */
+  /** Whether the client is authorized for `operation` on `resource`. */
   may(
     this: AuthorizingContext,
     operation: AclOperation,
@@ -56,21 +53,21 @@ export class RequestContext<out Services> {
     return this.services.authorizer.allows(this, operation, resource, audited)
   }
 
-  /** Whether the client may do `operation` to at least one resource of a type. */
+  /** Whether the client is authorized for `operation` on at least one resource of a type. */
   mayAny(this: AuthorizingContext, operation: AclOperation, type: ResourceType): boolean {
     return this.services.authorizer.allowsAny(this, operation, type)
   }
 
   /**
-   * `release` runs once the response's bytes have left (or the connection has died): for memory that
-   * the response refers to.
+   * Calls `release` once the response is sent or the connection closes. Use it to free memory that the response
+   * refers to.
    */
   onSent(release: () => void): void {
     if (this.#onSent === undefined) this.#onSent = [release]
     else this.#onSent.push(release)
   }
 
-  /** For the dispatcher alone. */
+  /** Runs the `onSent` callbacks. Only the dispatcher calls this. */
   sent(): void {
     const releases = this.#onSent
     if (releases === undefined) return

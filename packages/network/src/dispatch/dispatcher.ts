@@ -25,25 +25,25 @@ import type { Interceptor } from './interceptor.ts'
 import { readResponse } from './read-response.ts'
 import { writeResponse } from './write-response.ts'
 
-/** What it needs itself, whatever its handlers do. */
+/** The services that the dispatcher itself needs. */
 interface DispatcherServices {
   readonly logger: Logger
   readonly loggers: NamedLoggers
 }
 
 export interface DispatcherOptions<Services = unknown> {
-  /** Without them nobody wants to know what requests cost. */
+  /** Request metrics. If absent, requests are not timed. */
   readonly metrics?: RequestMetrics | undefined
   readonly intercept?: Interceptor | undefined
-  /** Absent where the handlers decide everything themselves. */
+  /** Forwards requests to the active controller. If absent, all requests are handled locally. */
   readonly forwarder?: Forwarder | undefined
   readonly quotas?: RequestQuotas<Services> | undefined
 }
 
 /**
- * From frames to handlers and back: reads headers, finds the handler, decodes, admits, and writes the
- * answer into its place in the connection's order. What cannot be read closes the connection, as
- * Kafka does; only ApiVersions of an unknown version is answered (format 0, error 35).
+ * Dispatches frames to handlers: reads the header, finds the handler, decodes and admits the request, and puts the
+ * response into its slot. As in Kafka, an invalid request closes the connection, except that ApiVersions with an
+ * unknown version gets UNSUPPORTED_VERSION in v0 format.
  */
 export class Dispatcher<Services extends DispatcherServices> {
   readonly #table: HandlerTable<Services>
@@ -79,8 +79,8 @@ export class Dispatcher<Services extends DispatcherServices> {
   }
 
   /**
-   * Owns `frame` from here: it is released once the request is decoded, or where that refers to it, once
-   * effect and response have settled.
+   * Takes ownership of `frame`. It is released after decoding or, if the request refers to it, once effect and
+   * response have settled.
    */
   admit(connection: Connection, frame: Lease, slot: ResponseSlot): void {
     const negotiated = negotiate(frame.bytes, this.#versionsOf)
@@ -91,9 +91,9 @@ export class Dispatcher<Services extends DispatcherServices> {
     }
     const { header } = negotiated
     const served = this.#table.get(header.requestApiKey)
-    assert(served !== undefined, 'what was negotiated is served')
+    assert(served !== undefined, 'a negotiated API must have a handler')
     if (negotiated.kind === 'answer') {
-      // In format 0, whatever was asked for: any client can read that.
+      // Respond in v0 format, which every client can parse.
       const oldest = { ...header, requestApiVersion: 0 }
       const active = this.#begin(connection, frame, slot, served, oldest)
       return this.#refuseUnread(active, negotiated.response, this.#quotas?.nowMs() ?? 0)
@@ -137,7 +137,10 @@ export class Dispatcher<Services extends DispatcherServices> {
     context.charge?.admitted()
   }
 
-  /** The connection stays open, so the time counts: a refusal may follow a million decoded elements. */
+  /**
+   * Rejects an undecoded request. Its time is charged to the quota, because the connection stays open and decoding
+   * may have been expensive.
+   */
   #refuseUnread(active: ActiveRequest<Services>, refusal: unknown, startedMs: number): void {
     const { connection, context } = active
     if (this.#quotas?.isActive === true) {
@@ -149,7 +152,7 @@ export class Dispatcher<Services extends DispatcherServices> {
   #route(active: ActiveRequest<Services>, request: unknown): void {
     const { handler } = active.served
     if (handler.isForController?.(request, active.context) === true) {
-      // An interceptor is asked before the request leaves this node.
+      // With an interceptor, it sees the request before it is forwarded.
       if (this.#intercept !== undefined) return this.#run(active, request)
       if (this.#forward(active, request)) return
     }
@@ -157,13 +160,13 @@ export class Dispatcher<Services extends DispatcherServices> {
     this.#run(active, request)
   }
 
-  /** False where this node decides itself. */
+  /** Forwards a request to the active controller. Returns false if this node must handle it. */
   #forward(active: ActiveRequest<Services>, request: unknown): boolean {
     const { connection } = active.context
     const forwarded = this.#forwarder?.forward(active.frameBytes, connection)
     if (forwarded === undefined) return false
     active.releaseFrame()
-    // As with what is decided here, the connection's next request waits for it.
+    // As for a local request, the connection's next request waits for this one.
     active.effectBegins()
     active.answerLater()
     forwarded.whenSettled(
@@ -190,7 +193,7 @@ export class Dispatcher<Services extends DispatcherServices> {
     active.respond(writer.finishPieces(), sizeBytes)
   }
 
-  /** The controller's throttle time has to be read, and this node's may be longer. */
+  /** Decodes and re-encodes a forwarded response, to combine the controller's throttle time with this node's. */
   #relayCharged(active: ActiveRequest<Services>, answer: Uint8Array): void {
     try {
       this.#answer(active, readResponse(active.served.handler.api, active.context.version, answer))
@@ -243,7 +246,8 @@ export class Dispatcher<Services extends DispatcherServices> {
 
   #answer(active: ActiveRequest<Services>, answer: Answer<unknown>): void {
     if (answer === NO_RESPONSE) return active.skip()
-    if (answer === CLOSE_CONNECTION) return active.close('the request cannot be answered')
+    if (answer === CLOSE_CONNECTION)
+      return active.close('the handler closed the connection instead of responding')
     const writer = this.#writer
     const { api } = active.served.handler
     const { charge, version, correlationId } = active.context
@@ -264,7 +268,7 @@ export class Dispatcher<Services extends DispatcherServices> {
   #logRequest({ context, served }: ActiveRequest<Services>, responseBytes: number): void {
     const { connection, correlationId, clientId, version, requestBytes } = context
     const { host, port } = connection.remote
-    this.#requestLogger.log('debug', `answered ${served.handler.api.name}`, {
+    this.#requestLogger.log('debug', `completed ${served.handler.api.name}`, {
       version,
       correlationId,
       clientId,
@@ -274,14 +278,14 @@ export class Dispatcher<Services extends DispatcherServices> {
     })
   }
 
-  /** An exception in a handler or an answer that its version cannot express: a bug of ours. */
+  /** Handles a bug: an exception in a handler, or a response that cannot be encoded in its version. */
   #failed(active: ActiveRequest<Services>, error: Error): void {
     const { context, served } = active
-    this.#logger.log('error', `${served.handler.api.name} failed, its connection is closed`, {
+    this.#logger.log('error', `${served.handler.api.name} request failed; closing the connection`, {
       version: context.version,
       client: context.clientId,
       error: error.stack ?? error.message,
     })
-    active.close('an internal error')
+    active.close('internal error')
   }
 }

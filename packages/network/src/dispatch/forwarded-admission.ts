@@ -4,8 +4,8 @@ import { laterAdmission } from './later-admission.ts'
 import { readResponse } from './read-response.ts'
 
 /**
- * What came of passing a request on, as if a handler had admitted it: `answered` gives the controller's answer,
- * header and body. Where there is none, this node decides.
+ * Wraps a forwarded request as an admission. `forwarded` resolves with the controller's response (header and body),
+ * or with undefined, in which case this node handles the request.
  */
 export function forwardedAdmission(
   answered: Completion<Uint8Array | undefined>,

@@ -1,11 +1,11 @@
 import type { Completion } from '@samsa/base'
 import type { ConnectionInfo } from '../connection/connection-info.ts'
 
-/** Passes requests of clients on to the active controller. */
+/** Forwards client requests to the active controller. */
 export interface Forwarder {
   /**
-   * Undefined where this node decides itself. Else the answer to the frame, header and body; undefined in
-   * its place where no controller has answered in time. The frame is copied within the call.
+   * Returns undefined if this node must handle the request. Otherwise it resolves with the response (header and
+   * body), or with undefined on timeout. The frame is copied before the call returns.
    */
   forward(
     frame: Uint8Array,

@@ -2,7 +2,7 @@ import type { ServedVersions } from '@samsa/protocol'
 import type { OrderRule } from '../connection/effect-gate.ts'
 import type { AnyHandler } from './handler.ts'
 
-/** A served API as the dispatcher sees it. */
+/** A handler with its ordering rule and supported versions. */
 export interface ServedApi<in Services> {
   readonly handler: AnyHandler<Services>
   readonly order: OrderRule
@@ -10,8 +10,8 @@ export interface ServedApi<in Services> {
 }
 
 /**
- * What a listener serves, by API key. ApiVersions answers and `docs/coverage.md` come from the same
- * list, so nothing can be advertised that is not here.
+ * A listener's handlers by API key. ApiVersions and `docs/coverage.md` use the same list, so only implemented APIs
+ * are advertised.
  */
 export class HandlerTable<in Services> {
   readonly #byKey: readonly (ServedApi<Services> | undefined)[]

@@ -3,43 +3,42 @@ import type { Api } from '@samsa/protocol'
 import type { RequestContext } from './context.ts'
 
 /**
- * Meaning of one API, and nothing else: framing, order, versions and errors are the dispatcher's. It
- * names the services that it needs where it is to serve without a whole node.
+ * Implements one API. The dispatcher takes care of framing, ordering, versions and decoding errors. `Services`
+ * lists what the handler needs, so that it can run without a full node.
  */
 export interface Handler<Request, Response, in Services> {
   readonly api: Api<Request, Response>
-  /** Served versions, both ends included: a subset of the schema's. */
+  /** The supported versions, inclusive; a subset of the schema's. */
   readonly versions: readonly [min: number, max: number]
   /**
-   * True where a later request of the same API may start before this one has taken effect, because
-   * the state's own queue keeps their order (Produce: the partition's).
+   * True if a later request of the same API may start before this one has taken effect, because another queue keeps
+   * their order (for Produce, the partition's).
    */
   readonly keepsOwnOrder?: boolean
   /**
-   * True where a request waits until an earlier one of the same API on its connection is answered, so
-   * that what one connection is owed stays bounded (Fetch).
+   * True if a request must wait for the response to an earlier one of the same API on its connection. This bounds a
+   * connection's unsent data (Fetch).
    */
   readonly isOneAtATime?: boolean
-  /** Advertised versions where they differ from the served ones (Produce: min 0, KAFKA-18659). */
+  /** The advertised versions, if they differ from the supported ones (Produce advertises v0, KAFKA-18659). */
   readonly advertised?: readonly [min: number, max: number]
   /**
-   * True where a client may not expect an answer (Produce with acks=0). Then a request that is refused
-   * before it was understood closes its connection; others are told INVALID_REQUEST.
+   * True if the client may not expect a response (Produce with acks=0). A request too large to decode then closes
+   * the connection instead of getting INVALID_REQUEST.
    */
   readonly mayWantNoAnswer?: boolean
   /**
-   * Whether the active controller decides the request: where that is another node, it is passed on to it.
-   * `admit` is called all the same where no controller answers in time, and says so in the API's words.
+   * Whether the active controller must handle the request. If that is another node, the request is forwarded. If
+   * forwarding times out, `admit` is still called and must return the API's timeout error.
    */
   isForController?(request: Request, context: RequestContext<Services>): boolean
   /**
-   * Called synchronously, in arrival order of the connection. The frame behind `view` fields lives
-   * until effect and response have both settled.
-   * An exception is a bug of ours: UNKNOWN_SERVER_ERROR cannot be told in general, so the connection
-   * closes and the error is logged.
+   * Handles a request. Called synchronously, in the connection's request order. The frame that `view` fields refer
+   * to stays valid until effect and response have settled. An exception is a bug: it is logged and the connection
+   * is closed, because not every response can express UNKNOWN_SERVER_ERROR.
    */
   admit(request: Request, context: RequestContext<Services>): Admission<Answer<Response>>
 }
 
-/** A handler whose types the table does not know. */
+/** A handler with its request and response types erased. */
 export type AnyHandler<Services> = Handler<unknown, unknown, Services>

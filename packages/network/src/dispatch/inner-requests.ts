@@ -25,12 +25,12 @@ import { RequestContext } from './context.ts'
 import type { HandlerTable } from './handler-table.ts'
 import { writeResponse } from './write-response.ts'
 
-/** The answer to a frame, or the error code that says why there is none. */
+/** The encoded response to a forwarded request, or the error code for its Envelope. */
 export type PassedOn = Result<Uint8Array, number>
 
 /**
- * Requests that handlers answer without a connection of their own: those of the node to itself, and those
- * that a broker passes on for its clients.
+ * Runs requests that have no connection of their own: a node's requests to itself, and client requests forwarded by
+ * a broker.
  */
 export class InnerRequests<Services> {
   readonly #table: HandlerTable<Services>
@@ -45,7 +45,7 @@ export class InnerRequests<Services> {
     this.#versionsOf = (apiKey) => table.get(apiKey)?.versions
   }
 
-  /** In the newest version; undefined where the API is not served, or answers nothing. */
+  /** Runs a request in its newest version. Resolves with undefined if the API is not served or gives no response. */
   ask<Request, Response>(
     api: Api<Request, Response>,
     request: Request,
@@ -69,8 +69,8 @@ export class InnerRequests<Services> {
   }
 
   /**
-   * A whole frame, header and body, for whoever has sent it to another node. What tells NOT_CONTROLLER is
-   * no answer: the other node asks the next controller.
+   * Runs a forwarded request frame (header and body). A NOT_CONTROLLER response becomes an Envelope error, so that
+   * the broker retries with the new controller.
    */
   pass(frame: Uint8Array, from: ConnectionInfo): Completion<PassedOn> {
     const negotiated = negotiate(frame, this.#versionsOf)
@@ -78,7 +78,7 @@ export class InnerRequests<Services> {
     const { api, header, reader } = negotiated
     const { correlationId, requestApiVersion: version } = header
     const served = this.#table.get(api.key)!
-    // Votes, heartbeats and Envelopes belong to the connection that they came on.
+    // Only client APIs can be forwarded. Votes, heartbeats and Envelopes are tied to their own connection.
     if (served.handler.isForController === undefined) return refused(ErrorCode.INVALID_REQUEST)
     let request: unknown
     try {
@@ -109,7 +109,7 @@ export class InnerRequests<Services> {
         )
       } catch (error) {
         if (!(error instanceof EncodeError)) throw error
-        // Throwing would close the broker's connection, which carries the requests of its other clients.
+        // Throwing would close the broker's connection, which also carries the requests of its other clients.
         context.sent()
         return failure(ErrorCode.UNKNOWN_SERVER_ERROR)
       }
@@ -130,7 +130,10 @@ const refused = (errorCode: number): Completion<PassedOn> =>
 const later = <Value>(value: Value | Completion<Value>): Completion<Value> =>
   value instanceof Completion ? value : Completion.of(value)
 
-/** What a controller answers that does not lead. Apache Kafka's brokers keep to it until an Envelope is refused. */
+/**
+ * The error that a standby controller returns for an API. Apache Kafka's brokers switch controllers only if the
+ * Envelope itself fails.
+ */
 function standbyErrorOf(apiKey: number): number {
   return apiKey === describeQuorumApi.key
     ? ErrorCode.NOT_LEADER_OR_FOLLOWER

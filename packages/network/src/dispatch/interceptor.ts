@@ -1,19 +1,19 @@
 import type { Api } from '@samsa/protocol'
 import type { Admission } from '@samsa/base'
 
-/** A request that has been read and not yet been heeded. */
+/** A decoded request that has not been handled yet. */
 export interface InterceptedRequest {
   readonly api: Api<unknown, unknown>
   readonly version: number
-  /** As the header gave it; null when absent. */
+  /** The client id from the request header; null if absent. */
   readonly clientId: string | null
-  /** Decoded, of the kind that `api` takes. */
+  /** The decoded request body of `api`. */
   readonly body: unknown
 }
 
 /**
- * Stands between clients and handlers, so that a test can see how a client takes errors, silence and lost
- * connections. It answers in place of the handler, or calls `admit` and does with its answer what it likes.
+ * Wraps the handlers so that tests can inject errors, delays and disconnects. It can respond itself, or call
+ * `admit` and modify the result.
  */
 export type Interceptor = (
   request: InterceptedRequest,

@@ -1,6 +1,6 @@
 import { type Admission, Completion } from '@samsa/base'
 
-/** The admission of a request that has to wait for something before it can be admitted. */
+/** Builds the admission of a request that must wait for `awaited` before it is handled. */
 export function laterAdmission<Value, Response>(
   awaited: Completion<Value>,
   admit: (value: Value) => Admission<Response>,

@@ -1,6 +1,6 @@
 import { type Api, Reader } from '@samsa/protocol'
 
-/** The body of an answer that comes with its header. Throws `DecodeError`. */
+/** Decodes a response's body, skipping its header. Throws `DecodeError`. */
 export function readResponse<Request, Response>(
   api: Api<Request, Response>,
   version: number,

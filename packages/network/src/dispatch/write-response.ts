@@ -1,6 +1,6 @@
 import type { AnyApi, Writer } from '@samsa/protocol'
 
-/** Writes the header and body of an answer; throws `EncodeError` where the version cannot express it. */
+/** Encodes a response's header and body. Throws `EncodeError` if the version cannot express it. */
 export function writeResponse(
   writer: Writer,
   api: AnyApi,

@@ -1,7 +1,7 @@
 import type { FetchResponse, ProduceResponse } from '@samsa/protocol'
 import { errorPlaceRows } from './error-places.table.ts'
 
-/** UNKNOWN_SERVER_ERROR is −1; clients do not send codes, so all are known. */
+/** The lowest error code is UNKNOWN_SERVER_ERROR (−1). All codes come from this node, so they are in range. */
 const LOWEST_CODE = -1
 const CODES_MAX = 160
 
@@ -13,7 +13,7 @@ interface ErrorPlace {
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** How often the responses of an API have told each error, NONE among them: a partition counts as one. */
+/** Counts the error codes in an API's responses, including NONE. Each partition's code counts separately. */
 export class ErrorCounts {
   readonly #places: readonly ErrorPlace[]
   readonly #counts: Float64Array
@@ -23,7 +23,7 @@ export class ErrorCounts {
     this.#counts = new Float64Array(CODES_MAX)
   }
 
-  /** Codes with their counts, those that were told at least once. */
+  /** The error codes that have occurred, with their counts. */
   *entries(): Generator<readonly [code: number, count: number]> {
     for (const [index, count] of this.#counts.entries()) {
       if (count > 0) yield [index + LOWEST_CODE, count]
@@ -49,7 +49,7 @@ export class ErrorCounts {
     }
   }
 
-  /** Any other response, by the table. */
+  /** Counts the error codes of any other API, using the table of error code paths. */
   count(response: unknown, version: number): void {
     for (const { path, versionMin, versionMax } of this.#places) {
       if (version >= versionMin && version <= versionMax) this.#countIn(response as Fields, path, 0)
@@ -69,7 +69,7 @@ export class ErrorCounts {
   }
 }
 
-/** Whether a response tells this error anywhere. */
+/** Whether a response contains this error code at any level. */
 export function tellsError(
   apiName: string,
   response: unknown,

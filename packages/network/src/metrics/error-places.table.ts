@@ -1,6 +1,6 @@
 /**
- * Where responses tell errors: paths from the response to what has an `errorCode`, `.` the response itself,
- * with the versions that have it where not all do. A line: API | paths.
+ * The locations of error codes in each API's response. Row format: API | paths. A path leads to an object with an
+ * `errorCode`, `.` is the response itself, and `@` limits it to some versions.
  */
 export const errorPlaceRows: string = `
 Produce | responses.partitionResponses

@@ -3,22 +3,21 @@ import type { AnyApi } from '@samsa/protocol'
 import { ErrorCounts } from './error-counts.ts'
 
 /**
- * Where a request may have to wait: until it is its turn, for others (replicas, members, records to come), and
- * until the answers before it have left. Its client may have to wait for a quota. Most do
- * not wait at all, which is not recorded.
+ * The ways a request can wait: in the request queue, for replicas, group members or records (remote), for earlier
+ * responses, or for a quota. Most requests do not wait, and zero waits are not recorded.
  */
 export type RequestWait = 'remote' | 'requestQueue' | 'responseQueue' | 'throttle'
 
-/** What the requests of one API have cost; times in ms, as Apache Kafka divides them. */
+/** Request metrics of one API. Times are in milliseconds, split into the same phases as in Apache Kafka. */
 export class ApiMetrics {
   readonly key: number
   readonly name: string
-  /** Requests that are over, by version. */
+  /** Completed requests by version. */
   readonly requests: number[]
   readonly errors: ErrorCounts
-  /** From its last byte to the last byte of its answer: the sum of those below. */
+  /** Total time from the request's last byte to the response's last byte. */
   readonly total: LogLinearHistogram
-  /** Until it had taken effect here. */
+  /** Time until the request has taken effect locally. */
   readonly local: LogLinearHistogram
   readonly send: LogLinearHistogram
   readonly waits: Readonly<Record<RequestWait, LogLinearHistogram>>
@@ -44,7 +43,7 @@ export class ApiMetrics {
     return times.quantile(q, this.total.lateCount - times.lateCount)
   }
 
-  /** Quantiles are to tell of late. */
+  /** Rotates the histograms, so that quantiles reflect recent requests. */
   turn(): void {
     for (const times of [this.total, this.local, this.send]) times.turn()
     for (const times of Object.values(this.waits)) times.turn()
@@ -56,7 +55,7 @@ export class ApiMetrics {
   }
 }
 
-/** The requests of a node, whatever listener they came by. APIs appear with their first request. */
+/** Request metrics of a node across all listeners. An API appears with its first request. */
 export class RequestMetrics {
   readonly #clock: Clock
   readonly #byKey: (ApiMetrics | undefined)[]

@@ -5,8 +5,8 @@ const PRODUCE = 0
 const FETCH = 1
 
 /**
- * Where the time of one request goes. A look at the clock costs as much as what it would tell, so there are
- * as few as possible: what is begun as it comes has not waited, and what is sent at once has not either.
+ * Times the phases of one request. Reading the clock is relatively expensive, so it is skipped for phases with no
+ * wait.
  */
 export class RequestTimes {
   readonly #metrics: RequestMetrics
@@ -14,11 +14,11 @@ export class RequestTimes {
   readonly #version: number
   readonly #queueMs: number
   readonly #startedMs: number
-  /** −1 while it has not come to that. */
+  /** Start of the remote wait and time of the response; −1 until reached. */
   #waitsFromMs: number
   #answeredMs: number
 
-  /** `arrivedMs` of a request that was held back, else `wasHeld` is false. */
+  /** `wasHeld` is true if the request had to wait after `arrivedMs`. */
   constructor(
     metrics: RequestMetrics,
     api: AnyApi,
@@ -35,7 +35,7 @@ export class RequestTimes {
     this.#answeredMs = -1
   }
 
-  /** It has taken effect, and its answer depends on others. */
+  /** Records that the request has taken effect and now waits for replicas, members or records. */
   waits(): void {
     if (this.#waitsFromMs < 0) this.#waitsFromMs = this.#metrics.nowMs()
   }
@@ -44,7 +44,7 @@ export class RequestTimes {
     this.#answeredMs = this.#metrics.nowMs()
   }
 
-  /** It gets no answer: once it has taken effect it is over. */
+  /** Completes a request that gets no response. */
   skipped(): void {
     this.answered()
     this.sent(-1, this.#answeredMs)
@@ -61,7 +61,7 @@ export class RequestTimes {
     else errors.count(answer, this.#version)
   }
 
-  /** Its answer had to wait until `sentFromMs`, −1 for not at all, and has left at `endMs`. */
+  /** Records a sent response. It was queued until `sentFromMs` (−1 if not at all) and sent at `endMs`. */
   sent(sentFromMs: number, endMs: number): void {
     const api = this.#api
     const queueMs = this.#queueMs

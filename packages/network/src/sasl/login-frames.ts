@@ -12,7 +12,7 @@ import {
 } from '@samsa/protocol'
 import { writeResponse } from '../dispatch/write-response.ts'
 
-/** What the response to a request has to match. */
+/** The request header fields needed to encode a response. */
 export interface Asked {
   readonly api: AnyApi
   readonly version: number
@@ -20,7 +20,7 @@ export interface Asked {
 }
 
 export type LoginRequest =
-  /** `isRefused`: it will be answered with an error, after which the client may ask again. */
+  /** `isRejected`: the response will be an error, after which the client may send ApiVersions again. */
   | { readonly kind: 'versions'; readonly asked: Asked; readonly isRefused: boolean }
   | { readonly kind: 'handshake'; readonly asked: Asked; readonly mechanism: string }
   | { readonly kind: 'authenticate'; readonly asked: Asked; readonly token: Uint8Array }
@@ -31,7 +31,10 @@ function versionsOf(apiKey: number): ServedVersions | undefined {
   return api && { min: api.versionMin, max: api.versionMaxStable }
 }
 
-/** Undefined where it cannot be read. Before a login, the bodies of other APIs are not decoded. */
+/**
+ * Decodes a request received during a login; undefined if it is malformed. Bodies of unrelated APIs are not
+ * decoded.
+ */
 export function readLoginRequest(frame: Uint8Array): LoginRequest | undefined {
   const negotiated = negotiate(frame, versionsOf)
   if (negotiated.kind === 'close') return undefined

@@ -23,33 +23,33 @@ interface Exchange {
   readonly mechanism: string
   readonly server: SaslServer
   readonly sessionMsMax: number
-  /** After SaslHandshake v0 the frames are tokens, without headers. */
+  /** After SaslHandshake v0, frames are bare tokens without request headers. */
   readonly isBare: boolean
 }
 
 interface Session {
   readonly mechanism: string
-  /** Monotonic; infinite where it never ends. */
+  /** Monotonic expiry time; Infinity if the session never expires. */
   readonly endsAtMs: number
 }
 
-/** One token of the client, on its way to an answer. */
+/** One client token that is being evaluated. */
 interface Round {
   readonly exchange: Exchange
   readonly slot: ResponseSlot
-  /** Undefined for a bare token. */
+  /** The request header; undefined for a bare token. */
   readonly asked: Asked | undefined
 }
 
-/** Kafka's: a handshake that follows sooner is answered with ILLEGAL_SASL_STATE. */
+/** As in Kafka, a re-authentication sooner than this after the previous one gets ILLEGAL_SASL_STATE. */
 const REAUTHENTICATION_INTERVAL_MS_MIN = 1000
 /**
- * Time for a refused client to hang up first. Closing on its unread TLS goodbye resets the connection, and
- * some clients then report the reset in place of the refusal.
+ * Time for a rejected client to disconnect first. Closing with its TLS close_notify unread resets the connection,
+ * and some clients then report the reset instead of the authentication error.
  */
 const HANG_UP_MS = 500
 
-/** What makes the authenticators of one listener. */
+/** Returns the factory for the authenticators of one listener. */
 export function saslAuthenticators(
   listener: SaslListener,
 ): NonNullable<ConnectionHost['authenticatorOf']> {
@@ -58,15 +58,15 @@ export function saslAuthenticators(
 }
 
 /**
- * The logins of one connection (KIP-43, KIP-152, KIP-368). Their answers take their places in the order of
- * responses, so requests may be in flight before a login and pipelined behind it.
+ * SASL authentication of one connection (KIP-43, KIP-152, KIP-368). Its responses use the normal response queue, so
+ * requests can be in flight before a login and pipelined after it.
  *
- * | session | exchange | takes                           | anything else                      |
- * | ------- | -------- | ------------------------------- | ---------------------------------- |
- * | none    | none     | ApiVersions once, SaslHandshake | closes                             |
- * | any     | running  | SaslAuthenticate, or its tokens | ILLEGAL_SASL_STATE, closes         |
- * | endless | none     | –                               | goes to the dispatcher             |
- * | ends    | none     | SaslHandshake                   | the same; closes once it has ended |
+ * | session  | exchange | accepts                         | other requests                 |
+ * | -------- | -------- | ------------------------------- | ------------------------------ |
+ * | none     | none     | ApiVersions once, SaslHandshake | close the connection           |
+ * | any      | running  | SaslAuthenticate, or its tokens | ILLEGAL_SASL_STATE, then close |
+ * | endless  | none     | –                               | go to the dispatcher           |
+ * | expiring | none     | SaslHandshake                   | dispatcher; close once expired |
  */
 class SaslAuthenticator implements Authenticator {
   readonly #listener: SaslListener
@@ -77,10 +77,10 @@ class SaslAuthenticator implements Authenticator {
   #exchange: Exchange | undefined
   #knowsVersions: boolean
   #hasFailed: boolean
-  /** When the last re-authentication began, and when the last frame was taken; monotonic. */
+  /** Monotonic times of the last re-authentication's start and of the last frame received. */
   #renewedMs: number
   #takenMs: number
-  /** The deadline of a login, or the delay of its failure. */
+  /** Timer for the login timeout, or for the delay after a failed login. */
   #timer: Timer | undefined
 
   constructor(
@@ -145,9 +145,11 @@ class SaslAuthenticator implements Authenticator {
     }
     if (this.#session === undefined) {
       const what = request?.asked.api.name ?? 'a malformed request'
-      this.#report(`${what} came before a login: check the client's security.protocol`)
+      this.#report(
+        `received ${what} before SASL authentication: check the client's security.protocol`,
+      )
     } else this.#listener.observer.expired()
-    this.#connection.closeInOrder('a request outside a SASL session', slot)
+    this.#connection.closeInOrder('request without a valid SASL session', slot)
   }
 
   #handshake(mechanism: string, asked: Asked, slot: ResponseSlot): void {
@@ -157,7 +159,7 @@ class SaslAuthenticator implements Authenticator {
     const offer = offers.get(mechanism)
     if (offer === undefined) {
       return this.#fail(
-        "the client's mechanism is not enabled",
+        "the client's SASL mechanism is not enabled",
         slot,
         reply(ErrorCode.UNSUPPORTED_SASL_MECHANISM),
       )
@@ -169,7 +171,8 @@ class SaslAuthenticator implements Authenticator {
     if (this.#session === undefined) return this.#send(slot, reply(ErrorCode.NONE))
     this.#renewedMs = this.#takenMs
     this.#connection.limitFrames(this.#listener.frameBytesMax)
-    // This answer may wait minutes behind that of a JoinGroup: the client's time runs once it has left.
+    // Start the login timeout only once this response is sent, because it can wait minutes behind a JoinGroup
+    // response.
     this.#send(slot, reply(ErrorCode.NONE), () => {
       if (this.#exchange === exchange && !this.#hasFailed) this.#setDeadline()
     })
@@ -181,14 +184,18 @@ class SaslAuthenticator implements Authenticator {
     if (request.kind === 'authenticate')
       return this.#evaluate({ exchange, slot, asked }, request.token)
     const refusal = asked.api.refusal(ErrorCode.ILLEGAL_SASL_STATE, asked.version)
-    const reason = exchange.server.pendingFailure?.() ?? `${asked.api.name} came during a login`
+    const reason =
+      exchange.server.pendingFailure?.() ?? `received ${asked.api.name} during SASL authentication`
     this.#fail(reason, slot, responseTo(asked, refusal))
   }
 
   #evaluate(round: Round, token: Uint8Array): void {
     const { mechanism, server } = round.exchange
     if (this.#session !== undefined && this.#session.mechanism !== mechanism) {
-      return this.#refuse(round, `the session began with ${this.#session.mechanism}`)
+      return this.#refuse(
+        round,
+        `cannot change mechanism: the session was authenticated with ${this.#session.mechanism}`,
+      )
     }
     const step = server.evaluate(token)
     if (!(step instanceof Promise)) return this.#proceed(round, step)
@@ -221,7 +228,7 @@ class SaslAuthenticator implements Authenticator {
     if (this.#session !== undefined && name !== connection.principal.name) {
       return this.#refuse(
         round,
-        `${name} cannot take over a session of ${connection.principal.name}`,
+        `${name} cannot re-authenticate a session of ${connection.principal.name}`,
       )
     }
     const { observer } = this.#listener
@@ -241,7 +248,7 @@ class SaslAuthenticator implements Authenticator {
     this.#send(slot, responseTo(asked, saslAuthenticateResponse({ authBytes, sessionLifetimeMs })))
   }
 
-  /** The client reads the same words whatever the reason. */
+  /** Fails the login. The client gets the same message whatever the reason. */
   #refuse({ asked, exchange: { mechanism, server }, slot }: Round, reason: string): void {
     const during = this.#session === undefined ? 'authentication' : 're-authentication'
     const response = saslAuthenticateResponse({
@@ -253,16 +260,21 @@ class SaslAuthenticator implements Authenticator {
     this.#fail(`${mechanism}: ${reason}`, slot, asked && responseTo(asked, response))
   }
 
-  /** The delay counts from when the frame was taken, so it hides how long the checks took. */
+  /**
+   * Reports a failed login after the failure delay. The delay starts when the frame arrived, which hides how long
+   * the checks took.
+   */
   #fail(reason: string, slot: ResponseSlot, reply: Reply | undefined): void {
     this.#report(reason)
     this.#connection.holdReading()
     const leftMs = this.#takenMs + this.#listener.failureDelayMs - this.#host.clock.monotonicMs()
     this.#setTimer(Math.max(0, Math.ceil(leftMs)), () => {
-      if (reply === undefined) return this.#connection.closeInOrder('a failed login', slot)
+      if (reply === undefined) return this.#connection.closeInOrder('authentication failed', slot)
       this.#send(slot, reply)
       this.#connection.awaitHangUp()
-      this.#setTimer(HANG_UP_MS, () => this.#connection.closeInOrder('a failed login', undefined))
+      this.#setTimer(HANG_UP_MS, () =>
+        this.#connection.closeInOrder('authentication failed', undefined),
+      )
     })
   }
 
@@ -278,7 +290,7 @@ class SaslAuthenticator implements Authenticator {
   #setDeadline(): void {
     const { loginMsMax } = this.#listener
     this.#setTimer(loginMsMax, () => {
-      const reason = `no login within ${loginMsMax} ms`
+      const reason = `authentication timed out after ${loginMsMax} ms`
       this.#report(reason)
       this.#connection.close(reason)
     })
@@ -309,11 +321,15 @@ class SaslAuthenticator implements Authenticator {
     )
   }
 
-  /** A bug of ours ends the connection, not the node. */
+  /** Handles a bug by closing the connection instead of crashing the node. */
   #crashed({ message, stack }: Error): void {
-    this.#host.logger.log('error', 'SASL failed, its connection is closed', {
-      error: stack ?? message,
-    })
-    this.#connection.close('an internal error')
+    this.#host.logger.log(
+      'error',
+      'internal error during SASL authentication; closing the connection',
+      {
+        error: stack ?? message,
+      },
+    )
+    this.#connection.close('internal error')
   }
 }

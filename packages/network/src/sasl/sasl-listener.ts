@@ -1,29 +1,29 @@
 import type { SaslServer } from '@samsa/security'
 import type { FrameMemory } from '../connection/frame-memory.ts'
 
-/** A mechanism as a listener offers it. */
+/** A SASL mechanism enabled on a listener. */
 export interface SaslOffer {
   /** `connections.max.reauth.ms`; 0 or less for no limit. */
   readonly sessionMsMax: number
   readonly begin: () => SaslServer
 }
 
-/** For metrics and the log. */
+/** Receives authentication events for metrics and logging. */
 export interface LoginObserver {
-  /** `knowsLifetime`: the client's version lets it learn when to log in again. */
+  /** `knowsLifetime` is true if the client's version supports session lifetimes and re-authentication. */
   authenticated(knowsLifetime: boolean): void
   reauthenticated(latencyMs: number): void
   failed(clientHost: string, reason: string, isReauthentication: boolean): void
   expired(): void
 }
 
-/** SASL of one listener. */
+/** The SASL settings of one listener. */
 export interface SaslListener {
-  /** By mechanism; asked at each handshake. */
+  /** The enabled mechanisms by name. Called for each handshake. */
   offers(): ReadonlyMap<string, SaslOffer>
   /** `sasl.server.max.receive.size`. */
   readonly frameBytesMax: number
-  /** For frames before a first login, which must not take the room of other clients' requests. */
+  /** Separate memory for frames before the first login, so that unauthenticated clients cannot starve others. */
   readonly memory: FrameMemory
   /** `connection.failed.authentication.delay.ms`. */
   readonly failureDelayMs: number

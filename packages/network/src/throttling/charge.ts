@@ -1,17 +1,17 @@
-/** What one request uses of its client's quotas. */
+/** Charges one request against its client's quotas. */
 export interface Charge {
-  /** The longest pause that the request has caused so far. */
+  /** The longest throttle time that the request has caused so far. */
   readonly throttleMs: number
-  /** For the dispatcher: the handler has the request, or it is on its way to the controller. */
+  /** Called by the dispatcher once the request has been passed to its handler or forwarded. */
   admitted(): void
-  /** For the dispatcher: the answer with its throttle time. Answers may be shared, so it changes a copy. */
+  /** Called by the dispatcher to set the throttle time. Responses can be shared, so it modifies a copy. */
   withThrottleTime(answer: unknown): unknown
-  /** For the dispatcher: the answer is encoded. */
+  /** Called by the dispatcher after the response is encoded. */
   encoded(sizeBytes: number): void
-  /** Bytes of records that a fetch should read at most. */
+  /** The most record bytes that a fetch should read. */
   fetchBytesMax(): number
-  /** Charges the records of a fetch; false where they are over the quota and must be withheld. */
+  /** Charges a fetch's record bytes. Returns false if they exceed the quota and must be withheld. */
   takeFetched(sizeBytes: number): boolean
-  /** Charges partitions that are created or deleted; false where their topic must be refused. */
+  /** Charges created or deleted partitions. Returns false if the topic must be rejected. */
   takeMutations(partitionCount: number): boolean
 }

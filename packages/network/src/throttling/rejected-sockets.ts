@@ -1,9 +1,12 @@
 import type { Clock, Socket, Timer } from '@samsa/base'
 
-/** Each takes a file descriptor; further ones are closed at once. */
+/** Limit on delayed sockets, since each holds a file descriptor. Further ones are closed immediately. */
 const SOCKETS_MAX = 256
 
-/** Connections over their address's rate. They stay unread for a while, so that clients dial less often (KIP-612). */
+/**
+ * Holds connections that exceed their IP address's rate quota, unread, before closing them, which slows down
+ * reconnects (KIP-612).
+ */
 export class RejectedSockets {
   readonly #clock: Clock
   readonly #timers: Map<Socket, Timer>

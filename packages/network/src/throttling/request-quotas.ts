@@ -2,19 +2,19 @@ import type { Connection } from '../connection/connection.ts'
 import type { RequestContext } from '../dispatch/context.ts'
 import type { Charge } from './charge.ts'
 
-/** A connection that can be made to wait. */
+/** The part of a connection that throttling needs. */
 export type ThrottledConnection = Pick<Connection, 'beginThrottle' | 'endThrottle' | 'onClose'>
 
-/** The quotas of a node as a dispatcher uses them. */
+/** The dispatcher's interface to a node's quotas. */
 export interface RequestQuotas<in Services> {
-  /** False while no quota is set: requests then skip everything else here. */
+  /** False while no quota is set, in which case requests skip all quota handling. */
   readonly isActive: boolean
-  /** Monotonic. */
+  /** The monotonic time. */
   nowMs(): number
   /**
-   * Undefined for a request that no quota applies to. `startedMs`: when decoding began. A request in an
-   * Envelope has no `connection`: the broker that sent it makes its client wait. `request` is undefined
-   * where it is refused unread, which a Produce never is.
+   * Starts charging a request; undefined if it is exempt. `startedMs` is when decoding began. A request in an
+   * Envelope has no `connection`, because the forwarding broker throttles its client. `request` is undefined if it
+   * was rejected without being decoded, which never happens to a Produce.
    */
   charge(
     context: RequestContext<Services>,

@@ -1,4 +1,4 @@
-/** How a rate is measured: Kafka's `quota.window.num` and `quota.window.size.seconds`. */
+/** The measurement window of a rate: Kafka's `quota.window.num` and `quota.window.size.seconds`. */
 export interface RateWindow {
   readonly samplesMax: number
   readonly sampleMs: number
@@ -11,8 +11,8 @@ interface Sample {
 }
 
 /**
- * An amount per second, measured as Kafka measures a quota: over the last few samples, and never over less
- * time than all but one of them take. So what was saved up in quiet seconds may come at once.
+ * A rate per second, measured like a Kafka quota: over the last few samples, and never over less than the length of
+ * all but one of them. Quota left unused in idle seconds can therefore be spent in a burst.
  */
 export class SampledRate {
   readonly #window: RateWindow
@@ -23,7 +23,7 @@ export class SampledRate {
     this.#samples = []
   }
 
-  /** A negative amount takes back what was just recorded. */
+  /** Records an amount. A negative amount undoes the previous record. */
   record(amount: number, nowMs: number): void {
     const last = this.#samples.at(-1)
     if (last !== undefined && nowMs - last.startMs < this.#window.sampleMs) {
@@ -35,7 +35,7 @@ export class SampledRate {
     this.#samples.push({ startMs: nowMs, lastMs: nowMs, sum: amount })
   }
 
-  /** Of all samples in the window. */
+  /** The total of all samples in the window. */
   sum(nowMs: number): number {
     this.#expire(nowMs)
     let sum = 0
@@ -47,18 +47,18 @@ export class SampledRate {
     return (this.sum(nowMs) * 1000) / this.#measuredMs(nowMs)
   }
 
-  /** The amount that may still come now; negative when the rate is above `perSecondMax`. */
+  /** The amount that can still be recorded now; negative if the rate exceeds `perSecondMax`. */
   room(perSecondMax: number, nowMs: number): number {
     return (perSecondMax * this.#measuredMs(nowMs)) / 1000 - this.sum(nowMs)
   }
 
-  /** The pause that brings the rate down to `perSecondMax`, in whole milliseconds. */
+  /** The delay that brings the rate down to `perSecondMax`, in whole milliseconds. */
   delayMs(perSecondMax: number, nowMs: number): number {
     const excess = -this.room(perSecondMax, nowMs)
     return excess > 0 ? Math.round((excess * 1000) / perSecondMax) : 0
   }
 
-  /** The same, but one sample's time at most: Kafka's rule for connections and request time. */
+  /** Like `delayMs`, but capped at one sample's length, as Kafka does for connection and request time quotas. */
   boundedDelayMs(perSecondMax: number, nowMs: number): number {
     return Math.min(this.#window.sampleMs, this.delayMs(perSecondMax, nowMs))
   }
@@ -71,7 +71,7 @@ export class SampledRate {
     return Math.max(1, elapsedMs + missingSamples * sampleMs)
   }
 
-  /** A sample counts as long as its last amount lies in the window. */
+  /** Drops the samples whose last record is older than the window. */
   #expire(nowMs: number): void {
     const oldestMs = nowMs - this.#window.samplesMax * this.#window.sampleMs
     const samples = this.#samples

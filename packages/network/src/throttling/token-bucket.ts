@@ -1,6 +1,6 @@
 import type { RateWindow } from './sampled-rate.ts'
 
-/** Holds what a rate yields in one whole window, and begins full. It may be overdrawn (KIP-599). */
+/** A token bucket that holds one window's worth of quota and starts full. It can go negative (KIP-599). */
 export class TokenBucket {
   readonly #burstSeconds: number
   #tokens: number
@@ -12,7 +12,7 @@ export class TokenBucket {
     this.#filledMs = nowMs
   }
 
-  /** Negative while it is overdrawn. */
+  /** The available tokens; negative while the quota is exceeded. */
   tokens(perSecond: number, nowMs: number): number {
     const added = (perSecond * (nowMs - this.#filledMs)) / 1000
     return Math.min(perSecond * this.#burstSeconds, this.#tokens + added)
@@ -23,7 +23,7 @@ export class TokenBucket {
     this.#filledMs = nowMs
   }
 
-  /** Until it is overdrawn no longer, in whole milliseconds. */
+  /** Time until the bucket is no longer negative, in whole milliseconds. */
   delayMs(perSecond: number, nowMs: number): number {
     return Math.max(0, Math.round((-this.tokens(perSecond, nowMs) * 1000) / perSecond))
   }

@@ -23,25 +23,25 @@ function quotasOf(
 }
 
 describe('the rate of new connections', () => {
-  test('what ten quiet seconds allow may come at once, and the next one waits', () => {
+  test("a burst of ten idle seconds' quota is allowed, and the next connection waits", () => {
     const rate = new SampledRate(window)
     for (let count = 1; count <= 50; count++) {
       rate.record(1, 1000)
       expect(rate.boundedDelayMs(5, 1000)).toBe(0)
     }
     rate.record(1, 1000)
-    // 51 in ten seconds are 5.1 a second: a fiftieth too many.
+    // 51 in ten seconds is 5.1 per second, 2% over the limit.
     expect(rate.boundedDelayMs(5, 1000)).toBe(200)
   })
 
-  test('nobody waits longer than one sample, whatever came before', () => {
+  test('the delay is never longer than one sample', () => {
     const rate = new SampledRate(window)
     for (let count = 0; count < 10_000; count++) rate.record(1, 0)
     expect(rate.boundedDelayMs(1, 0)).toBe(1000)
     expect(rate.boundedDelayMs(0, 0)).toBe(1000)
   })
 
-  test('what is older than all samples counts no more', () => {
+  test('connections older than the window no longer count', () => {
     const rate = new SampledRate(window)
     for (let count = 0; count < 100; count++) rate.record(1, 0)
     rate.record(1, 11_000)
@@ -49,8 +49,8 @@ describe('the rate of new connections', () => {
   })
 })
 
-describe('who has a place', () => {
-  test('the listener between brokers heeds only its own limit where there are others', () => {
+describe('connection count limits', () => {
+  test('with several listeners, the inter-broker listener obeys only its own limit', () => {
     const listeners = new Map([['BROKERS', { connectionsMax: 2, newPerSecondMax: 9 }]])
     const quotas = quotasOf({ connectionsMax: 1, listeners })
     quotas.enter('CLIENTS', 'a')
@@ -62,14 +62,14 @@ describe('who has a place', () => {
     expect(quotas.hasPlace('BROKERS')).toBe(false)
   })
 
-  test('a listener that is alone is not protected', () => {
+  test('a single listener is not protected', () => {
     const quotas = quotasOf({ connectionsMax: 1 }, ['BROKERS'])
     quotas.enter('BROKERS', 'a')
     expect(quotas.hasPlace('BROKERS')).toBe(false)
     expect(quotas.isProtected('BROKERS')).toBe(false)
   })
 
-  test('a refused connection is not counted, and one that left makes room', () => {
+  test('a rejected connection is not counted, and a closed one frees its slot', () => {
     const quotas = quotasOf({ perAddressMax: 1 })
     expect(quotas.enter('CLIENTS', 'a')).toBe(true)
     expect(quotas.enter('BROKERS', 'a')).toBe(false)
@@ -79,7 +79,7 @@ describe('who has a place', () => {
   })
 })
 
-/** A clock that a test moves on; it keeps one timer. */
+/** A manual clock with a single timer. */
 class HandClock implements Clock {
   nowMs = 0
   #timer: { readonly atMs: number; readonly callback: () => void } | undefined
@@ -122,8 +122,8 @@ function doorOf(limits: Partial<ConnectionLimits>, waitingMax: number = 50) {
   return { clock, quotas, acceptor, served, come }
 }
 
-describe('the door of a listener', () => {
-  test('connections that wait are let in in the order in which they came', () => {
+describe('the acceptor of a listener', () => {
+  test('queued connections are accepted in arrival order', () => {
     const { quotas, acceptor, served, come } = doorOf({ connectionsMax: 1 })
     const sockets = [come(), come(), come()]
     expect(served).toEqual([sockets[0]])
@@ -133,7 +133,7 @@ describe('the door of a listener', () => {
     expect(acceptor.waitingCount).toBe(1)
   })
 
-  test('no more wait than socket.listen.backlog.size allows', () => {
+  test('the queue is limited to socket.listen.backlog.size', () => {
     const { acceptor, come } = doorOf({ connectionsMax: 1 }, 2)
     const sockets = [come(), come(), come(), come()]
     expect(sockets.map(({ isDestroyed }) => isDestroyed)).toEqual([false, false, false, true])
@@ -141,7 +141,7 @@ describe('the door of a listener', () => {
     expect(sockets.map(({ isDestroyed }) => isDestroyed)).toEqual([false, true, true, true])
   })
 
-  test('one that comes too fast waits for its time and then for a place', () => {
+  test('a connection over the rate waits for its delay and then for a free slot', () => {
     const { clock, quotas, acceptor, served, come } = doorOf({
       connectionsMax: 1,
       newPerSecondMax: 0,

@@ -21,7 +21,7 @@ const clock: Clock = {
   afterIo: (callback) => callback(),
 }
 
-/** What was running is over: answers that it gave have left. */
+/** Waits for pending microtasks, so that ready responses are sent. */
 const settled = (): Promise<void> => Promise.resolve()
 
 interface Admitted {
@@ -78,7 +78,7 @@ function frame(apiKey: number, size = 8): Buffer {
 
 const sent = (socket: FakeSocket): string => Buffer.concat(socket.writes).toString()
 
-test('answers leave in the order of the requests whatever the order they become known in', async () => {
+test('responses are sent in request order, regardless of completion order', async () => {
   const { socket, answer } = connect()
   socket.receive(Buffer.concat([frame(3), frame(3), frame(3)]))
   answer(2, 'c')
@@ -92,7 +92,7 @@ test('answers leave in the order of the requests whatever the order they become 
   expect(sent(socket)).toBe('abc')
 })
 
-test('answers that become known together leave in one write', async () => {
+test('responses that complete together are sent in one write', async () => {
   const { socket, answer } = connect()
   socket.receive(Buffer.concat([frame(3), frame(3), frame(3)]))
   answer(1, 'b')
@@ -117,7 +117,7 @@ test('of 1,000 requests in one write only the allowed number is in flight, and n
   expect(socket.isPaused).toBe(false)
 })
 
-test('a peer that does not read is not read either once it owes more than the limit', () => {
+test('a peer that does not read is paused once its unsent bytes exceed the limit', () => {
   const { socket, admitted, answer } = connect({
     drainsItself: false,
     limits: { connectionUnsentBytesMax: 100 },
@@ -132,7 +132,7 @@ test('a peer that does not read is not read either once it owes more than the li
   expect(socket.isPaused).toBe(false)
 })
 
-test('a request behind a pending effect starts when the effect has settled', () => {
+test('a request after a pending effect starts when the effect has settled', () => {
   const { socket, admitted, connection } = connect()
   socket.receive(frame(19))
   connection.effectBegins(19, plain)
@@ -149,7 +149,7 @@ describe('bad frames', () => {
     ['size 0', Buffer.from([0, 0, 0, 0])],
     ['a frame of one byte', Buffer.from([0, 0, 0, 1, 0])],
     ['HTTP', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
-  ])('%s closes the connection without an answer and gives its memory back', (_name, bytes) => {
+  ])('%s closes the connection without a response and releases its memory', (_name, bytes) => {
     const { socket, memory, closedCount } = connect()
     socket.receive(bytes)
     expect(socket.isDestroyed).toBe(true)
@@ -161,7 +161,7 @@ describe('bad frames', () => {
   test.each([
     ['a size that none has', Buffer.from([0xff, 0xff, 0xff, 0xff])],
     ['an API that is not served', frame(999)],
-  ])('%s ends the connection once what was asked before is answered', async (_name, bytes) => {
+  ])('%s closes the connection after earlier responses are sent', async (_name, bytes) => {
     const { socket, admitted, answer, memory, closedCount } = connect()
     socket.receive(Buffer.concat([frame(3), frame(3), bytes, frame(3)]))
     expect(admitted).toHaveLength(2)
@@ -176,7 +176,7 @@ describe('bad frames', () => {
     expect([admitted.length, memory.usedBytes, closedCount()]).toEqual([2, 0, 1])
   })
 
-  test('a request that cannot be read ends the connection in its place', async () => {
+  test('an invalid request closes the connection at its position in the response order', async () => {
     const { socket, admitted, connection, answer, memory } = connect()
     socket.receive(Buffer.concat([frame(3), frame(3), frame(3)]))
     answer(2, 'never')
@@ -190,15 +190,15 @@ describe('bad frames', () => {
     expect(memory.usedBytes).toBe(0)
   })
 
-  test('whoever speaks TLS or HTTP, or wants to log in, is named in the log, and what only looks like it is not', () => {
+  test('TLS, HTTP and SASL clients on the wrong listener are logged, and lookalike data is not', () => {
     const hello = Buffer.from('16030100f5010000f10303', 'hex')
     const first = connect()
     first.socket.receive(hello)
-    expect(first.told).toEqual([expect.stringContaining('speaks TLS')])
+    expect(first.told).toEqual([expect.stringContaining('closed a TLS connection')])
     for (const line of ['GET /metrics HTTP/1.1', 'POST / HTTP/1.1', 'PRI * HTTP/2.0']) {
       const { socket, told } = connect()
       socket.receive(Buffer.from(`${line}\r\n\r\n`))
-      expect(told).toEqual([expect.stringContaining('speaks HTTP')])
+      expect(told).toEqual([expect.stringContaining('closed an HTTP connection')])
     }
     const login = connect()
     login.socket.receive(Buffer.concat([frame(18), frame(17)]))
@@ -208,7 +208,7 @@ describe('bad frames', () => {
     expect(told).toEqual([])
   })
 
-  test('a client that keeps trying in another protocol is told of once a minute', () => {
+  test('a client that keeps using the wrong protocol is logged once a minute', () => {
     let nowMs = 0
     const lines: string[] = []
     const log = new ForeignProtocolLog(
@@ -219,7 +219,7 @@ describe('bad frames', () => {
     expect(lines).toHaveLength(2)
   })
 
-  test('a reset in the middle of a frame gives its memory back', () => {
+  test('a reset in the middle of a frame releases its memory', () => {
     const { socket, memory, closedCount } = connect()
     socket.receive(frame(3, 1_000).subarray(0, 500))
     expect(memory.usedBytes).toBeGreaterThan(0)
@@ -229,7 +229,7 @@ describe('bad frames', () => {
   })
 })
 
-test('after FIN the owed answers still leave, then the connection ends', async () => {
+test('after FIN, pending responses are sent before the connection closes', async () => {
   const { socket, answer, connection } = connect()
   socket.receive(frame(3))
   socket.receiveEnd()
@@ -241,7 +241,7 @@ test('after FIN the owed answers still leave, then the connection ends', async (
   expect(connection.isOpen).toBe(false)
 })
 
-test('what is parked for a peer is told once that it has hung up', () => {
+test('a close callback runs once, unless it was unregistered', () => {
   const { socket, connection } = connect()
   let toldCount = 0
   const takeBack = connection.onClose(() => toldCount++)
@@ -252,7 +252,7 @@ test('what is parked for a peer is told once that it has hung up', () => {
   expect(toldCount).toBe(1)
 })
 
-test('an answer for a connection that is gone is dropped and its memory is given back', () => {
+test('a response for a closed connection is dropped and its memory released', () => {
   const { socket, admitted, connection } = connect()
   socket.receive(frame(3))
   socket.receiveClose()
@@ -263,12 +263,12 @@ test('an answer for a connection that is gone is dropped and its memory is given
   expect(sent(socket)).toBe('')
 })
 
-test('requests that were sent ahead stand back for other connections once their turn is over', async () => {
+test('pipelined requests yield to other connections when the time slice ends', async () => {
   let nowMs = 0
   const atEnd: (() => void)[] = []
   const slowClock: Clock = {
     ...clock,
-    // Whatever is done takes its time.
+    // Every clock read advances the time.
     monotonicMs: () => nowMs++,
     endOfTurn: (callback) => void atEnd.push(callback),
     afterIo: (callback) => void atEnd.push(callback),
@@ -285,7 +285,7 @@ test('requests that were sent ahead stand back for other connections once their 
   expect(socket.isPaused).toBe(false)
 })
 
-test('a large request is read in turns with what others send', () => {
+test('a large request is read over several turns', () => {
   let nowMs = 0
   const atEnd: (() => void)[] = []
   const slowClock: Clock = {
@@ -299,7 +299,7 @@ test('a large request is read in turns with what others send', () => {
   let turns = 0
   for (let at = 0; at < bytes.length; turns++) {
     const before = at
-    // As the system does: read on until told to pause.
+    // Like Node.js, keep reading until the socket is paused.
     for (; at < bytes.length && !socket.isPaused; at += 65_536) {
       socket.receive(bytes.subarray(at, at + 65_536))
     }

@@ -25,13 +25,13 @@ test('Produce may follow Produce, and nothing else may', () => {
   expect(gate.mayStart(1, oneAtATime)).toBe(true)
 })
 
-test('a Produce behind another effect waits', () => {
+test('a Produce after another effect waits', () => {
   const gate = new EffectGate()
   gate.effectBegins(19, plain)
   expect(gate.mayStart(0, ownOrder)).toBe(false)
 })
 
-test('a second Fetch waits for the first answer while others pass a parked one', () => {
+test('a second Fetch waits for the first response, while other APIs proceed', () => {
   const gate = new EffectGate()
   gate.asked(1, oneAtATime)
   expect(gate.mayStart(1, oneAtATime)).toBe(false)

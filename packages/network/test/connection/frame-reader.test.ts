@@ -27,7 +27,7 @@ function framesOf(reader: FrameReader, chunks: readonly Uint8Array[]): Uint8Arra
   return frames
 }
 
-test('frames come out whole and in order however the stream was cut', () => {
+test('frames come out whole and in order however the stream is split', () => {
   const bodies = fc.array(fc.uint8Array({ minLength: 1, maxLength: 200 }), { maxLength: 8 })
   const cuts = fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1, maxLength: 20 })
   fc.assert(
@@ -59,7 +59,7 @@ test('a frame of several MiB grows with its bytes and arrives intact', () => {
   expect(memory.usedBytes).toBe(0)
 })
 
-test('a claimed size of 100 MiB alone reserves nothing', () => {
+test('a declared size of 100 MiB alone reserves nothing', () => {
   const memory = memoryOf()
   const reader = new FrameReader(memory, 104_857_600)
   reader.read(Buffer.from([0x06, 0x40, 0, 0]), 0)
@@ -95,7 +95,7 @@ test.each([
   expect(memory.usedBytes).toBe(0)
 })
 
-test('when the budget is used up the reader stops and goes on where it stopped', () => {
+test('the reader stops when the budget is exhausted and resumes where it stopped', () => {
   const memory = memoryOf({ largeFramesBytesMax: 1024 * 1024 })
   const other = memory.first(1024 * 1024)
   const reader = new FrameReader(memory, 104_857_600)
@@ -112,14 +112,14 @@ test('when the budget is used up the reader stops and goes on where it stopped',
   reader.take().release()
 })
 
-test('small frames have a lane of their own when large ones used up theirs', () => {
+test('small frames have their own budget when large ones have exhausted theirs', () => {
   const memory = memoryOf({ largeFramesBytesMax: 1024 * 1024 })
   memory.first(1024 * 1024)
   expect(memory.first(1024 * 1024)).toBeUndefined()
   expect(memory.first(200)).toBeDefined()
 })
 
-test('small frames wait for small ones, whatever the large ones do', () => {
+test('small frames wait only for other small frames', () => {
   const memory = memoryOf({ smallFramesBytesMax: 1000 })
   memory.first(1024 * 1024)
   const small = memory.first(1000)
@@ -130,7 +130,7 @@ test('small frames wait for small ones, whatever the large ones do', () => {
   expect(isAvailable).toBe(true)
 })
 
-test('frames that have all begun do not wait for each other: one at a time goes beyond the budget', () => {
+test('partly received frames do not deadlock: one at a time may exceed the budget', () => {
   const memory = memoryOf({ largeFramesBytesMax: 2 * 1024 * 1024 })
   const stream = frameOf(Buffer.alloc(2 * 1024 * 1024, 7))
   const begun = 4 + 1024 * 1024

@@ -89,7 +89,7 @@ test('a stalled handshake counts as a connection, and is closed after ten second
   expect([stalled.isDestroyed, next.handshake]).toEqual([true, expect.anything()])
 })
 
-test('silent connections make room for an honest one, and a stop leaves none', async () => {
+test('idle handshakes are dropped for a new client, and a stop closes all', async () => {
   const { clock, dial, quotas, server } = await listening()
   const silent = Array.from({ length: AWAITED_MAX }, () => dial('silent'))
   const honest = dial('hello')
@@ -103,7 +103,7 @@ test('silent connections make room for an honest one, and a stop leaves none', a
   ])
 })
 
-test('the excess of a storm is closed, and another listener does not wait for it', async () => {
+test('handshakes beyond the queue limit are closed, and another listener is not delayed', async () => {
   const { dial, server } = await listening()
   const storm = Array.from({ length: QUEUED_MAX + 5 }, () => dial('hello'))
   const broker = dial('hello', 1)
@@ -113,7 +113,7 @@ test('the excess of a storm is closed, and another listener does not wait for it
   await server.stop()
 })
 
-test('behind a long wait the newest hello is answered first, and the others after it', async () => {
+test('after a long wait the newest ClientHello is handled first, then the others', async () => {
   const { clock, dial } = await listening()
   const old = Array.from({ length: 10 }, () => dial('hello'))
   await until(() => old[0]!.isSecured, 'the first is secured')
@@ -128,7 +128,7 @@ test('behind a long wait the newest hello is answered first, and the others afte
 test.each([
   ['its share while requests come', 0, 0.2],
   ['all the time of an idle node', Infinity, 1],
-])('after a first burst a storm gets %s', async (_, requestAgeMs, share) => {
+])('after an initial burst, sustained handshakes get %s', async (_, requestAgeMs, share) => {
   const clock = new ManualClock()
   const costMs = 20
   const timesMs: number[] = []
@@ -149,7 +149,7 @@ test.each([
   expect(shareFrom(200)).toBeCloseTo(share, 1)
 })
 
-test('a listener that has served for a while queues what it can answer within seconds', async () => {
+test('a listener past its startup burst queues only what it can handle within seconds', async () => {
   const clock = new ManualClock()
   let leftCount = 100
   const answerNext = (): boolean => {

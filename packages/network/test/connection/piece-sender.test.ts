@@ -37,7 +37,7 @@ function senderOn(socket: FakeSocket): { sender: PieceSender; lost: string[] } {
   return { sender: new PieceSender(socket, new ChunkBuffers(), host), lost }
 }
 
-test('bytes and spans leave in order, whatever their sizes', () => {
+test('bytes and spans are sent in order, regardless of size', () => {
   const socket = new FakeSocket()
   const { sender } = senderOn(socket)
   const pieces = [
@@ -54,7 +54,7 @@ test('bytes and spans leave in order, whatever their sizes', () => {
   expect([doneCount, sender.isBusy, sender.unsentBytes]).toEqual([1, false, 0])
 })
 
-test('a peer that does not read costs one chunk, however much it asked for', () => {
+test('a peer that does not read costs one chunk, however large the response', () => {
   const socket = new FakeSocket({ drainsItself: false })
   const { sender } = senderOn(socket)
   const sizeBytes = CHUNK * 1000
@@ -66,7 +66,7 @@ test('a peer that does not read costs one chunk, however much it asked for', () 
   expect(Buffer.concat(socket.writes).length).toBe(sizeBytes + 4)
 })
 
-test('a read that has to wait holds up this answer alone, and the answer goes on with it', () => {
+test('a slow read delays only its own response, which then continues', () => {
   const socket = new FakeSocket()
   const { sender } = senderOn(socket)
   const held: (() => void)[] = []
@@ -84,16 +84,16 @@ test('a read that has to wait holds up this answer alone, and the answer goes on
   expect(Buffer.concat(socket.writes).equals(bytesOf([span]))).toBe(true)
 })
 
-test('a file that lost its bytes ends the connection, never the answer with other bytes', () => {
+test('a file with missing bytes closes the connection instead of sending wrong data', () => {
   const socket = new FakeSocket()
   const { sender, lost } = senderOn(socket)
   let doneCount = 0
   sender.send([spanOf(CHUNK * 2, CHUNK + 5)], () => doneCount++)
   expect(doneCount).toBe(1)
-  expect(lost).toEqual([`${CHUNK} bytes of ${CHUNK * 2} are not in the file`])
+  expect(lost).toEqual([`${CHUNK} of ${CHUNK * 2} bytes are missing from the file`])
 })
 
-test('where the system sends files, connections take turns', () => {
+test('with sendfile, connections alternate', () => {
   const turns: TurnJob[] = []
   const order: string[] = []
   const begin = (name: string): FakeSocket => {

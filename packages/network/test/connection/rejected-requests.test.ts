@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { RejectedRequestLog } from '../../src/index.ts'
 
-test('a PLAIN login that is sent in place of a request is not logged as a client id', () => {
+test('a PLAIN token sent instead of a request is not logged as a client id', () => {
   const lines: unknown[] = []
   const log = new RejectedRequestLog(
     { monotonicMs: () => 0 },

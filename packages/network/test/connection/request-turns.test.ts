@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { Clock } from '@samsa/base'
 import { RequestTurns } from '../../src/connection/request-turns.ts'
 
-/** A loop whose turns end when the test says so. */
+/** An event loop whose turns the test ends manually. */
 class HandLoop implements Clock {
   nowMs = 0
   #atEnd: (() => void)[] = []
@@ -17,7 +17,7 @@ class HandLoop implements Clock {
     this.#atEnd.push(callback)
   }
 
-  /** False when nobody waits for it, so that an idle node sleeps. */
+  /** Ends a turn. Returns false if no callback was pending, so an idle node would sleep. */
   endTurn(): boolean {
     const callbacks = this.#atEnd
     this.#atEnd = []
@@ -26,7 +26,7 @@ class HandLoop implements Clock {
   }
 }
 
-test('connections that wait go on in order, one request at least, in every other turn, and then the loop sleeps', () => {
+test('queued connections resume in order, at least one request every other turn, and then the loop sleeps', () => {
   const loop = new HandLoop()
   const turns = new RequestTurns(loop, 1)
   const log: string[] = []
@@ -38,7 +38,7 @@ test('connections that wait go on in order, one request at least, in every other
           if (!isFirst && !turns.hasTime()) return turns.add(job)
           left--
           log.push(name)
-          // Each request takes longer than a turn may.
+          // Each request takes longer than the time slice.
           loop.nowMs += 2
         }
       },

@@ -4,11 +4,11 @@ import { ErrorCounts } from '../../src/metrics/error-counts.ts'
 import { errorPlaceRows } from '../../src/metrics/error-places.table.ts'
 import { schemaErrorPlaces } from '../support/schema-error-places.ts'
 
-test('errors are looked for where the schemas of all responses have them', () => {
+test('the table of error code paths matches the response schemas', () => {
   expect(errorPlaceRows).toBe(schemaErrorPlaces())
 })
 
-test('each error of an answer counts, where its version has a place for it', () => {
+test('every error code that a response version has is counted', () => {
   const counts = new ErrorCounts('FindCoordinator')
   const coordinators = [15, 0, 0].map((errorCode) =>
     findCoordinatorResponseCoordinator({ errorCode }),

@@ -20,7 +20,7 @@ const sums = ({ local, send, total, waits }: ApiMetrics): object => ({
   send: send.sum,
 })
 
-test('the time of a request is divided between what it waited for and what was done', () => {
+test("a request's time is split into its wait and processing phases", () => {
   const { metrics, now, pass } = watch()
   pass(1)
   const times = new RequestTimes(metrics, joinGroupApi, 9, 100, true)
@@ -45,7 +45,7 @@ test('the time of a request is divided between what it waited for and what was d
   expect(api.requests[9]).toBe(1)
 })
 
-test('requests that did not wait count as zeros among those that did', () => {
+test('requests that did not wait count as zeros in the wait quantiles', () => {
   const { metrics, now, pass } = watch()
   for (const waitMs of [0, 0, 0, 500]) {
     const times = new RequestTimes(metrics, fetchApi, 18, now.ms, false)

@@ -1,7 +1,7 @@
 import type { Lease, MemoryPool } from '@samsa/base'
 import { BudgetedFrameMemory, type FrameBudgetLimits } from '../../src/connection/frame-memory.ts'
 
-/** Exact, unpooled memory that knows how much of it is out. */
+/** Unpooled memory of exact sizes that tracks the leased bytes. */
 class ExactPool implements MemoryPool {
   leasedBytes = 0
 

@@ -1,6 +1,6 @@
 import { apiSchemas, type Fields, type VersionRange } from '@samsa/protocol/schema'
 
-/** The rows of `error-places.table.ts` as the schemas have them. */
+/** Derives the rows of `error-places.table.ts` from the schemas. */
 export function schemaErrorPlaces(): string {
   const rows = apiSchemas.map(({ name, response, versions }) => {
     const places = placesIn(response.fields, '', versions).map(
