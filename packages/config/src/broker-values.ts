@@ -6,7 +6,7 @@ import type { ConfigValue } from './values/config-value.ts'
 
 const numbers: readonly ConfigType[] = ['int', 'short', 'long', 'double']
 
-/** Values in force of broker keys, read when first asked for and kept until they change. */
+/** Effective values of broker configs, parsed on first use and cached until they change. */
 export class BrokerValues {
   #layers: ConfigLayers
   readonly #read: Map<string, ConfigValue | null>
@@ -20,11 +20,11 @@ export class BrokerValues {
     return this.#layers
   }
 
-  /** Takes the values of `layers`; `changed` names at least the keys whose value differs. */
+  /** Switches to `layers`. `changed` must include every key whose value differs. */
   replace(layers: ConfigLayers, changed: ReadonlySet<string>): void {
     this.#layers = layers
     for (const name of this.#read.keys()) {
-      // What holds for one listener may be what is said of all.
+      // A listener-prefixed key inherits from its base key, so a change to either invalidates it.
       const base = listenerBaseName(name) ?? name
       if (changed.has(name) || changed.has(base)) this.#read.delete(name)
     }
@@ -60,7 +60,7 @@ export class BrokerValues {
   #value(name: string): ConfigValue | null {
     const known = this.#read.get(name)
     if (known !== undefined) return known
-    assert(findBrokerKey(name) !== undefined, `${name} is not in the table of keys`)
+    assert(findBrokerKey(name) !== undefined, `${name} is not a known broker config`)
     const value = brokerValue(this.#layers, name)
     this.#read.set(name, value)
     return value

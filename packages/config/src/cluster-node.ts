@@ -1,24 +1,24 @@
 import { propertyText } from '@samsa/base'
 
-/** One of several nodes that are a cluster on one machine, each broker and controller. */
+/** One node of a local multi-node cluster, in which every node is both broker and controller. */
 export interface ClusterNode {
   readonly id: number
   readonly logDir: string
-  /** For clients and the other nodes. */
+  /** Address for clients and other brokers. */
   readonly host: string
   readonly port: number
-  /** For the metadata quorum, which has to know it before any node runs. */
+  /** Port of the controller listener. It must be known before any node starts. */
   readonly controllerPort: number
 }
 
-/** Copies of everything, where there are so many nodes. */
+/** Replication factor of a local cluster, if it has enough nodes. */
 const REPLICATION_FACTOR = 3
 
 /** The `server.properties` of `node` in the cluster of `nodes`. */
 export function clusterNodeProperties(node: ClusterNode, nodes: readonly ClusterNode[]): string {
   const { controllerPort, host, id, logDir, port } = node
   const replicas = Math.min(REPLICATION_FACTOR, nodes.length)
-  // One node may be away.
+  // Allow writes while one node is offline.
   const inSyncMin = Math.max(1, replicas - 1)
   const voters = nodes.map((it) => `${it.id}@${it.host}:${it.controllerPort}`)
   return [

@@ -4,18 +4,18 @@ import type { StaticConfig } from './static/static-config.ts'
 
 export interface LoneNodeOptions {
   readonly logDir: string
-  /** Where clients reach it; 127.0.0.1 by default. */
+  /** The host that clients connect to. Defaults to 127.0.0.1. */
   readonly host?: string
-  /** 0, the default, for a free one. */
+  /** The client port. The default, 0, picks a free port. */
   readonly port?: number
-  /** `key=value` each, any key of Kafka's server.properties. */
+  /** `key=value` overrides of any server.properties key. */
   readonly overrides?: readonly string[]
 }
 
 /** For development and tests: kafkajs and kafka-go do not retry the first Metadata response for a new topic. */
 export const WAIT_FOR_AUTO_CREATED_TOPICS = 'samsa.auto.create.topics.wait.ms=3000'
 
-/** The `server.properties` of a node that is all there is of its cluster. */
+/** The `server.properties` of a single-node cluster. */
 export function loneNodeProperties(options: Omit<LoneNodeOptions, 'overrides'>): string {
   const { logDir, host = '127.0.0.1', port = 0 } = options
   return [
@@ -25,7 +25,7 @@ export function loneNodeProperties(options: Omit<LoneNodeOptions, 'overrides'>):
     'controller.listener.names=CONTROLLER',
     'controller.quorum.bootstrap.servers=localhost:9093',
     `log.dirs=${propertyText(logDir)}`,
-    // One copy of everything; Kafka's defaults ask for three.
+    // Kafka's default replication factor for internal topics is 3.
     'offsets.topic.replication.factor=1',
     'transaction.state.log.replication.factor=1',
     'transaction.state.log.min.isr=1',
@@ -33,10 +33,10 @@ export function loneNodeProperties(options: Omit<LoneNodeOptions, 'overrides'>):
   ].join('\n')
 }
 
-/** The same, for tests; throws the `ConfigError` of a wrong override. */
+/** Loads the configuration of a single-node cluster, for tests. Throws `ConfigError` for an invalid override. */
 export function loneNodeConfig(options: LoneNodeOptions): StaticConfig {
   const { overrides = [] } = options
   const loaded = loadStaticConfig({ propertiesText: loneNodeProperties(options), overrides })
-  if (!loaded.ok) throw loaded.failure[0] ?? new Error('the configuration was refused')
+  if (!loaded.ok) throw loaded.failure[0] ?? new Error('invalid configuration')
   return loaded.value
 }

@@ -2,41 +2,39 @@ import type { StaticConfig } from './static/static-config.ts'
 import type { TopicConfigs } from './topics/topic-config.ts'
 
 /**
- * The node's configuration: static properties, then cluster-wide and per-broker dynamic ones. Asking
- * costs a look-up in a map; values are read when they change. Asserts that the key is in the table,
- * with the type asked for.
+ * A node's effective configuration: static properties, overridden by cluster-wide and then per-broker dynamic
+ * configs. A read is one map lookup. Each getter asserts that the key exists and has the requested type.
  *
- * Three ways for a dynamic key to reach who uses it: ask each time (`config.number(key)`), hold what
- * `live` makes of several keys, or be called (`onChange`) where something has to be done at once.
+ * There are three ways to follow a dynamic key: read it on every use (`config.number(key)`), derive a cached value
+ * with `live`, or subscribe with `onChange` to act immediately.
  */
 export interface NodeConfig {
   /**
-   * Value in force of a broker key, typed as the key table says. A long beyond ±(2^53−1) comes as the
-   * nearest of the two. A key with kin in other units counts for all of them: `log.retention.ms` is
-   * 604,800,000 where only `log.retention.hours` is 168. Asserts that there is a value.
+   * The effective value of a numeric broker key, which must have one. A long is clamped to ±(2^53−1). Synonyms in
+   * other units are converted: `log.retention.ms` is 604,800,000 if only `log.retention.hours=168` is set.
    */
   number(key: string): number
-  /** '' when there is no value. */
+  /** The value as text; '' if there is none. */
   text(key: string): string
   flag(key: string): boolean
   list(key: string): readonly string[]
-  /** Null when there is no value. */
+  /** The value as text; null if there is none. */
   optionalText(key: string): string | null
 
   /**
-   * Limits that follow the configuration: what `read` makes of it, the same object until a dynamic
-   * value changes and made anew then. Asking costs one comparison, so hot paths may.
+   * Returns a getter that caches the result of `read` until a dynamic config changes. A call costs one comparison,
+   * so hot paths can use it.
    */
   live<Value>(read: (config: NodeConfig) => Value): () => Value
 
   /**
-   * Calls `listener` after the value in force of one of `keys` has changed, once per committed
-   * change of the metadata. The returned function ends that.
+   * Calls `listener` after the effective value of one of `keys` changes, once per committed metadata change.
+   * Returns a function that unsubscribes.
    */
   onChange(keys: readonly string[], listener: () => void): () => void
 
-  /** What the node was started with. */
+  /** The static configuration. */
   readonly startup: StaticConfig
-  /** What holds for each topic. */
+  /** The effective configs of each topic. */
   readonly topics: TopicConfigs
 }

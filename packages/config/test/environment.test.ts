@@ -18,7 +18,7 @@ test.each([
   expect(keyOfVariable(variable)).toBe(key)
 })
 
-test('what a container platform injects is an unknown key with one warning each, and no more', () => {
+test('variables injected by a container platform only cause one unknown-key warning each', () => {
   const injected = {
     KAFKA_PORT: 'tcp://10.0.0.5:9092',
     KAFKA_SERVICE_HOST: '10.0.0.5',
@@ -51,7 +51,7 @@ test('what a container platform injects is an unknown key with one warning each,
       .map((variable) => `environment variable ${variable}`),
   )
   expect(warnings[0]?.message).toBe(
-    'Unknown key port (environment variable KAFKA_PORT) is ignored. A port is set in listeners, as in PLAINTEXT://:9092.',
+    'Unknown key port (environment variable KAFKA_PORT) is ignored. Set the port in listeners, as in PLAINTEXT://:9092.',
   )
   expect(listeners.map(({ name }) => name)).toEqual(['MY_LISTENER', 'CONTROLLER'])
   expect(rack).toBe('a=b c\nd')
@@ -59,6 +59,6 @@ test('what a container platform injects is an unknown key with one warning each,
   expect(unusedKeys).toEqual(['metric.reporters'])
 })
 
-test('a variable without a value, and the bare prefix, say nothing', () => {
+test('a variable without a value, and the bare prefix, are ignored', () => {
   expect(readEnvironment({ KAFKA_: 'x', KAFKA_NODE_ID: undefined })).toEqual([])
 })

@@ -14,7 +14,7 @@ import { parseValue } from '../src/values/parse-value.ts'
 
 type Keys = ReadonlyMap<string, ConfigKey & { readonly update?: string }>
 
-/** What a definition of Kafka's says of a key. */
+/** Kafka's definition of a config key. */
 interface Definition {
   readonly name: string
   readonly type: string
@@ -25,7 +25,7 @@ interface Definition {
   readonly update?: string
 }
 
-/** What Apache Kafka 4.3.1 said itself, and which texts it took or refused. */
+/** A key's definition as reported by Apache Kafka 4.3.1, with values that it accepted and rejected. */
 interface Fact extends Definition {
   readonly kind: 'broker' | 'topic' | 'group' | 'clientMetrics'
   readonly good: readonly string[]
@@ -44,11 +44,11 @@ const facts = readFileSync(new URL('support/apache-keys.jsonl', import.meta.url)
   .split('\n')
   .map((line) => JSON.parse(line) as Fact)
 
-/** Listeners do not change while a node of ours runs. */
+/** Samsa's listeners cannot change at runtime. */
 const fixedHere: readonly string[] = ['listeners', 'listener.security.protocol.map']
 
 function expectDefined(keys: Keys, theirs: readonly Definition[]): void {
-  // Apache Kafka's authorizer reads them without a definition.
+  // Apache Kafka's authorizer reads these keys without defining them.
   const ofAuthorizer = ['allow.everyone.if.no.acl.found', 'super.users']
   const ours = [...keys.values()].filter(
     ({ name }) => !name.startsWith('samsa.') && !ofAuthorizer.includes(name),
@@ -68,49 +68,41 @@ function expectDefined(keys: Keys, theirs: readonly Definition[]): void {
   }
 }
 
-test.each(kinds)(
-  'the %s keys are those of Apache Kafka, with its types and defaults',
-  (kind, keys) => {
-    const theirs = facts.filter((fact) => fact.kind === kind)
-    expect(theirs.length).toBeGreaterThan(2)
-    expectDefined(keys, theirs)
-  },
-)
+test.each(kinds)("the %s keys, types and defaults match Apache Kafka's", (kind, keys) => {
+  const theirs = facts.filter((fact) => fact.kind === kind)
+  expect(theirs.length).toBeGreaterThan(2)
+  expectDefined(keys, theirs)
+})
 
-test.each(kinds)(
-  'a %s key takes what Apache Kafka takes, and refuses what it refuses',
-  (kind, keys) => {
-    for (const { name, type, good, bad } of facts.filter((fact) => fact.kind === kind)) {
-      const key = keys.get(name)
-      if (key === undefined) continue
-      const takes = (text: string): boolean => parseValue(key, text).ok
-      expect
-        .soft(
-          good.filter((text) => !takes(text)),
-          `${name} takes`,
-        )
-        .toEqual([])
-      // Java has to find a class by its name. Here no class is loaded from a configuration.
-      if (type === 'class') continue
-      expect
-        .soft(
-          bad.filter((text) => takes(text)),
-          `${name} refuses`,
-        )
-        .toEqual([])
-    }
-  },
-)
+test.each(kinds)('%s keys accept and reject the same values as Apache Kafka', (kind, keys) => {
+  for (const { name, type, good, bad } of facts.filter((fact) => fact.kind === kind)) {
+    const key = keys.get(name)
+    if (key === undefined) continue
+    const takes = (text: string): boolean => parseValue(key, text).ok
+    expect
+      .soft(
+        good.filter((text) => !takes(text)),
+        `${name} takes`,
+      )
+      .toEqual([])
+    // Java validates a class by loading it. Samsa never loads classes, so skip these keys.
+    if (type === 'class') continue
+    expect
+      .soft(
+        bad.filter((text) => takes(text)),
+        `${name} refuses`,
+      )
+      .toEqual([])
+  }
+})
 
-/** All keys of Kafka as data, with the broker keys that stand behind others; where it is at all. */
+/** Optional reference data: all Kafka keys with their broker fallbacks. */
 const reference = process.env['SAMSA_REFERENCE']
 const file = reference === undefined ? '' : join(reference, 'protocol/config-keys.json')
 
 type Behind = string | readonly { readonly name: string; readonly times?: number }[]
 
-test('the tables say what the reference says, the broker keys behind others included', ({
-  skip,
-}) => {
+test('the key tables match the reference data, including broker fallbacks', ({ skip }) => {
   skip(!existsSync(file), 'SAMSA_REFERENCE names no folder that holds protocol/config-keys.json')
   const all = JSON.parse(readFileSync(file, 'utf8')) as Record<
     string,

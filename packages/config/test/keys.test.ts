@@ -18,7 +18,7 @@ import { describedKeys } from '../src/keys/catalogue.ts'
 import { parseBrokerRows, parseTopicRows } from '../src/keys/parse-rows.ts'
 import { defaultValue } from '../src/values/default-value.ts'
 
-test('the tables hold every key of Kafka 4.3.1, and ours', () => {
+test('the tables hold every key of Kafka 4.3.1 and of Samsa', () => {
   const keys = [...staticKeys.values()]
   expect(keys.filter(({ isOurs }) => !isOurs)).toHaveLength(362)
   expect(keys.filter(({ isInternal }) => isInternal)).toHaveLength(22)
@@ -29,7 +29,7 @@ test('the tables hold every key of Kafka 4.3.1, and ours', () => {
   expect([clientMetricsKeys.size, quotaKeys.size]).toEqual([3, 5])
 })
 
-test('every default is a value of its own key', () => {
+test('every default is valid for its key', () => {
   for (const table of [staticKeys, dynamicOnlyKeys, topicKeys, clientMetricsKeys, quotaKeys]) {
     for (const key of table.values()) {
       const value = defaultValue(key)
@@ -39,7 +39,7 @@ test('every default is a value of its own key', () => {
   }
 })
 
-test('every key of ours and every topic config has a text, and no text belongs to no key', () => {
+test('every Samsa key and topic config has a description, and every description has a key', () => {
   for (const key of staticKeys.values()) if (key.isOurs) expect(key.about, key.name).not.toBeNull()
   for (const key of topicKeys.values()) expect(key.about, key.name).not.toBeNull()
   for (const name of Object.keys(brokerAbout)) {
@@ -49,19 +49,19 @@ test('every key of ours and every topic config has a text, and no text belongs t
   for (const name of topicKeysWithoutEffect) expect(topicKeys.has(name), name).toBe(true)
 })
 
-test('every key has a meaning to tell', () => {
+test('every key has a description', () => {
   expect(describedKeys().length).toBeGreaterThan(420)
   for (const { name, meaning } of describedKeys()) expect(meaning, name).toMatch(/^[A-Z].+\.$/)
 })
 
-test('broker keys behind topic configs that do nothing yet count as unused', () => {
+test('broker defaults of unused topic configs count as unused', () => {
   expect(staticKeys.get('log.local.retention.ms')?.about).toBeNull()
   expect(staticKeys.get('log.retention.minutes')?.about).toContain('retention.ms')
   expect(staticKeys.get('num.io.threads')?.about).toBeNull()
 })
 
 const packages: string = fileURLToPath(new URL('../../', import.meta.url))
-/** Whatever a node is made of may ask for a config. */
+/** The packages that may read configs. */
 const readers: readonly string[] = [
   'security',
   'config',
@@ -80,7 +80,7 @@ function sources(isWanted: (path: string) => boolean = () => true): string[] {
   )
 }
 
-test('every key that the broker asks its configuration for is one that is told to be in use', () => {
+test('every key that the sources read is documented as used', () => {
   const asked = sources().flatMap((text) =>
     [
       ...text.matchAll(
@@ -92,12 +92,12 @@ test('every key that the broker asks its configuration for is one that is told t
   for (const name of asked) expect(findBrokerKey(name)?.about ?? null, name).not.toBeNull()
 })
 
-test('every key of a node that is told to be in use is asked for somewhere', () => {
+test('every key documented as used is read somewhere', () => {
   const text = sources((path) => !path.startsWith('config/src/keys/')).join('')
   for (const name of Object.keys(brokerAbout)) expect(text.includes(`'${name}'`), name).toBe(true)
 })
 
-test('a key of one listener is the key itself under another name', () => {
+test('a listener-prefixed key resolves to its base key', () => {
   expect(listenerBaseName('listener.name.internal.ssl.keystore.type')).toBe('ssl.keystore.type')
   expect(listenerBaseName('listener.name.internal.plain.sasl.jaas.config')).toBe('sasl.jaas.config')
   expect(listenerBaseName('log.dirs')).toBeUndefined()
@@ -105,7 +105,7 @@ test('a key of one listener is the key itself under another name', () => {
   expect(findBrokerKey('listener.name.x.foo')).toBeUndefined()
 })
 
-test('kin keys are found best first with their units, and the flush scheduler is nobody’s kin', () => {
+test('synonyms are ordered by precedence with their units, and the flush scheduler interval has none', () => {
   const names = ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours']
   for (const name of names) expect(synonymsOf(name).map((kin) => kin.name)).toEqual(names)
   expect(synonymsOf('log.retention.hours').map(({ times }) => times)).toEqual([
@@ -123,11 +123,11 @@ test.each([
   'a | int | 1 | any | lowest | read-only',
   'a | int | 1 | any | low | sometimes',
   'a | int | 1 | any | low | read-only | hidden',
-])('a row with a slip asserts: %s', (row) => {
+])('a malformed row fails an assertion: %s', (row) => {
   expect(() => parseBrokerRows(row, {})).toThrow(AssertionError)
 })
 
-test('a default that is none of its values asserts', () => {
+test('an invalid default fails an assertion', () => {
   const [key] = parseTopicRows('a | int | 0 | [1,...] | low | -', {})
   expect(() => key && defaultValue(key)).toThrow(AssertionError)
 })

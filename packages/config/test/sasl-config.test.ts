@@ -25,8 +25,8 @@ function load(...more: readonly string[]): StaticConfig {
 }
 
 test.for([
-  [`${JAAS}=`, `${JAAS}: it is empty`],
-  [`${JAAS}=${loginModules.PLAIN} required;`, `${JAAS}: PLAIN is enabled and has no users`],
+  [`${JAAS}=`, `${JAAS}: the value is empty`],
+  [`${JAAS}=${loginModules.PLAIN} required;`, `${JAAS}: PLAIN is enabled but has no users`],
   [
     `${JAAS}=com.sun.security.auth.module.Krb5LoginModule required;`,
     `${JAAS}: Kerberos is not supported`,
@@ -41,21 +41,21 @@ test.for([
   ],
   [`${HANDLER}=com.example.Handler`, HANDLER],
   [`${HANDLER}=org.apache.kafka.Handler`, HANDLER],
-  [`${ENABLED}=PLAIN,MD5`, `${ENABLED}: 'MD5' is no SASL mechanism`],
+  [`${ENABLED}=PLAIN,MD5`, `${ENABLED}: unknown SASL mechanism 'MD5'`],
   [`${ENABLED}=PLAIN,GSSAPI`, `${ENABLED}: GSSAPI (Kerberos) is not supported`],
   [`${ENABLED}=SCRAM-SHA-512`, 'sasl.mechanism.inter.broker.protocol: PLAIN is not enabled'],
-  [`${ENABLED}=PLAIN,OAUTHBEARER`, 'jwks.endpoint.url: OAUTHBEARER is enabled and has no keys'],
+  [`${ENABLED}=PLAIN,OAUTHBEARER`, 'jwks.endpoint.url: OAUTHBEARER is enabled but has no keys'],
   [`${JWKS}=https://provider.example/keys`, `${JWKS}: the URL is not allowed`],
-  [`${JWKS}=http://provider.example/keys`, `${JWKS}: it has to be an https:// URL`],
-  ['sasl.oauthbearer.token.endpoint.url=file:///token', 'it has to be an https:// URL'],
-] as const)('no node starts with %s', ([override, complaint]) => {
+  [`${JWKS}=http://provider.example/keys`, `${JWKS}: the value must be an https:// URL`],
+  ['sasl.oauthbearer.token.endpoint.url=file:///token', 'the value must be an https:// URL'],
+] as const)('the configuration is rejected with %s', ([override, complaint]) => {
   expect(() => load(override)).toThrow(complaint)
 })
 
-test('the default of a mechanism, Kerberos, is refused only where it would be used', () => {
+test('the default mechanism, Kerberos, is rejected only if it would be used', () => {
   const scram = `${ENABLED}=SCRAM-SHA-256`
   expect(() => load(scram, `${MAP}=PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT`)).toThrow(
-    'sasl.mechanism.controller.protocol: its default, GSSAPI',
+    'sasl.mechanism.controller.protocol: the default mechanism, GSSAPI',
   )
   expect(() => loneNodeConfig({ logDir: '/data', overrides: [`${ENABLED}=GSSAPI`] })).not.toThrow()
 })
@@ -71,7 +71,7 @@ test("keys with a mechanism's prefix are known, and a JAAS value without one is 
   expect(config.unusedKeys.filter((key) => key.includes('sasl'))).toEqual(['sasl.jaas.config'])
 })
 
-test("KAFKA_OPTS names a JAAS file, in which the listener's section wins", () => {
+test("KAFKA_OPTS sets a JAAS file, in which the listener's section wins", () => {
   const loaded = loadStaticConfig({
     propertiesText: loneNodeProperties({ logDir: '/data' }),
     environment: { KAFKA_OPTS: '-Xss1m -Djava.security.auth.login.config=/jaas.conf -Dx=y' },

@@ -65,22 +65,26 @@ test.for([
 test.for([
   ['${sesame:sesame}', 'not listed in config.providers'],
   ['${file:/run/secrets/all.properties:other}', 'has no property other'],
-  ['${file:/run/secrets/broken.properties:store}', 'is no properties file'],
-  ['${file:/gone:store}', 'cannot read /gone: there is no such file'],
+  ['${file:/run/secrets/broken.properties:store}', 'is not a valid properties file'],
+  ['${file:/gone:store}', 'cannot read /gone: no such file'],
   ['${file:store}', 'the path is missing'],
   ['${dir:/run/secrets-other:store}', 'is outside config.providers.dir.param.allowed.paths'],
   ['${dir:/run/secrets/../secrets-other:store}', 'is outside'],
   ['${dir:D:/secrets:store}', 'is outside'],
   ['${dir:C:/../run/secrets:store}', 'is outside'],
   ['${dir:run/secrets:store}', 'is outside'],
-  ['${dir:/run/secrets:../secrets-other/store}', 'is a path'],
+  ['${dir:/run/secrets:../secrets-other/store}', 'not a path'],
   ['${env:MY_TWO}', 'MY_TWO is not set'],
   ['${env:MY_TWO:-sesame}', 'without a path or a default'],
   ['${env:NOT_MY_ONE}', 'does not match config.providers.env.param.allowlist.pattern'],
-  ['${env:MY_ONE}', 'cannot be used', 'config.providers.env.param.allowlist.pattern=('],
+  ['${env:MY_ONE}', 'invalid pattern', 'config.providers.env.param.allowlist.pattern=('],
   ['${env:MY_ONE}', 'only parameter', 'config.providers.env.param.allowlist=A'],
-  ['${env:MY_ONE}', 'no other Java class', 'config.providers.env.class=com.example.Vault'],
-] as const)('%s is not taken for a password: %s', ([written, complaint, ...more]) => {
+  [
+    '${env:MY_ONE}',
+    'other Java classes are not supported',
+    'config.providers.env.class=com.example.Vault',
+  ],
+] as const)('%s is not used as a password: %s', ([written, complaint, ...more]) => {
   const { errors } = reportConfig(sourcesOf([`ssl.key.password=${written}`, ...more]))
   expect(errors.map(({ message }) => message)).toEqual([expect.stringContaining(complaint)])
   expect(errors[0]!.message).not.toContain('sesame')
@@ -120,7 +124,7 @@ test("the variables of Apache's image name stores and passwords in /etc/kafka/se
   })
 })
 
-test("a password in the place of its file's name is refused and not repeated", () => {
+test('a password given instead of a file name is rejected and not echoed', () => {
   const { errors } = reportConfig(sourcesOf([], { KAFKA_SSL_KEY_CREDENTIALS: 'sesame' }))
   expect(errors.map(({ message }) => message)).toEqual([
     'KAFKA_SSL_KEY_CREDENTIALS: it must name a readable file in /etc/kafka/secrets that holds the password',
@@ -128,9 +132,9 @@ test("a password in the place of its file's name is refused and not repeated", (
 })
 
 test.for([
-  ['INNER_SSL_CLIENT_AUTH', /none of the listeners sasl_ssl, ssl-inner, controller/],
-  ['SASL_SSL_PLAIN_SASL_JAAS_CONFIG', /none of the listeners.*write __ for _/],
-  ['SASL__SSL_SCRAM_SHA_512_SASL_JAAS_CONFIG', /no mechanism.*___ for -/],
+  ['INNER_SSL_CLIENT_AUTH', /not match any of the listeners sasl_ssl, ssl-inner, controller/],
+  ['SASL_SSL_PLAIN_SASL_JAAS_CONFIG', /not match any of the listeners.*write __ for _/],
+  ['SASL__SSL_SCRAM_SHA_512_SASL_JAAS_CONFIG', /no valid SASL mechanism.*___ for -/],
 ] as const)('the mistyped prefix of KAFKA_LISTENER_NAME_%s gets a warning', ([rest, warning]) => {
   const environment = { ...compose, [`KAFKA_LISTENER_NAME_${rest}`]: 'required' }
   expect(reportConfig(sourcesOf([], environment)).warnings).toMatchObject([
@@ -138,7 +142,7 @@ test.for([
   ])
 })
 
-test('a node without security starts with secrets that it cannot read, and warns', () => {
+test('a node without security starts despite unreadable secrets, and warns', () => {
   const overrides = ['authorizer.class.name=', 'ssl.key.password=${vault:key}']
   const loaded = loadStaticConfig(sourcesOf(overrides, { KAFKA_SSL_KEYSTORE_CREDENTIALS: 'gone' }))
   expect(loaded.ok && loaded.value.warnings.length).toBe(2)
@@ -148,7 +152,7 @@ test.for([
   ['without backslashes', 'ssl.keystore.key=', '\n', 'sesame'],
   ['behind a comment sign', '#ssl.keystore.key=', '\\\n', 'sesame'],
   ['with padding, behind a comment sign', '#ssl.keystore.key=', '\\\n', 'sesame=='],
-])('a private key %s is not repeated as unknown keys', ([, before, lineEnd, lastLine]) => {
+])('a private key %s is not echoed as unknown keys', ([, before, lineEnd, lastLine]) => {
   const lines = ['-----BEGIN PRIVATE KEY-----', 'sesame/+0', lastLine, '-----END PRIVATE KEY-----']
   const sources = sourcesOf([])
   const propertiesText = `${sources.propertiesText}\n${before}${lines.join(lineEnd)}`

@@ -50,7 +50,7 @@ test.each<[Changes]>([
   [{ 'authorizer.class.name': '' }],
   [{ 'sasl.login.class': 'org.apache.kafka.common.security.kerberos.KerberosLogin' }],
   [{ 'max.connections.per.ip': '0', 'max.connections.per.ip.overrides': '10.0.0.1:1' }],
-])('%j is fine, as it is for Kafka', (changes) => {
+])('%j is valid, as in Kafka', (changes) => {
   expect(complaints(changes)).toEqual([])
 })
 
@@ -199,7 +199,7 @@ test.each<[Changes, string]>([
   ],
   [
     { ...brokerOnly, 'controller.quorum.auto.join.enable': 'true' },
-    'CONFIG_CONFLICT controller.quorum.auto.join.enable is for controllers: add that role to process.roles, or leave the key out.',
+    'CONFIG_CONFLICT controller.quorum.auto.join.enable requires the controller role: add it to process.roles, or remove the key.',
   ],
   [
     { ...brokerOnly, listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093' },
@@ -227,7 +227,7 @@ test.each<[Changes, string]>([
   ],
   [
     { 'log.dirs': 'C:\\kafka' },
-    'CONFIG_INVALID log.dirs=C:kafka has lost its backslashes, which a properties file takes for escapes: write it with / instead, as in C:/kafka.',
+    'CONFIG_INVALID log.dirs=C:kafka has lost its backslashes, which are escapes in a properties file: use / instead, as in C:/kafka.',
   ],
   [
     { 'cordoned.log.dirs': '/q' },
@@ -268,33 +268,33 @@ test.each<[Changes, string]>([
   ],
   [
     { 'share.coordinator.state.topic.min.isr': '99999' },
-    'CONFIG_INVALID Invalid value 99999 for configuration share.coordinator.state.topic.min.isr: Not a number of type SHORT; it takes a whole number from 1 to 32767 (server.properties)',
+    'CONFIG_INVALID Invalid value 99999 for configuration share.coordinator.state.topic.min.isr: Not a number of type SHORT; expected an integer from 1 to 32767 (server.properties)',
   ],
   [
     { 'authorizer.class.name': 'org.example.Acls' },
-    "CONFIG_UNSUPPORTED authorizer.class.name=org.example.Acls: no Java classes are loaded here. For Kafka's ACLs set it to org.apache.kafka.metadata.authorizer.StandardAuthorizer.",
+    "CONFIG_UNSUPPORTED authorizer.class.name=org.example.Acls: Samsa does not load Java classes. To use Kafka's ACLs, set it to org.apache.kafka.metadata.authorizer.StandardAuthorizer.",
   ],
   [
     {
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'super.users': 'User:a; admin;',
     },
-    'CONFIG_INVALID super.users has "admin", which is not a principal: write User:admin, with semicolons between principals.',
+    'CONFIG_INVALID super.users contains "admin", which is not a principal: write User:admin, with semicolons between principals.',
   ],
   [
     {
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'early.start.listeners': 'OTHER',
     },
-    'CONFIG_CONFLICT early.start.listeners has OTHER, which is not a listener of this node: choose from PLAINTEXT,CONTROLLER.',
+    'CONFIG_CONFLICT early.start.listeners contains OTHER, which is not a listener of this node: choose from PLAINTEXT,CONTROLLER.',
   ],
   [
     { 'remote.log.storage.system.enable': 'true' },
-    'CONFIG_UNSUPPORTED remote.log.storage.system.enable=true: tiered storage is not built, and old segments would be kept nowhere else: remove the key to start all the same.',
+    'CONFIG_UNSUPPORTED remote.log.storage.system.enable=true: Samsa does not support tiered storage, so old segments would not be kept remotely: remove the key to start without it.',
   ],
   [
     { 'create.topic.policy.class.name': 'org.example.Names' },
-    'CONFIG_UNSUPPORTED create.topic.policy.class.name=org.example.Names: no Java classes are loaded here, and what this one decides would go undecided: remove the key to start all the same.',
+    'CONFIG_UNSUPPORTED create.topic.policy.class.name=org.example.Names: Samsa does not load Java classes, so this class would have no effect: remove the key to start without it.',
   ],
   [
     { 'group.consumer.heartbeat.interval.ms': '4000' },
@@ -318,15 +318,15 @@ test.each<[Changes, string]>([
   ],
   [
     { 'samsa.request.memory.bytes.max': '8000000' },
-    'CONFIG_CONFLICT samsa.request.memory.bytes.max (8000000) must be at least twice socket.request.max.bytes (104857600), or such a request never finds room.',
+    'CONFIG_CONFLICT samsa.request.memory.bytes.max (8000000) must be at least twice socket.request.max.bytes (104857600), or a request of that size cannot be received.',
   ],
   [
     { 'samsa.http.address': 'localhost' },
-    'CONFIG_INVALID Invalid value localhost for configuration samsa.http.address: It must be host:port, or a port alone for all addresses (server.properties)',
+    'CONFIG_INVALID Invalid value localhost for configuration samsa.http.address: It must be host:port, or only a port for all interfaces (server.properties)',
   ],
   [
     { 'samsa.http.address': ':9093' },
-    'CONFIG_CONFLICT samsa.http.address and listeners both have port 9093: each needs one of its own.',
+    'CONFIG_CONFLICT samsa.http.address and listeners both use port 9093: choose different ports.',
   ],
 ])('%j does not start: %s', (changes, complaint) => {
   expect(complaints(changes)).toEqual([complaint])
@@ -341,7 +341,7 @@ test.each<[Changes, string]>([
     { 'replica.lag.time.max.ms': '100' },
     'CONFIG_CONFLICT replica.fetch.wait.max.ms should always be less than or equal to replica.lag.time.max.ms to prevent frequent changes in ISR',
   ],
-])('%j does not start, among others since: %s', (changes, complaint) => {
+])('%j does not start, and its errors include: %s', (changes, complaint) => {
   expect(complaints(changes)).toContain(complaint)
 })
 
@@ -355,7 +355,7 @@ test.each([
   expect(startupWith({ 'samsa.http.address': value }).httpAddress).toEqual(address)
 })
 
-test('everything that is wrong is told at once, with its key', () => {
+test('all errors are reported at once, each with its key', () => {
   const loaded = loadStaticConfig({
     propertiesText: propertiesWith({ 'num.partitions': 'x', 'node.id': undefined }),
     environment: { KAFKA_NUM_IO_THREADS: '0' },
@@ -374,7 +374,7 @@ test('everything that is wrong is told at once, with its key', () => {
     [
       'CONFIG_INVALID',
       'num.partitions',
-      'Invalid value x for configuration num.partitions: Not a number of type INT; it takes a whole number from 1 to 2147483647 (server.properties)',
+      'Invalid value x for configuration num.partitions: Not a number of type INT; expected an integer from 1 to 2147483647 (server.properties)',
     ],
     [
       'CONFIG_INVALID',
@@ -389,11 +389,11 @@ test('everything that is wrong is told at once, with its key', () => {
   ])
 })
 
-test('a file that cannot be read as properties is told with its line', () => {
+test('a syntax error in the properties file is reported with its line', () => {
   const loaded = loadStaticConfig({ propertiesText: `${propertiesWith()}\nfoo=\\u12` })
   const [error] = loaded.ok ? [] : loaded.failure
   expect(error?.message).toMatch(
-    /^server\.properties, line \d+: \\u must be followed by four hexadecimal digits; in a Windows path /,
+    /^server\.properties, line \d+: \\u must be followed by four hexadecimal digits; in a Windows path, /,
   )
 })
 
@@ -408,7 +408,7 @@ test('an override wins over the environment, which wins over the file', () => {
   expect(read({ KAFKA_NUM_PARTITIONS: '3' }, ['num.partitions=4', 'num.partitions = 5'])).toBe(' 5')
 })
 
-test('addresses of a file are not those of listeners that the environment sets', () => {
+test("the file's advertised listeners are dropped if the environment sets other listeners", () => {
   const advertisedWith = (environment: Record<string, string>): string | undefined => {
     const propertiesText = propertiesWith({ 'advertised.listeners': 'PLAINTEXT://x:1' })
     const loaded = loadStaticConfig({ propertiesText, environment })
@@ -428,7 +428,7 @@ test('the value of an override may hold any character', () => {
   expect(loaded.ok && loaded.value.rack).toBe('a=b, c')
 })
 
-test('unknown keys are warned of, known ones without use here are listed, and neither hinders', () => {
+test('unknown keys get warnings and unused keys are listed, but neither prevents a start', () => {
   const { warnings, unusedKeys, given } = startupWith({
     'foo.bar': 'x',
     'samsa.no.such.key': 'y',
@@ -452,7 +452,7 @@ test('unknown keys are warned of, known ones without use here are listed, and ne
   expect(given.get('foo.bar')).toBe('x')
 })
 
-test('a key with a slip in its name is ignored, and the one that was meant is named', () => {
+test('a misspelled key is ignored, with a suggestion', () => {
   const slips = {
     'num.partition': 'num.partitions',
     'log.rentention.ms': 'log.retention.ms',
@@ -464,37 +464,37 @@ test('a key with a slip in its name is ignored, and the one that was meant is na
   )
 })
 
-test('a key from somewhere else is ignored, and what to do instead is said', () => {
+test('a key from another context is ignored, with advice', () => {
   const environment = { KAFKA_CFG_LOG_RETENTION_MS: '5', KAFKA_HOME: '/opt', KAFKA_JMX_PORT: '9' }
   const propertiesText = propertiesWith({ 'zookeeper.connect': 'zoo:2181', 'retention.ms': '5' })
   const loaded = loadStaticConfig({ propertiesText, environment })
   const warnings = loaded.ok ? loaded.value.warnings : []
   expect(warnings.map(({ message }) => message.split('is ignored. ')[1])).toEqual([
-    'Kafka has had no ZooKeeper since 4.0, and this node needs none: remove the key.',
-    'It is a config of topics; what holds for those that do not set it is log.retention.ms.',
-    'Write the variable without CFG_.',
+    'ZooKeeper was removed in Kafka 4.0, and Samsa does not use it: remove the key.',
+    'It is a topic config; the broker-wide default is log.retention.ms.',
+    'Remove CFG_ from the variable name.',
   ])
 })
 
 test.each([
   [
     '\u00a0log.retention.ms',
-    'There is an invisible character in it (U+00A0): type log.retention.ms anew.',
+    'It contains an invisible character (U+00A0): retype log.retention.ms.',
   ],
   [
     'log.retention.ms\u200b',
-    'There is an invisible character in it (U+200B): type log.retention.ms anew.',
+    'It contains an invisible character (U+200B): retype log.retention.ms.',
   ],
   ['LOG_RETENTION_MS', 'Did you mean log.retention.ms?'],
   ['kafka.log.retention.ms', 'Did you mean log.retention.ms?'],
-  ['advertised.host.name', 'Write it into advertised.listeners, as in PLAINTEXT://host:9092.'],
-  ['bootstrap.servers', 'It is a config of clients.'],
+  ['advertised.host.name', 'Use advertised.listeners instead, as in PLAINTEXT://host:9092.'],
+  ['bootstrap.servers', 'It is a client config.'],
   ['constructor', ''],
-])('%j is no key, and what was meant is said: %s', (key, hint) => {
+])('the unknown key %j gets the hint: %s', (key, hint) => {
   expect(unknownKeyHint(key).trim()).toBe(hint)
 })
 
-test('roles, listeners, quorum and folders are read', () => {
+test('roles, listeners, quorum and directories are parsed', () => {
   const config = startupWith({
     listeners: 'a://h:1,B://[::1]:0,CONTROLLER://:9093',
     'listener.security.protocol.map': 'A:PLAINTEXT,b:PLAINTEXT,CONTROLLER:PLAINTEXT',
@@ -540,7 +540,7 @@ test('roles, listeners, quorum and folders are read', () => {
   })
 })
 
-test('log.dir counts where log.dirs is not set, and a metadata folder may be its own', () => {
+test('log.dir applies if log.dirs is not set, and metadata.log.dir can differ', () => {
   expect(startupWith({ 'log.dirs': undefined, 'log.dir': '/q' })).toMatchObject({
     logDirs: ['/q'],
     metadataLogDir: '/q',
@@ -550,7 +550,7 @@ test('log.dir counts where log.dirs is not set, and a metadata folder may be its
   expect(startupWith().rack).toBeNull()
 })
 
-test('without advertised listeners a client is told the address that it dialled, or the bound one', () => {
+test('without advertised.listeners, the bound address or the one that the client connected to is advertised', () => {
   const local = { host: '10.0.0.7', port: 40_000 }
   const bound = startupWith({ listeners: 'PLAINTEXT://broker.example:9092,CONTROLLER://:0' })
   expect(advertisedAddress(bound, 'PLAINTEXT', local)).toEqual({
@@ -563,7 +563,7 @@ test('without advertised listeners a client is told the address that it dialled,
   expect(advertisedAddress(all, 'GONE', local)).toEqual(local)
 })
 
-test('an advertised address wins, and its empty host or port 0 leave those dialled', () => {
+test('an advertised address wins, except for an empty host or port 0', () => {
   const local = { host: '10.0.0.7', port: 40_000 }
   const of = (advertised: string): unknown =>
     advertisedAddress(startupWith({ 'advertised.listeners': advertised }), 'PLAINTEXT', local)
@@ -572,7 +572,7 @@ test('an advertised address wins, and its empty host or port 0 leave those diall
   expect(of('PLAINTEXT://kafka.example:0')).toEqual({ host: 'kafka.example', port: 40_000 })
 })
 
-test('a controller on all addresses tells the others the host that controller.quorum.voters has for it', () => {
+test('a controller bound to all interfaces advertises its host from controller.quorum.voters', () => {
   const voters = { 'controller.quorum.voters': '1@one.example:9093,2@two.example:9093' }
   const told = (changes: Changes): unknown => quorumEndpoints(startupWith(changes), 0)
   expect(told(voters)).toEqual([{ name: 'CONTROLLER', host: 'one.example', port: 9093 }])
@@ -591,17 +591,20 @@ test.for([
   ['EXTERNAL_TLS', '', 'add EXTERNAL_TLS:SSL to'],
   ['SASL_OUTER', '', 'add SASL_OUTER:SASL_SSL to'],
   ['OUTER', ',SSL://:3', 'add it to listener.security.protocol.map with SSL, SASL_SSL'],
-] as const)('the advice for the unmapped listener %s does not open it', ([name, more, advice]) => {
-  const overrides = [
-    `listeners=${name}://:1,CONTROLLER://:2${more}`,
-    'listener.security.protocol.map=CONTROLLER:PLAINTEXT,SSL:SSL',
-  ]
-  const { errors } = reportConfig({
-    propertiesText: loneNodeProperties({ logDir: '/d' }),
-    overrides,
-  })
-  expect(errors[0]?.message).toContain(advice)
-})
+] as const)(
+  'the advice for the unmapped listener %s does not suggest an insecure protocol',
+  ([name, more, advice]) => {
+    const overrides = [
+      `listeners=${name}://:1,CONTROLLER://:2${more}`,
+      'listener.security.protocol.map=CONTROLLER:PLAINTEXT,SSL:SSL',
+    ]
+    const { errors } = reportConfig({
+      propertiesText: loneNodeProperties({ logDir: '/d' }),
+      overrides,
+    })
+    expect(errors[0]?.message).toContain(advice)
+  },
+)
 
 test.for([
   ['SASL_SSL', 'PLAINTEXT', ['are not encrypted and need no SASL login']],

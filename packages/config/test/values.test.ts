@@ -167,7 +167,7 @@ test.each<[ConfigType, string, string, string]>([
   expect(textOf(type, valid, text)).toBe(expected)
 })
 
-test('a password never stands in a complaint', () => {
+test('an error message never contains a password', () => {
   const key: ConfigKey = { ...keyOf('int', '[1,...]'), isSensitive: true }
   for (const text of ['hunter2', '-5']) {
     const result = parseValue(key, text)
@@ -177,7 +177,7 @@ test('a password never stands in a complaint', () => {
   }
 })
 
-test('a long keeps all its digits as text and is the nearest safe number', () => {
+test('a long keeps all its digits as text, and its number is clamped to the safe range', () => {
   const result = parseValue(keyOf('long'), '9223372036854775807')
   expect(result).toMatchObject({
     ok: true,
@@ -187,7 +187,7 @@ test('a long keeps all its digits as text and is the nearest safe number', () =>
   expect(least).toMatchObject({ ok: true, value: { number: Number.MIN_SAFE_INTEGER } })
 })
 
-test('every 64-bit integer is read, and every integer beyond is not', () => {
+test('every 64-bit integer is parsed, and no larger one', () => {
   fc.assert(
     fc.property(fc.bigInt({ min: -(2n ** 65n), max: 2n ** 65n }), (value) => {
       const isLong = BigInt.asIntN(64, value) === value
@@ -196,7 +196,7 @@ test('every 64-bit integer is read, and every integer beyond is not', () => {
   )
 })
 
-test('every double is told as text that reads back as itself', () => {
+test('every double round-trips through its text', () => {
   fc.assert(
     fc.property(fc.double(), (value) => {
       expect(javaDouble(javaDoubleText(value))).toBe(value)
@@ -216,11 +216,11 @@ test.each([
   [2_147_483_647, '2.147483647E9'],
   [1.7976931348623157e308, '1.7976931348623157E308'],
   [123.456, '123.456'],
-])('%d is told as %s, as Java does', (value, text) => {
+])('%d is formatted as %s, as in Java', (value, text) => {
   expect(javaDoubleText(value)).toBe(text)
 })
 
-test('trimming takes control characters and blanks, and leaves other spaces', () => {
+test('trimming removes control characters and spaces, but no other whitespace', () => {
   expect(javaTrim('\u0000\t a b \r\n')).toBe('a b')
   expect(javaTrim('\u00a0a\u2003')).toBe('\u00a0a\u2003')
   expect(javaTrim(' \t')).toBe('')
@@ -236,7 +236,7 @@ test.each([
   expect(javaSplit(text, ',')).toEqual(pieces)
 })
 
-test('a value of nothing but blanks and commas costs no more than its length', () => {
+test('a value with a long run of spaces is parsed in linear time', () => {
   const text = `a${' '.repeat(1_000_000)}b`
   expect(textOf('list', 'any', text)).toBe(text)
 })

@@ -1,9 +1,9 @@
 /**
- * Every key of `server.properties` in Kafka 4.3.1, and the three that exist as dynamic values only.
- * A line: name | type | default | valid values | importance | update mode [| internal].
+ * Every `server.properties` key in Kafka 4.3.1. Row format: name | type | default | valid values | importance |
+ * update mode [| internal].
  *
- * `null` is no default, `''` the empty text. One deviation: `listeners` and
- * `listener.security.protocol.map` are read-only here, since listeners do not change while a node runs.
+ * `null` means no default, and `''` the empty string. Unlike in Kafka, `listeners` and
+ * `listener.security.protocol.map` are read-only, because listeners cannot change at runtime.
  */
 export const brokerKeyRows: string = `
 add.partitions.to.txn.retry.backoff.max.ms | int | 100 | [0,...] | high | read-only
@@ -368,14 +368,14 @@ unstable.api.versions.enable | boolean | false | any | high | read-only | intern
 unstable.feature.versions.enable | boolean | false | any | high | read-only | internal
 `
 
-/** Not in 'server.properties': set by IncrementalAlterConfigs alone, and described only when set. */
+/** Dynamic-only keys, which are not allowed in `server.properties`. DescribeConfigs lists them only when set. */
 export const dynamicOnlyKeyRows: string = `
 follower.replication.throttled.rate | long | 9223372036854775807 | [0,...] | medium | cluster-wide
 leader.replication.throttled.rate | long | 9223372036854775807 | [0,...] | medium | cluster-wide
 replica.alter.log.dirs.io.max.bytes.per.second | long | 9223372036854775807 | [0,...] | medium | cluster-wide
 `
 
-/** Kafka's authorizer reads these itself, so they are described only when set. */
+/** Keys that Kafka's authorizer reads directly, so DescribeConfigs lists them only when set. */
 export const authorizerKeyRows: string = `
 allow.everyone.if.no.acl.found | boolean | false | any | medium | read-only | internal
 super.users | string | null | any | medium | read-only | internal

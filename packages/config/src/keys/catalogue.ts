@@ -10,25 +10,25 @@ import { topicKeysWithoutEffect } from './about.table.ts'
 import { meaningOf } from './meaning.ts'
 import { validValuesOf } from './valid-values.ts'
 
-/** What a key is set for. */
+/** The type of resource that a config key applies to. */
 export type KeyScope = 'topic' | 'broker' | 'group' | 'client metrics'
 
-/** All that there is to say of a key. */
+/** The documentation of a config key. */
 export interface KeyDescription {
   readonly name: string
   readonly scope: KeyScope
   readonly meaning: string
   readonly type: string
-  /** As text; null when there is none. */
+  /** The default as text; null if there is none. */
   readonly defaultText: string | null
   readonly isRequired: boolean
   /** Allowed values in words. */
   readonly validValues: string
-  /** `read-only` keys take a restart, `per-broker` ones cannot be set for all brokers at once. */
+  /** `read-only` keys need a restart to change, and `per-broker` keys cannot be set cluster-wide. */
   readonly update: UpdateMode
-  /** False where it cannot stand in `server.properties`. */
+  /** Whether the key is allowed in `server.properties`. */
   readonly isStatic: boolean
-  /** Broker keys that count where this one is not set, best first. */
+  /** Broker keys that provide the value if this key is not set, in order of precedence. */
   readonly behind: readonly string[]
   readonly isUsed: boolean
 }
@@ -48,7 +48,7 @@ function describe(scope: KeyScope, key: ConfigKey): Omit<KeyDescription, 'update
   }
 }
 
-/** Configs of resources may change at any time. */
+/** Describes topic, group or client metrics configs, all of which can change at runtime. */
 function named(scope: KeyScope, keys: ReadonlyMap<string, TopicKey>): KeyDescription[] {
   return [...keys.values()].map((key) => ({
     ...describe(scope, key),
@@ -57,7 +57,7 @@ function named(scope: KeyScope, keys: ReadonlyMap<string, TopicKey>): KeyDescrip
   }))
 }
 
-/** Every key of a node and of what it serves, in order of name. */
+/** Describes every broker, topic, group and client metrics config, sorted by name. */
 export function describedKeys(): KeyDescription[] {
   const broker = [...staticKeys.values(), ...dynamicOnlyKeys.values()].map(
     (key): KeyDescription => ({ ...describe('broker', key), update: key.update, behind: [] }),

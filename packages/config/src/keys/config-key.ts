@@ -12,13 +12,13 @@ export type ConfigType =
 
 export type Importance = 'high' | 'medium' | 'low'
 
-/** Who may change a key while the node runs (KIP-226). */
+/** Whether and at which scope a key can be changed at runtime (KIP-226). */
 export type UpdateMode = 'read-only' | 'per-broker' | 'cluster-wide'
 
-/** Values that a key allows, beyond those of its type. */
+/** A restriction on a key's values in addition to its type. */
 export type Constraint =
   | { readonly kind: 'any' }
-  /** Both ends included; `max` null is no bound; `also` one value outside that is allowed too. */
+  /** An inclusive range. A null `max` is unbounded, and `also` is one extra allowed value. */
   | {
       readonly kind: 'range'
       readonly min: number
@@ -31,7 +31,7 @@ export type Constraint =
       readonly isCaseInsensitive: boolean
     }
   | { readonly kind: 'notBlank' }
-  /** A set in the order given: duplicates go, `values` null allows any. */
+  /** A list with duplicates removed, in the given order. A null `values` allows any element. */
   | {
       readonly kind: 'set'
       readonly values: readonly string[] | null
@@ -41,45 +41,45 @@ export type Constraint =
   | { readonly kind: 'throttledReplicas' }
   /** `earliest`, `latest` or `by_duration:` with an ISO 8601 duration. */
   | { readonly kind: 'offsetReset' }
-  /** `id@host:port` each. */
+  /** A list of `id@host:port`. */
   | { readonly kind: 'quorumVoters' }
-  /** `host:port` each. */
+  /** A list of `host:port`. */
   | { readonly kind: 'bootstrapServers' }
   /** `host:port`, `:port` or `port`; empty for none. */
   | { readonly kind: 'httpAddress' }
 
-/** One row of a key table. */
+/** The definition of a config key. */
 export interface ConfigKey {
   readonly name: string
   readonly type: ConfigType
-  /** As text; null when there is none. */
+  /** The default as text; null if there is none. */
   readonly defaultText: string | null
   readonly isRequired: boolean
   readonly constraint: Constraint
   readonly importance: Importance
-  /** Left out of DescribeConfigs unless somebody has set it. */
+  /** Omitted from DescribeConfigs unless it is set. */
   readonly isInternal: boolean
-  /** Never told to anybody. */
+  /** The value is secret and is never returned or logged. */
   readonly isSensitive: boolean
-  /** What it means; null for a key that is known and does nothing here. */
+  /** The key's description; null if Samsa accepts the key but does not use it. */
   readonly about: string | null
 }
 
 export interface BrokerKey extends ConfigKey {
   readonly update: UpdateMode
-  /** One of our own: stays out of DescribeConfigs unless asked for by name. */
+  /** True for `samsa.*` keys, which DescribeConfigs returns only if requested by name. */
   readonly isOurs: boolean
 }
 
-/** A broker key that stands in for a topic config which the topic does not set. */
+/** A broker key that provides the default of a topic config. */
 export interface Fallback {
   readonly name: string
-  /** What its value is multiplied by (`log.retention.hours` for `retention.ms`: 3,600,000). */
+  /** Unit conversion factor, such as 3,600,000 from `log.retention.hours` to `retention.ms`. */
   readonly times: number
 }
 
 export interface TopicKey extends ConfigKey {
-  /** The first one that is set wins; empty where a topic config has no broker key. */
+  /** Broker keys that provide the default; the first one that is set wins. Empty if there are none. */
   readonly fallbacks: readonly Fallback[]
 }
 

@@ -12,18 +12,18 @@ function byName<Key extends { readonly name: string }>(
   return new Map(keys.map((key) => [key.name, key]))
 }
 
-/** Every config of a topic. */
+/** All topic configs by name. */
 export const topicKeys: ReadonlyMap<string, TopicKey> = byName(
   parseTopicRows(topicKeyRows, topicAbout),
 )
 
-/** Texts of the broker keys behind topic configs, made from those of the topic configs. */
+/** Builds the descriptions of broker keys that are defaults of topic configs. */
 function fallbackAbout(): Record<string, string> {
   const about: Record<string, string> = {}
   for (const key of topicKeys.values()) {
     if (topicKeysWithoutEffect.includes(key.name)) continue
     for (const { name } of key.fallbacks) {
-      about[name] = `For topics that do not set ${key.name} themselves. ${key.about ?? ''}`
+      about[name] = `Default for the topic config ${key.name}. ${key.about ?? ''}`
     }
   }
   return about
@@ -31,27 +31,27 @@ function fallbackAbout(): Record<string, string> {
 
 const about: Readonly<Record<string, string>> = { ...fallbackAbout(), ...brokerAbout }
 
-/** Every key that `server.properties` may hold: Kafka's, and then our own. */
+/** All keys allowed in `server.properties`: Kafka's, then Samsa's. */
 export const staticKeys: ReadonlyMap<string, BrokerKey> = byName([
   ...parseBrokerRows(brokerKeyRows, about),
   ...parseBrokerRows(authorizerKeyRows, about),
   ...parseBrokerRows(samsaKeyRows, about),
 ])
 
-/** Keys of a broker that exist as dynamic values only. */
+/** Broker keys that can only be set dynamically. */
 export const dynamicOnlyKeys: ReadonlyMap<string, BrokerKey> = byName(
   parseBrokerRows(dynamicOnlyKeyRows, about),
 )
 
-/** Every config of a group. */
+/** All group configs by name. */
 export const groupKeys: ReadonlyMap<string, TopicKey> = byName(parseTopicRows(groupKeyRows, {}))
 
-/** Every config of a client metrics subscription. */
+/** All configs of a client metrics subscription by name. */
 export const clientMetricsKeys: ReadonlyMap<string, TopicKey> = byName(
   parseTopicRows(clientMetricsKeyRows, {}),
 )
 
-/** Every quota of users, clients and addresses. */
+/** All user, client and IP quota keys by name. */
 export const quotaKeys: ReadonlyMap<string, TopicKey> = byName(parseTopicRows(quotaKeyRows, {}))
 
 const listenerOverride = /^listener\.name\.[^.]*\.(.*)$/
@@ -74,7 +74,7 @@ export function listenerBaseName(name: string): string | undefined {
   )
 }
 
-/** The key of that name, dynamic ones and those of one listener included. */
+/** Finds a broker key by name, including dynamic-only and listener-prefixed keys. */
 export function findBrokerKey(name: string): BrokerKey | undefined {
   const key = staticKeys.get(name) ?? dynamicOnlyKeys.get(name)
   if (key !== undefined) return key
@@ -82,14 +82,14 @@ export function findBrokerKey(name: string): BrokerKey | undefined {
   return base === undefined ? undefined : staticKeys.get(base)
 }
 
-/** Names under which the value of one setting may be found, best first, with their units. */
+/** Maps each name in a group of synonyms to the whole group. */
 function groupOf(names: readonly Fallback[]): [string, readonly Fallback[]][] {
   return names.map(({ name }) => [name, names])
 }
 
 /**
- * Broker keys that share a setting: `log.retention.ms`, then minutes, then hours. The scheduler's
- * interval is a fallback of `log.flush.interval.ms`, and is nobody's synonym itself.
+ * Broker keys that are synonyms, such as `log.retention.ms`, `.minutes` and `.hours`.
+ * `log.flush.scheduler.interval.ms` is a fallback of `log.flush.interval.ms` but has no synonyms itself.
  */
 const sharedSettings: ReadonlyMap<string, readonly Fallback[]> = new Map(
   [...topicKeys.values()]
@@ -98,7 +98,7 @@ const sharedSettings: ReadonlyMap<string, readonly Fallback[]> = new Map(
     .filter(([name]) => name !== 'log.flush.scheduler.interval.ms'),
 )
 
-/** All names of the setting behind a key, best first (KIP-226 synonyms). */
+/** A key's synonyms (KIP-226), including itself, in order of precedence. */
 export function synonymsOf(name: string): readonly Fallback[] {
   const shared = sharedSettings.get(name)
   if (shared !== undefined) return shared

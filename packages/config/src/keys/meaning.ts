@@ -7,18 +7,18 @@ function readRow(row: string): [name: string, meaning: string] {
   return [row.slice(0, bar), row.slice(bar + 3)]
 }
 
-/** Texts of what this node does not use, those of the keys behind topic configs made from theirs. */
+/** Descriptions of unused keys. Broker defaults of topic configs reuse the topic config's description. */
 const meanings: ReadonlyMap<string, string> = new Map([
   ...[...topicKeys.values()].flatMap(({ name, about, fallbacks }) =>
     fallbacks.map((behind): [string, string] => [
       behind.name,
-      `For topics that do not set ${name} themselves. ${about}`,
+      `Default for the topic config ${name}. ${about}`,
     ]),
   ),
   ...unusedAboutRows.trim().split('\n').map(readRow),
 ])
 
-/** What a key means, whether this node uses it or not; '' where nobody has said. */
+/** A key's description, whether or not Samsa uses the key; '' if there is none. */
 export function meaningOf({ about, name }: ConfigKey): string {
   return about ?? meanings.get(name) ?? ''
 }

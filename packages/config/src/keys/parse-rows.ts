@@ -52,7 +52,7 @@ function listed(text: string): string[] {
   return text.slice(text.indexOf('[') + 1, text.indexOf(']')).split(', ')
 }
 
-/** Valid values as the tables write them, which is nearly as Kafka's documentation does. */
+/** Parses the valid-values column, whose notation is close to that of Kafka's documentation. */
 export function parseConstraint(type: ConfigType, text: string): Constraint {
   if (text === 'throttled replicas') return { kind: 'throttledReplicas' }
   if (text === 'offset reset') return { kind: 'offsetReset' }
@@ -81,7 +81,7 @@ function defaultOf(text: string): string | null {
 
 interface Row {
   readonly key: ConfigKey
-  /** Sixth column: what it means differs between tables. */
+  /** The sixth column: the update mode for broker keys, the fallbacks for other keys. */
   readonly last: string
 }
 
@@ -132,7 +132,7 @@ function parseFallbacks(text: string): Fallback[] {
   })
 }
 
-/** Rows whose last column says which broker keys a config falls back to. */
+/** Parses rows whose sixth column lists the broker keys that provide the default. */
 export function parseTopicRows(rows: string, about: Readonly<Record<string, string>>): TopicKey[] {
   return parseRows(rows, about).map(({ key, last }) => ({
     ...key,

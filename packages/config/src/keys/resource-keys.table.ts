@@ -1,7 +1,6 @@
 /**
- * Configs of the resources that are neither broker nor topic, in Kafka 4.3.1: groups, client metrics
- * subscriptions, quotas of users and clients, quotas of addresses.
- * A line: name | type | default | valid values | importance | broker key it falls back to.
+ * Configs of groups, client metrics subscriptions and quotas in Kafka 4.3.1. Row format: name | type | default |
+ * valid values | importance | broker key that provides the default.
  */
 export const groupKeyRows: string = `
 consumer.assignment.interval.ms | int | 1000 | [0,...] | medium | group.consumer.assignment.interval.ms

@@ -1,6 +1,6 @@
 /**
- * Keys of our own: read from the same sources as Kafka's, described only when asked for by name.
- * A line: name | type | default | valid values | importance | update mode.
+ * Samsa's own keys. They are read from the same sources as Kafka's, but DescribeConfigs returns them only if
+ * requested by name. Row format: name | type | default | valid values | importance | update mode.
  */
 export const samsaKeyRows: string = `
 samsa.append.group.bytes.max | int | 1048576 | [65536,...,67108864] | low | read-only

@@ -1,7 +1,6 @@
 /**
- * Every config of a topic in Kafka 4.3.1.
- * A line: name | type | default | valid values | importance | broker keys it falls back to, first one
- * that is set wins, each with what its value is multiplied by [| internal].
+ * Every topic config in Kafka 4.3.1. Row format: name | type | default | valid values | importance | broker keys
+ * that provide the default, in order of precedence and with unit factors [| internal].
  */
 export const topicKeyRows: string = `
 cleanup.policy | list | delete | [compact, delete] | medium | log.cleanup.policy

@@ -2,14 +2,14 @@ import type { ConfigKey } from './config-key.ts'
 
 const kinds: Readonly<Record<ConfigKey['type'], string>> = {
   boolean: 'true or false',
-  string: 'any text',
-  int: 'a whole number',
-  short: 'a whole number',
-  long: 'a whole number',
+  string: 'a string',
+  int: 'an integer',
+  short: 'an integer',
+  long: 'an integer',
   double: 'a number',
-  list: 'a list, by commas',
-  class: "a Java class of Kafka's own; others are not loaded",
-  password: 'any text; it is never told',
+  list: 'a comma-separated list',
+  class: "one of Kafka's built-in Java classes; others are not loaded",
+  password: 'a string; the value is never shown',
 }
 
 function rangeText(kind: string, min: number, max: number | null, also: number | null): string {
@@ -17,7 +17,7 @@ function rangeText(kind: string, min: number, max: number | null, also: number |
   return also === null ? range : `${range}, or ${also}`
 }
 
-/** What a key takes, for people: `a whole number from 1 to 9, or -1`. */
+/** Describes a key's valid values for users, such as `an integer from 1 to 9, or -1`. */
 export function validValuesOf({ type, constraint }: ConfigKey): string {
   switch (constraint.kind) {
     case 'any':
@@ -27,21 +27,21 @@ export function validValuesOf({ type, constraint }: ConfigKey): string {
     case 'oneOf':
       return `one of ${constraint.values.join(', ')}`
     case 'notBlank':
-      return 'any text that is not empty'
+      return 'a non-empty string'
     case 'set': {
       const { values, allowsEmpty } = constraint
-      const what = values === null ? kinds[type] : `any of ${values.join(', ')}, by commas`
+      const what = values === null ? kinds[type] : `a comma-separated list of ${values.join(', ')}`
       return allowsEmpty ? what : `${what}, not empty`
     }
     case 'throttledReplicas':
-      return 'partition:broker pairs, by commas, or * for all'
+      return 'comma-separated partition:broker pairs, or * for all'
     case 'offsetReset':
       return 'earliest, latest, or by_duration: with a duration such as PT1H or P7D'
     case 'quorumVoters':
-      return 'id@host:port, by commas'
+      return 'a comma-separated list of id@host:port'
     case 'bootstrapServers':
-      return 'host:port, by commas'
+      return 'a comma-separated list of host:port'
     case 'httpAddress':
-      return 'host:port, or a port alone for all addresses; empty for none'
+      return 'host:port, or only a port for all interfaces; empty to disable'
   }
 }

@@ -10,7 +10,7 @@ function differing(
   )
 }
 
-/** Keys whose dynamic values differ, and all whose value hangs on theirs. */
+/** The keys whose dynamic values differ, together with their synonyms. */
 export function changedKeys(before: ConfigLayers, after: ConfigLayers): ReadonlySet<string> {
   const names = [
     ...differing(before.perBroker, after.perBroker),

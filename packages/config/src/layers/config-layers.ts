@@ -14,26 +14,26 @@ import { parseValue } from '../values/parse-value.ts'
 import { CLUSTER_DEFAULT, configSource, resourceType, type StoredConfigs } from './config-source.ts'
 import { effectiveDynamic } from './dynamic-rules.ts'
 
-/** Where a node's values come from, best first; each as it was written. Immutable. */
+/** The sources of a node's config values as raw strings, in order of precedence. Immutable. */
 export interface ConfigLayers {
-  /** Set for this broker. */
+  /** Dynamic configs of this broker. */
   readonly perBroker: ReadonlyMap<string, string>
-  /** Set for all brokers. */
+  /** Dynamic cluster-wide defaults. */
   readonly clusterDefault: ReadonlyMap<string, string>
   readonly given: ReadonlyMap<string, string>
 }
 
-/** A place where a setting has a value. */
+/** A config value together with its source. */
 export interface SetValue {
   readonly name: string
   readonly text: string
-  /** A `configSource`. */
+  /** A `configSource` code. */
   readonly source: number
-  /** Unit of the value in that of the setting's first name. */
+  /** Factor that converts the value to the unit of the setting's primary key. */
   readonly times: number
 }
 
-/** The layers of node `id` as an image has them. */
+/** Builds a node's config layers from its static configuration and the stored dynamic configs. */
 export function layersOf(
   config: Pick<StaticConfig, 'given' | 'nodeId'>,
   configs: StoredConfigs,
@@ -46,7 +46,7 @@ export function layersOf(
   }
 }
 
-/** Every place where the setting behind `name` has a value, best first, its default last. */
+/** All values of a key and its synonyms in order of precedence, with the default last. */
 export function valuesOf(layers: ConfigLayers, name: string): SetValue[] {
   const synonyms = synonymsOf(name)
   const from = (layer: ReadonlyMap<string, string>, source: number): SetValue[] =>
@@ -66,12 +66,12 @@ export function valuesOf(layers: ConfigLayers, name: string): SetValue[] {
   ]
 }
 
-/** Keys that exist as dynamic values only have no default there. */
+/** The default of a static key. Dynamic-only keys have none here. */
 function defaultTextOf(name: string): string | null {
   return staticKeys.get(name)?.defaultText ?? null
 }
 
-/** A value as its key reads it; unreadable ones and unknown keys give null. */
+/** Parses a value by its key's type. Returns null for an invalid value or an unknown key. */
 export function readAs(name: string, text: string): ConfigValue | null {
   const key = findBrokerKey(name)
   if (key === undefined) return null
@@ -79,10 +79,10 @@ export function readAs(name: string, text: string): ConfigValue | null {
   return result.ok ? result.value : null
 }
 
-/** What holds for a setting of this broker, in the unit of its first name; null when nothing is set. */
+/** The effective value of a broker config, in the unit of its primary key; null if it has none. */
 export function brokerValue(layers: ConfigLayers, name: string): ConfigValue | null {
   const values = valuesOf(layers, name)
-  // What is said of one listener holds for it, whoever says something of all of them.
+  // A listener-prefixed value overrides the unprefixed key in every layer.
   const best = (isOfListener(name) && values.find((value) => value.name === name)) || values[0]
   if (best === undefined) return dynamicOnlyDefault(name)
   const value = readAs(best.name, best.text)
@@ -101,7 +101,7 @@ function scaled(value: ConfigValue, times: number): ConfigValue {
   return { ...value, number, text: String(number) }
 }
 
-/** What a topic that sets nothing itself gets for one of its configs; null where there is no value. */
+/** The value that a topic inherits if it does not override the config; null if there is none. */
 export function inheritedValue(layers: ConfigLayers, key: TopicKey): ConfigValue | null {
   const [first] = key.fallbacks
   const inherited = first === undefined ? null : brokerValue(layers, first.name)

@@ -28,11 +28,11 @@ export const resourceType: {
   readonly group: 32
 } = { topic: 2, broker: 4, brokerLogger: 8, clientMetrics: 16, group: 32 }
 
-/** Resource name of the values that hold for all brokers. */
+/** Resource name of the cluster-wide broker defaults. */
 export const CLUSTER_DEFAULT = ''
 
-/** What resources set themselves, by `resourceType` and name; that of the cluster default is ''. */
+/** Dynamic configs by resource type and name. The cluster-wide default has the name ''. */
 export interface StoredConfigs {
-  /** Keys and values as set on that very resource; empty when none. */
+  /** The configs set directly on this resource; empty if there are none. */
   of(type: number, name: string): ReadonlyMap<string, string>
 }

@@ -10,14 +10,14 @@ import { invalidValue } from '../values/config-value.ts'
 import { parseAddressCounts } from '../values/address-counts.ts'
 import { parseValue } from '../values/parse-value.ts'
 
-/** Listener keys that may be set for all brokers at once. */
+/** Listener-prefixed keys that may be set cluster-wide. */
 const clusterListenerKeys: readonly string[] = [
   'max.connections',
   'max.connection.creation.rate',
   'num.network.threads',
 ]
 
-/** Kafka takes these for one listener only: `listener.name.NAME.ssl.keystore.type`. */
+/** Keys that can be set dynamically only with a listener prefix, as in `listener.name.NAME.ssl.keystore.type`. */
 export const listenerOnlyKeys: readonly string[] = [
   'ssl.key.password',
   'ssl.keystore.certificate.chain',
@@ -31,12 +31,12 @@ export const listenerOnlyKeys: readonly string[] = [
   'ssl.truststore.type',
 ]
 
-/** Whether a key never changes while a node runs. Names that nobody knows may be set. */
+/** Whether a key is read-only at runtime. Unknown keys are not. */
 export function isFixed(name: string): boolean {
   return staticKeys.get(name)?.update === 'read-only'
 }
 
-/** Whether Kafka tells of a key as one that may change: one of the tables, by its own name. */
+/** Whether DescribeConfigs reports a key as updatable: it must be a known, unprefixed key that is not read-only. */
 export function isChangeable(name: string): boolean {
   const key = staticKeys.get(name) ?? dynamicOnlyKeys.get(name)
   return key !== undefined && key.update !== 'read-only'
@@ -52,10 +52,13 @@ function refusal(names: readonly string[], why: string): string | undefined {
   return names.length === 0 ? undefined : `${why}: [${names.join(', ')}]`
 }
 
-/** Other login modules have let clients run code in Apache Kafka (CVE-2025-27819). */
+/**
+ * Validates dynamic SASL values. Unsupported login modules are rejected, since they allowed code execution in
+ * Apache Kafka (CVE-2025-27819).
+ */
 function saslComplaint(key: string, name: string, text: string): string | undefined {
   try {
-    // Without a listener's prefix it is never read.
+    // `sasl.jaas.config` without a listener prefix is never read, so it is not checked.
     if (key === 'sasl.jaas.config' && name !== key) checkLoginModule(parseJaasValue(text, name))
     if (key === 'sasl.enabled.mechanisms' || key === 'sasl.mechanism.inter.broker.protocol') {
       for (const mechanism of text.split(',')) mechanismNamed(mechanism, name)
@@ -70,21 +73,21 @@ function saslComplaint(key: string, name: string, text: string): string | undefi
 function valueComplaint([name, text]: readonly [string, string]): string | undefined {
   const key = findBrokerKey(name)
   if (key === undefined) return undefined
-  // Resolving it would let an admin client read the node's files and variables (CVE-2024-31141).
+  // Resolving a placeholder would let an admin client read the node's files and environment (CVE-2024-31141).
   if (hasSecurityPlaceholder(name, text)) {
-    return `${name}: placeholders of config providers work only in server.properties: give the value itself`
+    return `${name}: config provider placeholders work only in server.properties: set the literal value`
   }
   const result = parseValue(key, text)
   if (!result.ok) return result.failure
   if (text === key.defaultText) return undefined
   if (key.type !== 'class') return saslComplaint(key.name, name, text)
-  // Kafka looks for the class. Here none is ever loaded by its name: there are its own, and no others.
+  // Samsa loads no Java classes, so any non-default class gets Kafka's "not found" error.
   return invalidValue({ ...key, name }, text, `Class ${text} could not be found.`)
 }
 
 /**
- * What is wrong with dynamic values of one broker, or of all (`isPerBroker` false), each for itself:
- * Kafka's sentence, or undefined.
+ * Validates dynamic configs of one broker or, if `isPerBroker` is false, the cluster-wide defaults. Each value is
+ * checked on its own. Returns Kafka's error message, or undefined if all are valid.
  */
 export function dynamicComplaint(
   values: ReadonlyMap<string, string>,
@@ -107,12 +110,12 @@ export function dynamicComplaint(
   )
 }
 
-/** Apache Kafka stores names of hosts too; nobody looks them up here. */
+/** Apache Kafka also accepts host names in per-IP overrides. Samsa does not resolve them, and ignores such a value. */
 function isReadable([name, text]: readonly [string, string]): boolean {
   return name !== 'max.connections.per.ip.overrides' || parseAddressCounts(text).ok
 }
 
-/** The values that hold; what is stored and would be refused today has no effect. */
+/** Filters stored dynamic configs, dropping the values that would be rejected now. */
 export function effectiveDynamic(
   values: ReadonlyMap<string, string>,
   isPerBroker: boolean,

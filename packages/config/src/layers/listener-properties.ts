@@ -1,7 +1,7 @@
 import type { SecurityProperties } from '@samsa/security'
 import type { ConfigLayers } from './config-layers.ts'
 
-/** What holds for one listener: a key with its prefix wins over one without, whatever the layers of the two. */
+/** The configs of one listener. A listener-prefixed key overrides the unprefixed key, regardless of their layers. */
 export function listenerProperties(
   { clusterDefault, given, perBroker }: ConfigLayers,
   listenerName: string,

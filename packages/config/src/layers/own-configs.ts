@@ -11,8 +11,8 @@ const keysByType: ReadonlyMap<number, ReadonlyMap<string, unknown>> = new Map<
 ])
 
 /**
- * What a topic, a group or a subscription sets itself. Names that only other releases know (a topic of
- * old may still have `message.format.version`) stay in the metadata, and have no say.
+ * The configs set directly on a topic, group or client metrics subscription. Keys from other Kafka releases, such
+ * as `message.format.version`, stay in the metadata but are omitted here.
  */
 export function ownConfigs(
   configs: StoredConfigs,

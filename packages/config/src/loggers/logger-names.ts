@@ -1,6 +1,6 @@
 /**
- * The loggers of a node besides `root`, by its parts. Kafka names them by Java classes; the packages that
- * those lie in are the nearest that there is here.
+ * A node's loggers besides `root`, one per component. Kafka names loggers after Java classes; these are the closest
+ * package names.
  */
 export const loggerNames: readonly string[] = [
   'kafka',

@@ -10,11 +10,11 @@ export interface AuthorizerSettings {
   readonly superUsers: readonly string[]
   /** `allow.everyone.if.no.acl.found` */
   readonly allowsWithoutAcl: boolean
-  /** `early.start.listeners`: where super users are served before the ACLs are loaded. */
+  /** `early.start.listeners`: the listeners that serve super users before the ACLs are loaded. */
   readonly earlyListeners: readonly string[]
 }
 
-/** Undefined where the node has no authorizer. */
+/** Reads the authorizer's settings; undefined if no authorizer is configured. */
 export function authorizerSettingsOf({
   controllerListenerNames,
   parsed,
@@ -34,12 +34,12 @@ export function checkAuthorizer(config: StaticConfig): ConfigError[] {
   const errors: ConfigError[] = []
   const className = config.parsed.get(CLASS_KEY)?.text
   if (className !== STANDARD_AUTHORIZER) {
-    const message = `${CLASS_KEY}=${className}: no Java classes are loaded here. For Kafka's ACLs set it to ${STANDARD_AUTHORIZER}.`
+    const message = `${CLASS_KEY}=${className}: Samsa does not load Java classes. To use Kafka's ACLs, set it to ${STANDARD_AUTHORIZER}.`
     errors.push(new ConfigError('CONFIG_UNSUPPORTED', CLASS_KEY, message))
   }
   for (const user of settings.superUsers) {
     if (user.includes(':')) continue
-    const message = `super.users has "${user}", which is not a principal: write User:${user}, with semicolons between principals.`
+    const message = `super.users contains "${user}", which is not a principal: write User:${user}, with semicolons between principals.`
     errors.push(new ConfigError('CONFIG_INVALID', 'super.users', message))
   }
   const known = new Set([
@@ -48,7 +48,7 @@ export function checkAuthorizer(config: StaticConfig): ConfigError[] {
   ])
   for (const name of settings.earlyListeners) {
     if (known.has(name)) continue
-    const message = `${EARLY_KEY} has ${name}, which is not a listener of this node: choose from ${[...known].join(',')}.`
+    const message = `${EARLY_KEY} contains ${name}, which is not a listener of this node: choose from ${[...known].join(',')}.`
     errors.push(new ConfigError('CONFIG_CONFLICT', EARLY_KEY, message))
   }
   return errors

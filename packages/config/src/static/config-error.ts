@@ -3,11 +3,11 @@ import { BrokerError } from '@samsa/base'
 /**
  * | code | meaning |
  * | --- | --- |
- * | `CONFIG_SYNTAX` | a source cannot be read: a bad escape, an override without `=` |
+ * | `CONFIG_SYNTAX` | a source cannot be parsed: a bad escape, an override without `=` |
  * | `CONFIG_MISSING` | a required key is not set |
- * | `CONFIG_INVALID` | a value is not one that its key allows |
- * | `CONFIG_CONFLICT` | values that are fine alone do not fit together |
- * | `CONFIG_UNSUPPORTED` | Kafka knows it, this node does not do it |
+ * | `CONFIG_INVALID` | a value is invalid for its key |
+ * | `CONFIG_CONFLICT` | individually valid values contradict each other |
+ * | `CONFIG_UNSUPPORTED` | a Kafka feature that Samsa does not support |
  */
 export type ConfigErrorCode =
   | 'CONFIG_SYNTAX'
@@ -16,11 +16,11 @@ export type ConfigErrorCode =
   | 'CONFIG_CONFLICT'
   | 'CONFIG_UNSUPPORTED'
 
-/** Something in the configuration that keeps a node from starting. */
+/** A configuration error that prevents a node from starting. */
 export class ConfigError extends BrokerError {
   override readonly name = 'ConfigError'
   readonly code: ConfigErrorCode
-  /** The key it is about; '' when it is about a whole source. */
+  /** The offending key; '' if the error concerns a whole source. */
   readonly key: string
 
   constructor(code: ConfigErrorCode, key: string, message: string, options?: ErrorOptions) {

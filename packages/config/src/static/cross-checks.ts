@@ -6,7 +6,7 @@ import { logDirectories, scaledNumber, valueOrDefault } from './read-values.ts'
 
 type Parsed = ReadonlyMap<string, ConfigValue>
 
-/** One rule between keys, or a bound that a key's own row does not state. */
+/** A constraint between keys, or a limit that the key table cannot express. */
 interface Rule {
   readonly key: string
   readonly holds: (number: (name: string) => number) => boolean
@@ -96,7 +96,7 @@ function perIpComplaint(parsed: Parsed): ConfigError[] {
   return [new ConfigError('CONFIG_CONFLICT', 'max.connections.per.ip', message)]
 }
 
-/** Cordoned directories (KIP-1066) are some of those that there are. */
+/** Cordoned directories (KIP-1066) must be among the configured log directories. */
 function cordonedComplaint(parsed: Parsed): ConfigError[] {
   const key = 'cordoned.log.dirs'
   const cordoned = parsed.get(key)?.list ?? []
@@ -115,14 +115,11 @@ function memoryComplaint(parsed: Parsed): ConfigError[] {
   const bytes = parsed.get(key)?.number
   const frame = valueOrDefault(parsed, 'socket.request.max.bytes')?.number ?? 0
   if (bytes === undefined || bytes >= 2 * frame) return []
-  const message = `${key} (${bytes}) must be at least twice socket.request.max.bytes (${frame}), or such a request never finds room.`
+  const message = `${key} (${bytes}) must be at least twice socket.request.max.bytes (${frame}), or a request of that size cannot be received.`
   return [new ConfigError('CONFIG_CONFLICT', key, message)]
 }
 
-/**
- * What must hold between values that are each fine alone, whoever set them: checked at start, and on
- * every change of a dynamic value. The sentences are those that Kafka answers.
- */
+/** Checks the constraints between keys, at startup and on every dynamic change. The messages are Kafka's. */
 export function crossCheck(parsed: Parsed): ConfigError[] {
   const number = (name: string): number => scaledNumber(parsed, name) ?? Number.NaN
   const broken = [...rules.filter(({ holds }) => !holds(number)), ...groupConflicts(number)]

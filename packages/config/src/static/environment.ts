@@ -1,7 +1,7 @@
 import { JAAS_FILE_PROPERTY, javaSystemProperties } from '@samsa/security'
 import { secretVariables } from './image-secrets.ts'
 
-/** Variables of Kafka's images that are settings of the JVM or of logging, not of the broker. */
+/** Variables of Kafka's container images that configure the JVM or logging, not the broker. */
 const notProperties: ReadonlySet<string> = new Set([
   'KAFKA_VERSION',
   'KAFKA_HOME',
@@ -38,7 +38,7 @@ export interface EnvironmentValue {
   readonly value: string
 }
 
-/** Java's system properties that secure a broker, and the keys that stand for them. */
+/** Security-related Java system properties, and the config keys that they map to. */
 const systemProperties: ReadonlyMap<string, string> = new Map([
   [JAAS_FILE_PROPERTY, 'samsa.jaas.file'],
   ['org.apache.kafka.sasl.oauthbearer.allowed.urls', 'samsa.oauthbearer.allowed.urls'],
@@ -54,8 +54,8 @@ function readJavaOptions(
 }
 
 /**
- * What the environment sets, as Kafka's container images read it. Much that begins with `KAFKA_` was
- * put there by a platform and means nothing: it comes out as a key that nobody knows.
+ * Reads configs from `KAFKA_*` environment variables, as Kafka's container images do. Unrelated variables with that
+ * prefix, often set by the platform, become unknown keys.
  */
 export function readEnvironment(
   environment: Readonly<Record<string, string | undefined>>,

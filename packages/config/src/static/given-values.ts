@@ -6,23 +6,29 @@ import { imageSecret, secretVariables } from './image-secrets.ts'
 import { loosePemLines, loosePemWarning } from './loose-pem.ts'
 import type { ConfigWarning } from './static-config.ts'
 
-/** Where a node's configuration comes from; a later one wins over an earlier one. */
+/** The sources of a node's static configuration. Later ones override earlier ones. */
 export interface ConfigSources {
   /** Content of `server.properties`. */
   readonly propertiesText?: string | undefined
-  /** Variables of the process; those that begin with `KAFKA_` count. */
+  /** The process environment. Variables that start with `KAFKA_` are used. */
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined
-  /** `key=value` each, as given with `-o`. */
+  /** `key=value` overrides from `-o`. */
   readonly overrides?: readonly string[] | undefined
-  /** What config providers and `KAFKA_SSL_*_CREDENTIALS` read. Without it, using them is an error. */
+  /**
+   * File and environment access for config providers and `KAFKA_SSL_*_CREDENTIALS`. If absent, using them is an
+   * error.
+   */
   readonly secrets?: SecretSources | undefined
-  /** Leaves SASL unchecked: its JAAS file is often named to the start alone, not to the command that formats. */
+  /**
+   * Skips the SASL checks, because the JAAS file is often passed only to the start command, not to the format
+   * command.
+   */
   readonly isForStorage?: boolean | undefined
 }
 
 export interface GivenValue {
   readonly value: string
-  /** For people: `server.properties`, `environment variable KAFKA_X`, `-o`. */
+  /** The value's origin for messages: `server.properties`, `environment variable KAFKA_X` or `-o`. */
   readonly source: string
 }
 
@@ -30,11 +36,11 @@ export interface GivenValues {
   readonly values: ReadonlyMap<string, GivenValue>
   readonly errors: readonly ConfigError[]
   readonly warnings: readonly ConfigWarning[]
-  /** Secrets that could not be read; a placeholder stays as it was written. */
+  /** Errors for secrets that could not be read. Their placeholders are left unresolved. */
   readonly unresolved: readonly ConfigError[]
 }
 
-/** `node.id` and `broker.id` are one thing: each stands in for the other. */
+/** `node.id` and `broker.id` are synonyms: if only one is set, copies it to the other. */
 function fillIds(values: Map<string, GivenValue>): void {
   const node = values.get('node.id')
   const broker = values.get('broker.id')
@@ -48,8 +54,8 @@ const namesIn = (listeners: string): readonly string[] =>
   listeners.split(',').map((listener) => listener.split('://')[0]!.trim().toUpperCase())
 
 /**
- * Addresses belong to their listeners: where variables set others, those that a container's file advertises
- * for its own are not meant. Apache Kafka's images have no such file.
+ * Drops the file's `advertised.listeners` if an override replaces `listeners` with different names. Samsa's
+ * container image has such a default file; Apache Kafka's images do not.
  */
 function forgetAddresses(values: Map<string, GivenValue>): void {
   const [listeners, advertised] = [values.get('listeners'), values.get('advertised.listeners')]
@@ -77,7 +83,7 @@ const noSecrets: SecretSources = {
   },
 }
 
-/** All sources in one map: file, then environment, then overrides. Placeholders are resolved. */
+/** Merges the file, the environment and the overrides, in that order, and resolves placeholders. */
 export function gatherValues(sources: ConfigSources): GivenValues {
   const values = new Map<string, GivenValue>()
   const errors: ConfigError[] = []
@@ -121,7 +127,7 @@ export function gatherValues(sources: ConfigSources): GivenValues {
     if (equals > 0 && /^[^\s:]+$/.test(key))
       values.set(key, { value: override.slice(equals + 1), source: '-o' })
     else {
-      // After a mistyped separator a password may follow.
+      // Show only the key, because a password may follow a mistyped separator.
       const shown = override.replace(/[^\w.-].*/s, '…')
       const message = `-o ${shown}: expected key=value, for example -o num.partitions=3.`
       errors.push(new ConfigError('CONFIG_SYNTAX', '', message))

@@ -1,4 +1,4 @@
-/** One demand of Kafka's on two keys of the new group protocols. */
+/** A constraint that Kafka imposes between two group protocol settings. */
 interface Comparison {
   readonly key: string
   readonly relation: 'greater than or equal to' | 'less than or equal to' | 'less than'
@@ -16,7 +16,7 @@ const atMost = (key: string, other: string): Comparison => ({
   other,
 })
 
-/** A setting lies within its own bounds, which lie the right way round. */
+/** Requires min ≤ value ≤ max for a setting with `min.` and `max.` keys. */
 function bounded(type: string, setting: string): Comparison[] {
   const [value, min, max] = ['', 'min.', 'max.'].map((part) => `group.${type}.${part}${setting}`)
   if (value === undefined || min === undefined || max === undefined) return []
@@ -33,7 +33,7 @@ function membership(type: string): Comparison[] {
   ]
 }
 
-/** For settings whose upper bound Kafka looks at first. */
+/** Bounds of a share group setting. Kafka checks the upper bound first for these. */
 const shareSetting = (setting: string): Comparison[] => [
   atLeast(`group.share.max.${setting}`, `group.share.${setting}`),
   atLeast(`group.share.${setting}`, `group.share.min.${setting}`),
@@ -59,7 +59,7 @@ function holds({ key, relation, other }: Comparison, number: (name: string) => n
   }
 }
 
-/** Demands that are not met: the key, and Kafka's sentence. */
+/** Returns each violated constraint's key with Kafka's error message. */
 export function groupConflicts(
   number: (name: string) => number,
 ): { readonly key: string; readonly message: string }[] {

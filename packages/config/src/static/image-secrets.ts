@@ -2,7 +2,7 @@ import { readSecretFile, type SecretSources, SecurityConfigError } from '@samsa/
 
 const FOLDER = '/etc/kafka/secrets'
 
-/** Variables of Apache Kafka's image that name a file in its folder of secrets, and the keys that they set. */
+/** Variables of Apache Kafka's image that name a file in its secrets directory, and the keys that they set. */
 export const secretVariables: ReadonlyMap<string, string> = new Map([
   ['KAFKA_SSL_KEYSTORE_FILENAME', 'ssl.keystore.location'],
   ['KAFKA_SSL_KEYSTORE_CREDENTIALS', 'ssl.keystore.password'],
@@ -11,14 +11,14 @@ export const secretVariables: ReadonlyMap<string, string> = new Map([
   ['KAFKA_SSL_TRUSTSTORE_CREDENTIALS', 'ssl.truststore.password'],
 ])
 
-/** The path of a store, or the password in a file. Throws `SecurityConfigError`. */
+/** Resolves a secrets variable to a store's path, or to the password in a file. Throws `SecurityConfigError`. */
 export function imageSecret(variable: string, fileName: string, sources: SecretSources): string {
   const path = `${FOLDER}/${fileName}`
   if (variable.endsWith('_FILENAME')) return path
   try {
     return readSecretFile(sources, path, variable).trimEnd()
   } catch {
-    // Without the name: people put the password itself there.
+    // Omit the file name from the message, because users often put the password itself there.
     throw new SecurityConfigError(
       variable,
       `it must name a readable file in ${FOLDER} that holds the password`,

@@ -9,7 +9,7 @@ const MECHANISMS: readonly string[] = [
   'gssapi',
 ]
 
-/** The names of all listeners that the node has or may dial, as prefixes spell them. */
+/** The lower-case names of all listeners that the node serves or may connect to. */
 function listenerNames(given: ReadonlyMap<string, GivenValue>): string[] {
   const keys = ['listeners', 'listener.security.protocol.map', 'controller.listener.names']
   const entries = keys.flatMap((key) => given.get(key)?.value.split(',') ?? [])
@@ -19,13 +19,17 @@ function listenerNames(given: ReadonlyMap<string, GivenValue>): string[] {
 
 function complaintOf(rest: string, names: readonly string[]): string | undefined {
   const listener = names.find((name) => rest.startsWith(`${name}.`))
-  if (listener === undefined) return `Its prefix names none of the listeners ${names.join(', ')}`
+  if (listener === undefined)
+    return `Its prefix does not match any of the listeners ${names.join(', ')}`
   const [, mechanism] = /^\.(.+)\.sasl\.jaas\.config$/.exec(rest.slice(listener.length)) ?? []
   if (mechanism === undefined || MECHANISMS.includes(mechanism)) return undefined
-  return `Its prefix names no mechanism such as plain or scram-sha-512`
+  return 'Its prefix has no valid SASL mechanism, such as plain or scram-sha-512'
 }
 
-/** For a security key whose prefix is mistyped: the listener that was meant would go without it. */
+/**
+ * Warns about a security key with a mistyped listener prefix, which would leave the intended listener without the
+ * setting.
+ */
 export function prefixWarning(
   key: string,
   source: string,
@@ -35,7 +39,7 @@ export function prefixWarning(
   const complaint = rest && complaintOf(rest, listenerNames(given))
   if (!complaint) return undefined
   const hint = source.startsWith('environment')
-    ? ' In a variable, write __ for _ and ___ for -.'
+    ? ' In an environment variable, write __ for _ and ___ for -.'
     : ''
   return { key, source, message: `Key ${key} (${source}) is ignored. ${complaint}.${hint}` }
 }

@@ -4,7 +4,7 @@ import type { ConfigWarning, StaticConfig } from './static-config.ts'
 
 const MAP = 'listener.security.protocol.map'
 
-/** The protocol that a listener's name promises, as `SASL_SSL` and `EXTERNAL_TLS` do; undefined if it promises none. */
+/** The security protocol that a listener's name suggests, as `SASL_SSL` or `EXTERNAL_TLS` do; undefined if none. */
 export function protocolInName(listenerName: string): SecurityProtocol | undefined {
   const words = listenerName.split(/[^A-Z]+/)
   const has = (pattern: RegExp): boolean => words.some((word) => pattern.test(word))
@@ -14,7 +14,7 @@ export function protocolInName(listenerName: string): SecurityProtocol | undefin
   return hasTls ? 'SASL_SSL' : 'SASL_PLAINTEXT'
 }
 
-/** One for each listener in use whose protocol lacks the TLS or the SASL that its name promises. */
+/** Warns about each listener whose protocol lacks the TLS or SASL that its name suggests. */
 export function weakProtocolWarnings(
   config: Pick<StaticConfig, 'controllerListenerNames' | 'listeners' | 'securityProtocols'>,
   given: ReadonlyMap<string, GivenValue>,

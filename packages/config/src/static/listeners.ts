@@ -13,7 +13,7 @@ const PORT_MAX = 65_535
 /** Security protocol by listener name, upper case. */
 export type ProtocolMap = ReadonlyMap<string, SecurityProtocol>
 
-/** Of `NAME://host:port`, upper case; '' when there is no `://`. */
+/** The upper-case listener name in `NAME://host:port`; '' if there is no `://`. */
 export function listenerNameOf(entry: string): string {
   return entry.slice(0, Math.max(entry.indexOf('://'), 0)).toUpperCase()
 }
@@ -38,8 +38,8 @@ function parseMapEntry(entry: string): Result<[string, SecurityProtocol], string
 }
 
 /**
- * The protocol of each listener name. Where nobody set the map, controller listeners count as
- * PLAINTEXT, unless something that is secured is in sight.
+ * Parses `listener.security.protocol.map`. If it is not set and no listener is named after a secure protocol,
+ * controller listeners default to PLAINTEXT.
  */
 export function parseProtocolMap(
   mapText: string,
@@ -63,10 +63,10 @@ export function parseProtocolMap(
   return success(map)
 }
 
-/** PLAINTEXT is advised only if nothing suggests that the node is meant to be secured. */
+/** Suggests a protocol map entry. It suggests PLAINTEXT only if nothing indicates that the node should be secured. */
 function mappingAdvice(name: string, entries: readonly string[], map: ProtocolMap): string {
   const promised = protocolInName(name)
-  // A name such as SASL or OAUTH says nothing against TLS.
+  // A name such as SASL or OAUTH does not rule out TLS.
   const isCertain = promised !== 'SASL_PLAINTEXT' || name.includes('PLAINTEXT')
   if (promised !== undefined) return `add ${name}:${isCertain ? promised : 'SASL_SSL'} to ${MAP}`
   const hasSecured = entries
@@ -110,7 +110,7 @@ function parseEndpoint(
 const isIpv4 = (host: string): boolean => /^\d+\.\d+\.\d+\.\d+$/.test(host)
 const isIpv6 = (host: string): boolean => host.includes(':')
 
-/** Kafka's rule: one port is one listener, but IPv4 and IPv6 may share. */
+/** Finds a listener that reuses a port. As in Kafka, an IPv4 and an IPv6 listener may share one. */
 function sharesPort(endpoints: readonly Endpoint[]): Endpoint | undefined {
   return endpoints.find((one, index) =>
     endpoints.slice(0, index).some((other) => {
@@ -121,7 +121,7 @@ function sharesPort(endpoints: readonly Endpoint[]): Endpoint | undefined {
   )
 }
 
-/** Reads `listeners` (distinct ports) or `advertised.listeners`; all complaints at once. */
+/** Parses `listeners` (which need distinct ports) or `advertised.listeners`, and reports all errors at once. */
 export function parseEndpoints(
   key: 'listeners' | 'advertised.listeners',
   entries: readonly string[],

@@ -28,7 +28,7 @@ function readList<Entry>(
 ): readonly Entry[] {
   return (valueOrDefault(parsed, name)?.list ?? []).map((entry) => {
     const result = parse(entry)
-    assert(result.ok, `${name} was read before: ${entry}`)
+    assert(result.ok, `${name} must have been validated: ${entry}`)
     return result.value
   })
 }
@@ -59,9 +59,9 @@ function build(
 }
 
 /**
- * What a node is started with, from file, environment and overrides (a later one wins). Fails
- * with everything that is wrong at once, each error naming its key, the value and what is allowed;
- * keys that nobody knows are warnings, and keys without use here are listed.
+ * Loads the static configuration from the file, the environment and the overrides; later sources win. Returns all
+ * errors at once, each with its key, value and allowed values. Unknown keys become warnings, and unused keys are
+ * listed.
  */
 export function loadStaticConfig(
   sources: ConfigSources,
@@ -70,7 +70,7 @@ export function loadStaticConfig(
   const loaded = check(gathered, sources)
   const { unresolved, values } = gathered
   if (!loaded.ok) {
-    // Warnings are not shown after a failure, and such a comment is its likely cause.
+    // Report trailing comments as errors here: they are a likely cause, and warnings are not shown after a failure.
     const hints = gathered.warnings
       .filter(({ isTrailingComment }) => isTrailingComment === true)
       .map(({ key, message }) => new ConfigError('CONFIG_SYNTAX', key, message))
@@ -78,7 +78,8 @@ export function loadStaticConfig(
   }
   if (unresolved.length === 0) return loaded
   if (isSecured(loaded.value)) return failure(unresolved)
-  // No placeholder can become a password here: the file may be a secured cluster's, with other listeners.
+  // Without security, no unresolved placeholder can be used as a password, so only warn. The file may come from a
+  // secured cluster with its listeners overridden.
   const warnings = unresolved.map(({ key, message }) => ({
     key,
     message,

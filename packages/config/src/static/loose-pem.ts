@@ -3,8 +3,8 @@ import type { ConfigWarning } from './static-config.ts'
 const PEM_END = '-----END'
 
 /**
- * The keys that are lines of PEM text whose backslashes are missing. Reported as unknown keys, they would put a
- * private key into the log. `listeners` is the only real key without a dot.
+ * Finds keys that are really PEM lines with missing continuation backslashes. Reporting them as unknown keys would
+ * log a private key. `listeners` is the only real key without a dot.
  */
 export function loosePemLines(properties: ReadonlyMap<string, string>): ReadonlySet<string> {
   const dotless = [...properties].filter(([key]) => !key.includes('.') && key !== 'listeners')
@@ -13,6 +13,6 @@ export function loosePemLines(properties: ReadonlyMap<string, string>): Readonly
 }
 
 export function loosePemWarning(source: string): ConfigWarning {
-  const message = `Lines of PEM text that belong to no key (${source}) are ignored. In a value, end each line but the last with a backslash.`
+  const message = `Ignoring PEM lines that belong to no key (${source}). In a multi-line value, end each line but the last with a backslash.`
   return { key: '', source, message }
 }

@@ -50,7 +50,7 @@ function quorumComplaints(config: StaticConfig): Complaint[] {
       config.parsed.get(AUTO_JOIN)?.flag === true &&
       conflict(
         AUTO_JOIN,
-        `${AUTO_JOIN} is for controllers: add that role to process.roles, or leave the key out.`,
+        `${AUTO_JOIN} requires the controller role: add it to process.roles, or remove the key.`,
       ),
   ]
 }
@@ -124,7 +124,10 @@ function unroutableComplaint(config: StaticConfig): Complaint {
   return new ConfigError('CONFIG_INVALID', ADVERTISED, message)
 }
 
-/** `C:kafka`: what is left of `C:\kafka`, since a backslash in a properties file stands for the letter after it. */
+/**
+ * Matches a path like `C:kafka`, which results from `C:\kafka` because a properties file treats backslashes as
+ * escapes.
+ */
 const LOST_BACKSLASH = /^[A-Za-z]:(?![\\/])/
 
 function lostBackslashComplaints({ logDirs, metadataLogDir }: StaticConfig): Complaint[] {
@@ -132,18 +135,18 @@ function lostBackslashComplaints({ logDirs, metadataLogDir }: StaticConfig): Com
     .filter((path) => LOST_BACKSLASH.test(path))
     .map((path) => {
       const key = logDirs.includes(path) ? 'log.dirs' : 'metadata.log.dir'
-      const message = `${key}=${path} has lost its backslashes, which a properties file takes for escapes: write it with / instead, as in C:/kafka.`
+      const message = `${key}=${path} has lost its backslashes, which are escapes in a properties file: use / instead, as in C:/kafka.`
       return new ConfigError('CONFIG_INVALID', key, message)
     })
 }
 
 function httpComplaint({ httpAddress, listeners }: StaticConfig): Complaint {
   const shared = listeners.find(({ port }) => port !== 0 && port === httpAddress?.port)
-  const message = `samsa.http.address and ${LISTENERS} both have port ${shared?.port}: each needs one of its own.`
+  const message = `samsa.http.address and ${LISTENERS} both use port ${shared?.port}: choose different ports.`
   return shared !== undefined && conflict('samsa.http.address', message)
 }
 
-/** What Kafka demands of roles, listeners and quorum together; its sentences, all of them at once. */
+/** Checks that roles, listeners and the quorum are consistent. Returns all errors, with Kafka's messages. */
 export function checkNode(config: StaticConfig): ConfigError[] {
   const complaints = [
     ...quorumComplaints(config),

@@ -2,9 +2,8 @@ import type { VoterEndpoint } from '@samsa/raft'
 import { advertisedAddress, type StaticConfig } from './static-config.ts'
 
 /**
- * Where the other replicas of the metadata log are told to reach this node. A listener whose port the
- * system chooses is told with `portOfChoice`; one on all addresses, without an advertised one, with
- * `controllerHost`, else as `localhost`.
+ * The controller endpoints that this node advertises to the quorum. Port 0 is replaced by `portOfChoice`. A
+ * wildcard host with no advertised address is replaced by `controllerHost`, or by `localhost`.
  */
 export function quorumEndpoints(
   config: StaticConfig,
@@ -18,8 +17,8 @@ export function quorumEndpoints(
 }
 
 /**
- * The host for a controller listener on all addresses: this node's in `controller.quorum.voters`, else
- * `hostName`, the machine's. Undefined where the quorum is looked for on loopback only.
+ * The advertised host of a wildcard controller listener: this node's host in `controller.quorum.voters`, otherwise
+ * the machine's `hostName`. Undefined if the node is not listed and all quorum addresses are loopback.
  */
 export function controllerHost(
   config: StaticConfig,
@@ -32,19 +31,19 @@ export function controllerHost(
 }
 
 /**
- * The host for a broker listener on all addresses. Other machines are known to reach a voter by its host in
- * `controller.quorum.voters`, so that goes before `hostName`, the machine's.
+ * The advertised host of a wildcard broker listener. A non-loopback host in `controller.quorum.voters` is known to
+ * be reachable, so it is preferred over the machine's `hostName`.
  */
 export function brokerHost(config: StaticConfig, hostName: string | undefined): string | undefined {
   const host = ownVoterHost(config)
   return host === undefined || isLoopback(host) ? hostName : host
 }
 
-/** To dial a wildcard address is to dial loopback. */
+/** Wildcard addresses count as loopback, because connecting to one reaches the local machine. */
 export const isLoopback = (host: string): boolean =>
   /^(localhost|127\.[\d.]+|0\.0\.0\.0|::1?)$/.test(host)
 
-/** Where `controller.quorum.voters` says that this node is; undefined where it does not name it. */
+/** This node's host in `controller.quorum.voters`; undefined if it is not listed. */
 function ownVoterHost({
   nodeId,
   quorumVoters,

@@ -7,7 +7,7 @@ import type { StaticConfig } from './static-config.ts'
 
 type Parsed = ReadonlyMap<string, ConfigValue>
 
-/** The part of a node's configuration that says where it is reached, and under which names. */
+/** The listener-related part of the static configuration. */
 export type Listening = Pick<
   StaticConfig,
   | 'listeners'
@@ -40,7 +40,7 @@ function readInterBrokerName(parsed: Parsed, map: ProtocolMap): Result<string, C
   return failure(new ConfigError('CONFIG_CONFLICT', key, message))
 }
 
-/** A node that is only a broker dials its controllers, so it must know how. */
+/** A broker-only node connects to the controllers, so their listener names need a security protocol. */
 function unmappedControllers(names: readonly string[], map: ProtocolMap): ConfigError[] {
   return names
     .filter((name) => !map.has(name))
@@ -53,7 +53,7 @@ function unmappedControllers(names: readonly string[], map: ProtocolMap): Config
     })
 }
 
-/** Reads listeners and what hangs on them; every complaint at once. */
+/** Parses the listener settings and reports all errors at once. */
 export function readListening(
   parsed: Parsed,
   isController: boolean,

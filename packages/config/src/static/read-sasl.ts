@@ -17,10 +17,10 @@ import type { StaticConfig } from './static-config.ts'
 
 export const JAAS_FILE_KEY = 'samsa.jaas.file'
 
-/** SASL of a node, by the names of listeners. */
+/** A node's SASL configuration, by listener name. */
 export interface SaslConfig {
   readonly listeners: ReadonlyMap<string, readonly EnabledMechanism[]>
-  /** How it logs in at other nodes. */
+  /** The mechanism and credentials that the node uses to authenticate to other nodes. */
   readonly logins: ReadonlyMap<string, MechanismConfig>
 }
 
@@ -28,7 +28,7 @@ function hasSasl({ securityProtocols }: StaticConfig, listenerName: string): boo
   return securityProtocols.get(listenerName)?.startsWith('SASL_') === true
 }
 
-/** The listeners with SASL that the node dials, each with the key that names its mechanism. */
+/** The SASL listeners that the node connects to, each with the key that selects its mechanism. */
 function dialled(config: StaticConfig): [listenerName: string, key: string][] {
   const all: [string, string][] = [
     [config.controllerListenerNames[0] ?? '', 'sasl.mechanism.controller.protocol'],
@@ -38,12 +38,12 @@ function dialled(config: StaticConfig): [listenerName: string, key: string][] {
   return all.filter(([name]) => hasSasl(config, name))
 }
 
-/** Whether the node has a listener with SASL, or dials one. */
+/** Whether the node serves or connects to a SASL listener. */
 export function usesSasl(config: StaticConfig): boolean {
   return config.listeners.some(({ name }) => hasSasl(config, name)) || dialled(config).length > 0
 }
 
-/** Pure. Throws `SecurityConfigError`. */
+/** Parses the SASL configuration without doing I/O. Throws `SecurityConfigError`. */
 export function readSaslConfig(
   config: StaticConfig,
   layers: ConfigLayers,
@@ -79,7 +79,10 @@ export function readSaslConfig(
   return { listeners, logins }
 }
 
-/** Where a JAAS file is named, the check waits until that has been read. */
+/**
+ * Validates the SASL configuration. If a JAAS file is configured but not passed in, the check is skipped until it
+ * is read.
+ */
 export function checkSasl(config: StaticConfig, file?: JaasFile): ConfigError[] {
   const { given } = config
   if (file === undefined && given.get(JAAS_FILE_KEY)) return []

@@ -29,10 +29,10 @@ function missingKeys(given: ReadonlyMap<string, GivenValue>): ConfigError[] {
     })
 }
 
-/** Of what may be said of one listener, only its security and its connections count here. */
+/** Whether a key takes effect. Of the listener-prefixed keys, only security and connection limit keys do. */
 function isHeeded(name: string): boolean {
   const base = listenerBaseName(name)
-  // As in Kafka, a JAAS value counts only with the prefix of a mechanism.
+  // As in Kafka, `sasl.jaas.config` takes effect only with a mechanism prefix.
   if (/^(listener\.name\.[^.]*\.)?sasl\.jaas\.config$/.test(name)) return false
   if (/^(sasl|ssl)\./.test(base ?? '') || base === 'connections.max.reauth.ms') return true
   return base === undefined || connectionKeys.includes(base)
@@ -50,7 +50,7 @@ function lacksAuthorizer(name: string, given: ReadonlyMap<string, GivenValue>): 
   )
 }
 
-/** Reads each value as its key says. A key that is unknown, or without use here, is no error. */
+/** Parses each value by its key's type. Unknown and unused keys are not errors. */
 export function readValues(given: ReadonlyMap<string, GivenValue>): ReadValues {
   const parsed = new Map<string, ConfigValue>()
   const errors = missingKeys(given)
@@ -81,19 +81,19 @@ export function readValues(given: ReadonlyMap<string, GivenValue>): ReadValues {
   return { parsed, errors, warnings, unusedKeys: unusedKeys.sort() }
 }
 
-/** A known key's value: as given, else its default; null where there is neither. */
+/** A known key's configured value, otherwise its default; null if it has neither. */
 export function valueOrDefault(
   parsed: ReadonlyMap<string, ConfigValue>,
   name: string,
 ): ConfigValue | null {
   const key = staticKeys.get(name)
-  assert(key !== undefined, `${name} is not in the table of keys`)
+  assert(key !== undefined, `${name} is not a known broker config`)
   return parsed.get(name) ?? defaultValue(key)
 }
 
 /**
- * A number in the unit of the first of its names: `log.retention.ms` is minutes × 60,000 where only
- * `log.retention.minutes` is given.
+ * A number in the unit of its primary key: `log.retention.ms` is minutes × 60,000 if only `log.retention.minutes`
+ * is set.
  */
 export function scaledNumber(
   parsed: ReadonlyMap<string, ConfigValue>,
@@ -106,7 +106,7 @@ export function scaledNumber(
   return null
 }
 
-/** `log.dirs`, else `log.dir`. */
+/** The value of `log.dirs`, or of `log.dir` if that is not set. */
 export function logDirectories(parsed: ReadonlyMap<string, ConfigValue>): readonly string[] {
   return (valueOrDefault(parsed, 'log.dirs') ?? valueOrDefault(parsed, 'log.dir'))?.list ?? []
 }

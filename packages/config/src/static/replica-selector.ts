@@ -11,11 +11,14 @@ export function selectsByRack(parsed: ReadonlyMap<string, ConfigValue>): boolean
   return parsed.get(KEY)?.text === RACK_AWARE
 }
 
-/** No refusal, as other classes get: files with this key have started nodes before, and leaders serve the same records. */
+/**
+ * An unknown selector class is only a warning, unlike other classes: earlier releases started with it, and leaders
+ * serve the same records.
+ */
 export function selectorWarnings(given: ReadonlyMap<string, GivenValue>): ConfigWarning[] {
   const { value = '', source = '' } = given.get(KEY) ?? {}
   const name = value.trim()
   if (name === '' || name === RACK_AWARE || name === LEADER) return []
-  const message = `${KEY}=${name}: no Java classes are loaded here, so consumers read from leaders. For reading in their rack set it to ${RACK_AWARE}.`
+  const message = `${KEY}=${name}: Samsa does not load Java classes, so consumers fetch from leaders. For rack-aware fetching, set it to ${RACK_AWARE}.`
   return [{ key: KEY, source, message }]
 }

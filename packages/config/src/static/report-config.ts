@@ -9,28 +9,28 @@ import type { ConfigWarning } from './static-config.ts'
 
 export interface ReportedValue {
   readonly key: string
-  /** Null for secrets. */
+  /** The value; null if it is secret. */
   readonly value: string | null
   /** `server.properties`, `environment variable KAFKA_X`, `-o`; null for the key's default. */
   readonly source: string | null
   readonly isSecret: boolean
 }
 
-/** What a node would start with, and what it would say to it. */
+/** The configuration that a node would start with, and the errors and warnings that it would report. */
 export interface ConfigReport {
-  /** Of known keys, with values that a node starts with and does not follow. */
+  /** Warnings about known keys whose values are accepted but may not do what was intended. */
   readonly valueWarnings: readonly ConfigWarning[]
-  /** Known keys that were given, and the defaults of the others that count here, by name. */
+  /** The configured known keys and the defaults of all other used keys, sorted by name. */
   readonly values: readonly ReportedValue[]
-  /** With any of them no node starts. */
+  /** Errors that prevent the node from starting. */
   readonly errors: readonly ConfigError[]
-  /** One for each key that nobody knows. */
+  /** Warnings about unknown keys. */
   readonly warnings: readonly ConfigWarning[]
-  /** Known keys that were given and have no effect here. */
+  /** Known keys that are set but have no effect in Samsa. */
   readonly unusedKeys: readonly string[]
 }
 
-/** As `loadStaticConfig`, with all that can be told also of what starts no node. */
+/** Like `loadStaticConfig`, but also reports values and warnings for an invalid configuration. */
 export function reportConfig(sources: ConfigSources): ConfigReport {
   const { values: given, warnings: ofSources } = gatherValues(sources)
   const { warnings, unusedKeys } = readValues(given)
@@ -38,10 +38,10 @@ export function reportConfig(sources: ConfigSources): ConfigReport {
   const unknown = new Set(warnings.map(({ key }) => key))
   const reported: ReportedValue[] = []
   for (const [key, { value, source }] of given) {
-    // The older name of node.id, which stands in for it.
+    // Skip a `broker.id` that is only a copy of `node.id`.
     const isStandIn = key === 'broker.id' && given.get('node.id') === given.get(key)
     if (unknown.has(key) || isStandIn) continue
-    // A provider's parameter may be its own login.
+    // A config provider's parameters may contain its credentials.
     const isSecret = findBrokerKey(key)?.type === 'password' || key.includes('.param.')
     reported.push({ key, value: isSecret ? null : value, source, isSecret })
   }

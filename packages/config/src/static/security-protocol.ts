@@ -1,7 +1,7 @@
-/** What secures a listener, by the names that `listener.security.protocol.map` has for it. */
+/** A listener's security protocol, as named in `listener.security.protocol.map`. */
 export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
 
-/** Kafka's codes, as registrations have them. */
+/** Kafka's security protocol ids, as used in registration requests. */
 export const securityProtocolCode: Readonly<Record<SecurityProtocol, number>> = {
   PLAINTEXT: 0,
   SSL: 1,

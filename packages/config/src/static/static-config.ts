@@ -5,14 +5,14 @@ import type { ConfigValue } from '../values/config-value.ts'
 
 /** One entry of `listeners` or `advertised.listeners`. */
 export interface Endpoint extends Address {
-  /** Upper case. */
+  /** The listener name in upper case. */
   readonly name: string
   readonly securityProtocol: SecurityProtocol
-  /** Named in `controller.listener.names`. */
+  /** Whether the listener is in `controller.listener.names`. */
   readonly isController: boolean
 }
 
-/** A key that was given and does nothing; the node starts all the same. */
+/** A configuration problem that does not prevent the node from starting. */
 export interface ConfigWarning {
   readonly key: string
   /** `server.properties`, `environment variable KAFKA_X` or `-o`. */
@@ -22,43 +22,45 @@ export interface ConfigWarning {
   readonly isTrailingComment?: boolean
 }
 
-/** What a node was started with: checked, and the same until it stops. */
+/** The validated configuration that a node was started with. It never changes. */
 export interface StaticConfig {
-  /** Every key that was given, unknown ones too, with its placeholders resolved. */
+  /** Every configured key, including unknown ones, with placeholders resolved. */
   readonly given: ReadonlyMap<string, string>
-  /** The known ones among them, read as their key says. */
+  /** The parsed values of the configured known keys. */
   readonly parsed: ReadonlyMap<string, ConfigValue>
 
   readonly nodeId: NodeId
   readonly isBroker: boolean
   readonly isController: boolean
   readonly listeners: readonly Endpoint[]
-  /** Null when not configured: then `advertisedAddress` goes by the listener and what was dialled. */
+  /**
+   * Null if not configured. `advertisedAddress` then uses the listener's address or the one that the client
+   * connected to.
+   */
   readonly advertisedListeners: readonly Endpoint[] | null
   readonly interBrokerListenerName: string
   readonly controllerListenerNames: readonly string[]
-  /** By listener name, also of listeners that this node only dials. */
+  /** Security protocols by listener name, including listeners that this node only connects to. */
   readonly securityProtocols: ReadonlyMap<string, SecurityProtocol>
   readonly quorumVoters: readonly QuorumVoter[]
   readonly bootstrapServers: readonly Address[]
   readonly logDirs: readonly string[]
   readonly metadataLogDir: string
   readonly rack: string | null
-  /** `samsa.http.address`; null for none. An empty host means all addresses. */
+  /** `samsa.http.address`; null if HTTP is disabled. An empty host means all interfaces. */
   readonly httpAddress: Address | null
 
-  /** One for each key that nobody knows. */
+  /** Warnings to log at startup, such as for unknown keys. */
   readonly warnings: readonly ConfigWarning[]
-  /** Keys of Kafka's that were given and that this node does not use, for one line at start. */
+  /** Kafka keys that are set but that Samsa does not use. They are logged at startup. */
   readonly unusedKeys: readonly string[]
 }
 
 const wildcards: readonly string[] = ['', '0.0.0.0', '::']
 
 /**
- * What a client that came in through `local` (its end on our side) is told to dial: the advertised
- * address; without one the host that the listener is bound to, or, where it is bound to all
- * addresses, the one that was dialled. Port 0 means the port in use.
+ * The address advertised to a client that connected to `local`: the configured advertised address, otherwise the
+ * listener's. A wildcard host or port 0 is replaced by that of `local`.
  */
 export function advertisedAddress(
   config: Pick<StaticConfig, 'listeners' | 'advertisedListeners'>,

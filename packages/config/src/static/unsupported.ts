@@ -2,28 +2,28 @@ import { findBrokerKey } from '../keys/key-tables.ts'
 import type { ConfigValue } from '../values/config-value.ts'
 import { ConfigError } from './config-error.ts'
 
-/** Who switches it on relies on old segments being kept elsewhere. */
+/** Rejects tiered storage, because a user who enables it relies on old segments being kept remotely. */
 export function unsupportedTiering(parsed: ReadonlyMap<string, ConfigValue>): ConfigError[] {
   const key = 'remote.log.storage.system.enable'
   if (parsed.get(key)?.flag !== true) return []
   const message =
-    `${key}=true: tiered storage is not built, and old segments would be kept nowhere else: remove ` +
-    `the key to start all the same.`
+    `${key}=true: Samsa does not support tiered storage, so old segments would not be kept remotely: ` +
+    'remove the key to start without it.'
   return [new ConfigError('CONFIG_UNSUPPORTED', key, message)]
 }
 
 const KAFKA_OWN = 'org.apache.kafka.'
 
 /**
- * Classes of somebody's own: a policy that is not asked, a principal that is not made. Apache Kafka does
- * not start either where it cannot find them.
+ * Rejects custom Java classes, such as policies and principal builders, which would be silently bypassed. Apache
+ * Kafka also fails to start if it cannot find them.
  */
 export function unsupportedClasses(parsed: ReadonlyMap<string, ConfigValue>): ConfigError[] {
   return [...parsed].flatMap(([key, { text }]) => {
     if (findBrokerKey(key)?.type !== 'class' || text === '' || text.startsWith(KAFKA_OWN)) return []
     const message =
-      `${key}=${text}: no Java classes are loaded here, and what this one decides would go ` +
-      `undecided: remove the key to start all the same.`
+      `${key}=${text}: Samsa does not load Java classes, so this class would have no effect: remove the ` +
+      'key to start without it.'
     return [new ConfigError('CONFIG_UNSUPPORTED', key, message)]
   })
 }

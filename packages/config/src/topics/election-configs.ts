@@ -4,12 +4,12 @@ import type { StaticConfig } from '../static/static-config.ts'
 import { inheritedValues, readElectionConfig, withOverrides } from './read-topic-config.ts'
 import type { ElectionConfig } from './topic-config.ts'
 
-/** What holds for each topic of an image when partitions of it elect a leader. */
+/** Returns each topic's leader election settings, given the configs in a metadata image. */
 export type ElectionConfigs = (configs: StoredConfigs) => (topic: string) => ElectionConfig
 
 /**
- * A controller decides by the topic's own configs, then by the layers of its own node. They are read
- * from the image of the decision, which may be ahead of the configuration that the node runs with.
+ * The controller resolves election settings from the topic's configs, then from its own node's layers. It reads
+ * them from the image it is deciding on, which can be ahead of the node's running configuration.
  */
 export function electionConfigsOf(
   startup: Pick<StaticConfig, 'given' | 'nodeId'>,

@@ -10,17 +10,17 @@ import type { TopicConfig, TopicConfigs } from './topic-config.ts'
 
 interface Overridden {
   overrides: ReadonlyMap<string, string>
-  /** Null until somebody asks. */
+  /** The effective config, computed on first use. */
   config: TopicConfig | null
 }
 
-/** Broker keys on which the config of some topic hangs. */
+/** Broker keys that affect topic configs. */
 const inheritedKeys: ReadonlySet<string> = new Set([
   ...[...topicKeys.values()].flatMap(({ fallbacks }) => fallbacks.map(({ name }) => name)),
   'producer.id.expiration.ms',
 ])
 
-/** Topic configs by layers: what a topic sets itself, then what the node's keys say. */
+/** Effective topic configs: each topic's overrides on top of the broker's defaults. */
 export class LayeredTopicConfigs implements TopicConfigs {
   readonly #overridden: Map<string, Overridden>
   readonly #listeners: Set<(topic: string | null) => void>
@@ -50,7 +50,7 @@ export class LayeredTopicConfigs implements TopicConfigs {
     }
   }
 
-  /** Takes the node's values of `layers`; says whether a topic may have got another config by it. */
+  /** Switches to new broker layers. Returns whether any topic's config may have changed. */
   replaceLayers(layers: ConfigLayers, changed: ReadonlySet<string>): boolean {
     this.#layers = layers
     if (inheritedKeys.isDisjointFrom(changed)) return false
@@ -60,14 +60,14 @@ export class LayeredTopicConfigs implements TopicConfigs {
     return true
   }
 
-  /** Takes what a topic sets itself, empty for nothing; says whether that is a change. */
+  /** Replaces a topic's overrides. Returns false if it had none and still has none. */
   replaceOverrides(topic: string, overrides: ReadonlyMap<string, string>): boolean {
     if (overrides.size === 0) return this.#overridden.delete(topic)
     this.#overridden.set(topic, { overrides, config: null })
     return true
   }
 
-  /** Tells everybody who listens; null stands for all topics. */
+  /** Notifies the subscribers that a topic's config changed; null means all topics. */
   announce(topic: string | null): void {
     for (const listener of this.#listeners) listener(topic)
   }

@@ -9,7 +9,7 @@ import type { CompressionSetting, ElectionConfig, TopicConfig } from './topic-co
 
 export type TopicValues = ReadonlyMap<string, ConfigValue>
 
-/** What a topic that sets nothing gets, by config; configs without any value are absent. */
+/** The values that a topic inherits from the broker, by config name. Configs without a value are absent. */
 export function inheritedValues(layers: ConfigLayers): TopicValues {
   const values = new Map<string, ConfigValue>()
   for (const key of topicKeys.values()) {
@@ -19,7 +19,7 @@ export function inheritedValues(layers: ConfigLayers): TopicValues {
   return values
 }
 
-/** Inherited values with a topic's own on top; own ones that cannot be read have no effect. */
+/** Applies a topic's overrides to the inherited values. Invalid overrides are ignored. */
 export function withOverrides(
   inherited: TopicValues,
   overrides: ReadonlyMap<string, string>,
@@ -40,7 +40,7 @@ function valueOf(values: TopicValues, name: string): ConfigValue {
   return value
 }
 
-/** −1, or any other negative number, is no bound. */
+/** Normalizes any negative limit to −1, which means unlimited. */
 const orUnbounded = (limit: number): number => (limit < 0 ? -1 : limit)
 
 function logConfigOf(values: TopicValues, producerIdExpirationMs: number): LogConfig {
@@ -74,7 +74,7 @@ function compressionLevelOf(values: TopicValues, type: CompressionSetting): numb
   return type === 'gzip' && level === -1 ? null : level
 }
 
-/** What elections go by, of the values of a topic. */
+/** Extracts a topic's leader election settings. */
 export function readElectionConfig(values: TopicValues): ElectionConfig {
   return {
     minInsyncReplicas: valueOf(values, 'min.insync.replicas').number,
@@ -82,12 +82,12 @@ export function readElectionConfig(values: TopicValues): ElectionConfig {
   }
 }
 
-/** The values of a topic in the shape in which the data path uses them. */
+/** Converts a topic's values to the typed config used by the produce and fetch paths. */
 export function readTopicConfig(values: TopicValues, layers: ConfigLayers): TopicConfig {
   const number = (name: string): number => valueOf(values, name).number
   const list = (name: string): readonly string[] => valueOf(values, name).list
   const expiration = brokerValue(layers, 'producer.id.expiration.ms')
-  assert(expiration !== null, 'producer.id.expiration.ms has a default')
+  assert(expiration !== null, 'producer.id.expiration.ms must have a default')
   const log = logConfigOf(values, expiration.number)
   const compressionType = valueOf(values, 'compression.type').text as CompressionSetting
   const isLogAppendTime = valueOf(values, 'message.timestamp.type').text === 'LogAppendTime'

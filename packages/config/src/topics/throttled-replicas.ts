@@ -1,7 +1,7 @@
-/** One of a topic's `….replication.throttled.replicas`: all, or partition numbers by broker. */
+/** A parsed `*.replication.throttled.replicas` value: all replicas, or partition numbers by broker id. */
 export type ThrottledReplicas = 'all' | ReadonlyMap<number, ReadonlySet<number>>
 
-/** Of a valid list; null where it names none. */
+/** Parses an already validated list of throttled replicas; null if it is empty. */
 export function throttledReplicasOf(list: readonly string[]): ThrottledReplicas | null {
   if (list.join('') === '*') return 'all'
   const byBroker = new Map<number, Set<number>>()

@@ -1,22 +1,22 @@
 import type { LogConfig } from '@samsa/log'
 import type { ThrottledReplicas } from './throttled-replicas.ts'
 
-/** `compression.type`. */
+/** The values of `compression.type`. */
 export type CompressionSetting = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
 
-/** What elections of a topic's partitions go by. */
+/** The topic configs that affect leader elections. */
 export interface ElectionConfig {
   readonly minInsyncReplicas: number
   readonly uncleanLeaderElectionEnabled: boolean
 }
 
-/** What holds for a topic, its own settings and those it inherits; read once, immutable. */
+/** A topic's effective configuration, including inherited values. Immutable. */
 export interface TopicConfig extends ElectionConfig {
   readonly log: LogConfig
-  /** `max.message.bytes`: largest batch as it arrives. */
+  /** `max.message.bytes`: the largest batch accepted, measured as it arrives. */
   readonly maxMessageBytes: number
   readonly compressionType: CompressionSetting
-  /** Effort for that codec; null where it has none or where the codec decides. */
+  /** The codec's compression level; null if it has no levels or uses its default. */
   readonly compressionLevel: number | null
   readonly timestampType: 'CreateTime' | 'LogAppendTime'
   /** `message.timestamp.before.max.ms`; 2^53−1 is no limit. */
@@ -30,13 +30,13 @@ export interface TopicConfig extends ElectionConfig {
   readonly followerThrottled: ThrottledReplicas | null
 }
 
-/** The configs of all topics. The same object comes back until something about it changes. */
+/** The effective configs of all topics. A topic's config object keeps its identity until it changes. */
 export interface TopicConfigs {
-  /** Topics that set nothing themselves share one object. */
+  /** A topic's effective config. Topics without overrides share one object. */
   of(topic: string): TopicConfig
   /**
-   * Calls `listener` after a topic's config has changed, or those of all topics (`topic` null, when
-   * broker values changed that they inherit). The returned function ends that.
+   * Calls `listener` after a topic's config changes, or with null after a broker default changes for all topics.
+   * Returns a function that unsubscribes.
    */
   subscribe(listener: (topic: string | null) => void): () => void
 }

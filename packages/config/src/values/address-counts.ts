@@ -3,7 +3,7 @@ import { javaInteger } from './java-text.ts'
 
 const IPV4 = /^\d{1,3}(\.\d{1,3}){3}$/
 
-/** As sockets tell it; undefined for what is no address. */
+/** Normalizes an IP address to the form that sockets report; undefined if it is not an IP address. */
 function addressOf(host: string): string | undefined {
   if (host === 'localhost') return '127.0.0.1'
   const isIpv6 = host.includes(':')
@@ -13,7 +13,7 @@ function addressOf(host: string): string | undefined {
   return new URL(url).hostname.replace(/^\[|\]$/g, '')
 }
 
-/** `address:number`, by commas: `max.connections.per.ip.overrides`. */
+/** Parses `max.connections.per.ip.overrides`, a comma-separated list of `address:number`. */
 export function parseAddressCounts(text: string): Result<ReadonlyMap<string, number>, string> {
   const counts = new Map<string, number>()
   for (const entry of text.split(',').map((part) => part.trim())) {
@@ -23,7 +23,7 @@ export function parseAddressCounts(text: string): Result<ReadonlyMap<string, num
     const count = javaInteger(entry.slice(colon + 1).trim(), 32)
     if (address === undefined || count === undefined) {
       return failure(
-        `${entry} is not address:number, such as 127.0.0.1:200 (names are not looked up)`,
+        `${entry} is not address:number, such as 127.0.0.1:200 (host names are not resolved)`,
       )
     }
     counts.set(address, Number(count))

@@ -1,7 +1,7 @@
 import { failure, nodeId, success, type Address, type NodeId, type Result } from '@samsa/base'
 import { javaInteger } from './java-text.ts'
 
-/** A member of a fixed metadata quorum. */
+/** A voter of a static metadata quorum. */
 export interface QuorumVoter extends Address {
   readonly id: NodeId
 }
@@ -9,7 +9,7 @@ export interface QuorumVoter extends Address {
 const HOST_PORT = /^(?:[^[\]]*:\/\/)?\[?([0-9a-zA-Z\-._%:]*)\]?:(\d+)$/
 const PORT_MAX = 65_535
 
-/** `host:port` or `[host]:port`; undefined when it is neither or the port does not exist. */
+/** Parses `host:port` or `[host]:port`; undefined if the text or the port is invalid. */
 export function parseHostPort(text: string): Address | undefined {
   const match = HOST_PORT.exec(text)
   const host = match?.[1] ?? ''
@@ -17,7 +17,7 @@ export function parseHostPort(text: string): Address | undefined {
   return host === '' || !(port <= PORT_MAX) ? undefined : { host, port }
 }
 
-/** `host:port`, or `:port` and `port` for all addresses; undefined when it is none of these. */
+/** Parses `host:port`, or `:port` or `port` for all interfaces; undefined if the text is invalid. */
 export function parseHttpAddress(text: string): Address | undefined {
   const port = /^:?(\d+)$/.exec(text)?.[1]
   if (port === undefined) return parseHostPort(text)

@@ -4,21 +4,21 @@ import { javaDouble, javaInteger, javaTrim } from './java-text.ts'
 const typeBits = { short: 16, int: 32, long: 64 } as const
 
 /**
- * `; it takes a whole number from 1 to 2147483647`, for somebody whose `text` is no number of the key's
- * type; '' for what is one and for other types. Kafka's own sentence names only the type: this follows
- * it where no client reads it.
+ * Returns a suffix such as `; expected an integer from 1 to 2147483647` if `text` is not a number of the key's
+ * type, otherwise ''. It is added to Kafka's message, which names only the type, in errors that are not sent to
+ * clients.
  */
 export function allowedNumbers(key: ConfigKey, text: string): string {
   if (key.type === 'double') {
-    return javaDouble(javaTrim(text)) === undefined ? `; it takes a number${boundsOf(key)}` : ''
+    return javaDouble(javaTrim(text)) === undefined ? `; expected a number${boundsOf(key)}` : ''
   }
   if (key.type !== 'int' && key.type !== 'short' && key.type !== 'long') return ''
   const bits = typeBits[key.type]
   if (javaInteger(javaTrim(text), bits) !== undefined) return ''
-  return `; it takes a whole number${boundsOf(key, bits)}`
+  return `; expected an integer${boundsOf(key, bits)}`
 }
 
-/** Bounds of the key's row; where it has none, those of the type. */
+/** Describes the key's range, or the range of its type if it has none. */
 function boundsOf({ constraint }: ConfigKey, bits?: 16 | 32 | 64): string {
   const range = constraint.kind === 'range' ? constraint : { min: null, max: null, also: null }
   const limit = bits === undefined ? null : 2n ** BigInt(bits - 1)

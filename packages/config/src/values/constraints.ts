@@ -32,7 +32,7 @@ function setComplaint(key: ConfigKey, set: ValueSet, list: readonly string[]): s
   return invalidValue(key, wrong, `String must be one of: ${values?.join(', ')}`)
 }
 
-/** Kafka lets an entry be empty. */
+/** A `partition:broker` pair. Kafka also accepts an empty entry. */
 const REPLICA = /^(?:\d+:\d+)?$/
 
 function throttledReplicasComplaint(key: ConfigKey, list: readonly string[]): string | undefined {
@@ -64,7 +64,7 @@ function oneOfComplaint(
   return invalidValue(key, text, `String must be ${which}: ${values.join(', ')}`)
 }
 
-/** What is wrong with a value that has the right type; undefined when nothing is. */
+/** Checks a parsed value against its key's constraint. Returns the error message, or undefined if it is valid. */
 export function constraintComplaint(key: ConfigKey, value: ConfigValue): string | undefined {
   const { constraint } = key
   switch (constraint.kind) {
@@ -90,7 +90,7 @@ export function constraintComplaint(key: ConfigKey, value: ConfigValue): string 
       return firstFailure(value.list, parseBootstrapServer)
     case 'httpAddress': {
       const isValid = value.text === '' || parseHttpAddress(value.text) !== undefined
-      const why = 'It must be host:port, or a port alone for all addresses'
+      const why = 'It must be host:port, or only a port for all interfaces'
       return isValid ? undefined : invalidValue(key, value.text, why)
     }
   }

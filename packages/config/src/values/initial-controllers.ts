@@ -9,15 +9,16 @@ import {
 } from '@samsa/base'
 import { parseQuorumVoter } from './addresses.ts'
 
-/** A voter of a quorum that is about to be made, with the directory that its metadata will lie in. */
+/** An initial voter of a new quorum, with the id of its metadata log directory. */
 export interface InitialController extends Address {
   readonly id: NodeId
   readonly directoryId: Uuid
 }
 
-const FORM = 'Each one is id@host:port:directory, as in 1@localhost:9093:JEXY6aqzQY-32P5TStzaFg.'
+const FORM =
+  'Each entry must be id@host:port:directory, as in 1@localhost:9093:JEXY6aqzQY-32P5TStzaFg.'
 
-/** What `--initial-controllers` takes: voters with commas between them. The failure is a sentence. */
+/** Parses the comma-separated voters of `--initial-controllers`. A failure is a message for the user. */
 export function parseInitialControllers(
   text: string,
 ): Result<readonly InitialController[], string> {
@@ -26,10 +27,10 @@ export function parseInitialControllers(
     const [, voterText = '', directoryId = ''] = /^(.*):([\w-]{22})$/.exec(entry) ?? []
     const voter = parseQuorumVoter(voterText)
     if (directoryId === '' || !voter.ok) {
-      return failure(`${JSON.stringify(entry)} is no initial controller. ${FORM}`)
+      return failure(`Invalid initial controller ${JSON.stringify(entry)}. ${FORM}`)
     }
     if (controllers.some(({ id }) => id === voter.value.id)) {
-      return failure(`Initial controller ${voter.value.id} is named twice.`)
+      return failure(`Initial controller ${voter.value.id} is listed twice.`)
     }
     controllers.push({ ...voter.value, directoryId: uuid(directoryId) })
   }

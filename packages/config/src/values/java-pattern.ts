@@ -1,10 +1,7 @@
-/**
- * What a piece of a pattern does: opens or closes a group, repeats what is before it, or stands for
- * something that can be repeated.
- */
+/** The kind of a regular expression token: a group's start or end, a quantifier, or a repeatable item. */
 type Piece = 'open' | 'close' | 'repeat' | 'bounds' | 'item' | 'nothing'
 
-/** Pieces as they begin, the first that fits wins; what fits none is no pattern. */
+/** Token patterns; the first match wins. Text that matches none is an invalid regular expression. */
 const pieces: readonly (readonly [begins: RegExp, piece: Piece])[] = [
   [/^\\Q[^]*?(?:\\E|$)/, 'item'],
   [/^\\(?:[^a-zA-Z]|[abcdefhknprstuvwxzABDGHNPRSVWXZ])/, 'item'],
@@ -18,9 +15,8 @@ const pieces: readonly (readonly [begins: RegExp, piece: Piece])[] = [
 ]
 
 /**
- * Whether Java would compile a text as a regular expression, as far as its structure says: brackets
- * that close, quantifiers that have something to repeat, escapes that there are. Nothing here is ever
- * matched.
+ * Whether Java would compile the text as a regular expression. Only the structure is checked: balanced brackets,
+ * quantifiers with an operand, and known escapes.
  */
 export function isJavaPattern(text: string): boolean {
   let depth = 0
@@ -46,7 +42,10 @@ function pieceOf(rest: string): readonly [length: number, piece: Piece] {
   return [0, 'nothing']
 }
 
-/** Of the class that `text` begins with, those within it included; 0 when it does not end. */
+/**
+ * Length of the character class at the start of `text`, including nested classes; 0 if it is invalid or
+ * unterminated.
+ */
 function classLength(text: string): number {
   let depth = 0
   for (let at = 0; at < text.length; at++) {
@@ -54,7 +53,7 @@ function classLength(text: string): number {
     if (character === '\\') at++
     else if (character === '[') {
       depth++
-      // A bracket right at the beginning is one of the characters.
+      // A `]` at the start of a class is a literal character.
       if (text.charAt(at + 1) === '^') at++
       if (text.charAt(at + 1) === ']') at++
     } else if (character === ']') {
@@ -64,7 +63,7 @@ function classLength(text: string): number {
   return 0
 }
 
-/** `z-a`. */
+/** Whether the character range at `at` is reversed, as in `z-a`. */
 function isBackwards(text: string, at: number): boolean {
   const end = text.charAt(at + 2)
   return text.charAt(at + 1) === '-' && !'[]\\'.includes(end) && end < text.charAt(at)

@@ -1,4 +1,4 @@
-/** `String.trim` of Java: takes off everything up to U+0020, and no other blanks. */
+/** Java's `String.trim`: removes characters up to U+0020, and no other whitespace. */
 export function javaTrim(text: string): string {
   let start = 0
   let end = text.length
@@ -7,7 +7,7 @@ export function javaTrim(text: string): string {
   return start === 0 && end === text.length ? text : text.slice(start, end)
 }
 
-/** `String.split` of Java: empty pieces at the end go, but the empty text is one empty piece. */
+/** Java's `String.split`: trailing empty strings are dropped, but an empty input gives one empty string. */
 export function javaSplit(text: string, separator: string): string[] {
   const pieces = text.split(separator)
   if (text === '') return pieces
@@ -17,7 +17,7 @@ export function javaSplit(text: string, separator: string): string[] {
 
 const INTEGER = /^[+-]?\d+$/
 
-/** `Long.parseLong` and its smaller kin: an integer of that many bits, or undefined. */
+/** Java's `Long.parseLong`, `Integer.parseInt` or `Short.parseShort`; undefined for invalid text. */
 export function javaInteger(text: string, bits: 16 | 32 | 64): bigint | undefined {
   if (!INTEGER.test(text) || text.length > 4096) return undefined
   const value = BigInt(text.startsWith('+') ? text.slice(1) : text)
@@ -28,7 +28,7 @@ const DECIMAL = /^[+-]?(?:NaN|Infinity|(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?[fFdD
 
 const HEXADECIMAL = /^([+-]?)0[xX]([0-9a-fA-F]*)\.?([0-9a-fA-F]*)[pP]([+-]?\d+)[fFdD]?$/
 
-/** `0x1.8p3`: hexadecimal digits times a power of two. */
+/** Parses a hexadecimal floating-point literal such as `0x1.8p3`. */
 function hexadecimalDouble(text: string): number | undefined {
   const [, sign, whole = '', fraction = '', exponent] = HEXADECIMAL.exec(text) ?? []
   if (whole + fraction === '') return undefined
@@ -37,20 +37,20 @@ function hexadecimalDouble(text: string): number | undefined {
   return sign === '-' ? -value : value
 }
 
-/** `Double.parseDouble`; undefined for what it refuses. */
+/** Java's `Double.parseDouble`; undefined for invalid text. */
 export function javaDouble(text: string): number | undefined {
   if (!DECIMAL.test(text)) return hexadecimalDouble(text)
   if (text.endsWith('NaN')) return Number.NaN
   return Number(text.replace(/[fFdD]$/, ''))
 }
 
-/** Digits of a finite positive number and the place of its point: 0.d₁d₂… × 10^exponent. */
+/** The digits and decimal exponent of a finite positive number: 0.d₁d₂… × 10^exponent. */
 function digitsOf(value: number): { digits: string; exponent: number } {
   const [mantissa = '', exponent = '0'] = value.toExponential().split('e')
   return { digits: mantissa.replace('.', ''), exponent: Number(exponent) + 1 }
 }
 
-/** `Double.toString` of Java: always with a point, and as `1.0E-5` below 10⁻³ and from 10⁷ on. */
+/** Java's `Double.toString`: always with a decimal point, and in the form `1.0E-5` below 10⁻³ and from 10⁷. */
 export function javaDoubleText(value: number): string {
   if (Number.isNaN(value)) return 'NaN'
   if (!Number.isFinite(value)) return value < 0 ? '-Infinity' : 'Infinity'

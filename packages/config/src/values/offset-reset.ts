@@ -1,14 +1,14 @@
 import type { ConfigKey } from '../keys/config-key.ts'
 import { invalidValue } from './config-value.ts'
 
-/** `Duration.parse` of Java. */
+/** The syntax that Java's `Duration.parse` accepts. */
 const DURATION =
   /^([-+]?)P(?:([-+]?\d+)D)?(T(?:([-+]?\d+)H)?(?:([-+]?\d+)M)?(?:([-+]?\d+)(?:[.,](\d{0,9}))?S)?)?$/i
 
-/** Longest duration that Java holds, in seconds. */
+/** Longest Java `Duration`, in seconds. */
 const SECONDS_MAX = 2 ** 63
 
-/** Whether `text` is an ISO 8601 duration of at least nothing: `PT1H30M`, `P7D`. */
+/** Whether `text` is a non-negative ISO 8601 duration, such as `PT1H30M` or `P7D`. */
 function isDuration(text: string): boolean {
   const match = DURATION.exec(text)
   if (match === null || match[3]?.toUpperCase() === 'T') return false
@@ -24,7 +24,7 @@ function isDuration(text: string): boolean {
 
 const PREFIX = 'by_duration:'
 
-/** Of `share.auto.offset.reset` (KIP-932, KIP-1106); undefined when there is nothing to complain of. */
+/** Validates `share.auto.offset.reset` (KIP-932, KIP-1106). Returns the error message, or undefined if it is valid. */
 export function offsetResetComplaint(key: ConfigKey, text: string): string | undefined {
   if (text === 'earliest' || text === 'latest') return undefined
   if (text.startsWith(PREFIX) && isDuration(text.slice(PREFIX.length))) return undefined

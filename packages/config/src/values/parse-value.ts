@@ -73,8 +73,8 @@ function parseByType(key: ConfigKey, text: string): Result<ConfigValue, string> 
 }
 
 /**
- * Reads `text` as a value of `key`, with Java's rules and Kafka's limits. The failure is the sentence
- * that Kafka answers.
+ * Parses `text` as a value of `key`, with Java's syntax and Kafka's constraints. A failure is Kafka's error
+ * message.
  */
 export function parseValue(key: ConfigKey, text: string): Result<ConfigValue, string> {
   const parsed = parseByType(key, text)

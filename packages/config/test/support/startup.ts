@@ -10,7 +10,7 @@ const minimal: Readonly<Record<string, string>> = {
   'log.dirs': '/data',
 }
 
-/** `server.properties` of one node, with these keys set or (undefined) left out. */
+/** The `server.properties` of one node, with these keys set, or removed if undefined. */
 export function propertiesWith(changes: Readonly<Record<string, string | undefined>> = {}): string {
   return Object.entries({ ...minimal, ...changes })
     .filter(([, value]) => value !== undefined)
