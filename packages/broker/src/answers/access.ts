@@ -10,7 +10,7 @@ interface Guard {
   readonly refusal: Refusal
 }
 
-/** Whose rights decide over the configs of a resource: the topic's, the group's, else the cluster's. */
+/** The resource to authorize config access against: the topic or group itself, otherwise the cluster. */
 function guardOf(type: number, name: string): Guard {
   switch (type) {
     case resourceType.topic:
@@ -40,7 +40,7 @@ function guardOf(type: number, name: string): Guard {
   }
 }
 
-/** Null where the principal of `context` may do `operation` to the configs of a resource. */
+/** Returns the authorization error for `operation` on a resource's configs, or null if the client is allowed. */
 export function accessRefusal(
   context: SharedContext,
   operation: AclOperation,

@@ -3,7 +3,10 @@ import { type CreateAclsRequestCreation, ErrorCode } from '@samsa/protocol'
 import type { SharedContext } from '../handlers/services.ts'
 import { clusterRefusal } from './authorized-operations.ts'
 
-/** Apache Kafka takes a request with this code for unreadable, and closes the connection. */
+/**
+ * The UNKNOWN value of the ACL enums. Apache Kafka treats a request containing it as malformed and closes the
+ * connection.
+ */
 const UNKNOWN = 0
 
 export function isUnreadableFilter(filter: AclFilter): boolean {
@@ -16,7 +19,7 @@ export function isUnreadableCreation(creation: CreateAclsRequestCreation): boole
   return [resourceType, resourcePatternType, operation, permissionType].includes(UNKNOWN)
 }
 
-/** Null where the client may create and delete ACLs. */
+/** Returns the error for a request that creates or deletes ACLs, or null if the client is allowed. */
 export function aclChangeRefusal(context: SharedContext): Refusal | null {
   if (context.services.authorizer.isEnabled) return clusterRefusal(context, 'alter')
   return { errorCode: ErrorCode.SECURITY_DISABLED, message: 'No Authorizer is configured.' }

@@ -51,8 +51,8 @@ function nodeRefusal(nodeId: NodeId, name: string): Refusal | null {
 }
 
 /**
- * Changes the levels of this node's loggers (KIP-412), all of them or none. They live as long as the
- * process does. Null when that is done, or would be where `validateOnly`.
+ * Changes the levels of this node's loggers (KIP-412), all or none, until the process exits. Returns null on
+ * success. With `validateOnly` nothing is changed.
  */
 export function alterLoggers(
   loggers: NamedLoggers,

@@ -1,22 +1,22 @@
 import { type Admission, Completion } from '@samsa/base'
 import type { SharedServices } from '../handlers/services.ts'
 
-/** How long an answer waits at most for logs to be opened. */
+/** Longest time a response is delayed while the logs of new partitions are opened. */
 export const OPENING_WAIT_MS_MAX = 5000
 
 export interface OpeningWait<Response> {
   readonly services: Pick<SharedServices, 'clock' | 'replicas'>
-  /** The client's own patience, from now on. */
+  /** The request's timeout, counted from now. */
   readonly timeoutMs: number
-  /** Topics of which the answer says that partitions were made. */
+  /** Returns the topics for which the response reports new partitions. */
   readonly made: (response: Response) => readonly string[]
 }
 
 /**
- * Holds an answer back until the partitions that this node leads of what was made are open, so that
- * a client may produce to them at once: with acks=0 it would never hear that they were not. A log that
- * cannot be opened, a topic that is deleted again and the end of the time let the answer go as it is:
- * what it says is committed. The connection's next request waits too, as it does in Apache Kafka.
+ * Delays a response until the new partitions that this node leads are open, so that the client can produce to them
+ * immediately: with acks=0 it would never see the error. If a log cannot be opened, the topic is deleted or the
+ * timeout expires, the response is sent unchanged, because the creation is committed. As in Apache Kafka, the
+ * connection's next request waits too.
  */
 export function answerOnceOpen<Response>(
   admission: Admission<Response>,

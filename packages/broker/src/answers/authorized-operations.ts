@@ -3,7 +3,10 @@ import type { Refusal } from '@samsa/metadata'
 import type { AclOperation, AuthorizingContext, Resource } from '@samsa/network'
 import { CLUSTER, groupResource, topicResource } from '../security/authorizer.ts'
 
-/** What a principal may do, one bit per code of Kafka's AclOperation (KIP-430); not asked for. */
+/**
+ * Value of an authorized-operations bit field (KIP-430, one bit per AclOperation code) that the client did not
+ * request.
+ */
 export const NO_AUTHORIZED_OPERATIONS = -2_147_483_648
 
 const configOperations: readonly AclOperation[] = ['describeConfigs', 'alterConfigs']
@@ -38,7 +41,7 @@ function bitsOf(
   return bits
 }
 
-/** Null where the client may do `operation` to the cluster. */
+/** Returns CLUSTER_AUTHORIZATION_FAILED, or null if the client may perform `operation` on the cluster. */
 export function clusterRefusal(
   context: AuthorizingContext,
   operation: AclOperation,
@@ -56,7 +59,7 @@ export function groupAuthorizedOperations(context: AuthorizingContext, groupId: 
   return bitsOf(context, groupOperations, groupResource(groupId))
 }
 
-/** 0 for a client that may not even describe the cluster. */
+/** The client's authorized operations on the cluster as a bit field; 0 if it may not describe the cluster. */
 export function clusterAuthorizedOperations(context: AuthorizingContext): number {
   return context.may('describe', CLUSTER) ? bitsOf(context, clusterOperations, CLUSTER) : 0
 }

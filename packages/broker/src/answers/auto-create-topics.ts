@@ -16,15 +16,14 @@ import { askForClient } from '../quorum/ask-for-client.ts'
 
 const CREATION_MS_MAX = 30_000
 const LEADER_POLL_MS = 5
-/** Every controller since Kafka 2.8 serves it. */
+/** CreateTopics version used for auto-creation. Every controller since Kafka 2.8 supports it. */
 const CREATION_VERSION = 7
 
 /**
- * Makes topics that clients asked for without making them, with the node's defaults, and
- * `__consumer_offsets` with its own settings; other internal topics are made by those who use them, and
- * the folder of the metadata log is nobody else's.
- * A rejection (too few brokers, a name that collides) is logged, and the next request tries again. With `client`
- * the controller checks that client's rights, else this node's. Resolves with the topics that exist afterwards.
+ * Auto-creates topics with the broker's defaults, and `__consumer_offsets` with its own settings. Other internal
+ * topics and `__cluster_metadata` are never auto-created. A failure (too few brokers, a name collision) is logged,
+ * and the next request tries again. The controller authorizes `client` if given, otherwise this node. Resolves with
+ * the topics that exist afterwards.
  */
 export function autoCreateTopics(
   services: Pick<NodeServices, 'config' | 'logger' | 'refusedTopics' | 'toController'>,
@@ -50,9 +49,9 @@ export function autoCreateTopics(
       const created: string[] = []
       for (const { name, errorCode, errorMessage } of answer?.topics ?? []) {
         if (errorCode === ErrorCode.NONE) {
-          logger.log('info', 'made a topic that was asked for', { topic: name })
+          logger.log('info', 'auto-created topic', { topic: name })
         } else if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) {
-          // Several who ask at once is how clients start.
+          // TOPIC_ALREADY_EXISTS is not a failure: starting clients often request the same topic concurrently.
           refusedTopics.tell(name, errorCode, errorMessage)
           continue
         }

@@ -1,7 +1,7 @@
 import { ErrorCode } from '@samsa/protocol'
 import type { Refusal } from '@samsa/metadata'
 
-/** Whom DescribeCluster asks for (KIP-919). */
+/** Endpoint types of DescribeCluster (KIP-919). */
 export const BROKER_ENDPOINT = 1
 export const CONTROLLER_ENDPOINT = 2
 
@@ -11,8 +11,8 @@ const names: Readonly<Record<number, string>> = {
 }
 
 /**
- * What a client is told that came to an endpoint of type `here` and asks for another one; null where
- * it is right. Version 0 has no type to ask for, nor errors that speak of it.
+ * Returns the error for a DescribeCluster request whose endpoint type is not the listener's, or null if they match.
+ * Version 0 has neither endpoint types nor their error codes, so it gets INVALID_REQUEST.
  */
 export function endpointRefusal(here: number, asked: number, version: number): Refusal | null {
   if (asked === here) return null

@@ -7,7 +7,7 @@ import {
   type PartitionImage,
 } from '@samsa/metadata'
 
-/** A broker as clients of one listener dial it. */
+/** A broker's advertised address on one listener. */
 export interface BrokerAddress {
   readonly id: NodeId
   readonly host: string
@@ -19,12 +19,12 @@ export interface BrokerAddress {
 const NO_REPLICAS: readonly NodeId[] = []
 
 /**
- * The cluster as seen through the listener that a request came on: brokers that have that listener,
- * and what is reachable through it.
+ * The cluster as seen from the listener that received a request: only brokers that have this listener are
+ * reachable.
  */
 export class ListenerView {
   readonly image: MetadataImage
-  /** In ascending order of id; fenced ones too. */
+  /** Brokers that have this listener, including fenced ones, sorted by id. */
   readonly brokers: readonly BrokerAddress[]
   readonly #reachable: ReadonlyMap<NodeId, BrokerAddress>
 
@@ -50,8 +50,8 @@ export class ListenerView {
   }
 
   /**
-   * Whom clients send admin requests to: any broker will do, since brokers pass them on. This node if
-   * it is alive, else the first that is; −1 when none is.
+   * The controller id reported to clients. Any broker works, because brokers forward admin requests: this node if
+   * it is alive, otherwise the first live broker, or −1 if there is none.
    */
   controllerId(self: NodeId): number {
     const alive = this.aliveBrokers
@@ -71,7 +71,7 @@ export class ListenerView {
     return this.#reachable.get(id)?.isFenced === false
   }
 
-  /** Replicas that cannot be used now; the same empty list when all can. */
+  /** The partition's offline replicas. Returns a shared empty array if there are none. */
   offlineReplicas({ replicas, directories }: PartitionImage): readonly NodeId[] {
     const { brokers } = this.image.cluster
     const isOffline = (id: NodeId, index: number): boolean => {

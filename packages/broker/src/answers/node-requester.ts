@@ -5,7 +5,7 @@ import type { CurrentLeader, NodeEndpoints, Requester, TopicResource } from '@sa
 import { CLUSTER } from '../security/authorizer.ts'
 import type { NodeContext } from '../handlers/services.ts'
 
-/** The client behind a request, for the replicas of this node. */
+/** Exposes a request's client (ACLs, quota, listener) to the replica layer. */
 export class NodeRequester implements Requester {
   readonly version: number
   readonly #context: NodeContext
@@ -48,7 +48,7 @@ export class NodeRequester implements Requester {
     this.#context.onSent(release)
   }
 
-  /** −1 where the partition has no leader. */
+  /** The partition's current leader, or −1 if it has none. Adds the leader's address to `endpoints`. */
   currentLeaderOf(
     topic: { readonly name: string; readonly id: Uuid },
     partition: number,
@@ -66,7 +66,7 @@ export class NodeRequester implements Requester {
     return { leaderId: leader, leaderEpoch, unknownTaggedFields: null }
   }
 
-  /** On the listener that the client itself uses. */
+  /** A broker's address on the listener that this client uses. */
   #endpointOf(nodeId: NodeId): NodeEndpoints[number] | undefined {
     const { services, connection } = this.#context
     const broker = services.metadata.image().cluster.brokers.get(nodeId)

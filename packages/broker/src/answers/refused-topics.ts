@@ -3,8 +3,8 @@ import { type Clock, type Logger, LogThrottle } from '@samsa/base'
 const LOG_INTERVAL_MS = 60_000
 
 /**
- * Tells why topics that clients ask for cannot be made: once a minute for each, since clients ask ten times
- * a second.
+ * Logs why a topic cannot be auto-created, at most once a minute per topic, because clients retry ten times a
+ * second.
  */
 export class RefusedTopics {
   readonly #logger: Pick<Logger, 'log'>
@@ -17,6 +17,6 @@ export class RefusedTopics {
 
   tell(topic: string, errorCode: number, errorMessage: string | null): void {
     if (!this.#throttle.take(topic)) return
-    this.#logger.log('warn', 'cannot make a topic', { topic, errorCode, errorMessage })
+    this.#logger.log('warn', 'failed to auto-create topic', { topic, errorCode, errorMessage })
   }
 }

@@ -3,12 +3,15 @@ import type { Controller, ControllerChannel } from '@samsa/metadata'
 import { ErrorCode } from '@samsa/protocol'
 import type { SharedServices } from '../handlers/services.ts'
 
-/*
- * A broker forwards what belongs to a controller on another node. Its own handler sees such a request only
- * when no controller has answered in time.
+/**
+ * A broker forwards controller requests if the active controller is on another node. The broker's own handler sees
+ * such a request only after forwarding has timed out.
  */
 
-/** Undefined on the active controller, and on the listeners of controllers. */
+/**
+ * The channel to the active controller; undefined if this node is the active controller, and on controller
+ * listeners.
+ */
 export function remoteController({
   nodeId,
   quorum,
@@ -18,12 +21,12 @@ export function remoteController({
   return quorum.leaderAndEpoch().leaderId === nodeId ? undefined : toController
 }
 
-/** For the handler of a request that brokers forward: whether that was tried in vain. */
+/** For handlers of forwarded APIs: whether the request reached the handler because forwarding timed out. */
 export function hasForwardingTimedOut(services: SharedServices): boolean {
   return remoteController(services) !== undefined
 }
 
-/** The controller for the handlers of a broker: REQUEST_TIMED_OUT unless this node leads the quorum. */
+/** The `Controller` used by a broker's handlers. It returns REQUEST_TIMED_OUT unless this node leads the quorum. */
 export function controllerOfBroker({
   controller,
   nodeId,

@@ -14,7 +14,7 @@ import {
 } from '@samsa/metadata'
 import type { AclOperation, Audited } from '@samsa/network'
 
-/** A resource as a request names it. */
+/** A config resource and the changes that a request specifies for it. */
 export interface RequestedResource extends ConfigResource {
   readonly configs: readonly ConfigChange[]
 }
@@ -31,7 +31,7 @@ function repeated(resources: readonly ConfigResource[]): ReadonlySet<ConfigResou
   return again
 }
 
-/** What is wrong with a resource before anybody looks at what it has. */
+/** Checks that do not depend on the resource's current configs: duplicates, malformed changes and authorization. */
 function refusalOf(
   context: SharedContext,
   resource: RequestedResource,
@@ -45,7 +45,7 @@ function refusalOf(
   )
 }
 
-/** On a controller's listener Apache Kafka asks for ClusterAction to change loggers. */
+/** On a controller listener, Apache Kafka requires ClusterAction to change loggers. */
 function operationFor(
   { connection, services }: SharedContext,
   resource: ConfigResource,
@@ -68,8 +68,8 @@ function loggersOutcome(
 }
 
 /**
- * The resources of IncrementalAlterConfigs. Broker loggers are changed here and now: their levels are no
- * metadata.
+ * Validates the resources of IncrementalAlterConfigs. Logger changes are applied immediately, because log levels
+ * are not stored in the metadata.
  */
 export function resourcesToAlter(
   context: SharedContext,
@@ -88,7 +88,7 @@ export function resourcesToAlter(
   })
 }
 
-/** Those of AlterConfigs, which knows no broker loggers. */
+/** Validates the resources of AlterConfigs, which does not support broker loggers. */
 export function resourcesToReplace(
   context: SharedContext,
   resources: readonly RequestedResource[],

@@ -7,8 +7,8 @@ const TLS_KEY = /^(listener\.name\.[^.]+\.)?ssl\./
 const SASL_KEY = /(^|\.)sasl\./
 
 /**
- * Where a request alters this node's TLS or SASL settings: a function that reads the files they name, and gives the
- * resources back with a refusal if the node could not use them. Undefined for all other requests.
+ * If a request alters this node's TLS or SASL settings, returns a function that loads the files they refer to and
+ * returns the resources, with an error set if the node cannot use them. Returns undefined for other requests.
  */
 export function securityValidation(
   { certificates, config: { startup }, metadata, nodeId, sasl }: SharedServices,

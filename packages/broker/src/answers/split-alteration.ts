@@ -17,12 +17,12 @@ import { securityValidation } from './security-alteration.ts'
 import { askForClient } from '../quorum/ask-for-client.ts'
 import { InnerConnection } from '../quorum/inner-connection.ts'
 
-/*
- * Only a broker itself knows its loggers, its keystores and the configuration that it was started with. It answers for
- * the loggers and for invalid values of its own; the active controller decides the other resources.
+/**
+ * Only a broker knows its own loggers, keystores and static configuration. It therefore handles logger changes and
+ * rejects invalid values for itself; the active controller handles the remaining resources.
  */
 
-/** Whether a request can go to the active controller as it is. */
+/** Whether a request can be forwarded to the active controller unchanged. */
 export function isForwardedWhole(
   context: SharedContext,
   resources: readonly AlteredResource[],
@@ -31,7 +31,7 @@ export function isForwardedWhole(
   return resources.every((resource) => validated(context, resource).outcome === undefined)
 }
 
-/** Admits AlterConfigs or IncrementalAlterConfigs; `input` has the resources of `request`, in their order. */
+/** Handles AlterConfigs or IncrementalAlterConfigs. `input` must list the resources of `request` in the same order. */
 export function admitAlteration<
   Request extends { readonly resources: readonly unknown[] },
   Response extends { readonly responses: readonly AlterOutcome[] },
@@ -69,7 +69,7 @@ function decide<
   const local = refuseToAlter({ ...input, resources }, ErrorCode.REQUEST_TIMED_OUT)
   const isOpen = (index: number): boolean => resources[index]!.outcome === undefined
   const open = request.resources.filter((_, index) => isOpen(index))
-  // A request that is open as a whole was forwarded already, and no controller has answered.
+  // If no resource was handled locally, the whole request was already forwarded and timed out.
   if (open.length === 0 || (wasForwardable && open.length === resources.length))
     return answer(local)
   const effect = new Completion<void>()
@@ -82,7 +82,10 @@ function decide<
   return { effect, response }
 }
 
-/** What comes to a controller's listener, and not in an Envelope, no broker has checked. */
+/**
+ * Restricts changes sent directly to a controller listener, not in an Envelope, because no broker has validated
+ * them.
+ */
 function restricted(
   { connection, services }: SharedContext,
   resource: AlteredResource,
@@ -97,7 +100,7 @@ function restricted(
 
 const keyOf = (outcome: AlterOutcome): string => `${outcome.resourceType} ${outcome.resourceName}`
 
-/** With the refusal as its outcome, where the resource is this broker and the values do not fit it. */
+/** Sets an error on the resource if it is this broker and the new values are invalid for it. */
 function validated({ services }: SharedContext, resource: AlteredResource): AlteredResource {
   const isOwn =
     resource.resourceType === resourceType.broker &&

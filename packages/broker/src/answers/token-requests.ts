@@ -5,17 +5,20 @@ import { ErrorCode } from '@samsa/protocol'
 import type { SharedContext } from '../handlers/services.ts'
 import { principalText } from '../security/principal-text.ts'
 
-/** What Kafka answers for the times of a token that it does not hand out. */
+/** The timestamp that Kafka returns when a delegation token request fails. */
 export const NO_TIMESTAMP: bigint = -1n
 
-/** Tokens are for clients that have proved who they are, and not with a token: that would last for ever. */
+/**
+ * Token requests require a client that has authenticated without a token. Otherwise one token could be used to get
+ * new ones forever.
+ */
 export function mayAskForTokens({ principal }: SharedContext): boolean {
   return (
     principal.isTokenAuthenticated !== true && principalText(principal) !== principalText(ANONYMOUS)
   )
 }
 
-/** Has the controller decide on a token, where this cluster issues any. */
+/** Submits a token operation to the controller, or returns DELEGATION_TOKEN_AUTH_DISABLED if tokens are disabled. */
 export function submitToken<Response>(
   { services: { controller, tokens } }: SharedContext,
   operation: (issuer: TokenIssuer) => ControllerOperation<TokenResult>,

@@ -11,20 +11,20 @@ import type { HostedTopic } from '@samsa/replica'
 import type { PartitionImage, TopicImage } from '@samsa/metadata'
 import type { ListenerView } from './listener-view.ts'
 
-/** What old versions of Metadata want to be told differently. */
+/** Version-dependent behavior of the Metadata response. */
 export interface MetadataFlavor {
-  /** v0: replicas on brokers that are down are left out, and the partition has an error. */
+  /** v0: replicas on offline brokers are omitted, and the partition gets REPLICA_NOT_AVAILABLE. */
   readonly hidesUnavailable: boolean
-  /** v6+: LISTENER_NOT_FOUND where the leader lacks the listener, before LEADER_NOT_AVAILABLE. */
+  /** v6+: LISTENER_NOT_FOUND if the leader lacks the listener. Older versions get LEADER_NOT_AVAILABLE. */
   readonly namesMissingListener: boolean
 }
 
-/** The messages' lists are only read: the image's own are lent to them. */
+/** Shares the metadata image's arrays without copying. This is safe because responses are never modified. */
 const lent = (ids: readonly NodeId[]): number[] => ids as readonly number[] as number[]
 
 /**
- * The leader that clients can go to, −1 for none: it lacks their listener, or it is this node, whose log
- * is still opening. What Metadata and DescribeTopicPartitions say must not differ: clients use either.
+ * The leader id reported to clients; −1 if the leader lacks the client's listener, or is this node and is still
+ * opening the log. Metadata and DescribeTopicPartitions must agree, because clients use either.
  */
 export function leaderTold(
   { leader }: PartitionImage,
@@ -34,7 +34,7 @@ export function leaderTold(
   return view.hasListener(leader) && !isOpening ? leader : -1
 }
 
-/** A topic in a Metadata answer; `hosted` is what this node hosts of it. */
+/** Builds a topic's entry in a Metadata response. `hosted` holds the topic's replicas on this node. */
 export function topicMetadata(
   topic: TopicImage,
   view: ListenerView,

@@ -25,24 +25,23 @@ import {
   type TopicResource,
 } from '@samsa/replica'
 
-/** Topics are named by id from here on (KIP-516). */
+/** First version that identifies topics by id (KIP-516). */
 const TOPIC_ID_VERSION = 13
 /** Client id of Apache Kafka's own tools that write to internal topics. */
 const ADMIN_CLIENT_ID = '__admin_client'
 
 /**
- * Produce, v3-13; 0 is advertised as the minimum, since older librdkafka takes that for a sign of
- * codecs (KAFKA-18659).
+ * Produce, v3-13. v0 is advertised as the minimum because older librdkafka uses it to detect compression support
+ * (KAFKA-18659).
  *
- * - Each partition is answered on its own. Only two things fail the whole request: bytes that cannot
- *   be a record batch (CORRUPT_MESSAGE), and a transactional batch
- *   (TRANSACTIONAL_ID_AUTHORIZATION_FAILED: fatal for Java, librdkafka and franz-go alike, and none
- *   of them tries again), until transactions are served.
- * - acks 0: nothing is answered, an error closes the connection. acks 1: answered when written here;
- *   acks all: when committed, or REQUEST_TIMED_OUT after `timeoutMs`; NOT_ENOUGH_REPLICAS and nothing
- *   is written while fewer than `min.insync.replicas` are in sync.
- * - A partition that is named twice is appended to once, with the batch that comes last.
- * - Errors have a message and the records at fault from v8 on, the right leader from v10 on.
+ * - Each partition has its own result. Only two things fail the whole request: bytes that cannot be a record batch
+ *   (CORRUPT_MESSAGE), and a transactional batch, because transactions are not supported
+ *   (TRANSACTIONAL_ID_AUTHORIZATION_FAILED, which Java, librdkafka and franz-go all treat as fatal).
+ * - acks=0: no response; an error closes the connection. acks=1: responds after the local write. acks=all: responds
+ *   after the commit, or with REQUEST_TIMED_OUT after `timeoutMs`; with fewer than `min.insync.replicas` in the
+ *   ISR, nothing is written and the error is NOT_ENOUGH_REPLICAS.
+ * - If a partition is listed twice, only its last batch is appended.
+ * - Errors include a message and the invalid records from v8, and the current leader from v10.
  */
 export const produceHandler: NodeHandler<ProduceRequest, ProduceResponse> = {
   api: produceApi,
@@ -122,12 +121,12 @@ function produceTopic(
   return { name, topicId, partitionResponses, unknownTaggedFields: null }
 }
 
-/** Whether the topic itself is refused, so that nothing may be told of its partitions. */
+/** Whether the error applies to the whole topic, so the response must not reveal which partitions exist. */
 function hidesPartitions(refusal: number): boolean {
   return refusal === ErrorCode.TOPIC_AUTHORIZATION_FAILED || refusal === ErrorCode.UNKNOWN_TOPIC_ID
 }
 
-/** For a topic of which nothing is here: NONE where its partitions have to be looked at one by one. */
+/** The error for a topic with no replica on this broker; NONE if each partition needs its own error. */
 function refusalOfAbsent(
   context: NodeContext,
   { name, topicId }: ProduceRequestTopic,
@@ -177,6 +176,6 @@ function refusalOfAll(request: ProduceRequest, refused: RequestRefusal): Produce
   return produceResponse({ responses })
 }
 
-/** Shared by all answers: neither is ever written to. */
+/** Shared by all responses and never modified. */
 const { currentLeader: NO_LEADER } = produceResponseTopicPartition()
 const NO_RECORD_ERRORS: ProduceResponseTopicPartition['recordErrors'] = []

@@ -4,15 +4,13 @@ import type { Handler } from '@samsa/network'
 import { quorumHandler, type QuorumServices } from './quorum-handler.ts'
 
 /**
- * Fetch on the listener of a controller, v4-18 (KIP-595): the metadata log, and nothing else. Voters and
- * observers replicate it so, and what they ask for next tells what they have.
+ * Fetch on a controller listener, v4-18 (KIP-595). Voters and observers use it to replicate the metadata log; their
+ * fetch offset acknowledges the records they have.
  *
- * - Answered at once when there is anything new: records, a high watermark that the replica does not
- *   know yet (KIP-1166, from v18 on), a place to cut its log at, a snapshot to begin from. Else after
- *   `maxWaitMs`, half a second at most.
- * - Sessions, `minBytes` and the isolation level are not looked at: what is not committed yet is
- *   replicated too.
- * - The log is known by its topic id, so INVALID_REQUEST before v13.
+ * - Responds immediately if there are new records, a new high watermark (v18+, KIP-1166), a diverging epoch or a
+ *   snapshot to fetch. Otherwise it waits for `maxWaitMs`, at most 500 ms.
+ * - Sessions, `minBytes` and the isolation level are ignored: uncommitted records are replicated too.
+ * - The log is identified by topic id, so versions before v13 get INVALID_REQUEST.
  */
 export const fetchMetadataHandler: Handler<FetchRequest, FetchResponse, QuorumServices> =
   quorumHandler(fetchWire, {

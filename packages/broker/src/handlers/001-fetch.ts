@@ -14,23 +14,23 @@ import { fetchResponseOf, READ_COMMITTED, READ_UNCOMMITTED, TOPIC_ID_VERSION } f
 /**
  * Fetch, v4-18.
  *
- * - Sessions (KIP-227) from v7 on: an incremental answer names the partitions with records, an error,
- *   or a new high watermark or log start offset. Those that gave records go to the end of the order.
- * - It is answered when `minBytes` are there, a partition has an error, or after `maxWaitMs` (ten
- *   minutes at most); a topic that is unknown or forbidden does not keep the others from waiting.
+ * - Sessions (v7+, KIP-227): an incremental response lists the partitions with records, an error, or a new high
+ *   watermark or log start offset. Partitions that returned records go to the end of the session's order.
+ * - Responds when `minBytes` are available, a partition has an error, or after `maxWaitMs` (at most ten minutes).
+ *   An unknown or unauthorized topic does not end the wait.
  * - Size (KIP-74): whole batches, up to the smallest of `maxBytes`, `fetch.max.bytes` and
- *   `samsa.fetch.response.bytes.max`, and of a partition's own limit; the first partition with records
- *   gives one batch at least. Apache Kafka cuts the last batch in the middle, which no client reads.
- * - Topic ids from v13 on: UNKNOWN_TOPIC_ID, or INCONSISTENT_TOPIC_ID when a session's topic was made
- *   anew. A session remembers the name: after a deletion it says UNKNOWN_TOPIC_OR_PARTITION.
- * - An error tells no offsets (−1). KAFKA_STORAGE_ERROR reads NOT_LEADER_OR_FOLLOWER before v6; the
- *   right leader stands beside NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH from v16 on.
- * - A replica of the partition (KIP-903: in the present life of its broker) reads to the log's end, and has
- *   what lies before the offset that it asks for: that is how records are committed. Whoever says so and is
- *   none: UNKNOWN_LEADER_EPOCH, without an epoch NOT_LEADER_OR_FOLLOWER.
- * - From v11 on (KIP-392) followers serve consumers too, up to their own high watermark: an offset between that
- *   and their log's end waits, one outside their log is OFFSET_OUT_OF_RANGE. With `replica.selector.class` a
- *   leader answers at once with a replica in the consumer's rack, and without records.
+ *   `samsa.fetch.response.bytes.max`, and up to each partition's limit. The first partition with records returns at
+ *   least one batch. Apache Kafka also sends a partial last batch, which clients discard.
+ * - Topic ids (v13+): UNKNOWN_TOPIC_ID, or INCONSISTENT_TOPIC_ID if a session's topic was recreated. A session
+ *   remembers topic names, so it returns UNKNOWN_TOPIC_OR_PARTITION after a deletion.
+ * - On an error, offsets are −1. KAFKA_STORAGE_ERROR becomes NOT_LEADER_OR_FOLLOWER before v6. From v16,
+ *   NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH include the current leader.
+ * - A follower with its current broker epoch (KIP-903) reads up to the log end, and its fetch offset advances the
+ *   high watermark. A broker that is not a replica gets UNKNOWN_LEADER_EPOCH, or NOT_LEADER_OR_FOLLOWER if it sent
+ *   no leader epoch.
+ * - From v11 (KIP-392), followers serve consumers up to their own high watermark. A fetch between that and the log
+ *   end waits; one outside the log gets OFFSET_OUT_OF_RANGE. With `replica.selector.class`, the leader responds
+ *   immediately with a replica in the consumer's rack and no records.
  */
 export const fetchHandler: NodeHandler<FetchRequest, FetchResponse> = {
   api: fetchApi,
@@ -49,7 +49,7 @@ export const fetchHandler: NodeHandler<FetchRequest, FetchResponse> = {
   },
 }
 
-/** As Apache Kafka has it: in every partition too, while clients may look only there. */
+/** Like Apache Kafka, repeats the error in every partition for old versions, whose clients may check only there. */
 function refusalOfAll(request: FetchRequest, version: number, errorCode: number): FetchResponse {
   const response = fetchResponseOf(errorCode, request.sessionId)
   if (version >= TOPIC_ID_VERSION) return response

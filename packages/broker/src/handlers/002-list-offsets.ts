@@ -28,20 +28,23 @@ import {
 import { topicResource } from '../security/authorizer.ts'
 
 const CONSUMER = -1
-/** Somebody who wants to know what a replica has, whoever leads. */
+/** Kafka's debugging replica id: any replica responds to it, not only the leader. */
 const DEBUGGER = -2
 const NOT_AVAILABLE_VERSION = 5
-/** First version whose answer has the epoch of the offset (KIP-320). */
+/** First version whose response includes the offset's leader epoch (KIP-320). */
 const LEADER_EPOCH_VERSION = 4
 
 /**
- * ListOffsets, v1-11. By timestamp: the first record that is not older, with its timestamp; offset
- * and timestamp −1 without an error when there is none. −1 is the end a reader of that isolation
- * level sees, −2 and −4 the log start, −3 the record with the largest timestamp; −5 and −6 are about
- * remote storage, which is not there: −1. A version that does not know a negative timestamp answers
- * UNSUPPORTED_VERSION, a partition that is named twice INVALID_REQUEST, each for that partition.
- * OFFSET_NOT_AVAILABLE reads LEADER_NOT_AVAILABLE before v5. Replicas see what is not committed; replica id
- * −2 is answered by followers too, for `samsa partition elect` with the last leader epoch in their log.
+ * ListOffsets, v1-11.
+ *
+ * - A timestamp returns the first record at or after that time; if there is none, offset and timestamp are −1 with
+ *   no error.
+ * - Special timestamps: −1 is the end offset for the isolation level, −2 and −4 the log start, −3 the record with
+ *   the largest timestamp. −5 and −6 refer to tiered storage, which is not supported, and return −1.
+ * - Per-partition errors: UNSUPPORTED_VERSION for a special timestamp that the version lacks, INVALID_REQUEST for a
+ *   duplicate partition. OFFSET_NOT_AVAILABLE becomes LEADER_NOT_AVAILABLE before v5.
+ * - Replicas see uncommitted records. Followers also respond to replica id −2 and, for `samsa partition elect`,
+ *   report the last leader epoch in their log.
  */
 export const listOffsetsHandler: NodeHandler<ListOffsetsRequest, ListOffsetsResponse> = {
   api: listOffsetsApi,
@@ -105,7 +108,7 @@ function find(
   if (!(found instanceof Promise)) return found
   return found.catch((error: unknown) => {
     const { logger } = context.services
-    logger.log('warn', 'an offset cannot be looked up', { partition: partition.name, error })
+    logger.log('warn', 'offset lookup failed', { partition: partition.name, error })
     return noOffset(codeOfLogFailure(error))
   })
 }

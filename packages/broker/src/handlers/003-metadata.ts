@@ -27,12 +27,13 @@ import { CLUSTER, topicResource } from '../security/authorizer.ts'
 const IDS_SINCE = 12
 
 /**
- * Metadata, v0-13: brokers as this listener's clients dial them, and topics: all (null, in v0 the
- * empty list), or those named, or from v12 on those of the ids given; names count for nothing beside
- * ids. What is not there is made when both the request and `auto.create.topics.enable` say so; this
- * answer still has UNKNOWN_TOPIC_OR_PARTITION for it, as Apache Kafka's has, unless
- * `samsa.auto.create.topics.wait.ms` holds it until the topic has leaders. A partition that this
- * node leads, but is still opening, has LEADER_NOT_AVAILABLE: clients ask again before they produce.
+ * Metadata, v0-13. Returns the brokers' addresses on this listener, and either all topics (null; in v0 an empty
+ * list) or the requested ones. From v12 topics can be requested by id, and names are then ignored.
+ *
+ * A missing topic is created if both the request and `auto.create.topics.enable` allow it. As in Apache Kafka, the
+ * response still has UNKNOWN_TOPIC_OR_PARTITION, unless `samsa.auto.create.topics.wait.ms` delays it until the
+ * topic has leaders. A partition that this node leads but is still opening has LEADER_NOT_AVAILABLE, so clients
+ * retry before they produce.
  */
 export const metadataHandler: NodeHandler<MetadataRequest, MetadataResponse> = {
   api: metadataApi,
@@ -94,7 +95,7 @@ type Wanted =
   | { readonly kind: 'ids'; readonly ids: readonly Uuid[] }
   | { readonly kind: 'names'; readonly names: readonly string[] }
 
-/** Undefined when the request contradicts its version, or names a topic in no way. */
+/** Returns undefined if the request uses topic ids before v12, or has a topic with neither name nor id. */
 function wantedTopics(request: MetadataRequest, { version }: NodeContext): Wanted | undefined {
   const { topics } = request
   if (topics === null || (version === 0 && topics.length === 0)) return { kind: 'all' }
@@ -180,7 +181,7 @@ function failed(
   return metadataResponseTopic({ errorCode, name, topicId, isInternal })
 }
 
-/** The whole request with one error: every topic has it, and from v13 on the answer itself. */
+/** Builds a response with `errorCode` on every topic and, from v13, at the top level. */
 function refusal(request: MetadataRequest, errorCode: number): MetadataResponse {
   const topics = (request.topics ?? []).map(({ name, topicId }) =>
     metadataResponseTopic({ errorCode, name: name ?? '', topicId }),

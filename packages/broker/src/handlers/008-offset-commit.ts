@@ -13,14 +13,13 @@ import { mapAdmission, refuseCommit } from '@samsa/coordinator'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { groupResource, topicResource } from '../security/authorizer.ts'
 
-/** Topics are named by id from here on (KIP-516). */
+/** First version that identifies topics by id (KIP-516). */
 const TOPIC_ID_VERSION = 10
 
 /**
- * OffsetCommit, v2-10. Partitions that do not exist are refused one by one
- * (UNKNOWN_TOPIC_OR_PARTITION, by id UNKNOWN_TOPIC_ID), the others are the group's to decide about and
- * are answered once their offsets are committed. v2-4 bring a retention of their own. From v9 on an
- * unknown group is GROUP_ID_NOT_FOUND, before that ILLEGAL_GENERATION.
+ * OffsetCommit, v2-10. Unknown partitions fail individually with UNKNOWN_TOPIC_OR_PARTITION or UNKNOWN_TOPIC_ID.
+ * The others go to the group coordinator, which responds once their offsets are committed. v2-4 carry their own
+ * retention time. An unknown group is GROUP_ID_NOT_FOUND from v9 and ILLEGAL_GENERATION before.
  */
 export const offsetCommitHandler: NodeHandler<OffsetCommitRequest, OffsetCommitResponse> = {
   api: offsetCommitApi,
@@ -40,12 +39,12 @@ export const offsetCommitHandler: NodeHandler<OffsetCommitRequest, OffsetCommitR
 }
 
 interface Sorted {
-  /** With name and id. */
+  /** Valid topics, with both name and id filled in. */
   readonly topics: OffsetCommitRequestTopic[]
   readonly refused: OffsetCommitResponseTopic[]
 }
 
-/** Takes out what is refused whatever the group thinks. */
+/** Separates unknown and unauthorized partitions from those that go to the group coordinator. */
 function sortedOut(requested: readonly OffsetCommitRequestTopic[], context: NodeContext): Sorted {
   const image = context.services.metadata.image().topics
   const usesIds = context.version >= TOPIC_ID_VERSION
@@ -78,7 +77,7 @@ function sortedOut(requested: readonly OffsetCommitRequestTopic[], context: Node
   }
 }
 
-/** Refused partitions first; what was decided of the same topic behind them. */
+/** Merges the results by topic: rejected partitions first, then the coordinator's results. */
 function merged(
   refused: readonly OffsetCommitResponseTopic[],
   response: OffsetCommitResponse,

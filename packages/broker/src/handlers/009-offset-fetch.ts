@@ -17,18 +17,18 @@ import { allLater, type Later, mapLater, nothingOf } from '@samsa/coordinator'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { groupResource, topicResource } from '../security/authorizer.ts'
 
-/** An error of the whole group has a place of its own from here on. */
+/** First version with a group-level error code. */
 const GROUP_ERROR_VERSION = 2
-/** Several groups in one request (KIP-709). */
+/** First version that accepts several groups in one request (KIP-709). */
 const GROUPS_VERSION = 8
-/** Topics are named by id from here on (KIP-516). */
+/** First version that identifies topics by id (KIP-516). */
 const TOPIC_ID_VERSION = 10
 
 /**
- * OffsetFetch, v1-10: one group up to v7, several from v8 on; topics null (v2) asks for all there are.
- * What has no offset is told with offset −1, also for a group that does not exist. v7 `requireStable`
- * waits for offsets that are on their way. From v10 on an unknown topic id is UNKNOWN_TOPIC_ID. A group
- * tells all its offsets once in an answer: a request may name it a hundred thousand times.
+ * OffsetFetch, v1-10: one group up to v7, several from v8. Null topics (v2+) requests all offsets. A partition
+ * without a committed offset returns −1, even if the group does not exist. `requireStable` (v7+) waits for pending
+ * commits. From v10 an unknown topic id is UNKNOWN_TOPIC_ID. To bound the response size, a repeated request for all
+ * offsets of the same group gets INVALID_REQUEST.
  */
 export const offsetFetchHandler: NodeHandler<OffsetFetchRequest, OffsetFetchResponse> = {
   api: offsetFetchApi,
@@ -65,7 +65,7 @@ function onlyGroup({ groupId, topics }: OffsetFetchRequest): OffsetFetchRequestG
   return offsetFetchRequestGroup({ groupId, topics: named ?? null })
 }
 
-/** Before v2 every partition that was asked for has the group's error. */
+/** Builds the single-group response. Before v2, a group error is repeated on every requested partition. */
 function onlyAnswer(
   asked: OffsetFetchRequestGroup,
   { topics, errorCode }: OffsetFetchResponseGroup,
@@ -106,7 +106,10 @@ function fetchGroup(
   )
 }
 
-/** Of all topics those that the client may see, and that its version has a name for. */
+/**
+ * Filters a fetch-all result: drops a topic that the client may not describe, or that has no id when the version
+ * needs one.
+ */
 function visible(
   topic: OffsetFetchResponseGroupTopic,
   context: NodeContext,
@@ -118,7 +121,7 @@ function visible(
 }
 
 interface Sorted {
-  /** With name, and id where the topic exists. */
+  /** Valid topics, with the name and, if the topic exists, the id filled in. */
   readonly topics: OffsetFetchRequestGroupTopic[]
   readonly refused: OffsetFetchResponseGroupTopic[]
 }

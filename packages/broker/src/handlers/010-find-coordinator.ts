@@ -15,7 +15,7 @@ import { INVALID_REQUEST_MESSAGE } from '@samsa/metadata'
 import { ListenerView } from '../answers/listener-view.ts'
 import { CLUSTER, groupResource } from '../security/authorizer.ts'
 
-/** Several keys in one request (KIP-699). */
+/** First version that accepts several keys in one request (KIP-699). */
 const KEYS_VERSION = 4
 const GROUP = 0
 const TRANSACTION = 1
@@ -23,11 +23,11 @@ const SHARE = 2
 const SHARE_VERSION = 6
 
 /**
- * FindCoordinator, v0-6: one key up to v3, several from v4 on; of groups (the only type before v1).
- * The first one that asks makes `__consumer_offsets`, and is told COORDINATOR_NOT_AVAILABLE until its
- * partition has a leader. Transactions are not served yet, and refused for good; so are share groups
- * (INVALID_REQUEST, as where they are disabled) and types that nobody knows. Up to v3 every error has a
- * message; from v4 on only a type that nobody knows has, as Apache Kafka has it.
+ * FindCoordinator, v0-6: one key up to v3, several from v4. The first request for a group creates
+ * `__consumer_offsets`, and COORDINATOR_NOT_AVAILABLE is returned until the group's partition has a leader.
+ * Transactions are not supported and get a non-retriable error. Share groups and unknown key types get
+ * INVALID_REQUEST. As in Apache Kafka, every error has a message up to v3; from v4 only an unknown key type has
+ * one.
  */
 export const findCoordinatorHandler: NodeHandler<FindCoordinatorRequest, FindCoordinatorResponse> =
   {
@@ -93,7 +93,7 @@ function messageOf(errorCode: number): string {
     case ErrorCode.GROUP_AUTHORIZATION_FAILED:
       return 'Group authorization failed.'
     case TRANSACTIONS_UNSERVED:
-      return 'This broker does not serve transactions.'
+      return 'This broker does not support transactions.'
     default:
       return INVALID_REQUEST_MESSAGE
   }

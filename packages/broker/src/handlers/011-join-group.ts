@@ -10,13 +10,13 @@ import { groupClientOf } from '../answers/group-client.ts'
 import type { NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
 
-/** "No protocol" is null from here on, and the empty text before. */
+/** First version in which a missing protocol name is null instead of the empty string. */
 const NULL_PROTOCOL_VERSION = 7
 
 /**
- * JoinGroup, v0-9. Parked until the group's members have joined. v0 has one timeout for session and
- * rebalance; from v4 on a member first gets an id (MEMBER_ID_REQUIRED); v5 has static members; from v9
- * on a leader may be told to skip the assignment.
+ * JoinGroup, v0-9. The request is parked until the group's members have joined. v0 uses one timeout for session and
+ * rebalance. From v4 a new member first gets an id (MEMBER_ID_REQUIRED), v5 adds static members, and from v9 the
+ * response can make the leader skip the assignment.
  */
 export const joinGroupHandler: NodeHandler<JoinGroupRequest, JoinGroupResponse> = {
   api: joinGroupApi,

@@ -9,7 +9,7 @@ import {
 import type { NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
 
-/** Heartbeat, v0-4. Answered from the group's members as they are now; it never waits for the log. */
+/** Heartbeat, v0-4. Uses the group's in-memory state and never waits for the log. */
 export const heartbeatHandler: NodeHandler<HeartbeatRequest, HeartbeatResponse> = {
   api: heartbeatApi,
   versions: [0, 4],

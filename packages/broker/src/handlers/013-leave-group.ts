@@ -11,12 +11,12 @@ import { mapAdmission } from '@samsa/coordinator'
 import type { NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
 
-/** Several members in one request (KIP-345). */
+/** First version that accepts several members in one request (KIP-345). */
 const MEMBERS_VERSION = 3
 
 /**
- * LeaveGroup, v0-5: one member up to v2, several from v3 on, each with its own error; static ones may
- * be named by their instance alone. Answered once a group that is empty then has been stored as such.
+ * LeaveGroup, v0-5: one member up to v2; from v3 several, each with its own error. Static members can be identified
+ * by instance id alone. If the group becomes empty, the response waits until that state is stored.
  */
 export const leaveGroupHandler: NodeHandler<LeaveGroupRequest, LeaveGroupResponse> = {
   api: leaveGroupApi,

@@ -9,12 +9,12 @@ import { syncRefusal } from '@samsa/coordinator'
 import type { NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
 
-/** From here on members say which protocol they mean (KIP-559). */
+/** First version in which members send the protocol type and name (KIP-559). */
 const PROTOCOL_VERSION = 5
 
 /**
- * SyncGroup, v0-5. Parked until the leader's assignments are stored; when they cannot be, everybody who
- * waits is told the error and the group rebalances.
+ * SyncGroup, v0-5. The request is parked until the leader's assignments are stored. If storing fails, all waiting
+ * members get the error and the group rebalances.
  */
 export const syncGroupHandler: NodeHandler<SyncGroupRequest, SyncGroupResponse> = {
   api: syncGroupApi,

@@ -4,8 +4,8 @@ import type { NodeHandler } from './services.ts'
 import { CLUSTER, groupResource } from '../security/authorizer.ts'
 
 /**
- * ListGroups, v0-5: the groups that this node coordinates; by state from v4 on (KIP-518), by type from
- * v5 on (KIP-848). Who may not describe the cluster sees the groups that it may describe.
+ * ListGroups, v0-5. Lists the groups that this node coordinates, filtered by state from v4 (KIP-518) and by type
+ * from v5 (KIP-848). A client without Describe on the cluster sees only the groups that it may describe.
  */
 export const listGroupsHandler: NodeHandler<ListGroupsRequest, ListGroupsResponse> = {
   api: listGroupsApi,

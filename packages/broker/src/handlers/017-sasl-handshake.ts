@@ -4,9 +4,9 @@ import type { SaslHandshakeRequest, SaslHandshakeResponse } from '@samsa/protoco
 import type { Handler } from '@samsa/network'
 
 /**
- * SaslHandshake, v0-1, as a listener without SASL answers it: ILLEGAL_SASL_STATE and no mechanism. A client
- * with the wrong `security.protocol` says so then, where it would try again for ever at a closed connection.
- * The same after a login that cannot be renewed; a handshake that begins a login is the authenticator's.
+ * SaslHandshake, v0-1, on a listener without SASL or after a login that does not allow re-authentication. Returns
+ * ILLEGAL_SASL_STATE and no mechanisms, so that a client with the wrong `security.protocol` reports an error; if
+ * the connection were closed it would retry forever. `SaslAuthenticator` handles handshakes that start a login.
  */
 export const saslHandshakeHandler: Handler<SaslHandshakeRequest, SaslHandshakeResponse, unknown> = {
   api: saslHandshakeApi,

@@ -10,8 +10,8 @@ import type { Handler } from '@samsa/network'
 import type { NodeServices } from './services.ts'
 
 /**
- * ApiVersions, v0-4: what this listener serves, and the features of the cluster (KIP-584). An unknown
- * version never gets here: the dispatcher answers it in format 0 with error 35.
+ * ApiVersions, v0-4. Returns this listener's APIs and the cluster's features (KIP-584). An unknown version never
+ * reaches this handler: the dispatcher responds in v0 format with UNSUPPORTED_VERSION.
  */
 export const apiVersionsHandler: Handler<
   ApiVersionsRequest,

@@ -15,10 +15,10 @@ import { answerOnceOpen } from '../answers/answer-once-open.ts'
 import { CLUSTER, topicResource } from '../security/authorizer.ts'
 
 /**
- * CreateTopics, v2-7. Decided by the controller, each topic for itself; answered when all that was
- * made is committed and in this node's image, and the partitions that it leads are open. From v5 on
- * the answer has the configs in force (KIP-525), from v7 on the topic id. No time to wait at all is a
- * timeout, as in Apache Kafka.
+ * CreateTopics, v2-7. The controller handles each topic separately. The response is sent once the new topics are
+ * committed and in this node's metadata image, and the partitions that this node leads are open. It includes the
+ * effective configs from v5 (KIP-525) and the topic id from v7. As in Apache Kafka, a timeout of 0 or less returns
+ * REQUEST_TIMED_OUT.
  */
 export const createTopicsHandler: SharedHandler<CreateTopicsRequest, CreateTopicsResponse> = {
   api: createTopicsApi,
@@ -60,7 +60,7 @@ interface Sorted {
   readonly refused: readonly CreateTopicsResponseTopic[]
 }
 
-/** Takes out what is refused whatever the controller thinks. */
+/** Separates duplicate, reserved and unauthorized topics from those that go to the controller. */
 function sortedOut(topics: readonly CreateTopicsRequestTopic[], context: SharedContext): Sorted {
   const counts = new Map<string, number>()
   for (const { name } of topics) counts.set(name, (counts.get(name) ?? 0) + 1)

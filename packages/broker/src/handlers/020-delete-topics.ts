@@ -16,8 +16,8 @@ import { CLUSTER, topicResource } from '../security/authorizer.ts'
 const REFERENCES_SINCE = 6
 
 /**
- * DeleteTopics, v1-6. Decided by the controller; answered when the topics are gone from this node's
- * image (their files go a little later). `delete.topic.enable` off refuses all.
+ * DeleteTopics, v1-6. Handled by the controller. The response is sent once the topics are gone from this node's
+ * metadata image; their files are deleted later. With `delete.topic.enable=false` every topic is rejected.
  */
 export const deleteTopicsHandler: SharedHandler<DeleteTopicsRequest, DeleteTopicsResponse> = {
   api: deleteTopicsApi,
@@ -74,7 +74,7 @@ interface Sorted {
   readonly refused: readonly DeleteTopicsResponseTopic[]
 }
 
-/** Takes out what is refused whatever the controller thinks. */
+/** Separates malformed and duplicate topic references from those that go to the controller. */
 function sortedOut(asked: readonly TopicReference[]): Sorted {
   const refused: DeleteTopicsResponseTopic[] = []
   const names = new Map<string, number>()

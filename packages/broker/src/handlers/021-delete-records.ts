@@ -19,17 +19,19 @@ import {
 } from '@samsa/replica'
 import { topicResource } from '../security/authorizer.ts'
 
-/** "Up to what is committed." */
+/** Special offset that means "delete up to the high watermark". */
 const HIGH_WATERMARK = -1
 const NO_EPOCH = -1
 
 /**
- * DeleteRecords, v0-2: the log start offset moves up to the one given, never down: below it nothing
- * happens, and the answer is where the log begins. OFFSET_OUT_OF_RANGE above the high watermark;
- * POLICY_VIOLATION where `cleanup.policy` is `compact` alone; INVALID_TOPIC_EXCEPTION for topics that
- * brokers write. A partition that is named twice is cut once, as it is named last. Answered when the
- * new start is on disk here and every live replica begins there or later, with where the last of them does;
- * REQUEST_TIMED_OUT where that takes longer than `timeout.ms`.
+ * DeleteRecords, v0-2. Advances the log start offset; a lower offset changes nothing and returns the current start.
+ * If a partition is listed twice, the last entry is used.
+ *
+ * Errors: OFFSET_OUT_OF_RANGE above the high watermark, POLICY_VIOLATION if `cleanup.policy` is only `compact`,
+ * INVALID_TOPIC_EXCEPTION for internal topics.
+ *
+ * Responds with the low watermark once the new start offset is on disk here and every live replica has reached it,
+ * or with REQUEST_TIMED_OUT after the request's timeout.
  */
 export const deleteRecordsHandler: NodeHandler<DeleteRecordsRequest, DeleteRecordsResponse> = {
   api: deleteRecordsApi,
@@ -61,7 +63,7 @@ export const deleteRecordsHandler: NodeHandler<DeleteRecordsRequest, DeleteRecor
   },
 }
 
-/** The request has taken effect when it is answered. */
+/** Builds an admission whose effect completes together with the response. */
 function admission(
   response: DeleteRecordsResponse | Completion<DeleteRecordsResponse>,
 ): ReturnType<(typeof deleteRecordsHandler)['admit']> {
@@ -88,7 +90,7 @@ interface Cut {
   readonly timeoutMs: number
 }
 
-/** Undefined when the answer is known already. */
+/** Starts deleting one partition's records. Returns undefined if the result is already known. */
 function begin(
   context: NodeContext,
   asked: Cut,
@@ -98,7 +100,7 @@ function begin(
   const partition = leaderOf(context.services.replicas, topic, index, NO_EPOCH)
   const isHere = typeof partition !== 'number'
   response.errorCode = isHere ? refusalOf(partition, offset) : partition
-  // What the topic is comes before where it is led, but not before whether it is there at all.
+  // Error precedence: unknown partition, then internal topic, then not leader.
   const isUnknown = response.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   if (isInternalTopic(topic) && !isUnknown) response.errorCode = ErrorCode.INVALID_TOPIC_EXCEPTION
   if (!isHere || response.errorCode !== ErrorCode.NONE) return undefined
@@ -125,7 +127,7 @@ async function cut(
     response.lowWatermark = lowWatermark
   } catch (error) {
     const { logger } = context.services
-    logger.log('warn', 'records cannot be deleted', { partition: partition.name, error })
+    logger.log('warn', 'failed to delete records', { partition: partition.name, error })
     response.errorCode = partition.appendRefusal(codeOfLogFailure(error))
   }
 }

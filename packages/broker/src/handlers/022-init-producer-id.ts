@@ -14,13 +14,13 @@ import { CLUSTER } from '../security/authorizer.ts'
 const NONE = -1
 
 /**
- * InitProducerId, v0-5: a new producer id, epoch 0, for an idempotent producer; also for one that
- * gives the id it had (KIP-360), which only a transactional one goes on with. An id without an epoch,
- * or the other way round, and an empty transactional id are INVALID_REQUEST.
+ * InitProducerId, v0-5. An idempotent producer always gets a new producer id with epoch 0, even if it sends its
+ * previous id (KIP-360). An id without an epoch, an epoch without an id, and an empty transactional id are
+ * INVALID_REQUEST.
  *
- * A transactional id gets TRANSACTIONAL_ID_AUTHORIZATION_FAILED until transactions are served: the
- * one error that the Java client, librdkafka and franz-go all take as final at once, instead of asking
- * again (as they do on the coordinator's errors) or taking the broker for broken.
+ * Transactions are not supported, so a transactional id gets TRANSACTIONAL_ID_AUTHORIZATION_FAILED. It is the only
+ * error that the Java client, librdkafka and franz-go all treat as final, instead of retrying (as on coordinator
+ * errors) or treating the broker as broken.
  */
 export const initProducerIdHandler: NodeHandler<InitProducerIdRequest, InitProducerIdResponse> = {
   api: initProducerIdApi,

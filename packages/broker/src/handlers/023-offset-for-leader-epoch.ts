@@ -13,8 +13,8 @@ import { leaderOf } from '@samsa/replica'
 import { CLUSTER, topicResource } from '../security/authorizer.ts'
 
 /**
- * OffsetForLeaderEpoch, v2-4 (KIP-101, KIP-320): where the largest epoch ends that is not larger than
- * the one asked for; epoch and offset −1 when the log knows none.
+ * OffsetForLeaderEpoch, v2-4 (KIP-101, KIP-320). Returns the end offset of the largest epoch at or below the
+ * requested one; epoch and offset are −1 if the log has no such epoch.
  */
 export const offsetForLeaderEpochHandler: NodeHandler<
   OffsetForLeaderEpochRequest,

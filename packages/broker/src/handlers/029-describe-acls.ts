@@ -18,7 +18,10 @@ const disabled: Refusal = {
   message: 'No Authorizer is configured on the broker',
 }
 
-/** DescribeAcls, v1-3 (KIP-140): the ACLs in this node's image that match a filter, by resource pattern. */
+/**
+ * DescribeAcls, v1-3 (KIP-140). Returns the ACLs in this node's metadata image that match a filter, grouped by
+ * resource pattern.
+ */
 export const describeAclsHandler: SharedHandler<DescribeAclsRequest, DescribeAclsResponse> = {
   api: describeAclsApi,
   versions: [1, 3],

@@ -5,8 +5,8 @@ import { aclChangeRefusal, isUnreadableCreation } from '../answers/acl-requests.
 import type { SharedHandler } from './services.ts'
 
 /**
- * CreateAcls, v1-3 (KIP-140). Decided by the controller, each ACL for itself; answered when the change is
- * committed. Other nodes enforce it once they have fetched it.
+ * CreateAcls, v1-3 (KIP-140). The controller handles each ACL separately and responds once the change is committed.
+ * Other nodes enforce it after they have fetched it.
  */
 export const createAclsHandler: SharedHandler<CreateAclsRequest, CreateAclsResponse> = {
   api: createAclsApi,

@@ -5,8 +5,8 @@ import { aclChangeRefusal, isUnreadableFilter } from '../answers/acl-requests.ts
 import type { SharedHandler } from './services.ts'
 
 /**
- * DeleteAcls, v1-3 (KIP-140). Decided by the controller, each filter for itself; answered when the change is
- * committed. Other nodes enforce it once they have fetched it.
+ * DeleteAcls, v1-3 (KIP-140). The controller handles each filter separately and responds once the change is
+ * committed. Other nodes enforce it after they have fetched it.
  */
 export const deleteAclsHandler: SharedHandler<DeleteAclsRequest, DeleteAclsResponse> = {
   api: deleteAclsApi,

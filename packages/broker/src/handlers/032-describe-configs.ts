@@ -6,8 +6,8 @@ import { describeResources } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
 
 /**
- * DescribeConfigs, v1-4: topics, this broker, the values set for all brokers, groups, client metrics and
- * this node's loggers. Answered from the committed image and what the node was started with.
+ * DescribeConfigs, v1-4, for topics, this broker, the cluster-wide broker defaults, groups, client metrics and this
+ * node's loggers. Reads the committed metadata image and the node's static configuration.
  */
 export const describeConfigsHandler: SharedHandler<
   DescribeConfigsRequest,

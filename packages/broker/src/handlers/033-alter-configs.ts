@@ -9,8 +9,8 @@ import { admitAlteration, isForwardedWhole } from '../answers/split-alteration.t
 const SET = alterOperation.set
 
 /**
- * AlterConfigs, v0-2: sets all configs of a resource; those that it does not name go back to what is
- * inherited. Topics, this broker, all brokers, groups and client metrics.
+ * AlterConfigs, v0-2. Replaces all configs of a resource; omitted keys revert to their inherited values. Supports
+ * topics, this broker, the cluster-wide broker defaults, groups and client metrics.
  */
 export const alterConfigsHandler: SharedHandler<AlterConfigsRequest, AlterConfigsResponse> = {
   api: alterConfigsApi,

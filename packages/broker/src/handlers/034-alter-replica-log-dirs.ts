@@ -12,15 +12,15 @@ import { isCordoned } from '@samsa/metadata'
 import { Gathering, PartitionsInRequest } from '@samsa/replica'
 import { CLUSTER } from '../security/authorizer.ts'
 
-/** `topic-partition.<32 hexadecimal digits>-future`, where a copy lies, has to be a file name. */
+/** The future replica's directory name, `topic-partition.<32 hex digits>-future`, must fit this file name limit. */
 const FILE_NAME_LENGTH_MAX = 255
 const COPY_SUFFIX_LENGTH = '.'.length + 32 + '-future'.length
 
 /**
- * AlterReplicaLogDirs, v1-2 (KIP-113): each replica is to lie in the directory that is named for it. It is
- * copied there in the background, and answered as soon as there is a place for the copy; DescribeLogDirs
- * shows how far it is. A later order replaces an earlier one, and one for the directory that the replica
- * lies in ends it. A partition that is named for several directories counts for the last one.
+ * AlterReplicaLogDirs, v1-2 (KIP-113). Moves each replica to the given log directory. The response is sent once the
+ * future replica is created; it is copied in the background, and DescribeLogDirs shows the progress. A later
+ * request replaces an earlier one, and naming the replica's current directory cancels the move. If a partition is
+ * listed under several directories, the last one is used.
  */
 export const alterReplicaLogDirsHandler: NodeHandler<
   AlterReplicaLogDirsRequest,
@@ -55,7 +55,7 @@ export const alterReplicaLogDirsHandler: NodeHandler<
   },
 }
 
-/** The directory, or why the partition cannot be ordered there. */
+/** Returns the target log directory, or the error code if the partition cannot be moved there. */
 function targetOf(
   topic: string,
   partition: number,
@@ -86,12 +86,17 @@ async function move(
     await services.logs.move(topic, partition, directory)
   } catch (error) {
     const to = directory.path
-    services.logger.log('warn', 'a partition cannot be moved', { topic, partition, to, error })
+    services.logger.log('warn', 'failed to move partition to another log directory', {
+      topic,
+      partition,
+      to,
+      error,
+    })
     result.errorCode = ErrorCode.KAFKA_STORAGE_ERROR
   }
 }
 
-/** Clients of this API know the error by its older name. */
+/** Clients of this API expect REPLICA_NOT_AVAILABLE instead of NOT_LEADER_OR_FOLLOWER. */
 function asReplica(errorCode: number): number {
   const isElsewhere = errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER
   return isElsewhere ? ErrorCode.REPLICA_NOT_AVAILABLE : errorCode

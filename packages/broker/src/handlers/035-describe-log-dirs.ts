@@ -17,17 +17,16 @@ import { isCordoned } from '@samsa/metadata'
 import { Gathering } from '@samsa/replica'
 import { CLUSTER } from '../security/authorizer.ts'
 
-/** From here on an answer tells the size of the volume (KIP-827). */
+/** First version whose response includes the volume's size (KIP-827). */
 const VOLUME_VERSION = 4
-/** The log of a partition that this node does not have in use: nobody knows how far it is behind. */
+/** Offset lag reported for a log that is on disk but is not an active replica on this node. */
 const UNKNOWN_LAG = -1
 
 /**
- * DescribeLogDirs, v1-5: the log directories and the size of every partition's log in them, as the
- * logs themselves know it: no file is looked at. One that is on its way to another directory is told
- * twice, its copy as a future replica with what it lacks. From v4 on with the room on the volume, from v5 on
- * with whether new replicas keep out (KIP-1066). A directory that is lost is KAFKA_STORAGE_ERROR. For
- * `samsa status` it also lists the truncations that may have removed acknowledged records.
+ * DescribeLogDirs, v1-5. Lists the log directories and the size of each partition's log, from memory. A replica
+ * that is being moved between directories appears twice, once as a future replica with its lag. v4 adds the
+ * volume's size and free space, v5 whether the directory is cordoned (KIP-1066). An offline directory has
+ * KAFKA_STORAGE_ERROR. For `samsa status` it also lists the truncations that may have removed acknowledged records.
  */
 export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, DescribeLogDirsResponse> =
   {
@@ -64,7 +63,7 @@ export const describeLogDirsHandler: NodeHandler<DescribeLogDirsRequest, Describ
 
 type TopicsByName = Map<string, DescribeLogDirsResponseResultTopic>
 
-/** What lies in each directory, by its id. */
+/** Groups the requested logs by directory id and topic. */
 function topicsByDirectory(
   request: DescribeLogDirsRequest,
   { services }: NodeContext,
@@ -105,7 +104,7 @@ function wantedBy({ topics }: DescribeLogDirsRequest): (log: PartitionLog) => bo
   return ({ topic, partition }) => wanted.get(topic)?.has(partition) === true
 }
 
-/** Of a replica behind the high watermark, of a copy behind the log that it is made of. */
+/** A replica's lag behind the high watermark, or a future replica's lag behind the current log's end. */
 function lagOf(
   log: PartitionLog,
   isFuture: boolean,
@@ -122,7 +121,7 @@ async function addTruncations(
   { services }: NodeContext,
 ): Promise<void> {
   const truncations = await services.recovery.truncated.list()
-  // One that has no file is listed with the first directory.
+  // A truncation whose records were not saved to a file is listed under the first directory.
   const byDirectory = Map.groupBy(truncations, ({ path }) =>
     path === '' ? response.results[0]!.logDir : path.slice(0, path.lastIndexOf('/')),
   )
@@ -131,7 +130,7 @@ async function addTruncations(
   }
 }
 
-/** The result is that of a lost directory where its volume does not answer. */
+/** Adds the volume's size to the result. If it cannot be read, the directory is reported as offline. */
 async function addVolume(
   result: DescribeLogDirsResponseResult,
   directory: LogDirectory,
@@ -142,7 +141,7 @@ async function addVolume(
     result.totalBytes = Math.min(totalBytes, Number.MAX_SAFE_INTEGER)
     result.usableBytes = Math.min(usableBytes, Number.MAX_SAFE_INTEGER)
   } catch (error) {
-    services.logger.log('warn', 'a log directory cannot be described', {
+    services.logger.log('warn', 'failed to read volume size of log directory', {
       directory: directory.path,
       error,
     })

@@ -4,8 +4,8 @@ import type { SaslAuthenticateRequest, SaslAuthenticateResponse } from '@samsa/p
 import type { Handler } from '@samsa/network'
 
 /**
- * SaslAuthenticate, v0-2, after a login or on a listener without SASL: ILLEGAL_SASL_STATE. During a login the
- * connection's authenticator answers it.
+ * SaslAuthenticate, v0-2, after a login or on a listener without SASL: returns ILLEGAL_SASL_STATE. During a login,
+ * the connection's authenticator handles the request instead.
  */
 export const saslAuthenticateHandler: Handler<
   SaslAuthenticateRequest,

@@ -14,8 +14,8 @@ import { answerOnceOpen } from '../answers/answer-once-open.ts'
 import { topicResource } from '../security/authorizer.ts'
 
 /**
- * CreatePartitions, v0-3. Decided by the controller, each topic for itself; answered when the new
- * partitions are committed and in this node's image, and those that it leads are open.
+ * CreatePartitions, v0-3. The controller handles each topic separately. The response is sent once the new
+ * partitions are committed and in this node's metadata image, and those that this node leads are open.
  */
 export const createPartitionsHandler: SharedHandler<
   CreatePartitionsRequest,
@@ -50,7 +50,7 @@ function made(response: CreatePartitionsResponse): string[] {
     .map(({ name }) => name)
 }
 
-/** What is refused whatever the controller thinks, each name once. */
+/** Returns one error for each duplicate or unauthorized topic. These topics do not go to the controller. */
 function refusedTopics(
   { topics }: CreatePartitionsRequest,
   context: SharedContext,

@@ -13,8 +13,8 @@ import { principalText } from '../security/principal-text.ts'
 import type { SharedContext, SharedHandler } from './services.ts'
 
 /**
- * CreateDelegationToken, v1–3 (KIP-48); from v3 on also for another owner (KIP-373), which takes CreateTokens
- * on that user. Decided by the controller.
+ * CreateDelegationToken, v1–3 (KIP-48). Handled by the controller. From v3 a token can be created for another owner
+ * (KIP-373), which requires CreateTokens on that user.
  */
 export const createDelegationTokenHandler: SharedHandler<Request, Response> = {
   api: createDelegationTokenApi,

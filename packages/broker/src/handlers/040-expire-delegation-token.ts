@@ -11,7 +11,7 @@ import { mayAskForTokens, NO_TIMESTAMP, submitToken } from '../answers/token-req
 import { principalText } from '../security/principal-text.ts'
 import type { SharedHandler } from './services.ts'
 
-/** ExpireDelegationToken, v1–2 (KIP-48): for the token's owner and renewers. Decided by the controller. */
+/** ExpireDelegationToken, v1–2 (KIP-48). Handled by the controller; allowed for the token's owner and renewers. */
 export const expireDelegationTokenHandler: SharedHandler<Request, Response> = {
   api: expireDelegationTokenApi,
   versions: [1, 2],

@@ -15,8 +15,8 @@ import { principalOfText, principalText } from '../security/principal-text.ts'
 import type { SharedContext, SharedHandler } from './services.ts'
 
 /**
- * DescribeDelegationToken, v1–3 (KIP-48, KIP-373). The protocol has a token's secret in the answer, so a client
- * sees only the tokens that it owns, requested or may renew, and those that an ACL shows it.
+ * DescribeDelegationToken, v1–3 (KIP-48, KIP-373). The response contains each token's secret, so a client sees only
+ * the tokens that it owns, requested or may renew, and those that an ACL lets it describe.
  */
 export const describeDelegationTokenHandler: SharedHandler<Request, Response> = {
   api: describeDelegationTokenApi,

@@ -11,8 +11,8 @@ import type { NodeHandler } from './services.ts'
 import { groupResource } from '../security/authorizer.ts'
 
 /**
- * DeleteGroups, v0-2: each group for itself, with all of its offsets; NON_EMPTY_GROUP while it has
- * members, GROUP_ID_NOT_FOUND where there is none. Answered when the deletion is committed.
+ * DeleteGroups, v0-2. Deletes each group with all its offsets and responds once the deletion is committed. A group
+ * with members gets NON_EMPTY_GROUP, an unknown group GROUP_ID_NOT_FOUND.
  */
 export const deleteGroupsHandler: NodeHandler<DeleteGroupsRequest, DeleteGroupsResponse> = {
   api: deleteGroupsApi,

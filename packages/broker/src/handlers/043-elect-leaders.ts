@@ -10,10 +10,10 @@ import { electLeaders, electLeadersRefusal } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 
-/** Version 0 knows preferred leaders only, and has no error for the request as a whole. */
+/** First version with a top-level error code. Version 0 also supports only preferred leader elections. */
 const REQUEST_ERROR_VERSION = 1
 
-/** ElectLeaders, v0-2 (KIP-183, KIP-460). Decided by the controller, each partition for itself. */
+/** ElectLeaders, v0-2 (KIP-183, KIP-460). The controller handles each partition separately. */
 export const electLeadersHandler: SharedHandler<ElectLeadersRequest, ElectLeadersResponse> = {
   api: electLeadersApi,
   versions: [0, 2],

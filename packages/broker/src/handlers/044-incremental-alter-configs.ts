@@ -8,8 +8,9 @@ import type { SharedHandler } from './services.ts'
 import { admitAlteration, isForwardedWhole } from '../answers/split-alteration.ts'
 
 /**
- * IncrementalAlterConfigs, v0-1: topics, this broker, all brokers, groups, client metrics and this
- * node's loggers. Decided by the controller, loggers aside; answered when the records are committed.
+ * IncrementalAlterConfigs, v0-1, for topics, this broker, the cluster-wide broker defaults, groups, client metrics
+ * and this node's loggers. The controller handles everything except loggers, and responds once the records are
+ * committed.
  */
 export const incrementalAlterConfigsHandler: SharedHandler<
   IncrementalAlterConfigsRequest,

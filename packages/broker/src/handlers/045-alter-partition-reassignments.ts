@@ -11,8 +11,8 @@ import type { SharedHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 
 /**
- * AlterPartitionReassignments, v0-1 (KIP-455, KIP-860). Decided by the controller. A move to a broker
- * that is registered and down begins, and goes on until it is cancelled or the broker is back.
+ * AlterPartitionReassignments, v0-1 (KIP-455, KIP-860). Handled by the controller. A reassignment to a registered
+ * but offline broker is accepted, and stays in progress until it is cancelled or the broker returns.
  */
 export const alterPartitionReassignmentsHandler: SharedHandler<
   AlterPartitionReassignmentsRequest,

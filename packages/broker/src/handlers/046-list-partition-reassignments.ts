@@ -14,7 +14,7 @@ import type { SharedHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 import { hasForwardingTimedOut } from '../answers/remote-controller.ts'
 
-/** ListPartitionReassignments, v0 (KIP-455): the moves under way; what does not move is not told. */
+/** ListPartitionReassignments, v0 (KIP-455). Lists the reassignments in progress; other partitions are omitted. */
 export const listPartitionReassignmentsHandler: SharedHandler<
   ListPartitionReassignmentsRequest,
   ListPartitionReassignmentsResponse

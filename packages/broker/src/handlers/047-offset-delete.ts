@@ -13,8 +13,9 @@ import type { NodeContext, NodeHandler } from './services.ts'
 import { groupResource, topicResource } from '../security/authorizer.ts'
 
 /**
- * OffsetDelete, v0 (KIP-496): forgets a group's offsets of topics that none of its members reads, GROUP_SUBSCRIBED_TO_TOPIC
- * where one does. Partitions that do not exist are refused one by one; where the group itself is, only its error is told.
+ * OffsetDelete, v0 (KIP-496). Deletes a group's offsets, except for topics that a member subscribes to
+ * (GROUP_SUBSCRIBED_TO_TOPIC). Unknown partitions fail individually. A group-level error is returned without
+ * partition results.
  */
 export const offsetDeleteHandler: NodeHandler<OffsetDeleteRequest, OffsetDeleteResponse> = {
   api: offsetDeleteApi,
@@ -43,7 +44,7 @@ export const offsetDeleteHandler: NodeHandler<OffsetDeleteRequest, OffsetDeleteR
   },
 }
 
-/** Results by topic, in the order in which topics first have one. */
+/** Partition results grouped by topic, in insertion order. */
 class Results {
   readonly #byName: Map<string, OffsetDeleteResponseTopic>
 
@@ -65,7 +66,7 @@ class Results {
   }
 }
 
-/** The topic with those of its partitions that the group may decide about; the others are refused. */
+/** Returns the topic with only its existing, authorized partitions, and adds errors for the others to `results`. */
 function existing(
   topic: OffsetDeleteRequestTopic,
   context: NodeContext,

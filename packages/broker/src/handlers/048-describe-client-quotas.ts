@@ -10,7 +10,7 @@ import {
 import { CLUSTER } from '../security/authorizer.ts'
 import type { SharedHandler } from './services.ts'
 
-/** DescribeClientQuotas, v0-1 (KIP-546). A broker answers from its own image. */
+/** DescribeClientQuotas, v0-1 (KIP-546). The broker reads its own metadata image. */
 export const describeClientQuotasHandler: SharedHandler<
   DescribeClientQuotasRequest,
   DescribeClientQuotasResponse

@@ -9,7 +9,7 @@ import {
 import { CLUSTER } from '../security/authorizer.ts'
 import type { SharedHandler } from './services.ts'
 
-/** AlterClientQuotas, v0-1 (KIP-546). Decided by the controller, each entity for itself. */
+/** AlterClientQuotas, v0-1 (KIP-546). The controller handles each entity separately. */
 export const alterClientQuotasHandler: SharedHandler<
   AlterClientQuotasRequest,
   AlterClientQuotasResponse

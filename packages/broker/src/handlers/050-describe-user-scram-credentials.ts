@@ -14,7 +14,10 @@ import { scramMechanisms } from '@samsa/security'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 import type { SharedHandler } from './services.ts'
 
-/** DescribeUserScramCredentials, v0 (KIP-554): mechanisms and iterations, of all users where none is named. */
+/**
+ * DescribeUserScramCredentials, v0 (KIP-554). Returns the mechanisms and iteration counts of the given users, or of
+ * all users if none is given.
+ */
 export const describeUserScramCredentialsHandler: SharedHandler<Request, Response> = {
   api: describeUserScramCredentialsApi,
   versions: [0, 0],
@@ -42,7 +45,7 @@ export const describeUserScramCredentialsHandler: SharedHandler<Request, Respons
 
 const NAMED_TWICE = 'Cannot describe SCRAM credentials for the same user twice in a single request'
 const UNKNOWN = 'Attempt to describe a user credential that does not exist'
-/** A message with all of a longer name might not fit a string of the protocol. */
+/** User names are shortened to this length in error messages, so that the message fits a protocol string. */
 const QUOTED_LENGTH_MAX = 1000
 
 function described(user: string, { scramCredentials }: MetadataImage): Result {

@@ -8,7 +8,7 @@ import {
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 import type { SharedHandler } from './services.ts'
 
-/** AlterUserScramCredentials, v0 (KIP-554). Decided by the controller. */
+/** AlterUserScramCredentials, v0 (KIP-554). Handled by the controller. */
 export const alterUserScramCredentialsHandler: SharedHandler<Request, Response> = {
   api: alterUserScramCredentialsApi,
   versions: [0, 0],

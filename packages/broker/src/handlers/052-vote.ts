@@ -3,10 +3,7 @@ import { voteWire } from '@samsa/raft/wire'
 import type { Handler } from '@samsa/network'
 import { quorumHandler, type QuorumServices } from './quorum-handler.ts'
 
-/**
- * Vote, v0-2 (KIP-595, KIP-853): a candidate asks for the vote of this replica; or whether it would get
- * it, from v2 on (KIP-996).
- */
+/** Vote, v0-2 (KIP-595, KIP-853). A candidate requests this replica's vote or, from v2, a pre-vote (KIP-996). */
 export const voteHandler: Handler<VoteRequest, VoteResponse, QuorumServices> = quorumHandler(
   voteWire,
   {

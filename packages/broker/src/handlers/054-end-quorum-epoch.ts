@@ -3,10 +3,7 @@ import { endQuorumEpochWire } from '@samsa/raft/wire'
 import type { Handler } from '@samsa/network'
 import { quorumHandler, type QuorumServices } from './quorum-handler.ts'
 
-/**
- * EndQuorumEpoch, v0-1 (KIP-595): the leader of the metadata quorum steps down, and says who is to stand
- * first.
- */
+/** EndQuorumEpoch, v0-1 (KIP-595). The leader of the metadata quorum resigns and lists its preferred successors. */
 export const endQuorumEpochHandler: Handler<
   EndQuorumEpochRequest,
   EndQuorumEpochResponse,

@@ -16,12 +16,12 @@ import type { SharedContext, SharedHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 import { hasForwardingTimedOut } from '../answers/remote-controller.ts'
 
-/** From here on voters are told with their directories and addresses (KIP-853). */
+/** First version that includes the voters' directory ids and addresses (KIP-853). */
 const DIRECTORY_VERSION = 2
 
 /**
- * DescribeQuorum, v0-2 (KIP-595): leader, epoch, voters and observers of the metadata log. Whoever asks for
- * anything but that one partition is told that none of it is here.
+ * DescribeQuorum, v0-2 (KIP-595). Returns the leader, epoch, voters and observers of the metadata log. If the
+ * request names any other partition, all partitions get UNKNOWN_TOPIC_OR_PARTITION.
  */
 export const describeQuorumHandler: SharedHandler<DescribeQuorumRequest, DescribeQuorumResponse> = {
   api: describeQuorumApi,
@@ -41,7 +41,7 @@ export const describeQuorumHandler: SharedHandler<DescribeQuorumRequest, Describ
     }
     if (!isMetadataLog(request)) return answer(notHere(request))
     const { quorum } = context.services
-    // Only who leads knows how far the others are: clients look for that one then.
+    // Only the leader knows the replicas' progress. The error makes the client retry with the leader.
     if (quorum.leaderAndEpoch().leaderId !== quorum.nodeId) return answer(notLed())
     const partitions = [quorumOf(context)]
     return answer(
@@ -83,7 +83,7 @@ function notHere({ topics }: DescribeQuorumRequest): DescribeQuorumResponse {
 
 function notLed(): DescribeQuorumResponse {
   const errorCode = ErrorCode.NOT_LEADER_OR_FOLLOWER
-  const errorMessage = 'This node does not lead the metadata quorum.'
+  const errorMessage = 'This node is not the leader of the metadata quorum.'
   const partitions = [describeQuorumResponseTopicPartition({ errorCode, errorMessage })]
   return describeQuorumResponse({
     errorMessage: '',
@@ -120,7 +120,10 @@ function nodesOf(context: SharedContext): DescribeQuorumResponseNode[] {
   }))
 }
 
-/** As the voter registered as a controller; before there were registrations, as it is configured. */
+/**
+ * A voter's listeners from its controller registration, or from `controller.quorum.voters` if it has not
+ * registered.
+ */
 function listenersOf(
   voterId: NodeId,
   { services }: SharedContext,

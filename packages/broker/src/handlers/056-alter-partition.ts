@@ -10,8 +10,8 @@ import type { ControllerHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 
 /**
- * AlterPartition, v2-3 (KIP-497): a leader says which replicas are in sync, from v3 on with the broker
- * epochs that it knows them by (KIP-903). Decided by the controller, each partition for itself.
+ * AlterPartition, v2-3 (KIP-497). A partition leader requests an ISR change, from v3 with the members' broker
+ * epochs (KIP-903). The controller handles each partition separately.
  */
 export const alterPartitionHandler: ControllerHandler<
   AlterPartitionRequest,

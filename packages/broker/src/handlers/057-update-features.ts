@@ -9,10 +9,10 @@ import { updateFeatures } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 
-/** Up to here an answer tells each feature; later ones tell the request alone. */
+/** Last version whose response has per-feature results. Later versions have only a top-level error. */
 const FEATURES_VERSION_MAX = 1
 
-/** UpdateFeatures, v0-2 (KIP-584). Decided by the controller: all features change, or none. */
+/** UpdateFeatures, v0-2 (KIP-584). Handled by the controller. Either all features change or none does. */
 export const updateFeaturesHandler: SharedHandler<UpdateFeaturesRequest, UpdateFeaturesResponse> = {
   api: updateFeaturesApi,
   versions: [0, 2],

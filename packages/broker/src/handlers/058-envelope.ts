@@ -14,18 +14,18 @@ import { principalOf } from '../security/principal-bytes.ts'
 import type { ControllerServices } from './services.ts'
 
 /**
- * Envelope, v0 (KIP-590): a broker passes on what a client has asked it and the controller decides. The
- * request counts as the client's own, with its principal and address; the answer goes back as it is.
+ * Envelope, v0 (KIP-590). A broker forwards a client's request to the controller. The request runs with the
+ * client's principal and address, and its response is returned unchanged.
  */
 export const envelopeHandler: Handler<EnvelopeRequest, EnvelopeResponse, ControllerServices> = {
   api: envelopeApi,
   versions: [0, 0],
-  // Requests of different clients: each client's own wait for each other at the broker.
+  // Envelopes from different clients need no ordering, and the broker already orders each client's requests.
   keepsOwnOrder: true,
 
   admit({ clientHostAddress, requestData, requestPrincipal }, context) {
     const refused = (errorCode: number): EnvelopeResponse => envelopeResponse({ errorCode })
-    // The broker tries again, where a denial would be final for its client.
+    // NOT_CONTROLLER makes the broker retry while ACLs are loading. An authorization error would be final.
     if (!context.services.authorizer.isReady) return answer(refused(ErrorCode.NOT_CONTROLLER))
     const forbidden = clusterRefusal(context, 'clusterAction')
     if (forbidden !== null) return answer(refused(forbidden.errorCode))

@@ -4,8 +4,8 @@ import type { Handler } from '@samsa/network'
 import { quorumHandler, type QuorumServices } from './quorum-handler.ts'
 
 /**
- * FetchSnapshot, v0-1 (KIP-630): a piece of a metadata snapshot, for a replica whose log ends before this
- * one begins. 1 MiB at most.
+ * FetchSnapshot, v0-1 (KIP-630). Returns up to 1 MiB of a metadata snapshot to a replica whose log ends before the
+ * leader's log start offset.
  */
 export const fetchSnapshotHandler: Handler<
   FetchSnapshotRequest,

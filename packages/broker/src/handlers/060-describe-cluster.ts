@@ -14,8 +14,8 @@ import { BROKER_ENDPOINT, endpointRefusal } from '../answers/endpoint-refusal.ts
 import { ListenerView } from '../answers/listener-view.ts'
 
 /**
- * DescribeCluster, v0-2: the brokers that have this listener; from v2 on the fenced ones too, when
- * asked for. An endpoint type other than "broker" (v1, KIP-919) is refused.
+ * DescribeCluster, v0-2. Lists the brokers that have this listener; from v2, fenced brokers on request. Endpoint
+ * types other than "broker" (v1, KIP-919) are rejected.
  */
 export const describeClusterHandler: NodeHandler<DescribeClusterRequest, DescribeClusterResponse> =
   {

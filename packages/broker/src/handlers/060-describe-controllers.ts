@@ -17,8 +17,8 @@ import { CONTROLLER_ENDPOINT, endpointRefusal } from '../answers/endpoint-refusa
 import { hasControllerRegistration } from '@samsa/metadata'
 
 /**
- * DescribeCluster, v0-2, on the listeners of controllers (KIP-919): the controllers that have this
- * listener, and which of them leads the quorum. Before `metadata.version` 15 nobody knows them.
+ * DescribeCluster, v0-2, on a controller listener (KIP-919). Lists the controllers that have this listener, and the
+ * quorum leader. Requires `metadata.version` 15, which added controller registration.
  */
 export const describeControllersHandler: ControllerHandler<
   DescribeClusterRequest,

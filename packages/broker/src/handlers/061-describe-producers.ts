@@ -14,17 +14,17 @@ import type { Refusal } from '@samsa/metadata'
 import type { NodeContext, NodeHandler } from './services.ts'
 import { topicResource } from '../security/authorizer.ts'
 
-/** In one answer: a request may name a partition a million times. */
+/** Limit on producers per response. A request could otherwise repeat a partition to get a huge response. */
 const PRODUCERS_MAX = 1_000_000
 
-/** How many more producers an answer may tell of; below 0 there was one partition too many. */
+/** How many more producers fit in the response; negative once a partition has exceeded the limit. */
 interface Room {
   producers: number
 }
 
 /**
- * DescribeProducers, v0 (KIP-664): the idempotent producers whose last batches a partition's log
- * remembers. What is wrong with a topic is told with a sentence, what is with a partition without.
+ * DescribeProducers, v0 (KIP-664). Lists the idempotent producers in a partition's producer state. Topic-level
+ * errors have an error message; partition-level errors generally do not.
  */
 export const describeProducersHandler: NodeHandler<
   DescribeProducersRequest,
@@ -69,7 +69,7 @@ function refusalOf(name: string, context: NodeContext): Refusal | null {
   return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message }
 }
 
-/** A log knows the time rounded: the largest long as one more than that. */
+/** The log stores timestamps as doubles, which round the largest int64 up to 2^63. */
 function int64Of(timestamp: number): bigint {
   return timestamp < 2 ** 63 ? BigInt(timestamp) : 2n ** 63n - 1n
 }
@@ -96,7 +96,7 @@ function producersOf(
     const producers = toldOf(hosted.log, room)
     if (producers === undefined) {
       response.errorCode = ErrorCode.INVALID_REQUEST
-      response.errorMessage = `The answer would tell of more than ${PRODUCERS_MAX} producers: ask for fewer partitions at a time.`
+      response.errorMessage = `The response would list more than ${PRODUCERS_MAX} producers. Request fewer partitions at a time.`
       return response
     }
     response.activeProducers = producers.map((producer) => ({

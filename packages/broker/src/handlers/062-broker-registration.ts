@@ -12,8 +12,8 @@ import type { ControllerHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 
 /**
- * BrokerRegistration, v0-4 (KIP-631): a broker that starts, or has something else to say of itself. The
- * answer has no words for why one is refused, so the controller's log does.
+ * BrokerRegistration, v0-4 (KIP-631). Sent when a broker starts or its registration changes. The response has no
+ * error message field, so the controller logs why it rejects a registration.
  */
 export const brokerRegistrationHandler: ControllerHandler<
   BrokerRegistrationRequest,
@@ -37,9 +37,9 @@ export const brokerRegistrationHandler: ControllerHandler<
       if (refusal === null) return brokerRegistrationResponse({ brokerEpoch })
       const { errorCode, message: errorMessage } = refusal
       const told = { brokerId: request.brokerId, errorCode, errorMessage }
-      // Most often a broker that was killed a moment ago: it tries again until its old session is over.
+      // A duplicate registration is usually a restarted broker, which retries until its old session expires.
       const level = errorCode === ErrorCode.DUPLICATE_BROKER_REGISTRATION ? 'debug' : 'warn'
-      if (errorMessage !== null) logger.log(level, 'a broker may not register', told)
+      if (errorMessage !== null) logger.log(level, 'rejected broker registration', told)
       return brokerRegistrationResponse({ errorCode })
     })
   },

@@ -10,8 +10,8 @@ import type { ControllerHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 
 /**
- * BrokerHeartbeat, v0-2 (KIP-631): a registered broker is alive, and is told whether it serves or may stop.
- * From v1 on it tells of lost log directories (KIP-858), from v2 on of cordoned ones (KIP-1066).
+ * BrokerHeartbeat, v0-2 (KIP-631). The response says whether the broker is fenced and whether it may shut down. The
+ * request includes offline log directories from v1 (KIP-858) and cordoned ones from v2 (KIP-1066).
  */
 export const brokerHeartbeatHandler: ControllerHandler<
   BrokerHeartbeatRequest,

@@ -9,7 +9,7 @@ import { unregisterBroker } from '@samsa/metadata'
 import type { SharedHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 
-/** UnregisterBroker, v0 (KIP-500): for brokers that are gone for good. Decided by the controller. */
+/** UnregisterBroker, v0 (KIP-500). Removes a decommissioned broker. Handled by the controller. */
 export const unregisterBrokerHandler: SharedHandler<
   UnregisterBrokerRequest,
   UnregisterBrokerResponse

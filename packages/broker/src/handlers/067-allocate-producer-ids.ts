@@ -11,7 +11,7 @@ import { allocateProducerIds, noProducerIds } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 
-/** AllocateProducerIds, v0 (KIP-730): the next 1,000 producer ids are the broker's to give out. */
+/** AllocateProducerIds, v0 (KIP-730). Assigns the next block of 1,000 producer ids to a broker. */
 export const allocateProducerIdsHandler: ControllerHandler<
   AllocateProducerIdsRequest,
   AllocateProducerIdsResponse

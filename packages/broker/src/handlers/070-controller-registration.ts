@@ -10,7 +10,7 @@ import { controllerRegistration, type Refusal } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 
-/** ControllerRegistration, v0 (KIP-919): where a controller is reached, and what it can run. */
+/** ControllerRegistration, v0 (KIP-919). Registers a controller's listeners and supported features. */
 export const controllerRegistrationHandler: ControllerHandler<
   ControllerRegistrationRequest,
   ControllerRegistrationResponse

@@ -9,7 +9,7 @@ import { assignReplicasToDirs } from '@samsa/metadata'
 import type { ControllerHandler } from './services.ts'
 import { clusterRefusal } from '../answers/authorized-operations.ts'
 
-/** AssignReplicasToDirs, v0 (KIP-858): a broker tells in which log directories its replicas lie. */
+/** AssignReplicasToDirs, v0 (KIP-858). A broker reports which log directory holds each of its replicas. */
 export const assignReplicasToDirsHandler: ControllerHandler<
   AssignReplicasToDirsRequest,
   AssignReplicasToDirsResponse

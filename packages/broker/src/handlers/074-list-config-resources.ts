@@ -12,11 +12,14 @@ import { ListenerView } from '../answers/listener-view.ts'
 import type { MetadataImage } from '@samsa/metadata'
 import { CLUSTER } from '../security/authorizer.ts'
 
-/** In the order in which Kafka lists them. */
+/** Resource types in the order in which Kafka lists them. */
 const { group, clientMetrics, brokerLogger, broker, topic } = resourceType
 const types: readonly number[] = [group, clientMetrics, brokerLogger, broker, topic]
 
-/** Groups and subscriptions exist here by what is set for them; brokers and topics by themselves. */
+/**
+ * Lists the resources of one type: all brokers and topics, but only those groups and client metrics subscriptions
+ * that have configs.
+ */
 function namesOf(type: number, image: MetadataImage, context: NodeContext): string[] {
   switch (type) {
     case broker:
@@ -32,8 +35,8 @@ function namesOf(type: number, image: MetadataImage, context: NodeContext): stri
 }
 
 /**
- * ListConfigResources, v0-1 (KIP-1142): what has configs, by type. Version 0, once
- * ListClientMetricsResources, knows client metrics alone.
+ * ListConfigResources, v0-1 (KIP-1142). Lists config resources by type. Version 0, formerly
+ * ListClientMetricsResources, supports only client metrics.
  */
 export const listConfigResourcesHandler: NodeHandler<
   ListConfigResourcesRequest,

@@ -20,10 +20,9 @@ import type { PartitionImage, TopicImage } from '@samsa/metadata'
 import { topicResource } from '../security/authorizer.ts'
 
 /**
- * DescribeTopicPartitions, v0 (KIP-966): topics in order of name, a page of partitions at a time. A
- * page has as many as the request allows, at most `max.request.partition.size.limit` and at least
- * one; the cursor says where the next one begins. A partition that this node leads, but is still
- * opening, has no leader yet, as in Metadata.
+ * DescribeTopicPartitions, v0 (KIP-966). Returns topics sorted by name, one page of partitions at a time. The page
+ * size is the request's limit, clamped between 1 and `max.request.partition.size.limit`; the cursor marks the start
+ * of the next page. As in Metadata, a partition that this node leads but is still opening has no leader.
  */
 export const describeTopicPartitionsHandler: NodeHandler<
   DescribeTopicPartitionsRequest,
@@ -50,7 +49,7 @@ export const describeTopicPartitionsHandler: NodeHandler<
       ? allTopics(view.image.topics.ascending(from))
       : names.filter((name) => name >= from)
     for (const name of wanted) {
-      // Named topics that are denied are listed even behind a full page.
+      // Explicitly requested topics that are unauthorized are listed even after the page is full.
       if (!page.add(name, name === from ? start : 0, isAll) && isAll) break
     }
     return answer(page.response())
@@ -61,12 +60,12 @@ function* allTopics(topics: Iterable<TopicImage>): Generator<string, void, undef
   for (const { name } of topics) yield name
 }
 
-/** One answer being filled. */
+/** Builds one page of a DescribeTopicPartitions response. */
 class Page {
   readonly #view: ListenerView
   readonly #context: NodeContext
   readonly #topics: DescribeTopicPartitionsResponseTopic[]
-  /** Told last, so that their places say nothing. */
+  /** Unauthorized topics are listed last, so that their position reveals nothing. */
   readonly #unauthorized: DescribeTopicPartitionsResponseTopic[]
   #countLeft: number
   #nextCursor: DescribeTopicPartitionsResponse['nextCursor']
@@ -80,7 +79,7 @@ class Page {
     this.#nextCursor = null
   }
 
-  /** False when the page is full. Of all topics only those that are there and allowed are told. */
+  /** Adds a topic and returns false if the page is full. When listing all topics, unauthorized ones are omitted. */
   add(name: string, start: number, isAll: boolean): boolean {
     if (!this.#context.may('describe', topicResource(name), isAll ? 'ifAllowed' : 'always')) {
       const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED
@@ -160,7 +159,7 @@ function partitionOf(
   })
 }
 
-/** The messages' lists are only read: the image's own are lent to them. */
+/** Shares the metadata image's arrays without copying. This is safe because responses are never modified. */
 const lent = (ids: readonly NodeId[]): number[] => ids as readonly number[] as number[]
 
 function failed(name: string, errorCode: number): DescribeTopicPartitionsResponseTopic {

@@ -14,8 +14,8 @@ import type { SharedHandler } from './services.ts'
 import { voterChangeHandler } from './voter-change-handler.ts'
 
 /**
- * AddRaftVoter, v0-1 (KIP-853): a controller that has caught up gets a vote. Answered once that is
- * committed; from v1 on, where it is asked so, once it is written (KIP-1186).
+ * AddRaftVoter, v0-1 (KIP-853). Adds a caught-up controller to the voters. Responds once the change is committed
+ * or, if a v1 request says so, once it is written (KIP-1186).
  */
 export const quorumAddRaftVoterHandler: Handler<
   AddRaftVoterRequest,
@@ -29,8 +29,8 @@ export const quorumAddRaftVoterHandler: Handler<
 const forwarded = voterChangeHandler(quorumAddRaftVoterHandler)
 
 /**
- * The same on a whole node. To the quorum a broker looks like any observer, but it has no listener on which to
- * vote or lead: it is refused with INVALID_REQUEST.
+ * AddRaftVoter on a full node. The quorum cannot distinguish a broker from other observers, but a broker has no
+ * controller listener on which to vote or lead, so it is rejected here with INVALID_REQUEST.
  */
 export const addRaftVoterHandler: SharedHandler<AddRaftVoterRequest, AddRaftVoterResponse> = {
   ...forwarded,
@@ -42,7 +42,7 @@ export const addRaftVoterHandler: SharedHandler<AddRaftVoterRequest, AddRaftVote
       isBrokerOnly(metadata.image(), request.voterId) &&
       clusterRefusal(context, 'alter') === null
     if (!isRefused) return forwarded.admit(request, context)
-    const errorMessage = `Node ${request.voterId} is a broker and no controller: only controllers can vote.`
+    const errorMessage = `Node ${request.voterId} is a broker, not a controller. Only controllers can be voters.`
     return answer(addRaftVoterResponse({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage }))
   },
 }

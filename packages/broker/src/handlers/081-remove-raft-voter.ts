@@ -5,9 +5,7 @@ import { quorumHandler, type QuorumServices } from './quorum-handler.ts'
 import type { SharedHandler } from './services.ts'
 import { voterChangeHandler } from './voter-change-handler.ts'
 
-/**
- * RemoveRaftVoter, v0 (KIP-853): a controller loses its vote. Answered once that is committed.
- */
+/** RemoveRaftVoter, v0 (KIP-853). Removes a controller from the voters and responds once the change is committed. */
 export const quorumRemoveRaftVoterHandler: Handler<
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse,
@@ -17,7 +15,7 @@ export const quorumRemoveRaftVoterHandler: Handler<
   operation: 'alter',
 })
 
-/** The same on a whole node. */
+/** RemoveRaftVoter on a full node: a broker forwards the request to the quorum leader. */
 export const removeRaftVoterHandler: SharedHandler<
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse

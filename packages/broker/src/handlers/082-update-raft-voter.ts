@@ -3,9 +3,7 @@ import { updateRaftVoterWire } from '@samsa/raft/wire'
 import type { Handler } from '@samsa/network'
 import { quorumHandler, type QuorumServices } from './quorum-handler.ts'
 
-/**
- * UpdateRaftVoter, v0 (KIP-853): a voter tells where it is reached, and which `kraft.version` it can run.
- */
+/** UpdateRaftVoter, v0 (KIP-853). A voter reports its listeners and its supported `kraft.version` range. */
 export const updateRaftVoterHandler: Handler<
   UpdateRaftVoterRequest,
   UpdateRaftVoterResponse,

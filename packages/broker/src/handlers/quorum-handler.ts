@@ -6,7 +6,7 @@ import type { AclOperation, Handler } from '@samsa/network'
 import { CLUSTER } from '../security/authorizer.ts'
 import type { ControllerServices } from './services.ts'
 
-/** What the quorum's handlers reach: a replica of the metadata log can serve without a whole node. */
+/** The services that Raft handlers need. They let a metadata log replica serve requests without a full node. */
 export type QuorumServices = Pick<
   ControllerServices,
   | 'advertised'
@@ -21,14 +21,14 @@ export type QuorumServices = Pick<
 
 export interface QuorumRules {
   readonly versions: readonly [min: number, max: number]
-  /** What the asking principal must be allowed to do to the cluster. */
+  /** The ACL operation that the client needs on the cluster. */
   readonly operation: AclOperation
   readonly isOneAtATime?: boolean
 }
 
 /**
- * A request that this node's replica of the metadata log answers, when it likes. It has taken effect
- * once it was handed over, so what comes behind it on the connection does not wait.
+ * Builds a handler that passes a request to this node's Raft replica, which responds asynchronously. The request
+ * takes effect when it is handed over, so later requests on the connection do not wait for it.
  */
 export function quorumHandler<Request extends RaftRequest, Response extends RaftResponse, In, Out>(
   wire: WireApi<Request, Response, In, Out>,

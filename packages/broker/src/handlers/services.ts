@@ -27,7 +27,7 @@ import type { RefusedTopics } from '../answers/refused-topics.ts'
 import type { NodeSasl } from '../security/sasl/node-sasl.ts'
 import type { NodeCertificates } from '../security/tls/node-certificates.ts'
 
-/** What handlers reach on the listeners of controllers, whether or not the node is a broker, too. */
+/** Services available to handlers on controller listeners, whether or not the node is also a broker. */
 export interface ControllerServices {
   readonly nodeId: NodeId
   readonly clusterId: string
@@ -39,12 +39,15 @@ export interface ControllerServices {
   readonly config: NodeConfig
   readonly authorizer: Authorizer
   readonly apiVersions: ApiVersionsSource
-  /** What clients on a listener are told to dial; without configuration, what they dialled (`local`). */
+  /**
+   * The address advertised for a listener. If none is configured, the address that the client connected to
+   * (`local`).
+   */
   advertised(listenerName: string, local: Address): Address
   readonly metadata: MetadataReader
-  /** Undefined where delegation tokens are not enabled. */
+  /** Undefined if delegation tokens are disabled. */
   readonly tokens: TokenIssuer | undefined
-  /** Absent where the node has no TLS. */
+  /** Absent if the node has no TLS listener. */
   readonly certificates?: Pick<NodeCertificates, 'complaintOf'> | undefined
   /** Undefined on a node without SASL. */
   readonly sasl?: Pick<NodeSasl, 'complaintOf'> | undefined
@@ -58,19 +61,19 @@ export interface ControllerServices {
     | 'observerStates'
     | 'voterStates'
   >
-  /** This node's replica of the metadata log, as others ask it. */
+  /** Serves Raft requests from other replicas of the metadata log. */
   readonly raft: RaftService
   readonly replicas: Pick<ReplicaManager, 'whenOpened'>
-  /** Told of the connections on which brokers send heartbeats. */
+  /** Tracks the connections on which brokers send heartbeats, to detect a dead broker early. */
   readonly missingBrokers: Pick<MissingBrokers, 'heartbeat'>
-  /** For requests that come within others. */
+  /** Runs requests that arrive inside an Envelope. */
   innerRequests(): InnerRequests<ControllerServices>
 }
 
-/** What handlers reach on the listeners of brokers. */
+/** Services available to handlers on broker listeners. */
 export interface NodeServices extends Omit<ControllerServices, 'innerRequests' | 'missingBrokers'> {
   readonly replicas: ReplicaManager
-  /** For administration; whoever works on a partition goes through `replicas`. */
+  /** For admin APIs only. Reads and writes of a partition go through `replicas`. */
   readonly logs: Pick<LogManager, 'all' | 'directories' | 'futures' | 'move' | 'volumeOf'>
   readonly recovery: {
     readonly incomplete: Pick<IncompleteReplicas, 'has'>
@@ -80,26 +83,26 @@ export interface NodeServices extends Omit<ControllerServices, 'innerRequests' |
   readonly producerIds: ProducerIds
   readonly groups: GroupCoordinator
   readonly refusedTopics: RefusedTopics
-  /** To whoever is the active controller. */
+  /** Channel to the active controller. */
   readonly toController: ControllerChannel
 }
 
-/** What both kinds of listeners have behind them. */
+/** Services available on both broker and controller listeners. */
 export type SharedServices = Omit<ControllerServices, 'innerRequests' | 'missingBrokers'>
 
-/** A request to a broker. */
+/** Context of a request on a broker listener. */
 export type NodeContext = RequestContext<NodeServices>
 
-/** A request to a controller. */
+/** Context of a request on a controller listener. */
 export type ControllerContext = RequestContext<ControllerServices>
 
-/** A request that a broker or a controller may get. */
+/** Context of a request on either kind of listener. */
 export type SharedContext = RequestContext<SharedServices>
 
-/** A handler that may reach all services of a broker. */
+/** A handler for broker listeners. */
 export type NodeHandler<Request, Response> = Handler<Request, Response, NodeServices>
 
-/** A handler for the listeners of controllers. */
+/** A handler for controller listeners. */
 export type ControllerHandler<Request, Response> = Handler<Request, Response, ControllerServices>
 
 /** A handler for either kind of listener. */

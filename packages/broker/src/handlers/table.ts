@@ -69,8 +69,8 @@ import { updateRaftVoterHandler } from './082-update-raft-voter.ts'
 import type { QuorumServices } from './quorum-handler.ts'
 
 /**
- * Everything that is served to clients: what ApiVersions advertises and docs/coverage.md lists. One
- * line, one API; a line is added when the API is finished in all of its versions.
+ * The APIs served on broker listeners. ApiVersions and docs/coverage.md are derived from this list, so add an API
+ * only when all its versions are implemented.
  */
 export const brokerHandlers: readonly AnyHandler<NodeServices>[] = [
   produceHandler,
@@ -128,9 +128,8 @@ export const brokerHandlers: readonly AnyHandler<NodeServices>[] = [
 ]
 
 /**
- * What the listeners of controllers serve: what administers the cluster without brokers (KIP-919), what
- * brokers and controllers say of themselves, what brokers pass on for their clients, and the metadata log
- * with its elections.
+ * The APIs served on controller listeners: direct administration (KIP-919), broker and controller registration,
+ * forwarded client requests, and Raft.
  */
 export const controllerHandlers: readonly AnyHandler<ControllerServices>[] = [
   fetchMetadataHandler,
@@ -176,7 +175,7 @@ export const controllerHandlers: readonly AnyHandler<ControllerServices>[] = [
   updateRaftVoterHandler,
 ]
 
-/** All that replicas of the metadata log ask of each other, and who administers them. */
+/** The Raft APIs between metadata log replicas, and the APIs that change the voters. */
 export const quorumHandlers: readonly AnyHandler<QuorumServices>[] = [
   fetchMetadataHandler,
   apiVersionsHandler,

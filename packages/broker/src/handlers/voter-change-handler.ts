@@ -6,7 +6,7 @@ import { hasForwardingTimedOut } from '../answers/remote-controller.ts'
 import type { QuorumServices } from './quorum-handler.ts'
 import type { SharedHandler } from './services.ts'
 
-/** A change of the voters on a whole node: brokers forward it to the leader of the quorum. */
+/** Wraps a voter change handler for a full node, on which a broker forwards the request to the quorum leader. */
 export function voterChangeHandler<Request, Response>(
   ofQuorum: Handler<Request, Response, QuorumServices>,
 ): SharedHandler<Request, Response> {

@@ -8,47 +8,47 @@ import {
 } from './http-message.ts'
 import { mayBeRequest, parseRequestHead } from './request-head.ts'
 
-/** What a connection may cost, in bytes and time. */
+/** Size and time limits of one HTTP connection. */
 export interface HttpLimits {
-  /** Request line and headers. */
+  /** Limit on the request line and headers together. */
   readonly headBytesMax: number
-  /** From the first byte of a request, or from the dial, to the end of its head. */
+  /** Time limit from the connect, or from a request's first byte, to the end of its headers. */
   readonly headMsMax: number
-  /** From the head of a request to the last byte of its answer. */
+  /** Time limit from the end of a request's headers to the last byte of its response. */
   readonly answerMsMax: number
-  /** Between two requests. */
+  /** Time limit between two requests. */
   readonly idleMsMax: number
 }
 
 export interface HttpConnectionHost {
   readonly clock: Clock
   readonly limits: HttpLimits
-  /** An exception is a bug, and answered 500. */
+  /** Handles a request. An exception is a bug and results in status 500. */
   answer(request: HttpRequest): HttpAnswer | Promise<HttpAnswer>
   failed(error: Error): void
   closed(connection: HttpConnection): void
 }
 
-/** After the last answer the peer has so long to hang up. */
+/** Time the peer has to close the connection after the last response. */
 const LINGER_MS = 1000
 
 /**
- * One connection: requests one after another, nothing is read while one is answered.
+ * One HTTP connection. Requests are handled one at a time, and nothing is read while a response is sent.
  *
- * | state     | means                                       | leaves by                                    |
- * | --------- | ------------------------------------------- | -------------------------------------------- |
- * | waiting   | no byte of a request has come               | a byte → reading                             |
- * | reading   | its head arrives                            | all of it → answering; too long, late → closing |
- * | answering | pieces leave, each when the last is taken   | all sent → waiting or closing; late → gone   |
- * | closing   | all is sent; what still comes is thrown away | FIN, or the linger → gone                    |
+ * | state      | meaning                                  | transitions                                         |
+ * | ---------- | ---------------------------------------- | --------------------------------------------------- |
+ * | waiting    | no byte of a request has arrived         | first byte → reading                                |
+ * | reading    | the headers are arriving                 | complete → responding; too long, timeout → closing  |
+ * | responding | chunks are written one at a time         | all sent → waiting or closing; timeout → gone       |
+ * | closing    | all is sent; further input is discarded  | FIN or linger timeout → gone                        |
  */
 export class HttpConnection {
   readonly #socket: Socket
   readonly #host: HttpConnectionHost
-  #state: 'waiting' | 'reading' | 'answering' | 'closing' | 'gone'
-  /** Latin-1, so that a byte is a character. */
+  #state: 'waiting' | 'reading' | 'responding' | 'closing' | 'gone'
+  /** Unparsed input, decoded as Latin-1 so that one byte is one character. */
   #received: string
-  /** The peer sends no more. */
+  /** Whether the peer has closed its side of the connection. */
   #hasEnded: boolean
   #timer: Timer | undefined
 
@@ -61,7 +61,7 @@ export class HttpConnection {
     this.#timer = undefined
   }
 
-  /** Nobody waits for anything on it. */
+  /** Whether the connection is idle, with no request in progress. */
   get isWaiting(): boolean {
     return this.#state === 'waiting'
   }
@@ -83,16 +83,16 @@ export class HttpConnection {
   #onData(bytes: Uint8Array): void {
     if (this.#state === 'closing' || this.#state === 'gone') return
     this.#received += latin1(bytes)
-    if (this.#state !== 'answering') this.#read()
+    if (this.#state !== 'responding') this.#read()
   }
 
-  /** Who has sent its request may close its side and still read. */
+  /** A client may half-close the connection after its request and still read the response. */
   #onEnd(): void {
     this.#hasEnded = true
-    if (this.#state !== 'answering') this.destroy()
+    if (this.#state !== 'responding') this.destroy()
   }
 
-  /** Looks for a whole head in what has come. */
+  /** Parses the next request once its headers are complete. */
   #read(): void {
     const text = this.#received.replace(/^[\r\n]+/, '')
     this.#received = text
@@ -101,13 +101,13 @@ export class HttpConnection {
     if (this.#state === 'waiting') {
       this.#state = 'reading'
       this.#endAfter(headMsMax, () =>
-        this.#refuse(textAnswer(408, `No whole request came within ${headMsMax} ms.`)),
+        this.#refuse(textAnswer(408, `The request was not received within ${headMsMax} ms.`)),
       )
     }
     const end = /\r?\n\r?\n/.exec(text)
     const sizeBytes = end?.index ?? text.length
     if (sizeBytes > headBytesMax) {
-      return this.#refuse(textAnswer(431, `A request may have ${headBytesMax} bytes of headers.`))
+      return this.#refuse(textAnswer(431, `The request headers exceed ${headBytesMax} bytes.`))
     }
     if (end === null && mayBeRequest(text)) return
     const head = parseRequestHead(text.slice(0, sizeBytes))
@@ -124,17 +124,17 @@ export class HttpConnection {
   #answer(request: HttpRequest, terms: HeadTerms): void {
     this.#begin()
     const send = (answer: HttpAnswer): void => {
-      if (this.#state === 'answering') this.#send(answer, terms, request.method === 'GET')
+      if (this.#state === 'responding') this.#send(answer, terms, request.method === 'GET')
     }
     const answer = new Promise<HttpAnswer>((resolve) => resolve(this.#host.answer(request)))
     answer.then(send, (error: Error) => {
       this.#host.failed(error)
-      send(textAnswer(500, 'This page has failed; the log of the node says why.'))
+      send(textAnswer(500, "Internal error. See the node's log for details."))
     })
   }
 
   #begin(): void {
-    this.#state = 'answering'
+    this.#state = 'responding'
     this.#socket.pause()
     this.#endAfter(this.#host.limits.answerMsMax)
   }
@@ -153,14 +153,14 @@ export class HttpConnection {
     })
   }
 
-  /** The next piece is made when this one has left, and the event loop has had a turn for others. */
+  /** Renders the next chunk only after the previous one is written and the event loop has run other work. */
   #sendPieces(pieces: Iterator<string>, terms: HeadTerms): void {
-    if (this.#state !== 'answering') return
+    if (this.#state !== 'responding') return
     let next: IteratorResult<string, unknown>
     try {
       next = pieces.next()
     } catch (error) {
-      // Half an answer must not look like a whole one.
+      // Destroy the connection so that a partial response cannot be mistaken for a complete one.
       this.#host.failed(error as Error)
       return this.destroy()
     }
@@ -169,7 +169,7 @@ export class HttpConnection {
       return this.#write(isModern ? [LAST_CHUNK] : [], () => this.#answered(terms))
     }
     const goOn = (): void => this.#host.clock.afterIo(() => this.#sendPieces(pieces, terms))
-    // An empty chunk would end the answer.
+    // An empty chunk would terminate the response.
     if (next.value === '') return goOn()
     const bytes = Buffer.from(next.value)
     const size = Buffer.from(`${bytes.length.toString(16)}\r\n`)
@@ -178,7 +178,7 @@ export class HttpConnection {
 
   #write(pieces: readonly Uint8Array[], onWritten: () => void): void {
     this.#socket.write(pieces, (error) => {
-      if (error === null && this.#state === 'answering') onWritten()
+      if (error === null && this.#state === 'responding') onWritten()
     })
   }
 

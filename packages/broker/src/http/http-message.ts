@@ -1,14 +1,14 @@
-/** What is asked for; only such requests get as far as a page. */
+/** A valid HTTP request. Only GET and HEAD requests reach a handler. */
 export interface HttpRequest {
   readonly method: 'GET' | 'HEAD'
-  /** Without host and query. */
+  /** The request path, without host and query string. */
   readonly path: string
 }
 
 export interface HttpAnswer {
   readonly status: HttpStatus
   readonly contentType: string
-  /** A text at once, or pieces that are made as the peer takes them. */
+  /** The whole body, or chunks that are rendered as the peer reads them. */
   readonly body: string | Iterator<string>
 }
 
@@ -33,12 +33,15 @@ export function textAnswer(status: HttpStatus, text: string): HttpAnswer {
 }
 
 export interface HeadTerms {
-  /** HTTP/1.1: the connection may stay, and a body of unknown length can come in chunks. */
+  /** True for HTTP/1.1, which allows keep-alive and chunked encoding. */
   readonly isModern: boolean
   readonly staysOpen: boolean
 }
 
-/** The lines in front of a body of `sizeBytes`; undefined: it comes in chunks, or ends with the connection. */
+/**
+ * Formats the status line and headers. If `sizeBytes` is undefined, the body is chunked or ends when the connection
+ * closes.
+ */
 export function answerHead(
   { status, contentType }: Pick<HttpAnswer, 'status' | 'contentType'>,
   sizeBytes: number | undefined,

@@ -13,7 +13,7 @@ export interface HttpServerLimits {
   readonly connectionsMax: number
 }
 
-/** Prometheus asks once a minute at least, as a rule, and keeps its connection. */
+/** Prometheus typically scrapes at least once a minute and keeps its connection open. */
 export const defaultHttpLimits: HttpLimits & HttpServerLimits = {
   connectionsMax: 32,
   headBytesMax: 8192,
@@ -23,14 +23,14 @@ export const defaultHttpLimits: HttpLimits & HttpServerLimits = {
 }
 
 /**
- * Answers GET and HEAD over the Net door: a few pages for monitors, so no more of HTTP/1.1 than that
- * takes (docs/adr/0016-http.md). Where all connections are taken, one that only waits makes room.
+ * A minimal HTTP/1.1 server for metrics and health probes, GET and HEAD only, on top of the Net door
+ * (docs/adr/0016-http.md). At the connection limit, an idle connection is closed to accept a new one.
  */
 export class HttpServer {
   readonly #options: HttpServerOptions
   readonly #connectionsMax: number
   readonly #host: HttpConnectionHost
-  /** In the order in which they came. */
+  /** Open connections, oldest first. */
   readonly #connections: Set<HttpConnection>
   #listener: Listener | undefined
 
@@ -45,12 +45,12 @@ export class HttpServer {
       clock,
       limits,
       answer,
-      failed: (error) => logger.log('error', 'an HTTP page has failed', { error }),
+      failed: (error) => logger.log('error', 'HTTP request handler failed', { error }),
       closed: (connection) => this.#connections.delete(connection),
     }
   }
 
-  /** Undefined while it does not listen. */
+  /** The bound address; undefined while the server is not listening. */
   get address(): Address | undefined {
     return this.#listener?.address
   }

@@ -1,13 +1,13 @@
 import { type HttpAnswer, type HttpRequest, textAnswer } from './http-message.ts'
 
-/** A request whose head has been read. */
+/** A parsed request line and headers. */
 export interface RequestHead {
   readonly request: HttpRequest
   readonly isModern: boolean
   readonly staysOpen: boolean
 }
 
-/** What is wrong with a head, for its sender; the connection ends with it. */
+/** The error response for an invalid request. The connection is closed after it is sent. */
 export interface RefusedHead {
   readonly refusal: HttpAnswer
 }
@@ -17,25 +17,27 @@ const REQUEST_LINE = new RegExp(`^(${TOKEN}) (\\S+) HTTP/(\\d)\\.(\\d)$`)
 const HEADER = new RegExp(`^(${TOKEN}):[ \\t]*(.*?)[ \\t]*$`)
 const ORIGIN = /^https?:\/\/[^/?#]*/i
 
-/** Whether what has come so far can be the beginning of a request: others need not be waited for. */
+/** Whether the input so far can be the start of an HTTP request. Other input is rejected without waiting for more. */
 export function mayBeRequest(text: string): boolean {
   return /^[\r\n]*([A-Za-z]|$)/.test(text)
 }
 
-/** Reads a request line and its headers, as far as they matter to somebody who answers GET and HEAD. */
+/** Parses a request line and the headers that matter for GET and HEAD. */
 export function parseRequestHead(text: string): RequestHead | RefusedHead {
   const [line = '', ...fields] = text.split(/\r?\n/)
   const [, method = '', target = '', major, minor] = REQUEST_LINE.exec(line) ?? []
-  if (major === undefined) return refused(400, 'This port speaks HTTP/1.1, without TLS.')
-  if (major !== '1') return refused(505, 'This port speaks HTTP/1.1.')
+  if (major === undefined)
+    return refused(400, 'Invalid request line. This port serves HTTP/1.1 without TLS.')
+  if (major !== '1') return refused(505, 'This port supports only HTTP/1.1.')
   const headers = headersOf(fields)
-  if (headers === undefined) return refused(400, 'A header is not "name: value".')
+  if (headers === undefined) return refused(400, 'Invalid header: expected "name: value".')
   const isModern = minor !== '0'
-  if (isModern && headers.get('host')?.length !== 1) return refused(400, 'One Host header is due.')
-  if (method !== 'GET' && method !== 'HEAD') return refused(405, 'This port answers GET and HEAD.')
+  if (isModern && headers.get('host')?.length !== 1)
+    return refused(400, 'Exactly one Host header is required.')
+  if (method !== 'GET' && method !== 'HEAD') return refused(405, 'Only GET and HEAD are supported.')
   const [length = '0'] = headers.get('content-length') ?? []
   if (length !== '0' || headers.has('transfer-encoding')) {
-    return refused(400, `${method} has no body here.`)
+    return refused(400, `A ${method} request must not have a body.`)
   }
   const path = target.replace(ORIGIN, '').replace(/[?#].*$/, '')
   const wishes = (headers.get('connection') ?? []).join(',').toLowerCase()
@@ -43,7 +45,7 @@ export function parseRequestHead(text: string): RequestHead | RefusedHead {
   return { request: { method, path: path === '' ? '/' : path }, isModern, staysOpen }
 }
 
-/** By name in lower case; undefined when a line is none. */
+/** Parses header lines into a map keyed by lower-case name. Returns undefined if a line is malformed. */
 function headersOf(lines: readonly string[]): Map<string, string[]> | undefined {
   const headers = new Map<string, string[]>()
   for (const line of lines) {

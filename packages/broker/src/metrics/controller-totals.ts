@@ -6,19 +6,19 @@ import type {
   PartitionImage,
 } from '@samsa/metadata'
 
-/** What a controller counts over all partitions of the cluster, kept as metadata changes. */
+/** Cluster-wide partition counts for the controller's metrics, updated on each metadata change. */
 export class ControllerTotals implements MetadataPublisher {
   readonly name = 'controller totals'
   partitions: number
-  /** Without a leader. */
+  /** Partitions without a leader. */
   offlinePartitions: number
-  /** With a leader, and fewer replicas in sync than they have, not counting those that are being added. */
+  /** Partitions with a leader and an ISR smaller than the replica set, not counting replicas being added. */
   underReplicatedPartitions: number
-  /** Led by another replica than the first. */
+  /** Partitions not led by their preferred replica. */
   imbalancedPartitions: number
-  /** Leaders that were not in sync, and may have lost records. */
+  /** Elections of a leader outside the ISR and ELR, which may have lost records. */
   uncleanElections: number
-  /** Leaders that were not in sync, and have all records (KIP-966). */
+  /** Elections of an eligible leader replica (KIP-966), which is outside the ISR but has all committed records. */
   eligibleElections: number
 
   constructor() {

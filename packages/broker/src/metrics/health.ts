@@ -1,20 +1,20 @@
 import type { NodeStage } from './watched-node.ts'
 
-/** What a node's health is judged by. */
+/** The inputs of the liveness and readiness probes. */
 export interface HealthFacts {
   readonly stage: NodeStage
   readonly failure: Error | undefined
-  /** How far the logs are loaded, and what was read of those that had to be checked. */
+  /** Progress of log loading: logs found, logs loaded, and bytes read during recovery. */
   readonly logs: { readonly found: number; readonly loaded: number; readonly checkedBytes: number }
-  /** The controller keeps clients away from this broker. */
+  /** Whether the controller has fenced this broker. */
   readonly isFenced: boolean
-  /** Log directories that the disk does not give any more. */
+  /** Paths of the offline log directories. */
   readonly offlineDirectories: readonly string[]
   /** Undefined until the metadata log is open. */
   readonly cluster: ClusterFacts | undefined
 }
 
-/** The whole cluster as this node knows it; without a leader of the quorum, as it last knew it. */
+/** Cluster state from this node's metadata. It may be stale while the quorum has no leader. */
 export interface ClusterFacts {
   readonly quorum: {
     readonly state: string
@@ -25,22 +25,21 @@ export interface ClusterFacts {
   readonly underReplicatedPartitions: number
 }
 
-/** What a probe is told: a status for machines, the rest for people. */
+/** Result of a health probe: `isHealthy` sets the HTTP status, and `page` is the JSON body. */
 export interface Health {
   readonly isGood: boolean
   readonly page: Readonly<Record<string, unknown>>
 }
 
-/** Whether the process can go on; one that cannot has to be started again. */
+/** Liveness probe: fails if the node has hit a fatal error and must be restarted. */
 export function livenessOf({ failure }: HealthFacts): Health {
   if (failure === undefined) return { isGood: true, page: { status: 'alive' } }
   return { isGood: false, page: { status: 'failed', reason: failure.message } }
 }
 
 /**
- * Whether clients are served. A directory that is lost takes its partitions with it and no others, so
- * it is told and the node stays ready. So is the state of the cluster: to restart this node, or to keep
- * clients from it, would not mend that.
+ * Readiness probe: whether the node serves clients. Offline log directories and cluster problems are reported but
+ * leave the node ready, because restarting it or removing it from service would not fix them.
  */
 export function readinessOf(facts: HealthFacts): Health {
   const { cluster, failure, stage, logs, isFenced, offlineDirectories } = facts
@@ -50,14 +49,13 @@ export function readinessOf(facts: HealthFacts): Health {
     page: { status, reason, ...more, ...offline },
   })
   if (failure !== undefined) return notReady('failed', failure.message)
-  if (stage === 'stopping') return notReady('stopping', 'the node was asked to stop')
+  if (stage === 'stopping') return notReady('stopping', 'the node is shutting down')
   if (stage === 'loading logs') {
     const { found, loaded, checkedBytes } = logs
     const checked = checkedBytes === 0 ? '' : `, ${checkedBytes} bytes checked`
     return notReady('starting', `${stage}: ${loaded} of ${found}${checked}`, { logs })
   }
   if (stage !== 'serving') return notReady('starting', stage, cluster && { quorum: cluster.quorum })
-  if (isFenced)
-    return notReady('fenced', 'the controller keeps clients away from this broker', cluster)
+  if (isFenced) return notReady('fenced', 'the controller has fenced this broker', cluster)
   return { isGood: true, page: { status: 'ready', ...cluster, ...offline } }
 }

@@ -7,12 +7,15 @@ import { metricsSections } from './sections/index.ts'
 import { VolumeWatch } from './volume-watch.ts'
 import type { WatchedNode } from './watched-node.ts'
 
-/** Prometheus' text format, which every scraper reads. */
+/** The Prometheus text exposition format. */
 const CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
-/** Quantiles tell of the time since the last turn but one: a scrape a minute sees every request. */
+/**
+ * Histogram rotation interval. Quantiles cover the current and the previous interval, so a scrape every minute sees
+ * every request.
+ */
 const TURN_MS = 60_000
 
-/** Makes `/metrics`, and keeps what one scrape has to know of those before it. */
+/** Renders `/metrics`, and keeps the state needed to compute rates between scrapes. */
 export class MetricsPage {
   readonly #node: WatchedNode
   readonly #clock: Clock

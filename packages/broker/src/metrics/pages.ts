@@ -9,7 +9,7 @@ import {
 import type { MetricsPage } from './metrics-page.ts'
 import type { WatchedNode } from './watched-node.ts'
 
-/** What the HTTP port of a node has. */
+/** Routes a request on the node's HTTP port. */
 export function pageOf(
   { path }: HttpRequest,
   node: WatchedNode,
@@ -23,7 +23,7 @@ export function pageOf(
     case '/readyz':
       return healthAnswer(readinessOf(healthFacts(node)))
     default:
-      return textAnswer(404, 'There is /metrics, /livez and /readyz.')
+      return textAnswer(404, 'Not found. The available paths are /metrics, /livez and /readyz.')
   }
 }
 

@@ -1,4 +1,4 @@
-/** Bytes of a heap space of V8. */
+/** Size and usage of one V8 heap space. */
 export interface HeapSpace {
   readonly name: string
   readonly totalBytes: number
@@ -6,7 +6,7 @@ export interface HeapSpace {
   readonly availableBytes: number
 }
 
-/** Collections of one kind since somebody first asked. */
+/** Garbage collections of one kind since the first scrape. */
 export interface Collections {
   /** `major`, `minor`, `incremental` or `weakcb`, as Node's own metrics call them. */
   readonly kind: string
@@ -14,7 +14,7 @@ export interface Collections {
   readonly seconds: number
 }
 
-/** How late the event loop was since the last look, in seconds. */
+/** Event loop delay since the previous scrape, in seconds. */
 export interface LoopLag {
   readonly min: number
   readonly max: number
@@ -24,7 +24,7 @@ export interface LoopLag {
   readonly p99: number
 }
 
-/** What the system and Node tell of the process; undefined where they do not. */
+/** Process statistics from the OS and Node.js. A field is undefined if the platform does not report it. */
 export interface ProcessFacts {
   readonly nodeVersion: string
   readonly cpuUserSeconds: number
@@ -42,15 +42,15 @@ export interface ProcessFacts {
   readonly externalBytes: number
   readonly heapSpaces: readonly HeapSpace[]
   readonly collections: readonly Collections[]
-  /** How late the event loop is now. */
+  /** Event loop delay measured at this scrape. */
   readonly loopLagSeconds: number
   readonly loopLag: LoopLag | undefined
-  /** Time that the event loop has waited for events, and worked, since the process began. */
+  /** Time the event loop has spent idle and active since the process started. */
   readonly loopIdleMs: number
   readonly loopActiveMs: number
 }
 
-/** The process that a node runs in; a simulated one has none. */
+/** Source of process statistics. A simulated node has none. */
 export interface ProcessStats {
   read(): Promise<ProcessFacts>
   close(): void

@@ -1,4 +1,4 @@
-/** What has grown, and over how long. */
+/** The increase of each counter over the last `ms` milliseconds. */
 export interface Growth<Name extends string> {
   readonly ms: number
   readonly by: Readonly<Record<Name, number>>
@@ -7,8 +7,8 @@ export interface Growth<Name extends string> {
 type Sample<Name extends string> = readonly [atMs: number, values: Readonly<Record<Name, number>>]
 
 /**
- * Turns sums that only grow into rates and means of late, without a timer: each look is compared with one
- * that is half a minute old at least, the first one with the beginning.
+ * Computes the recent increase of counters without a timer. Each sample is compared with one that is at least 30
+ * seconds old, or with the initial values if there is none yet.
  */
 export class Recent<Name extends string> {
   readonly #spanMs: number

@@ -3,17 +3,17 @@ import type { ProcessFacts } from './process-facts.ts'
 import type { Growth } from './recent.ts'
 import type { WatchedNode } from './watched-node.ts'
 
-/** Sums whose growth of late is told. */
+/** Counters from which recent rates and averages are computed. */
 export type RecentSum = 'commitMs' | 'commits' | 'loopActiveMs' | 'loopIdleMs' | 'records'
 
-/** What one page of metrics is made from. */
+/** The data from which one `/metrics` response is rendered. */
 export interface Scrape {
   readonly node: WatchedNode
   readonly process: ProcessFacts | undefined
-  /** Of log directories, by path. */
+  /** Volume size and free space by log directory path. */
   readonly volumes: ReadonlyMap<string, VolumeStatus>
-  /** Over half a minute at least, or since the node began. */
+  /** Counter increases over at least the last 30 seconds, or since the node started. */
   readonly recent: Growth<RecentSum>
-  /** New connections by listener, likewise. */
+  /** New connections per listener, over at least the last 30 seconds or since the node started. */
   readonly recentConnections: Growth<string>
 }

@@ -1,37 +1,37 @@
 import { labelText, numberText } from '@samsa/base'
 import type { Scrape } from './scrape.ts'
 
-/** One name of metric. */
+/** A Prometheus metric family: all samples with one name. */
 export interface Family<Row> {
   readonly name: string
-  /** Counters never go back while the node lives. */
+  /** Counters never decrease while the node runs. */
   readonly type: 'counter' | 'gauge'
-  /** What it means, in a sentence; also in docs/metrics.md. */
+  /** One-sentence description, used for `# HELP` and in docs/metrics.md. */
   readonly help: string
-  /** Undefined where there is nothing to tell: the sample is absent. */
+  /** Returns the sample's value, or undefined to omit the sample. */
   read(row: Row, scrape: Scrape): number | undefined
 }
 
 export interface SectionOptions<Row> {
   readonly labels: readonly string[]
-  /** What there is one sample of each family for; none where that part of the node is not there. */
+  /** The objects to sample, one sample per family each. Empty if the node does not run this component. */
   rows(scrape: Scrape): Iterable<Row>
-  /** Values of the labels; an empty one is left out, as Prometheus takes it for absent. */
+  /** A row's label values. Empty values are omitted, since Prometheus treats them as absent. */
   labelsOf?(row: Row): readonly string[]
   readonly families: readonly Family<Row>[]
 }
 
-/** Families over the same things, whatever these are. */
+/** Metric families that are sampled over the same rows, with the row type erased. */
 export interface Section {
   readonly labels: readonly string[]
   readonly families: readonly Pick<Family<never>, 'help' | 'name' | 'type'>[]
-  /** Pieces of text in Prometheus' format, cut between lines; empty ones only let others have their turn. */
+  /** Yields chunks of whole lines in Prometheus format. An empty chunk only lets the event loop run other work. */
   render(scrape: Scrape): Generator<string>
 }
 
-/** A piece takes a tenth of a millisecond to make; others have their turn after each. */
+/** A chunk of this size takes about 0.1 ms to render. The event loop runs other work between chunks. */
 const PIECE_CHARACTERS = 32_768
-/** So long as rows are only found; nothing has been written about them then. */
+/** While rows are collected, before any text is rendered, yield to the event loop after this many rows. */
 const PIECE_ROWS = 500
 
 export function section<Row>(options: SectionOptions<Row>): Section {
@@ -39,7 +39,7 @@ export function section<Row>(options: SectionOptions<Row>): Section {
   return { families, labels, render: (scrape) => render(options, scrape) }
 }
 
-/** A section of single values. */
+/** Builds a section of metrics without labels. */
 export function single<Part>(
   part: (scrape: Scrape) => Part | undefined,
   families: readonly Family<Part>[],
@@ -57,7 +57,7 @@ function* render<Row>(options: SectionOptions<Row>, scrape: Scrape): Generator<s
     rows.push(row)
     if (rows.length % PIECE_ROWS === 0) yield ''
   }
-  // Made as they are needed: for thousands of partitions they take longer than a piece may.
+  // Label text is built lazily: for thousands of partitions, building it up front would block the event loop.
   const labels = new Array<string>(rows.length)
   let text = ''
   for (const family of options.families) {

@@ -1,10 +1,10 @@
 import type { Clock, VolumeStatus } from '@samsa/base'
 import type { LogManager } from '@samsa/log'
 
-/** A volume that answers later is told of at the next scrape. */
+/** Longest time a scrape waits for volume sizes. A later result appears in the next scrape. */
 const WAIT_MS_MAX = 50
 
-/** The room on the volumes of log directories, by path; a disk that hangs holds up no scrape. */
+/** Caches the size and free space of each log directory's volume, so that a hung disk cannot block a scrape. */
 export class VolumeWatch {
   readonly #clock: Clock
   readonly #known: Map<string, VolumeStatus>
@@ -18,9 +18,9 @@ export class VolumeWatch {
     return this.#known
   }
 
-  /** Asks all of them, and waits for a moment. */
+  /** Queries all online volumes and waits briefly for the results. */
   async look(logs: LogManager): Promise<void> {
-    // What a lost one had would be told for good.
+    // Drop offline directories, whose last values would otherwise be reported forever.
     for (const { isOffline, path } of logs.directories) if (isOffline) this.#known.delete(path)
     const asked = logs.directories
       .filter(({ isOffline }) => !isOffline)

@@ -12,7 +12,7 @@ import type { ListenerCertificates } from '../security/tls/listener-certificates
 import type { LoginTally } from '../security/sasl/login-tally.ts'
 import { ControllerTotals } from './controller-totals.ts'
 
-/** Where a node is between its start and its end, in this order. */
+/** The stages of a node from startup to shutdown, in order. */
 export type NodeStage =
   | 'opening directories'
   | 'reading metadata'
@@ -23,7 +23,7 @@ export type NodeStage =
   | 'serving'
   | 'stopping'
 
-/** What of a node faces clients. */
+/** The client-facing components of a broker that expose metrics. */
 export interface ServedParts {
   readonly followers: RunningFollowers
   readonly groups: RunningGroupCoordinator
@@ -32,12 +32,12 @@ export interface ServedParts {
   readonly sessions: FetchSessionCache
 }
 
-/** A node as monitors see it. The assembly fills it in: parts appear while the node starts. */
+/** The components of a node that metrics and health probes read. `NodeAssembly` sets them as the node starts. */
 export class WatchedNode {
   readonly config: StaticConfig
   readonly metrics: Metrics
   stage: NodeStage
-  /** It can serve no longer, and stops. */
+  /** The fatal error that is stopping the node, if any. */
   failure: Error | undefined
   authorizer: StandardAuthorizer | undefined
   logs: LogManager | undefined
@@ -46,12 +46,12 @@ export class WatchedNode {
   readonly totals: ControllerTotals
   quotas: NodeQuotas | undefined
   serving: ServedParts | undefined
-  /** Of brokers and controllers, each with its listeners. */
+  /** The network servers of the broker and controller roles. */
   readonly servers: Server[]
   certificates: readonly ListenerCertificates[]
-  /** One for each listener with SASL. */
+  /** Login counters, one per SASL listener. */
   readonly logins: LoginTally[]
-  /** Undefined where nobody can ask for them. */
+  /** Request metrics; undefined if the node has no HTTP port to expose them. */
   requests: RequestMetrics | undefined
 
   constructor(config: StaticConfig, metrics: Metrics) {

@@ -8,20 +8,23 @@ import {
   type NativeCrc32c,
 } from '@samsa/protocol'
 
-/** What makes checksums and codecs fast here; a missing one costs speed or size, never correctness. */
+/**
+ * Optional fast implementations of checksums and codecs. A missing one costs speed or compression ratio, never
+ * correctness.
+ */
 export interface NodeAccelerators {
   /** CRC-32C of the optional dependency `@node-rs/crc32`. */
   readonly nativeCrc32c: NativeCrc32c | undefined
   /** The module of the dependency `lz4-wasm`; without it lz4 frames hold stored blocks. */
   readonly lz4WasmBytes: Uint8Array | undefined
-  /** Whether this Node is one whose native zlib contexts were tried (docs/adr/0001-compression.md). */
+  /** Whether native zlib contexts may be reused on this Node.js version (docs/adr/0001-compression.md). */
   readonly reuseContexts: boolean
 }
 
-/** Node versions whose undocumented zlib handles the codecs were tried with. */
+/** Node.js major versions on which the codecs' use of undocumented zlib handles has been tested. */
 const TRIED_NODE_MAJORS: readonly string[] = ['24']
 
-/** Loads what is installed; synchronous, once per thread, before anything is served. */
+/** Loads the accelerators that are installed. Synchronous; call once per thread before serving requests. */
 export function loadNodeAccelerators(): NodeAccelerators {
   const load = createRequire(import.meta.url)
   const [major] = process.versions.node.split('.')
@@ -32,7 +35,7 @@ export function loadNodeAccelerators(): NodeAccelerators {
   }
 }
 
-/** Checksums and codecs for one thread, with these. */
+/** Creates the checksum and compression functions for one thread. */
 export function createBatchTools(accelerators: NodeAccelerators): BatchTools {
   const { nativeCrc32c, lz4WasmBytes, reuseContexts } = accelerators
   return {
@@ -43,7 +46,7 @@ export function createBatchTools(accelerators: NodeAccelerators): BatchTools {
 
 interface LibraryFunction {
   (...values: readonly unknown[]): number
-  /** In a thread of the pool; the callback comes last. */
+  /** Calls the C function on the thread pool. The last argument is the callback. */
   async(...values: readonly unknown[]): void
 }
 
@@ -55,21 +58,20 @@ interface Koffi {
   load(library: null): Library
 }
 
-/** Of `setsockopt`, as Linux numbers them on x64 and arm64. */
+/** `setsockopt` constants on Linux x64 and arm64. */
 const SOL_SOCKET = 1
 const SO_SNDBUF = 7
 const INT_BYTES = 4
-/** Of `sync_file_range`: waits for what is on its way, begins, and waits for that. */
+/** `sync_file_range` flags: WAIT_BEFORE | WRITE | WAIT_AFTER. */
 const WRITE_AND_WAIT = 7
 
 /**
- * Calls of the system through the optional dependency `koffi`, which calls C functions: Node itself has
- * no way to them. Undefined where either is missing (docs/adr/0004-sendfile.md,
- * docs/adr/0010-send-buffer.md).
+ * Binds system calls that Node.js does not expose, using the optional FFI package `koffi`. Returns undefined if the
+ * package or the calls are unavailable (docs/adr/0004-sendfile.md, docs/adr/0010-send-buffer.md).
  */
 export function loadSystemCalls(): SystemCalls | undefined {
   return withLibrary((library) => {
-    // As on 64 bits: `off_t` has 8 bytes.
+    // These prototypes assume a 64-bit platform, where `off_t` has 8 bytes.
     const sendFile = library.func('long sendfile(int, int, void *, size_t)')
     const setOption = library.func('int setsockopt(int, int, int, void *, uint)')
     const syncFileRange = library.func('int sync_file_range(int, int64, int64, uint)')
@@ -93,14 +95,14 @@ export function loadSystemCalls(): SystemCalls | undefined {
 const NOBODY_THERE = 8 | 16
 
 /**
- * Tells whether nobody reads any more what is written to a descriptor; undefined where that cannot be
- * known. Node hears of it only with the next write.
+ * Returns a function that checks whether the reading end of a descriptor is closed, or undefined if `poll` is
+ * unavailable. Node.js itself notices this only on the next write.
  */
 export function loadReaderCheck(): ((descriptor: number) => boolean) | undefined {
   return withLibrary((library) => {
     const poll = library.func('int poll(void *, ulong, int)')
     return (descriptor) => {
-      // A `struct pollfd`: the descriptor, then what is asked for and what was found, 16 bits each.
+      // A `struct pollfd`: the descriptor, then `events` and `revents`, 16 bits each.
       const entry = Int32Array.of(descriptor, 0)
       return poll(entry, 1, 0) > 0 && ((entry[1]! >> 16) & NOBODY_THERE) !== 0
     }
@@ -112,7 +114,7 @@ function withLibrary<Calls>(bind: (library: Library) => Calls): Calls | undefine
   return ifInstalled(() => bind((createRequire(import.meta.url)('koffi') as Koffi).load(null)))
 }
 
-/** A dependency that is not there, or not for this platform, is done without. */
+/** Returns undefined if an optional dependency is missing or does not support this platform. */
 function ifInstalled<Loaded>(load: () => Loaded): Loaded | undefined {
   try {
     return load()

@@ -19,26 +19,26 @@ import { ReplicaRecovery } from './replica-recovery.ts'
 import type { NodeSurvey } from './survey-node.ts'
 
 export interface BrokerPartOptions {
-  /** Open, not loaded. */
+  /** The log manager, with its directories open but no logs loaded yet. */
   readonly logs: LogManager
   readonly survey: NodeSurvey
   readonly watched: WatchedNode
   readonly incarnationId: Uuid
-  /** What waits on one holds up nothing on another. */
+  /** Opens a separate channel to the active controller, so that its requests do not block those of other channels. */
   openChannel(answerMsMax: number, attemptMsMax?: number): LeaderChannel
 }
 
-/** So long a client's request waits for a controller. */
+/** Longest time a forwarded client request waits for the controller. */
 const FORWARDING_MS_MAX = 30_000
-/** What a partition asks for is gathered anew after that. */
+/** Timeout of AlterPartition requests. The retry is built from the partitions' current state. */
 const PARTITIONS_MS_MAX = 5000
 
-/** The node as a broker: its partitions, what serves clients, and how it stands in the cluster. */
+/** The broker role of a node: its logs, its client-facing services, and its registration with the controller. */
 export class BrokerPart {
   readonly #parts: NodeParts
   readonly #options: BrokerPartOptions
   readonly #heartbeats: LeaderChannel
-  /** For what is said of directories. */
+  /** Channel for AssignReplicasToDirs requests. */
   readonly #channel: LeaderChannel
   readonly #lifecycle: BrokerLifecycle
   readonly #reports: DirectoryReports
@@ -51,7 +51,8 @@ export class BrokerPart {
     this.#parts = parts
     this.#options = options
     const { heartbeatMs, sessionMsMax } = brokerSettingsOf(nodeConfig)
-    // A connection that has died without a word must not cost the session.
+    // Time out each attempt after one heartbeat interval, so that a silently dead connection cannot expire the
+    // session.
     this.#heartbeats = options.openChannel(sessionMsMax, heartbeatMs)
     this.#channel = options.openChannel(sessionMsMax)
     this.#lifecycle = this.#createLifecycle()
@@ -76,7 +77,10 @@ export class BrokerPart {
     return this.#serving?.replicas
   }
 
-  /** Loads the partitions, registers and opens for clients. The metadata is as new as the cluster's. */
+  /**
+   * Loads the logs, registers with the controller and starts serving clients. The metadata must already be caught
+   * up.
+   */
   async start(): Promise<void> {
     const { nodeConfig, metadata } = this.#parts
     const { logs, watched } = this.#options
@@ -103,31 +107,32 @@ export class BrokerPart {
     watched.stage = 'registering'
     const bindsLate = this.#bindsLate()
     if (!bindsLate) await serving.listeners.server.start()
-    await this.#patiently('lets this broker join', this.#lifecycle.register())
+    await this.#patiently('registers this broker', this.#lifecycle.register())
     metadata.reader.subscribe(
       new RegistrationRenewal(this.#parts.nodeId, () => void this.#lifecycle.registerAgain()),
     )
-    // Those that went while the node registered.
+    // Report directories that went offline during registration.
     for (const directory of logs.directories) if (directory.isOffline) this.#reports.lost(directory)
     for (const replica of logs.withheld()) this.#reports.withheld(replica)
     followCordoned(nodeConfig, logs, () => this.#lifecycle.tell())
-    // A new controller learns at once who is there.
+    // Send a heartbeat to a new active controller immediately.
     metadata.leaders.onChange(() => this.#lifecycle.tell())
-    // The controller misses a broker that has had no connection for 100 ms.
+    // Reconnect at once: the controller starts checking a broker that has had no connection for 100 ms.
     this.#heartbeats.onDisconnected = () => this.#lifecycle.tell()
     watched.stage = 'opening partitions'
     metadata.reader.subscribe(this.#recovery.incomplete)
     await serving.open()
     this.#reportLeaderless(serving.replicas, isReplaced)
     if (bindsLate) await serving.listeners.server.start()
-    await this.#patiently('opens this broker to clients', this.#lifecycle.open())
+    await this.#patiently('unfences this broker', this.#lifecycle.open())
     await serving.replicas.whenSettled()
     this.#checkReach()
   }
 
   /**
-   * In a cluster the ports stay closed until the broker asks to be unfenced: clients go to other brokers, and
-   * the active controller sees that an earlier process is dead. That needs addresses that are known unbound.
+   * Whether to keep the ports closed until the broker requests unfencing. In a cluster, this sends clients to other
+   * brokers and lets the active controller see that the previous process is dead. It requires advertised addresses
+   * that are known before binding.
    */
   #bindsLate(): boolean {
     const { metadata, nodeId } = this.#parts
@@ -166,7 +171,7 @@ export class BrokerPart {
     this.#reports.lost(directory)
   }
 
-  /** Hands its partitions over to others. */
+  /** Performs a controlled shutdown, if enabled, which transfers partition leadership to other brokers. */
   async leave(): Promise<void> {
     if (brokerSettingsOf(this.#parts.nodeConfig).isShutdownControlled) await this.#lifecycle.leave()
   }
@@ -217,7 +222,7 @@ export class BrokerPart {
     const { doors, loggers, metadata } = this.#parts
     const told = (): string => {
       const { leaderId } = metadata.raft.leaderAndEpoch()
-      if (leaderId < 0) return 'waiting for a leader of the metadata quorum: none is known'
+      if (leaderId < 0) return 'waiting for the metadata quorum to elect a leader'
       const { obstacle } = this.#lifecycle
       const why = obstacle === undefined ? '' : `: ${obstacle}`
       return `waiting until the active controller, node ${leaderId}, ${what}${why}`
@@ -242,7 +247,7 @@ export class BrokerPart {
   }
 }
 
-/** Of the node's last life; −1 unless all directories say that it ended well, and the same (KIP-966). */
+/** The previous broker epoch if all log directories recorded the same clean shutdown, otherwise −1 (KIP-966). */
 function epochOfCleanStop(directories: readonly LogDirectory[]): number {
   const epochs = new Set(directories.map(({ cleanShutdown }) => cleanShutdown?.brokerEpoch ?? -1))
   const [epoch = -1] = epochs

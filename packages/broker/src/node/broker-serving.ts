@@ -34,18 +34,18 @@ import type { NodeParts } from './node-parts.ts'
 import type { ReplicaRecovery } from './replica-recovery.ts'
 
 export interface BrokerServingOptions {
-  /** Loaded. */
+  /** The log manager, with all logs loaded. */
   readonly logs: LogManager
   readonly reports: DirectoryReports
   readonly recovery: ReplicaRecovery
   readonly brokerEpoch: () => number
-  /** For what clients ask. */
+  /** Channel to the controller for client requests. */
   readonly toController: LeaderChannel
-  /** For what partitions ask: neither waits for the other. */
+  /** Separate channel for AlterPartition, so that ISR changes and client requests do not block each other. */
   readonly partitionsToController: LeaderChannel
 }
 
-/** What of a node faces clients: partitions, coordinators, and the listeners in front of them. */
+/** The client-facing part of a broker: replicas, the group coordinator and the listeners. */
 export class BrokerServing {
   readonly replicas: LocalReplicaManager
   readonly #followers: RunningFollowers
@@ -89,7 +89,7 @@ export class BrokerServing {
     this.#listeners = this.#createListeners()
   }
 
-  /** What monitors look at. */
+  /** The components that expose metrics. */
   get watched(): ServedParts {
     return {
       followers: this.#followers,
@@ -112,7 +112,7 @@ export class BrokerServing {
     return this.replicas.highWatermark(log)
   }
 
-  /** Follows the metadata; resolves when every partition of this node is open. */
+  /** Subscribes to the metadata, and resolves when every partition on this node is open. */
   async open(): Promise<void> {
     const { reader } = this.#parts.metadata
     reader.subscribe(this.replicas)

@@ -2,14 +2,15 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseStoredVoters } from '@samsa/raft'
 
-/** Where a node has its data, in the folder of a cluster that is on one machine. */
+/** The data directory of one node in a local multi-node cluster. */
 export function nodeFolderIn(folder: string, id: number): string {
   return join(folder, `node-${id}`)
 }
 
 /**
- * Of how many nodes the data there are: one has them in the folder itself, several in a folder each; 0 for none.
- * A node whose folder was removed counts, since the others remember it as a voter.
+ * Number of nodes whose data is in a directory; 0 if none. A single node uses the directory itself, and several
+ * nodes use one subdirectory each. A node whose subdirectory was removed still counts, because the others list it
+ * as a voter.
  */
 export function nodesIn(folder: string): number {
   if (isFormatted(folder)) return 1
@@ -19,13 +20,13 @@ export function nodesIn(folder: string): number {
   return count > 1 ? count : 0
 }
 
-/** With how many static voters the node of that folder last ran; 0 where that is not known. */
+/** Number of static voters in the node's `quorum-state` file; 0 if unknown. */
 export function votersKnownIn(nodeFolder: string): number {
   const path = join(nodeFolder, '__cluster_metadata-0', 'quorum-state')
   try {
     return parseStoredVoters(readFileSync(path, 'utf8'), path).length
   } catch {
-    // The node says what is wrong with its files when it starts.
+    // The node reports unreadable files itself when it starts.
     return 0
   }
 }
@@ -36,7 +37,7 @@ function formattedIds(folder: string): readonly number[] {
       .filter((name) => /^node-\d+$/.test(name) && isFormatted(join(folder, name)))
       .map((name) => Number(name.slice('node-'.length)))
   } catch {
-    // Formatting makes the folder, or says why it cannot.
+    // Formatting later creates the directory or reports the error.
     return []
   }
 }

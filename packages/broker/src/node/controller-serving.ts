@@ -11,15 +11,15 @@ import { Listeners, servedBy, sharedServicesOf } from './listeners.ts'
 import type { NodeParts } from './node-parts.ts'
 
 /**
- * What of a node faces brokers and other controllers. Made on every node, since a broker's own requests go
- * this way as well; only controllers have listeners for it.
+ * Serves the controller APIs. Every node creates one, because a broker's own requests also pass through it, but
+ * only controllers open listeners for it.
  */
 export class ControllerServing implements LocalController {
   readonly listeners: Listeners
   readonly #inner: InnerRequests<ControllerServices>
   readonly #self: InnerConnection
 
-  /** `replicas` of this node, once it has any. */
+  /** `replicas` refers to this node's replica manager once the broker role has started. */
   constructor(parts: NodeParts, replicas: Pick<ReplicaManager, 'whenOpened'>) {
     const { config, intercept, metadata, quotas, requests } = parts
     const { apiVersions, table } = servedBy(controllerHandlers, parts)

@@ -4,7 +4,7 @@ import { misreadPath } from './locate-directories.ts'
 
 const KEY = 'cordoned.log.dirs'
 
-/** Log directories that are to get no new partitions (KIP-1066). */
+/** The cordoned log directories, which get no new partitions (KIP-1066). */
 export function cordonedDirectories(
   config: NodeConfig,
   { directories }: Pick<LogManager, 'directories'>,
@@ -17,8 +17,8 @@ export function cordonedDirectories(
 }
 
 /**
- * Keeps `cordoned.log.dirs` in force where this node chooses directories itself. The controller goes by
- * what heartbeats say: `onChange` is called when that is something else.
+ * Applies `cordoned.log.dirs` to this node's own directory placement, now and on every change. Calls `onChange`
+ * after a change, so that a heartbeat can report it to the controller.
  */
 export function followCordoned(config: NodeConfig, logs: LogManager, onChange: () => void): void {
   const apply = (): void =>

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 
-/** What a process has open besides logs and connections: checkpoints, threads, the loop itself. */
+/** File descriptors reserved for checkpoints, threads and the event loop. */
 const OTHER_DESCRIPTORS = 64
 const FILES_SHARE = 0.4
 
-/** How many files and connections this process may have open; `Infinity` where the system does not tell. */
+/** The process's limit on open file descriptors; `Infinity` if the system does not report one. */
 export function descriptorsMax(): number {
   try {
     // Node raises the soft limit to the hard one when it starts.
@@ -21,8 +21,8 @@ export interface DescriptorShares {
 }
 
 /**
- * Connections must not take what logs need: a segment that cannot be opened takes its whole directory
- * offline. `filesWanted` is `samsa.open.files.max`.
+ * Splits the file descriptor limit between logs and connections. Connections must not exhaust it, because a segment
+ * that cannot be opened takes its log directory offline. `filesWanted` is `samsa.open.files.max`.
  */
 export function shareDescriptors(descriptors: number, filesWanted: number): DescriptorShares {
   const openFilesMax = Math.min(filesWanted, Math.floor(descriptors * FILES_SHARE))

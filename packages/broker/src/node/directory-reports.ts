@@ -19,27 +19,29 @@ export interface DirectoryReportsOptions {
   readonly reader: MetadataReader
   readonly channel: ControllerChannel
   readonly brokerEpoch: () => number
-  /** The next heartbeat has news of lost directories. */
+  /** Called when the next heartbeat has a new offline directory to report. */
   readonly onLost: () => void
 }
 
-/** After the controller could not be told. */
+/** Retry delay after an AssignReplicasToDirs request fails. */
 const AGAIN_MS = 500
 
 /**
- * Tells the controller which log directories of this node its partitions lie in where the metadata does not
- * know, and keeps for heartbeats which of them are lost (KIP-858). What comes in one turn of the event loop
- * is told at once.
+ * Reports to the controller which log directory holds each replica, if the metadata differs, and tracks offline
+ * directories for heartbeats (KIP-858). Assignments from one event loop turn are sent in one request.
  */
 export class DirectoryReports {
   readonly #options: DirectoryReportsOptions
-  /** Since this process began; heartbeats say so each time. */
+  /** Directories that have gone offline since startup. Every heartbeat lists them. */
   readonly #lost: Set<Uuid>
-  /** Not yet told: what was moved off a disk in time is not lost with it. */
+  /**
+   * Offline directories not yet reported. Pending assignments go first, so replicas already moved off them stay
+   * online.
+   */
   #lostNow: Uuid[]
-  /** The latest of each partition, until the controller has acknowledged it. */
+  /** The latest assignment of each partition, kept until the controller acknowledges it. */
   readonly #assignments: Map<string, DirectoryAssignment>
-  /** Target directories of the moves that have asked for their assignment, by partition. */
+  /** Target directories of the replica moves whose assignment has been requested, by partition. */
   readonly #moves: Map<string, Uuid>
   /** One request is in flight at a time, so that the controller gets the assignments in order. */
   #isSending: boolean
@@ -55,7 +57,7 @@ export class DirectoryReports {
     this.#isClosed = false
   }
 
-  /** The controller listens no longer. */
+  /** Stops sending assignments to the controller. */
   close(): void {
     this.#isClosed = true
   }
@@ -65,25 +67,31 @@ export class DirectoryReports {
   }
 
   lost({ meta }: LogDirectory): void {
-    // One whose id could not be read was never registered.
+    // A directory whose id could not be read was never registered.
     if (meta.directoryId === ZERO_UUID) return
     this.#lostNow.push(meta.directoryId)
     this.#sendSoon()
   }
 
-  /** The controller takes a replica in an absent or the lost directory for offline. */
+  /**
+   * Assigns a replica to its missing directory, or to the LOST directory, so that the controller treats it as
+   * offline.
+   */
   withheld({ directoryId = LOST_DIRECTORY, partition, topicId }: WithheldReplica): void {
     this.#enqueue({ topicId, partition }, directoryId)
   }
 
-  /** The log was opened. */
+  /** Called when a log is opened. Reports its directory unless the metadata already has it. */
   placed(log: PartitionLog): void {
     const key = keyOf(log)
     if (this.#moves.has(key) || (this.#isKnown(log) && !this.#assignments.has(key))) return
     this.#enqueue(log, log.directoryId)
   }
 
-  /** True once the controller has committed the new directory. The metadata image may lag, so it is not asked. */
+  /**
+   * Requests a move's assignment, and returns true once the controller has committed it. The metadata image is not
+   * consulted, because it may lag.
+   */
   assignMove(log: PartitionLog, directoryId: Uuid): boolean {
     const key = keyOf(log)
     if (this.#moves.get(key) !== directoryId) {
@@ -93,7 +101,7 @@ export class DirectoryReports {
     return !this.#assignments.has(key)
   }
 
-  /** Takes back the assignment of a move that did not complete. */
+  /** Reverts the assignment of a move that did not complete. */
   moveEnded(log: PartitionLog): void {
     const target = this.#moves.get(keyOf(log))
     this.#moves.delete(keyOf(log))
@@ -135,12 +143,12 @@ export class DirectoryReports {
     this.#options.onLost()
   }
 
-  /** False where nobody has taken note. */
+  /** Sends the assignments. Returns false if they must be sent again. */
   async #assign(assignments: readonly DirectoryAssignment[]): Promise<boolean> {
     const { brokerEpoch, channel, nodeId } = this.#options
     const request = requestOf(nodeId, brokerEpoch(), assignments)
     const response = await channel.ask(assignReplicasToDirsApi, request).toPromise()
-    // Before the metadata version that knows directories there is nothing to tell.
+    // UNSUPPORTED_VERSION means that the metadata version predates directory assignments, so none are needed.
     return (
       response?.errorCode === ErrorCode.NONE ||
       response?.errorCode === ErrorCode.UNSUPPORTED_VERSION

@@ -2,7 +2,7 @@ import { type StaticConfig, valueOrDefault } from '@samsa/config'
 import type { MetadataSettings } from '@samsa/metadata'
 import { namesOtherControllers } from './initial-quorum.ts'
 
-/** `log.dirs`, and `metadata.log.dir` where it is another. */
+/** All data directories: `log.dirs`, plus `metadata.log.dir` if it is separate. */
 export function directoriesOf({ logDirs, metadataLogDir }: StaticConfig): readonly string[] {
   return [...new Set([...logDirs, metadataLogDir])]
 }
@@ -18,7 +18,7 @@ export function metadataSettingsOf(config: StaticConfig): Required<MetadataSetti
 
 export const GIVEN_UP = 'samsa.lost.log.dirs'
 
-/** Ids of the directories that the configuration gives up. `*` means all of `absent`. */
+/** Directory ids declared permanently lost in `samsa.lost.log.dirs`. `*` means all of `absent`. */
 export function givenUpDirectories(
   { parsed }: StaticConfig,
   absent: readonly string[] = [],

@@ -1,4 +1,4 @@
-/** The first failure, told to the node and to whoever waits for something that will not come. */
+/** Records the first fatal error, reports it to the node, and rejects all pending waits with it. */
 export class Failure {
   readonly #tell: (error: Error) => void
   readonly #happened: PromiseWithResolvers<never>
@@ -7,7 +7,7 @@ export class Failure {
   constructor(tell: (error: Error) => void) {
     this.#tell = tell
     this.#happened = Promise.withResolvers<never>()
-    // Whoever waits is told by its own promise, everybody else by `tell`.
+    // Avoid an unhandled rejection: waiters get the error from their own promises, the node from the callback.
     this.#happened.promise.catch(() => undefined)
     this.#error = undefined
   }
@@ -19,12 +19,12 @@ export class Failure {
     this.#tell(error)
   }
 
-  /** Whoever waits is told, and nobody else: it is not the metadata that fail. */
+  /** Rejects pending waits without reporting a failure to the node. */
   giveUp(reason: Error): void {
     this.#happened.reject(reason)
   }
 
-  /** Settles as `work` does, unless the metadata fails first. */
+  /** Settles like `work`, unless a failure or an abort comes first. */
   orRejected<Value>(work: Promise<Value>): Promise<Value> {
     return Promise.race([work, this.#happened.promise])
   }

@@ -17,25 +17,25 @@ export interface FormatNodeOptions extends Pick<FormatOptions, 'scramUsers'> {
   readonly config: StaticConfig
   readonly doors: Pick<Doors, 'disk' | 'clock' | 'random'>
   readonly tools: BatchTools
-  /** A fresh one by default. */
+  /** Defaults to a random id. */
   readonly clusterId?: string | undefined
   readonly ignoresFormatted?: boolean
-  /** By default who could be meant; see `initialVotersOf`. */
+  /** The initial voters. By default they are inferred from the configuration; see `initialVotersOf`. */
   readonly initialQuorum?: InitialQuorum | undefined
-  /** By default the newest that this release has. */
+  /** Defaults to the newest version that this release supports. */
   readonly metadataVersion?: number | undefined
-  /** Levels of other features, instead of those that go with the `metadata.version`. */
+  /** Feature levels that override the defaults of the `metadata.version`. */
   readonly features?: ReadonlyMap<string, number>
-  /** Told what is going to be formatted, before anything is written; may refuse it. */
+  /** Called with the directories to be formatted, before anything is written. It can reject to abort formatting. */
   readonly prepare?: ((paths: readonly string[]) => Promise<void>) | undefined
 }
 
-/** Formats the directories that a configuration names, on doors that are passed in. */
+/** Formats the directories named in a configuration, using the given doors. */
 export async function formatNode(options: FormatNodeOptions): Promise<FormatResult> {
   const { doors, metadataVersion = METADATA_VERSION_MAX, tools } = options
   const config = await locateDirectories(doors.disk, options.config)
   const { metadataDirectory, isChosen, hasOtherVoters, givenUp } = metadataSettingsOf(config)
-  // Who votes was settled then: `--format` at every start needs no more options.
+  // A formatted node already has its voters, so `--format` on later starts needs no quorum options.
   const isFormatted = (await lookAtDirectory(doors.disk, metadataDirectory)).meta !== null
   return formatDirectories({
     disk: doors.disk,

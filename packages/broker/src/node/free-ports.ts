@@ -3,8 +3,8 @@ import type { Socket } from '@samsa/base'
 import type { StaticConfig } from '@samsa/config'
 
 /**
- * Listens for a moment where the node is going to: before its directories are made, not after. Rejects with
- * `NetError`.
+ * Briefly binds each listener's port, so that a port conflict is found before any directory is created. Rejects
+ * with `NetError`.
  */
 export async function ensurePortsFree({ listeners }: StaticConfig): Promise<void> {
   const { net } = createNodeDoors()
@@ -20,7 +20,7 @@ function hangUp(socket: Socket): void {
   socket.destroy()
 }
 
-/** So many ports on which nobody listens now; somebody may before they are used. */
+/** Finds `count` ports that are currently free. Another process can take them before they are used. */
 export async function freePorts(host: string, count: number): Promise<readonly number[]> {
   const { net } = createNodeDoors()
   const listening = Array.from({ length: count }, () =>

@@ -7,7 +7,7 @@ import {
   supportedFeatures,
 } from '@samsa/metadata'
 
-/** The feature levels that formatting writes, given those of `--feature`. Throws `FormatOptionError`. */
+/** The feature levels that formatting writes, including the `--feature` overrides. Throws `FormatOptionError`. */
 export function initialLevels(
   config: StaticConfig,
   metadataVersion: number,
@@ -18,18 +18,18 @@ export function initialLevels(
     if (fault !== undefined) throw new FormatOptionError(`--feature ${name}=${level}: ${fault}.`)
   }
   const levels = new Map([...defaultLevels(metadataVersion), ...chosen])
-  // The quorum keeps its level in a control record of its own.
+  // `kraft.version` is stored in a Raft control record, not in a feature record.
   levels.delete(KRAFT_VERSION)
   return levels
 }
 
 function faultOf(name: string, level: number, { quorumVoters }: StaticConfig): string | undefined {
   if (!knownFeatures.includes(name))
-    return `there is no such feature, only ${knownFeatures.toSorted().join(', ')}`
+    return `unknown feature; the features are ${knownFeatures.toSorted().join(', ')}`
   const max = supportedFeatures.find((range) => range.name === name)?.max ?? 0
-  if (level > max) return `this release supports no level above ${max}`
+  if (level > max) return `the highest level that this release supports is ${max}`
   if (name === KRAFT_VERSION && level !== (quorumVoters.length > 0 ? 0 : 1)) {
-    return 'the level is 0 with controller.quorum.voters and 1 without'
+    return 'the level must be 0 with controller.quorum.voters and 1 without it'
   }
   return undefined
 }

@@ -3,18 +3,18 @@ import { type InitialController, quorumEndpoints, type StaticConfig } from '@sam
 import { FormatOptionError, type InitialVoter } from '@samsa/metadata'
 
 /**
- * Who votes in a quorum that is about to be made: this node alone, these controllers, or whom it finds at
- * `controller.quorum.bootstrap.servers`.
+ * The initial voters of a new quorum: this node alone ('standalone'), a list of controllers, or those discovered
+ * through `controller.quorum.bootstrap.servers` ('found').
  */
 export type InitialQuorum = 'found' | 'standalone' | readonly InitialController[]
 
-/** The controller port told to voters when the configuration leaves it to the system. */
+/** The controller port recorded in the voter set if the listener is configured with port 0. */
 const CONTROLLER_PORT = 9093
 
 /**
- * The voters that formatting writes down; null where `controller.quorum.voters` names them or they are to be
- * found. Without `chosen` a controller stands alone if nobody else could be meant. Throws
- * `FormatOptionError`, in Apache Kafka's words where it has some.
+ * The voters that formatting writes; null if they are static (`controller.quorum.voters`) or will be discovered.
+ * Without `chosen`, a controller becomes standalone unless its configuration suggests other controllers. Throws
+ * `FormatOptionError`, with Apache Kafka's message if there is one.
  */
 export function initialVotersOf(
   config: StaticConfig,
@@ -38,7 +38,7 @@ export function initialVotersOf(
     )
   }
   if (endpoints.length === 0) {
-    throw new FormatOptionError('--standalone is for controllers: process.roles has none.')
+    throw new FormatOptionError('--standalone requires the controller role in process.roles.')
   }
   return [{ id: config.nodeId, endpoints, directoryId: undefined }]
 }
@@ -56,8 +56,8 @@ function votersOf(
 }
 
 /**
- * One address may be any name of this node, unless the node is set to join others; several are other
- * controllers unless each is plainly its own.
+ * Whether the bootstrap servers refer only to this node. A single address is assumed to, unless auto-join is
+ * enabled. With several, each must match one of this node's endpoints.
  */
 function isAlone(
   { bootstrapServers, parsed }: StaticConfig,
@@ -75,7 +75,7 @@ export function namesOtherControllers(config: StaticConfig): boolean {
   if (quorumVoters.length > 0) return quorumVoters.some(({ id }) => id !== nodeId)
   const endpoints = quorumEndpoints(config, CONTROLLER_PORT)
   if (!isAlone(config, endpoints)) return true
-  // A listener on all addresses may have any host name.
+  // A listener bound to all interfaces could be reached under any host name.
   const mayBeOwn = (server: Address): boolean =>
     isOwn(server, endpoints) ||
     listeners.some(
@@ -89,7 +89,10 @@ function isOwn({ host, port }: Address, endpoints: readonly Address[]): boolean 
   return endpoints.some((own) => own.port === port && (isLocal || own.host === host))
 }
 
-/** What to tell when a controller was formatted to stand alone unasked, and may have been meant to join another. */
+/**
+ * The warning for a controller that was formatted as standalone by default but may have been meant to join a
+ * quorum.
+ */
 export function standaloneNotice(
   config: StaticConfig,
   chosen: InitialQuorum | undefined,
@@ -100,7 +103,8 @@ export function standaloneNotice(
   const other = config.bootstrapServers.find((server) => !isOwn(server, endpoints))
   if (other === undefined) return undefined
   return (
-    `node ${config.nodeId} is formatted as a cluster by itself. If ${addressText(other)} is another controller that ` +
-    'it should join, empty its log directories and format them with --no-initial-controllers.'
+    `node ${config.nodeId} was formatted as a standalone cluster. If ${addressText(other)} is another ` +
+    "controller that this node should join, empty this node's log directories and format them with " +
+    '--no-initial-controllers.'
   )
 }

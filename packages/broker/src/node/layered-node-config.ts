@@ -20,8 +20,9 @@ interface KeyListener {
 }
 
 /**
- * The configuration of a running node. Subscribe it to the metadata before those who read it, so that
- * they see the values of the image that they are told of. Listeners run once everything has changed.
+ * The static and dynamic configuration of a running node. Subscribe it to the metadata before any subscriber that
+ * reads it, so that their values match the published metadata image. Change listeners run after all values are
+ * updated.
  */
 export class LayeredNodeConfig implements NodeConfig, MetadataPublisher {
   readonly name = 'config'
@@ -30,7 +31,7 @@ export class LayeredNodeConfig implements NodeConfig, MetadataPublisher {
   readonly #values: BrokerValues
   readonly #topics: LayeredTopicConfigs
   readonly #listeners: Set<KeyListener>
-  /** Grows with every change of dynamic values. */
+  /** Incremented on every change of dynamic broker configs, to invalidate cached values. */
   #generation: number
 
   constructor(startup: StaticConfig, logger: Logger) {
@@ -47,7 +48,7 @@ export class LayeredNodeConfig implements NodeConfig, MetadataPublisher {
     return this.#topics
   }
 
-  /** Where the values in force come from. */
+  /** The configuration layers from which effective values are resolved. */
   get layers(): ConfigLayers {
     return this.#values.layers
   }
@@ -107,8 +108,9 @@ export class LayeredNodeConfig implements NodeConfig, MetadataPublisher {
   }
 
   /**
-   * Returns the topics to be told of. A deleted one is not: it goes by what it set itself to its end
-   * (`file.delete.delay.ms`), and one that takes its name in the same change has not asked yet.
+   * Updates topic overrides and returns the topics whose listeners must be notified. Deleted topics are excluded:
+   * they keep their own settings until removed (`file.delete.delay.ms`), and a new topic with the same name has not
+   * read its config yet.
    */
   #replaceOverrides({ configs, topics }: MetadataDelta, image: MetadataImage): Iterable<string> {
     const deleted = topics.deleted.map(({ name }) => name)
@@ -122,7 +124,7 @@ export class LayeredNodeConfig implements NodeConfig, MetadataPublisher {
     return new Set(touched).difference(new Set(deleted))
   }
 
-  /** Returns the keys that may differ, with the text that each had before. */
+  /** Updates the broker layers. Returns the keys that may have changed, with their previous values. */
   #replaceLayers(image: MetadataImage): ReadonlyMap<string, string | null> {
     const before = this.layers
     const after = layersOf(this.startup, image.configs)

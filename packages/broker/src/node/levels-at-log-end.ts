@@ -4,7 +4,7 @@ import { METADATA_VERSION, type MetadataImage } from '@samsa/metadata'
 import { type BatchTools, type FeatureLevelRecord, featureLevelRecordSchema } from '@samsa/protocol'
 import { readCommitted } from '@samsa/raft'
 
-/** The feature levels of an image, with the changes that the log has behind it, be they committed or not. */
+/** The feature levels of a metadata image after applying all later records in the log, committed or not. */
 export async function levelsAtLogEnd(
   image: MetadataImage,
   log: PartitionLog,

@@ -19,7 +19,7 @@ import type {
 } from '@samsa/network'
 import { type NodeConfig, parseAddressCounts } from '@samsa/config'
 
-/** Bounds of the network side, from the keys that stand in its comments. */
+/** Reads the network limits from the configuration. */
 export function netLimitsOf(config: NodeConfig): NetLimits {
   const idleMs = config.number('connections.max.idle.ms')
   return {
@@ -34,14 +34,14 @@ export function netLimitsOf(config: NodeConfig): NetLimits {
   }
 }
 
-/** Keys that change how many connections `listenerNames` take, while the node runs. */
+/** The dynamic config keys that affect the connection limits of these listeners. */
 export function connectionKeysOf(listenerNames: readonly string[]): readonly string[] {
   const forAll = ['max.connections', 'max.connection.creation.rate']
   const forEach = listenerNames.flatMap((name) => forAll.map((key) => listenerPrefix(name) + key))
   return [...forAll, ...forEach, 'max.connections.per.ip', 'max.connections.per.ip.overrides']
 }
 
-/** How many connections are taken: together, by each of `listenerNames`, and from one address. */
+/** Reads the connection limits: broker-wide, per listener and per IP address. */
 export function connectionLimitsOf(
   config: NodeConfig,
   listenerNames: readonly string[],
@@ -51,7 +51,7 @@ export function connectionLimitsOf(
     newPerSecondMax: config.number(`${prefix}max.connection.creation.rate`),
   })
   const overrides = parseAddressCounts(config.text('max.connections.per.ip.overrides'))
-  assert(overrides.ok, 'max.connections.per.ip.overrides was read before')
+  assert(overrides.ok, 'max.connections.per.ip.overrides must have been validated')
   return {
     ...boundsOf(''),
     perAddressMax: config.number('max.connections.per.ip'),
@@ -67,9 +67,9 @@ export function connectionLimitsOf(
 const listenerPrefix = (name: string): string => `listener.name.${name.toLowerCase()}.`
 
 /**
- * Memory for requests: by Kafka's key, which sets no bound where it is left alone, else by our own. Where
- * nobody has set either, there is room for two of the largest requests, since a request that grows needs
- * its old and its new place at once.
+ * Reads the request memory budget from `queued.max.request.bytes` if positive, otherwise from
+ * `samsa.request.memory.bytes.max`. The default fits two maximum-size requests, because growing a request's buffer
+ * needs both the old and the new buffer.
  */
 export function frameBudgetOf(config: NodeConfig): FrameBudgetLimits {
   const smallFramesBytesMax = config.number('samsa.small.request.memory.bytes.max')
@@ -84,7 +84,7 @@ export function frameBudgetOf(config: NodeConfig): FrameBudgetLimits {
   }
 }
 
-/** Bounds of the log's work that have a key; the others stay at its own defaults. */
+/** Reads the configurable log limits. The other limits keep the log package's defaults. */
 export function logLimitsOf(
   config: NodeConfig,
 ): Partial<LogLimits> & Pick<LogLimits, 'openFilesMax'> {
@@ -99,7 +99,7 @@ export function logLimitsOf(
   }
 }
 
-/** Bounds of the log's work that clients may change while the node runs. */
+/** The log limits that can be changed dynamically. */
 export function liveLogLimitsOf(config: NodeConfig): LiveLogLimits {
   return {
     recoveriesMax: () => config.number('num.recovery.threads.per.data.dir'),
@@ -107,13 +107,13 @@ export function liveLogLimitsOf(config: NodeConfig): LiveLogLimits {
   }
 }
 
-/** Partitions that are copied to another directory side by side: by default one for each directory. */
+/** Number of replicas copied between log directories concurrently. Defaults to the number of log directories. */
 export function movesMaxOf(config: NodeConfig): number {
   const text = config.optionalText('num.replica.alter.log.dirs.threads')
   return Math.max(1, text === null ? config.startup.logDirs.length : Number(text))
 }
 
-/** Asked anew each time it counts. */
+/** Reads the settings of the corruption checks. Called on every use, so dynamic changes apply. */
 export function logChecksOf(config: NodeConfig): CheckConfig {
   return {
     isOnRead: config.flag('samsa.log.check.on.read'),
@@ -122,7 +122,7 @@ export function logChecksOf(config: NodeConfig): CheckConfig {
   }
 }
 
-/** How often the log's timer does what. */
+/** Reads the intervals of the log manager's periodic tasks. */
 export function logIntervalsOf(config: NodeConfig): LogIntervals {
   return {
     initialDelayMs: config.number('log.initial.task.delay.ms'),
@@ -134,7 +134,7 @@ export function logIntervalsOf(config: NodeConfig): LogIntervals {
   }
 }
 
-/** Keys that change how compacted logs are cleaned, while the node runs. */
+/** The dynamic config keys of the log cleaner. */
 export const cleanerKeys: readonly string[] = [
   'log.cleaner.backoff.ms',
   'log.cleaner.dedupe.buffer.size',
@@ -144,7 +144,6 @@ export const cleanerKeys: readonly string[] = [
   'log.cleaner.threads',
 ]
 
-/** How compacted logs are cleaned. */
 export function cleanerConfigOf(config: NodeConfig): CleanerConfig {
   return {
     isEnabled: config.flag('log.cleaner.enable'),
@@ -158,8 +157,8 @@ export function cleanerConfigOf(config: NodeConfig): CleanerConfig {
 }
 
 /**
- * Of the metadata log. Nothing of it is too old or too much by itself: what a snapshot has taken the
- * place of goes with the snapshots' own retention.
+ * The log config of the metadata log. Time and size retention are off, because its segments are deleted together
+ * with old snapshots.
  */
 export function metadataLogConfigOf(config: NodeConfig): LogConfig {
   const internalSegmentBytes = config.optionalText('internal.metadata.log.segment.bytes')
@@ -174,7 +173,7 @@ export function metadataLogConfigOf(config: NodeConfig): LogConfig {
   }
 }
 
-/** How patient this node is with the other replicas of the metadata log. */
+/** Reads the Raft timeouts and backoffs. */
 export function quorumTimesOf(
   config: NodeConfig,
 ): Pick<
@@ -195,7 +194,7 @@ export function quorumTimesOf(
   }
 }
 
-/** How a broker keeps in touch with the active controller. */
+/** Reads the broker's heartbeat, registration, replica lag and shutdown settings. */
 export function brokerSettingsOf(config: NodeConfig): {
   readonly heartbeatMs: number
   readonly registrationMsMax: number
@@ -212,7 +211,7 @@ export function brokerSettingsOf(config: NodeConfig): {
   }
 }
 
-/** When snapshots of the metadata are written, and how long they stay. */
+/** Reads the settings that control when metadata snapshots are written and how long they are kept. */
 export function snapshotLimitsOf(
   config: NodeConfig,
 ): SnapshotLimits & { readonly retention: SnapshotRetention } {

@@ -16,7 +16,7 @@ import type { SharedServices } from '../handlers/services.ts'
 import { connectionKeysOf, connectionLimitsOf, frameBudgetOf, netLimitsOf } from './limits.ts'
 import type { NodeParts } from './node-parts.ts'
 
-/** What one kind of listeners serves, and what ApiVersions says of it. */
+/** The handlers of one kind of listener, and the ApiVersions response that advertises them. */
 export interface Served<Services> {
   readonly table: HandlerTable<Services>
   readonly apiVersions: ApiVersionsSource
@@ -32,7 +32,7 @@ export function servedBy<Services>(
   return { table, apiVersions: new TableApiVersions(table, supportedFeatures, finalized) }
 }
 
-/** What handlers reach on any listener, but for what is the listener's own. */
+/** Builds the handler services that are the same on broker and controller listeners. */
 export function sharedServicesOf(
   parts: NodeParts,
 ): Omit<SharedServices, 'apiVersions' | 'replicas'> {
@@ -59,8 +59,8 @@ export function sharedServicesOf(
 }
 
 /**
- * What other brokers tell clients of this one, which has to say the same: clients reconnect when the address
- * of a broker changes. Undefined while no other broker serves.
+ * This broker's registered address, which other brokers advertise for it. It must advertise the same one, because
+ * clients reconnect when a broker's address changes. Undefined if there is no other unfenced broker.
  */
 function addressAmongBrokers(
   { metadata, nodeId }: NodeParts,
@@ -75,7 +75,7 @@ function addressAmongBrokers(
   return undefined
 }
 
-/** The listeners of one kind, and how many connections they take. */
+/** The broker listeners or the controller listeners of a node, with their connection limits. */
 export class Listeners {
   readonly server: Server
   readonly #stopFollowing: () => void
@@ -94,7 +94,7 @@ export class Listeners {
     const budget = frameBudgetOf(nodeConfig)
     const loginBudget = { ...budget, largeFramesBytesMax: budget.smallFramesBytesMax }
     const newMemory = (limits = budget): FrameMemory => new BudgetedFrameMemory(memory, limits)
-    // Whatever clients send, there is room for what brokers have to tell each other.
+    // Inter-broker traffic has its own memory budget, so clients cannot starve it.
     const [clientMemory, brokerMemory] = [newMemory(), newMemory()]
     this.server = new Server({
       net: doors.net,

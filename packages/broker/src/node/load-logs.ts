@@ -22,9 +22,9 @@ export interface LoadLogsOptions {
   readonly disk: Disk
   readonly logger: Logger
   readonly nodeId: NodeId
-  /** As the metadata log has it, before this node registers. */
+  /** The metadata image before this node registers. */
   readonly image: MetadataImage
-  /** Open, not loaded. */
+  /** The log manager, with its directories open but no logs loaded yet. */
   readonly logs: LogManager
   readonly survey: NodeSurvey
 }
@@ -58,14 +58,14 @@ export async function loadLogs(
   tellMissing(options, byDirectory, away)
   for (const id of givenUp) tellGivenUp(options, byDirectory, id, away)
   const replaced = [...missing.keys()].filter((id) => isReplaced(options, id))
-  // A replica that the metadata has in no directory yet may have been in any of the missing ones.
+  // A replica with no directory assignment could have been in any of the missing directories.
   const areAllReplaced = replaced.length > 0 && replaced.length === missing.size
   return (id) => replaced.includes(id) || (id === UNASSIGNED_DIRECTORY && areAllReplaced)
 }
 
 /**
- * A missing directory was replaced if its path has another directory now, or if no directory remembers the
- * path because all of them are new. One that is not mounted or was removed from `log.dirs` may return.
+ * A missing directory counts as replaced if its path now holds a different directory, or if its path is unknown
+ * because all directories are new. A directory that is unmounted or was removed from `log.dirs` may return.
  */
 function isReplaced({ logs, survey }: LoadLogsOptions, directoryId: Uuid): boolean {
   if (logs.directories.some(({ isOffline }) => isOffline)) return false
@@ -73,7 +73,10 @@ function isReplaced({ logs, survey }: LoadLogsOptions, directoryId: Uuid): boole
   return path === undefined || logs.directories.some(({ absolutePath }) => absolutePath === path)
 }
 
-/** Who gives up a directory means it once: the key does harm where it is forgotten, and none where it is mistyped. */
+/**
+ * Logs the effect of one `samsa.lost.log.dirs` entry. A leftover entry is dangerous, and a mistyped one does
+ * nothing, so both get a warning.
+ */
 function tellGivenUp(
   { logger, logs }: LoadLogsOptions,
   byDirectory: PartitionsByDirectory,
@@ -85,16 +88,16 @@ function tellGivenUp(
   if (here !== undefined) {
     logger.log(
       'warn',
-      `${key} names ${here.path}, which is here and used. Remove it from the settings`,
+      `${key} refers to ${here.path}, which is present and in use. Remove it from the configuration`,
     )
     return
   }
   const partitions = absentIn(logs, [...byDirectory].find(([at]) => at === id)?.[1])
   if (partitions > 0) {
-    const message = 'partitions of a log directory that was given up begin anew'
+    const message = 'recreating the partitions of a log directory declared lost as empty'
     logger.log('warn', message, { directoryId: id, partitions })
   } else if (away.length > 0) {
-    const message = `${key} names no log directory that is missed: it takes the directory.id, as in ${GIVEN_UP}=${away[0]}`
+    const message = `${key} does not match a missing log directory. Use the directory.id, as in ${GIVEN_UP}=${away[0]}`
     logger.log('warn', message)
   }
 }
@@ -107,7 +110,7 @@ function absentIn(
     .length
 }
 
-/** Once for each log directory: a partition may have been moved by hand, and be here all the same. */
+/** Logs each missing log directory once. Partitions that were moved by hand to another directory are not counted. */
 function tellMissing(
   options: LoadLogsOptions,
   byDirectory: PartitionsByDirectory,
@@ -115,7 +118,7 @@ function tellMissing(
 ): void {
   const { logger, logs, survey } = options
   const awayPaths = new Map([...survey.away].map(([path, id]) => [id, path]))
-  // Told as such, and perhaps one of those that are missed: its id could not be read.
+  // A directory whose id could not be read is already logged as failed, and may be one of the missing ones.
   const hasFailed = logs.directories.some(({ meta }) => meta.directoryId === ZERO_UUID)
   for (const id of missing) {
     const partitions = absentIn(logs, byDirectory.get(id))
@@ -145,12 +148,12 @@ function missingText(id: Uuid, path: string | undefined, onlyCopies: number): st
     'leader as soon as they have one'
   if (onlyCopies === 0) return missing
   return (
-    `${missing}. Partitions without another replica (${onlyCopies}) stay offline. If the disk is permanently ` +
-    `lost, their records are given up with ${GIVEN_UP}=${id}`
+    `${missing}. Partitions without another replica (${onlyCopies}) stay offline. If the disk is ` +
+    `permanently lost, discard their records by setting ${GIVEN_UP}=${id}`
   )
 }
 
-/** For the next start, where there is more than one directory to tell apart. */
+/** Records the path of each directory id for the next start. Skipped if the node has only ever had one directory. */
 async function noteDirectories(
   { disk, logger, logs, survey }: LoadLogsOptions,
   missing: ReadonlyMap<Uuid, string>,
@@ -167,9 +170,9 @@ async function noteDirectories(
   for (const { absolutePath, meta } of online) paths.set(meta.directoryId, absolutePath)
   const known = { metadataLogDir: metadataDirectory.absolutePath, paths }
   for (const { path } of online) {
-    // Help for people, no more: what keeps it from being written is met again where it counts.
+    // Best effort: a disk error here will be reported by the next write that matters.
     await writeKnownDirectories(disk, path, known).catch((error: unknown) =>
-      logger.log('debug', 'the log directories are not noted', { path, error }),
+      logger.log('debug', 'failed to record log directory paths', { path, error }),
     )
   }
 }

@@ -2,9 +2,9 @@ import { type Disk, DiskError } from '@samsa/base'
 import type { StaticConfig } from '@samsa/config'
 
 /**
- * The configuration with the directories that are there: Apache Kafka reads the UTF-8 of a properties file as
- * ISO 8859-1, so the folder that it made for `größe` is called `grÃ¶Ã\u009fe`. That one is used where it is
- * formatted and the one that was meant is not.
+ * Adjusts the configured paths to directories that Apache Kafka created. Kafka reads properties files as ISO
+ * 8859-1, so its directory for `größe` is named `grÃ¶Ã\u009fe`. That name is used if it is formatted and the
+ * intended one is not.
  */
 export async function locateDirectories(disk: Disk, config: StaticConfig): Promise<StaticConfig> {
   const found = new Map<string, string>()
@@ -22,7 +22,7 @@ export async function locateDirectories(disk: Disk, config: StaticConfig): Promi
   }
 }
 
-/** As far as the disk tells. */
+/** Whether the directory has a `meta.properties` file. A disk error counts as no. */
 async function isFormatted(disk: Disk, path: string): Promise<boolean> {
   try {
     return (await disk.status(`${path}/meta.properties`)) !== undefined
@@ -32,7 +32,7 @@ async function isFormatted(disk: Disk, path: string): Promise<boolean> {
   }
 }
 
-/** What Java makes of a path in a properties file; the path itself where it is ASCII. */
+/** The path that Java reads from a UTF-8 properties file. ASCII paths are unchanged. */
 export function misreadPath(path: string): string {
   return Buffer.from(path, 'utf8').toString('latin1')
 }

@@ -59,19 +59,18 @@ export interface NodeAssemblyOptions {
   readonly wheel: Wheel
   readonly openFilesMax: number
   readonly intercept: Interceptor | undefined
-  /** Where the port of `samsa.http.address` is taken the node does without. */
+  /** If the port of `samsa.http.address` is in use, start without HTTP instead of failing. */
   readonly mayLackHttp: boolean
   readonly processStats: ProcessStats | undefined
   readonly closeDoors: () => Promise<void>
 }
 
-/** So long a controller's registration waits for an answer. */
+/** Timeout of a ControllerRegistration request. */
 const REGISTRATION_MS_MAX = 5000
 
 /**
- * A node as its parts in the order in which they stand on one another: directories, the replica of the
- * metadata log with the listeners through which others reach it, then what a broker is. It is taken down in
- * the opposite order.
+ * Builds a node from its components in dependency order: log directories, the metadata log replica and the
+ * controller listeners, then the broker role. Shutdown runs in the opposite order.
  */
 export class NodeAssembly implements RunningNode {
   readonly nodeId: NodeId
@@ -84,7 +83,7 @@ export class NodeAssembly implements RunningNode {
   readonly #watched: WatchedNode
   readonly #authorizer: StandardAuthorizer | undefined
   readonly #http: NodeHttp | undefined
-  /** They log what is wrong with the quorum, until the node stops. */
+  /** Monitors that log quorum problems until the node stops. */
   readonly #reports: { close(): void }[]
   #clusterId: string
   #survey: NodeSurvey | undefined
@@ -155,8 +154,8 @@ export class NodeAssembly implements RunningNode {
   }
 
   /**
-   * Resolves when it serves. Once `signal` is aborted it waits for no other node, and rejects with the signal's
-   * reason as soon as what it does by itself is done. `abandon` has to be called then, as after any failure.
+   * Resolves when the node is serving. If `signal` is aborted, the node stops waiting for other nodes, finishes its
+   * current local step and rejects with the signal's reason. After any rejection the caller must call `abandon`.
    */
   async start(signal?: AbortSignal): Promise<void> {
     const giveUp = (): void => this.#metadata?.giveUp(signal!.reason as Error)
@@ -214,18 +213,18 @@ export class NodeAssembly implements RunningNode {
     this.#watched.stage = 'serving'
   }
 
-  /** A node whose metadata failed cannot say goodbye. */
+  /** Performs a controlled shutdown, which is skipped with a warning if the metadata log has failed. */
   leave(): Promise<void> {
     this.#watched.stage = 'stopping'
     for (const report of this.#reports) report.close()
     this.#leaving ??= (
       this.#metadata?.orFailed(this.#broker?.leave() ?? Promise.resolve()) ?? Promise.resolve()
     ).catch((error: Error) => {
-      // Why it stops was told.
+      // The log directory failure that stops the node has already been logged.
       if (this.#logs?.unusable !== undefined) return
       this.#loggers
         .get('kafka.server')
-        .log('warn', 'stopping without a goodbye', { reason: error.message })
+        .log('warn', 'stopping without controlled shutdown', { reason: error.message })
     })
     return this.#leaving
   }
@@ -292,7 +291,7 @@ export class NodeAssembly implements RunningNode {
     const told = (): string =>
       `waiting for the metadata quorum: ${quorumObstacle(metadata, config)}`
     await patiently(teller, told, metadata.orFailed(metadata.start()))
-    // Only now does a node of several know which levels are committed.
+    // In a multi-node cluster, the committed feature levels are known only after joining the quorum.
     checkFeatures(metadata.reader.image().features, this.#config.flag('samsa.features.tolerate'))
     const report = new QuorumReport({ ...teller, config, metadata })
     this.#reports.push(report)
@@ -342,7 +341,10 @@ export class NodeAssembly implements RunningNode {
     return new NodeHttp({ ...doors, logger, at, mayBeTaken: mayLackHttp, node, processStats })
   }
 
-  /** Whoever starts a node a second time is told of its directories first, not of its port. */
+  /**
+   * Opens the HTTP port and the log directories. If both fail, as when a node is started twice, the directory error
+   * is thrown.
+   */
   async #openWatched(): Promise<LogManager> {
     const [listening, opening] = await Promise.allSettled([this.#http?.listen(), this.#openLogs()])
     if (opening.status === 'rejected') throw opening.reason
@@ -386,7 +388,10 @@ export class NodeAssembly implements RunningNode {
     return logs
   }
 
-  /** The others serve on, unless nothing is left that a node could do. */
+  /**
+   * Handles a failed log directory. The node continues with its other directories, or fails if it cannot run
+   * without this one.
+   */
   #directoryLost(directory: LogDirectory): void {
     const unusable = this.#logs?.unusable
     if (unusable === undefined) this.#broker?.lost(directory)
@@ -443,7 +448,7 @@ export class NodeAssembly implements RunningNode {
   }
 }
 
-/** None while the system is still to choose a port: formatting has told the voters something. */
+/** This voter's endpoints, or none if a listener has port 0; the endpoints written by formatting then stay in use. */
 function knownEndpoints({ config, doors }: NodeAssemblyOptions): readonly VoterEndpoint[] {
   const endpoints = quorumEndpoints(config, 0, doors.net.hostName?.())
   return endpoints.every(({ port }) => port > 0) ? endpoints : []

@@ -9,15 +9,15 @@ export interface NodeHttpOptions {
   readonly net: Net
   readonly clock: Clock
   readonly logger: Logger
-  /** `samsa.http.address` */
+  /** The address from `samsa.http.address`. */
   readonly at: Address
-  /** A port that is taken is told, and done without. */
+  /** If the port is in use, log a warning and continue without HTTP. */
   readonly mayBeTaken: boolean
   readonly node: WatchedNode
   readonly processStats: ProcessStats | undefined
 }
 
-/** The HTTP port of a node, for monitors: it answers while the node starts and until it has stopped. */
+/** A node's HTTP port for metrics and health probes. It serves from early in startup until the node has stopped. */
 export class NodeHttp {
   readonly #options: NodeHttpOptions
   readonly #server: HttpServer
@@ -38,7 +38,7 @@ export class NodeHttp {
     return this.#server.address
   }
 
-  /** Rejects with a `NetError` that names the key. */
+  /** Starts listening. Rejects with a `NetError` whose message names `samsa.http.address`. */
   async listen(): Promise<void> {
     const { at, logger, mayBeTaken } = this.#options
     try {
@@ -47,7 +47,10 @@ export class NodeHttp {
       if (!(error instanceof NetError)) throw error
       const { advice, what } = faultOf(error, at)
       if (error.code === 'NET_ADDRESS_IN_USE' && mayBeTaken) {
-        return logger.log('warn', `no metrics and probes: ${what}; samsa.http.address sets another`)
+        return logger.log(
+          'warn',
+          `metrics and health probes are disabled: ${what}; set samsa.http.address to another port`,
+        )
       }
       const message = `samsa.http.address: ${what}. ${advice}`
       throw new NetError(error.code, message, { cause: error })
@@ -66,12 +69,12 @@ function faultOf(error: NetError, { host, port }: Address): { what: string; advi
     const advice = 'Stop the other program, or set another address.'
     return { what: `port ${port} on ${where} is in use`, advice }
   }
-  const advice = `Set one of its own, or the port alone (${port}) for all of them.`
+  const advice = `Use an address of this machine, or only the port (${port}) to listen on all addresses.`
   if (error.code === 'NET_ADDRESS_NOT_AVAILABLE') {
-    return { what: `${host} is no address of this machine`, advice }
+    return { what: `${host} is not an address of this machine`, advice }
   }
   if (error.code === 'NET_UNREACHABLE') {
-    return { what: `${host} is no name that this machine knows`, advice }
+    return { what: `cannot resolve host name ${host}`, advice }
   }
   return { what: error.message, advice: 'Set another address.' }
 }

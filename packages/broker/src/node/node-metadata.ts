@@ -23,8 +23,8 @@ export interface NodeMetadataParts {
 }
 
 /**
- * The metadata of one node: its replica of the log, the image that follows it, and the controller that
- * writes it while this node leads the quorum.
+ * A node's metadata components: its replica of the metadata log, the metadata image built from it, and the
+ * controller that writes to the log while this node leads the quorum.
  */
 export class NodeMetadata {
   readonly raft: RaftNode
@@ -50,19 +50,22 @@ export class NodeMetadata {
     this.reader.subscribe(this.conditions)
   }
 
-  /** Of the quorum, as this node has it. */
+  /** The quorum epoch as known to this node. */
   get leaderEpoch(): LeaderEpoch {
     return this.raft.leaderAndEpoch().epoch
   }
 
-  /** The leader of the quorum, unless it has fallen silent: a replica goes on naming that one until there is another. */
+  /**
+   * The quorum leader, or undefined if it has stopped responding. The Raft state keeps the old leader's id until a
+   * new one is elected.
+   */
   get liveLeaderId(): NodeId | undefined {
     return this.raft.hasLiveLeader ? this.raft.state.leaderId : undefined
   }
 
   /**
-   * Takes part in the quorum; resolves once the image has everything that was committed by then, in a new
-   * cluster what formatting asked for. Rejects when the metadata fails.
+   * Joins the quorum. Resolves once the metadata image has caught up with the high watermark, which in a new
+   * cluster includes the bootstrap records. Rejects if the metadata log fails.
    */
   async start(): Promise<void> {
     this.raft.start().catch(() => undefined)
@@ -73,22 +76,22 @@ export class NodeMetadata {
     this.#snapshots.start()
   }
 
-  /** Settles as `work` does, unless the metadata fails first. */
+  /** Settles like `work`, unless the metadata log fails first. */
   orFailed<Value>(work: Promise<Value>): Promise<Value> {
     return this.#failure.orRejected(work)
   }
 
-  /** Fails the node, and its start where that is under way. */
+  /** Fails the node, and aborts its startup if that is still in progress. */
   fail(error: Error): void {
     this.#failure.happened(error)
   }
 
-  /** Whoever waits through `orFailed` is told so: others may take as long as they like. */
+  /** Rejects every wait made through `orFailed`, since a wait for other nodes can last indefinitely. */
   giveUp(reason: Error): void {
     this.#failure.giveUp(reason)
   }
 
-  /** Takes no part any more, as after a crash. */
+  /** Leaves the quorum immediately, as in a crash. */
   abandon(): void {
     this.controller.resign()
     this.missingBrokers.close()
@@ -96,7 +99,7 @@ export class NodeMetadata {
     this.raft.abandon()
   }
 
-  /** Waits until what was appended is on disk, then stops. The log stays open: it is its manager's. */
+  /** Waits until appended records are on disk, then stops. The log stays open; the log manager closes it. */
   async close(): Promise<void> {
     this.controller.resign()
     this.missingBrokers.close()

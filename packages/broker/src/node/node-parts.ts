@@ -6,7 +6,7 @@ import type { NodeQuotas } from '../quotas/node-quotas.ts'
 import type { NodeMetadata } from './node-metadata.ts'
 import type { NodeSecurity } from './node-security.ts'
 
-/** What the parts of a node have in common. */
+/** The dependencies shared by the components of a node. */
 export interface NodeParts {
   readonly config: StaticConfig
   readonly nodeConfig: NodeConfig
@@ -21,7 +21,7 @@ export interface NodeParts {
   readonly authorizer: Authorizer
   readonly metadata: NodeMetadata
   readonly security: NodeSecurity
-  /** Undefined where nobody can ask for them. */
+  /** Request metrics; undefined if the node has no HTTP port to expose them. */
   readonly requests: RequestMetrics | undefined
   readonly intercept: Interceptor | undefined
 }

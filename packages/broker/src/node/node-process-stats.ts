@@ -20,15 +20,15 @@ const kinds: ReadonlyMap<number, string> = new Map([
   [constants.NODE_PERFORMANCE_GC_WEAKCB, 'weakcb'],
 ])
 
-/** Of type `gc`. */
+/** A performance entry of type `gc`. */
 interface CollectionEntry {
   readonly duration: number
   readonly detail: { readonly kind: number }
 }
 
 /**
- * What the system and Node know of this process. Collections and the lag of the event loop are watched
- * from the first look on: where nobody looks, nothing runs.
+ * Process statistics from the OS and Node.js. Monitoring of garbage collection and event loop delay starts at the
+ * first scrape, so it costs nothing if metrics are never read.
  */
 export class NodeProcessStats implements ProcessStats {
   readonly #collections: Map<string, { count: number; seconds: number }>
@@ -95,7 +95,7 @@ export class NodeProcessStats implements ProcessStats {
   #lag(): LoopLag | undefined {
     const delays = this.#delays
     if (delays === undefined || delays.count === 0) return undefined
-    // Each delay has the monitor's own interval in it.
+    // Each sample includes the monitor's own interval, so subtract it.
     const seconds = (ns: number): number =>
       Math.max(0, ns / NS_PER_SECOND - LAG_RESOLUTION_MS / 1000)
     const lag = {
@@ -132,7 +132,7 @@ type SystemFacts = Pick<
   'diskReadBytes' | 'diskWrittenBytes' | 'openFiles' | 'openFilesMax' | 'threads' | 'virtualBytes'
 >
 
-/** What Linux says in /proc; other systems say nothing. */
+/** Reads process statistics from Linux's /proc. On other systems the values are undefined. */
 function systemFacts(): SystemFacts {
   const status = procFile('status')
   const io = procFile('io')
@@ -164,7 +164,7 @@ function numberIn(text: string, pattern: RegExp): number | undefined {
 function openFiles(): number | undefined {
   const folder = '/proc/self/fd'
   try {
-    // From Linux 6.2 on the folder's size is their number; before, each has to be listed.
+    // Since Linux 6.2 the directory's size is the number of open descriptors. Older kernels require listing it.
     return statSync(folder).size || readdirSync(folder).length
   } catch {
     return undefined

@@ -13,14 +13,14 @@ export interface NodeSecurityOptions {
   readonly config: LayeredNodeConfig
   readonly doors: Doors
   readonly loggers: NamedLoggers
-  /** Asked once the node listens. */
+  /** Returns the stored credentials. Called only after the node has started listening. */
   readonly credentials: () => StoredCredentials
 }
 
 const TRUSTSTORE_BYTES_MAX = 16_777_216
 const LOG_INTERVAL_MS = 60_000
 
-/** TLS and SASL of a node: of its listeners, and of the connections that it opens to other nodes. */
+/** TLS and SASL for a node's listeners and for its connections to other nodes. */
 export class NodeSecurity {
   readonly #options: NodeSecurityOptions
   readonly #failures: LogThrottle
@@ -36,23 +36,23 @@ export class NodeSecurity {
     this.#sasl = undefined
   }
 
-  /** Undefined where the node neither has nor dials a listener with TLS. */
+  /** Undefined if the node neither serves nor connects to a TLS listener. */
   get certificates(): NodeCertificates | undefined {
     return this.#certificates
   }
 
-  /** Undefined where the node neither has nor dials a listener with SASL. */
+  /** Undefined if the node neither serves nor connects to a SASL listener. */
   get sasl(): NodeSasl | undefined {
     return this.#sasl
   }
 
-  /** Before the node listens or dials. Rejects with `SecurityConfigError`. */
+  /** Sets up TLS and SASL. Call before the node listens or connects. Rejects with `SecurityConfigError`. */
   async open(): Promise<void> {
     if (tlsUsesOf(this.#options.config.startup).length > 0) this.#openTls()
     if (usesSasl(this.#options.config.startup)) await this.#openSasl()
   }
 
-  /** For connections to the listener of that name on other nodes. */
+  /** Client security settings for connecting to the named listener on other nodes; undefined for PLAINTEXT. */
   toListener(name: string): ClientSecurity | undefined {
     const protocol = this.#options.config.startup.securityProtocols.get(name)
     if (protocol === 'PLAINTEXT') return undefined

@@ -1,17 +1,17 @@
 import type { Address, LogEntry, LogLevel, NodeId } from '@samsa/base'
 import type { StaticConfig } from '@samsa/config'
 
-/** What a thread that runs a node is started with. */
+/** The `workerData` of a thread that runs a node. */
 export interface NodeThreadData {
   readonly config: StaticConfig
   readonly logLevel: LogLevel
   readonly mayLackHttp: boolean
 }
 
-/** What it is told. */
+/** A command from the parent thread to the node's thread. */
 export type NodeOrder = 'abandon' | 'leave' | 'stop'
 
-/** What a node that serves tells of itself. */
+/** The identity and addresses that a node reports once it is serving. */
 export interface ServingNode {
   readonly nodeId: NodeId
   readonly clusterId: string
@@ -20,9 +20,9 @@ export interface ServingNode {
   readonly logDirs: readonly string[]
 }
 
-/** An error as it crosses threads: its class stays behind. */
+/** An error serialized for another thread, which loses its class. */
 export interface ToldError {
-  /** It was a `BrokerError`: the world is at fault, and its message is for people. */
+  /** True for a `BrokerError`: an operational failure with a message for users, not a bug. */
   readonly isExpected: boolean
   readonly name: string
   readonly message: string
@@ -30,13 +30,13 @@ export interface ToldError {
   readonly code: string | undefined
 }
 
-/** What it tells. */
+/** A message from the node's thread to the parent thread. */
 export type NodeNews =
   | { readonly kind: 'ended' }
-  /** It has handed its partitions over. */
+  /** The controlled shutdown has finished. */
   | { readonly kind: 'left' }
   | { readonly kind: 'failed'; readonly error: ToldError }
   | ({ readonly kind: 'log' } & LogEntry)
-  /** It could not start. */
+  /** The node failed to start. */
   | { readonly kind: 'refused'; readonly error: ToldError }
   | { readonly kind: 'serving'; readonly node: ServingNode }

@@ -21,8 +21,8 @@ import type { RealNodeOptions } from './real-node.ts'
 import type { RunningNode } from './running-node.ts'
 
 /**
- * `startRealNode` in a thread of its own: several nodes of a process do not wait for each other's work.
- * Errors arrive with the same name, message and code; of their classes `BrokerError` and `NetError` are kept.
+ * Runs `startRealNode` in a worker thread, so that several nodes in one process do not block each other. Errors
+ * keep their name, message and code; the classes `BrokerError` and `NetError` are restored.
  */
 export async function startNodeThread(options: RealNodeOptions): Promise<RunningNode> {
   const thread = new NodeThread(options)
@@ -55,11 +55,11 @@ class NodeThread implements RunningNode {
     this.#worker = new Worker(workerUrl(), { workerData })
     this.#worker.on('message', (news: NodeNews) => this.#heard(news))
     this.#worker.on('error', (error) => this.#broken(error as Error))
-    this.#worker.on('exit', () => this.#broken(new Error('the thread of the node has ended')))
+    this.#worker.on('exit', () => this.#broken(new Error("the node's thread exited")))
     const abort = (): void => this.#order('abandon')
     if (signal?.aborted === true) abort()
     else signal?.addEventListener('abort', abort, { once: true })
-    // Once it serves it is stopped by whoever started it.
+    // The signal aborts only the startup. A running node is stopped by the caller.
     const settled = (): void => signal?.removeEventListener('abort', abort)
     this.serving.then(settled, settled)
   }
@@ -100,7 +100,7 @@ class NodeThread implements RunningNode {
   }
 
   get #told(): ServingNode {
-    assert(this.#node !== undefined, 'a node tells of itself once it serves')
+    assert(this.#node !== undefined, "the node's details are available only once it is serving")
     return this.#node
   }
 
@@ -126,7 +126,7 @@ class NodeThread implements RunningNode {
     }
   }
 
-  /** After what it has told counts no more. */
+  /** Handles the thread's crash or exit. Promises that its messages have already settled are unaffected. */
   #broken(error: Error): void {
     this.#serving.reject(error)
     this.#failed.resolve(error)
@@ -134,7 +134,10 @@ class NodeThread implements RunningNode {
   }
 }
 
-/** A message between threads keeps no class, and callers tell by it what is for people and what is a bug. */
+/**
+ * Restores the class of an error from the node's thread. Callers use the class to distinguish user errors from
+ * bugs.
+ */
 function errorOf(told: ToldError): Error {
   const error = errorOfReply(told)
   const { prototype } = told.name === 'NetError' ? NetError : BrokerError
@@ -142,12 +145,12 @@ function errorOf(told: ToldError): Error {
   return error
 }
 
-/** The program lies beside this one, among the sources as beside the bundle. */
+/** The worker's entry point is next to this file, both in the sources and in the bundle. */
 function workerUrl(): URL {
   const found = [
     new URL('./node-worker.ts', import.meta.url),
     new URL('./node-worker.cjs', import.meta.url),
   ].find((url) => existsSync(url))
-  assert(found !== undefined, 'node-worker lies beside this program')
+  assert(found !== undefined, 'node-worker.ts or node-worker.cjs must be next to this file')
   return found
 }

@@ -45,44 +45,42 @@ import { Failure } from './failure.ts'
 import { levelsAtLogEnd } from './levels-at-log-end.ts'
 import { NodeMetadata } from './node-metadata.ts'
 
-/** What the metadata of a node is opened with. */
 export interface OpenMetadataOptions {
   readonly doors: Pick<Doors, 'clock' | 'random' | 'disk' | 'net'>
   readonly logger: Logger
   readonly tools: BatchTools
   /** `__cluster_metadata-0`, already open: `LogManager.openMetadataLog(metadataLogConfig)`. */
   readonly log: PartitionLog
-  /** The log directory it lives in, where `bootstrap.checkpoint` lies. */
+  /** The log directory that holds the metadata log and `bootstrap.checkpoint`. */
   readonly directory: string
   readonly quorum: Omit<RaftConfig, 'isJoining' | 'kraftVersionMax'>
-  /** `controller.quorum.voters`: who votes while the log does not say. */
+  /** `controller.quorum.voters`: the voters to use while the log has no voter set. */
   readonly staticVoters: readonly QuorumVoter[]
   readonly transport: RaftTransport
-  /** Log directories of this node, by `directory.id`: somebody may have moved the log from one to another. */
+  /** Ids of all log directories of this node, because an operator may have moved the metadata log between them. */
   readonly nodeDirectories?: ReadonlySet<Uuid>
-  /** `controller.quorum.append.linger.ms`. */
+  /** `controller.quorum.append.linger.ms`: how long the leader batches records before writing them. */
   readonly appendLingerMs: number
   readonly wheel: Wheel
   readonly snapshots: SnapshotLimits & { readonly retention: SnapshotRetention }
-  /** `samsa.features.tolerate`: higher feature levels are kept instead of refused. */
+  /** `samsa.features.tolerate`: keep unsupported feature levels instead of rejecting them. */
   readonly toleratesFeatures: boolean
-  /** What the controller does by itself while it is active. */
+  /** Settings for the active controller's periodic tasks. */
   readonly config: Pick<NodeConfig, 'flag' | 'number'>
-  /** What the node was started with: elections go by it where no metadata says otherwise. */
+  /** The static configuration, which partition elections use unless the metadata overrides it. */
   readonly startup: Pick<StaticConfig, 'given' | 'isController' | 'nodeId'>
   /**
-   * The metadata log failed (full or broken disk, a record that cannot be applied): nothing more
-   * will commit, and what waits is never answered. The node stops.
+   * Called when the metadata log fails (a full or broken disk, or a record that cannot be applied). Nothing more
+   * commits, pending requests get no response, and the node stops.
    */
   onFailure(error: Error): void
 }
 
 /**
- * Reads the metadata log, and makes ready a controller that has an empty log say what formatting asked
- * for. Nothing is written before all there is was read and found to be supported; the node takes part in
- * the quorum once `start` is called. Rejects with `FeatureLevelError`, `MetadataVersionError`,
- * `MetadataReplayError`, `RaftVotersError`, `RaftFileFormatError`, `MetadataBatchError`,
- * `RaftLogFailedError`, `DiskError`.
+ * Reads the metadata log, and creates a controller that writes the bootstrap records if the log is empty. Nothing
+ * is written until all existing records are read and found to be supported. The node joins the quorum when `start`
+ * is called. Rejects with `FeatureLevelError`, `MetadataVersionError`, `MetadataReplayError`, `RaftVotersError`,
+ * `RaftFileFormatError`, `MetadataBatchError`, `RaftLogFailedError` or `DiskError`.
  */
 export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMetadata> {
   const { doors, logger, quorum } = options
@@ -148,8 +146,9 @@ export async function openMetadata(options: OpenMetadataOptions): Promise<NodeMe
 }
 
 /**
- * With two voters fewer this node could be elected without a voter that has all committed records, and the
- * others would be asked to give them up. One voter fewer is safe: any two majorities still overlap.
+ * Rejects a static voter list that drops two or more of the stored voters. This node could then be elected without
+ * any voter that has all committed records, and those records would be truncated. Dropping one voter is safe,
+ * because any two majorities still overlap.
  */
 function checkVotersKept(options: OpenMetadataOptions, stored: readonly NodeId[]): void {
   const { log, quorum, staticVoters } = options
@@ -160,12 +159,16 @@ function checkVotersKept(options: OpenMetadataOptions, stored: readonly NodeId[]
   throw new RaftVotersError(
     String(quorum.self.id),
     stored.map(String),
-    `Its controller.quorum.voters leaves out ${dropped.join(', ')}, which would split the cluster: give all ` +
-      `nodes the same list. If those voters are gone for good, take them out of currentVoters in ${log.path}/quorum-state`,
+    `Its controller.quorum.voters omits ${dropped.join(', ')}, which would split the cluster: use the same ` +
+      'list on all nodes. If those voters are permanently gone, remove them from currentVoters in ' +
+      `${log.path}/quorum-state`,
   )
 }
 
-/** A controller that was the only static voter stays that without `controller.quorum.voters`. */
+/**
+ * The static voters. A controller that was the only static voter remains so if `controller.quorum.voters` is
+ * removed.
+ */
 function staticVotersOf(options: OpenMetadataOptions, stored: readonly NodeId[]): readonly Voter[] {
   const { endpoints, listenerName: name, self } = options.quorum
   const wasAlone = options.startup.isController && stored.length === 1 && stored[0] === self.id
@@ -197,7 +200,7 @@ function openQuorum(
   })
 }
 
-/** Known by its id, whatever its directory. */
+/** A static voter is identified by node id alone, with no directory id. */
 function staticVoter(id: NodeId, endpoints: Voter['endpoints']): Voter {
   return {
     id,
@@ -208,7 +211,7 @@ function staticVoter(id: NodeId, endpoints: Voter['endpoints']): Voter {
   }
 }
 
-/** The records for an empty log, once the levels that the node will run at are found to be supported. */
+/** Checks that the node's feature levels are supported, and returns the bootstrap records for an empty log. */
 async function checkedBootstrap(
   options: OpenMetadataOptions,
   image: MetadataImage,
@@ -220,7 +223,7 @@ async function checkedBootstrap(
     checkFeatures(isLoaded ? image.features : featuresOf(records), toleratesFeatures)
   } catch (error) {
     if (!(error instanceof FeatureLevelError)) throw error
-    // A node of several has loaded only a snapshot so far, or nothing: the level may have been lowered since.
+    // A cluster member has loaded at most a snapshot so far. Later records in the log may have lowered the level.
     const latest = await levelsAtLogEnd(image, log, doors.clock, tools)
     if (latest.metadataVersion === 0) throw error
     checkFeatures(latest, toleratesFeatures)

@@ -1,9 +1,9 @@
 import type { Clock, Logger } from '@samsa/base'
 
-/** How often people are told what a node still waits for. */
+/** Interval at which a waiting node logs what it is waiting for. */
 export const TELL_EVERY_MS = 10_000
 
-/** Settles as `work` does; until then the log says every ten seconds what is waited for. */
+/** Awaits `work`, and logs a warning with the reason for the wait every ten seconds until it settles. */
 export async function patiently<Value>(
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
   what: () => string,

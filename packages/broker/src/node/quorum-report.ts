@@ -11,7 +11,7 @@ import { latestVoters } from '@samsa/raft/core'
 import type { NodeMetadata } from './node-metadata.ts'
 import { TELL_EVERY_MS } from './patience.ts'
 
-/** What keeps this node from following the metadata log, for its operator. */
+/** Explains to the operator why this node cannot follow the metadata log. */
 export function quorumObstacle(
   { liveLeaderId, raft }: NodeMetadata,
   { bootstrapServers }: StaticConfig,
@@ -22,7 +22,7 @@ export function quorumObstacle(
     return endpoint === undefined ? `node ${id}` : `node ${id} at ${addressText(endpoint)}`
   }
   if (liveLeaderId !== undefined)
-    return `this node has yet to catch up with the leader, ${nameOf(liveLeaderId)}`
+    return `this node is still catching up with the leader, ${nameOf(liveLeaderId)}`
   if (voters.length === 0) {
     const servers = bootstrapServers.map(addressText).join(',')
     return `no leader was found at controller.quorum.bootstrap.servers=${servers}`
@@ -34,23 +34,23 @@ export function quorumObstacle(
         'controller.quorum.bootstrap.servers on every node'
   if (raft.awaitedVoters.length > 0) {
     const awaited = raft.awaitedVoters.map(nameOf).join(', ')
-    return `the metadata log of this node is new, so it votes only after it has heard from ${awaited}${ifMoved}`
+    return `this node's metadata log is new, so it cannot vote until it has had contact with ${awaited}${ifMoved}`
   }
   if (raft.needsCopyOfLog) {
     return (
-      'this node has lost its metadata log, and no voter that it knows has a copy: start the other ' +
-      'controllers, or restore __cluster_metadata-0 on one voter from a broker or a backup'
+      'this node has lost its metadata log, and no known voter has a copy: start the other controllers, or ' +
+      'restore __cluster_metadata-0 on one voter from a broker or a backup'
     )
   }
   if (raft.state.newLog !== null && voters.every(({ id }) => id === raft.nodeId)) {
     return (
-      'the metadata log of this node may be partly fetched, and ends at a time when it was the only voter: ' +
-      'start the other controllers. Only if there are none and the log is a complete copy, stop the node and ' +
-      'remove __cluster_metadata-0/new-log'
+      "this node's metadata log may be only partly fetched, and ends at a point when this node was the " +
+      'only voter: start the other controllers. Only if there are none and the log is a complete copy, ' +
+      'stop the node and remove __cluster_metadata-0/new-log'
     )
   }
   const all = raft.voters().map(nameOf).join(', ')
-  return `a majority of its voters has to be there, and all of them if one has a new disk: ${all}${ifMoved}`
+  return `a majority of the voters must be running, or all of them if one has a new disk: ${all}${ifMoved}`
 }
 
 export interface QuorumReportOptions {
@@ -60,7 +60,7 @@ export interface QuorumReportOptions {
   readonly metadata: NodeMetadata
 }
 
-/** Logs who leads the metadata quorum, and every ten seconds that it has no leader. */
+/** Logs each new leader of the metadata quorum, and a warning every ten seconds while there is none. */
 export class QuorumReport {
   readonly #options: QuorumReportOptions
   #timer: Timer | undefined
@@ -82,7 +82,10 @@ export class QuorumReport {
     this.#timer?.cancel()
   }
 
-  /** The only voter has nothing to report, and sets no timer before it has others and ceases to lead them. */
+  /**
+   * Logs the current leader. A sole voter logs nothing, and starts no timer until a leader change with other voters
+   * present.
+   */
   #report(): void {
     const { logger, metadata } = this.#options
     const { raft } = metadata
@@ -90,10 +93,13 @@ export class QuorumReport {
     if (this.#timer === undefined) this.#watch(0)
     const { epoch, leaderId } = raft.leaderAndEpoch()
     if (leaderId !== NO_NODE_ID)
-      logger.log('info', 'the metadata quorum has a leader', { leaderId, epoch })
+      logger.log('info', 'metadata quorum leader elected', { leaderId, epoch })
   }
 
-  /** It takes two checks in a row without a leader: one may fall into an ordinary election. */
+  /**
+   * Warns only after two consecutive checks without a leader, because one check can coincide with a normal
+   * election.
+   */
   #watch(missesBefore: number): void {
     const { clock, config, logger, metadata } = this.#options
     this.#timer = clock.setTimer(TELL_EVERY_MS / 2, () => {

@@ -4,17 +4,17 @@ import { type Logger, LogThrottle } from '@samsa/base'
 import { createNodeDoors, type NodeDoors } from '@samsa/base/node'
 import { loadSystemCalls } from './accelerators.ts'
 
-/** Beyond a few threads one event loop cannot keep them busy. */
+/** Limit on compute threads. One event loop cannot keep more of them busy. */
 const COMPUTE_WORKERS_MAX = 4
 
 const REFUSALS_LOG_INTERVAL_MS = 10_000
 
 export interface RealDoorsOptions {
-  /** Accepted connections that may be open. */
+  /** Limit on accepted connections that are open at once. */
   readonly acceptedMax?: number
 }
 
-/** The doors of a node on this machine; its heavy work runs in threads, on the cores beside its own. */
+/** Creates the doors for a real node. CPU-heavy work runs in worker threads on the spare cores. */
 export function createRealDoors(logger: Logger, options: RealDoorsOptions = {}): NodeDoors {
   const { acceptedMax = Infinity } = options
   return createNodeDoors({
@@ -25,7 +25,7 @@ export function createRealDoors(logger: Logger, options: RealDoorsOptions = {}):
       hasFreeCores: availableParallelism() > 1,
       workers: Math.max(1, Math.min(availableParallelism() - 1, COMPUTE_WORKERS_MAX)),
       onThreadDeath: ({ message }) =>
-        logger.log('warn', 'a compute thread has ended by itself', { error: message }),
+        logger.log('warn', 'compute thread exited unexpectedly', { error: message }),
     },
   })
 }
@@ -37,17 +37,15 @@ function refusalTeller(logger: Logger, acceptedMax: number): () => void {
   )
   return () => {
     if (!throttle.take()) return
-    logger.log(
-      'warn',
-      'connections are closed at once: the process may not open more files; raise its limit (ulimit -n)',
-      { acceptedMax },
-    )
+    logger.log('warn', 'rejecting connections: too many open files; raise the limit (ulimit -n)', {
+      acceptedMax,
+    })
   }
 }
 
 /**
- * The threads' program lies beside this one, among the sources as beside the bundle. A bundle that
- * somebody made without it does all work inline.
+ * The worker's entry point is next to this file, both in the sources and in the bundle. If a custom bundle omits
+ * it, all work runs on the main thread.
  */
 function computeWorkerUrl(): URL | undefined {
   return [

@@ -16,7 +16,7 @@ export interface RealNodeOptions {
   readonly signal?: AbortSignal
 }
 
-/** A node on the real clock, disk and network of this machine. See `startNode`. */
+/** Starts a node with the real clock, disk and network. See `startNode`. */
 export function startRealNode(options: RealNodeOptions): Promise<RunningNode> {
   const { config, logger } = options
   const filesWanted = valueOrDefault(config.parsed, 'samsa.open.files.max')?.number ?? Infinity

@@ -3,7 +3,7 @@ import { advertisedAddress, brokerHost, controllerHost, securityProtocolCode } f
 import type { EndpointImage } from '@samsa/metadata'
 import type { NodeParts } from './node-parts.ts'
 
-/** What registrations say of this node's listeners: the advertised addresses, ports in use. */
+/** The endpoints that this node registers: its advertised addresses, with the ports actually bound. */
 export function registeredEndpoints(
   { config, doors }: Pick<NodeParts, 'config' | 'doors'>,
   areController: boolean,

@@ -2,7 +2,7 @@ import type { LogManager } from '@samsa/log'
 import { IncompleteReplicas, TruncatedRecords, Truncator } from '@samsa/replica'
 import type { NodeParts } from './node-parts.ts'
 
-/** A broker's record of lost records: which replicas are incomplete, and what truncations have removed. */
+/** Tracks data loss on a broker: which replicas are incomplete, and which records truncations have removed. */
 export class ReplicaRecovery {
   readonly incomplete: IncompleteReplicas
   readonly truncated: TruncatedRecords
@@ -20,7 +20,7 @@ export class ReplicaRecovery {
     this.truncator = new Truncator({ logger, kept: this.truncated, uncleanElections })
   }
 
-  /** Call it once the logs are loaded, before the broker registers. */
+  /** Call after the logs are loaded and before the broker registers. */
   async load(): Promise<void> {
     await this.incomplete.load(this.#parts.metadata.reader.image())
     await this.truncated.list()

@@ -12,14 +12,14 @@ import { startRealNode } from './real-node.ts'
 
 type Tell = (news: NodeNews) => void
 
-/** Lines go where those of the process go; what cannot be sent there as it is, as text. */
+/** A logger that sends entries to the parent thread. Errors in fields are replaced by their messages. */
 function threadLogger(tell: Tell, level: LogLevel): Logger {
   return entryLogger(level, ({ fields, ...entry }) => {
-    const told = Object.entries(fields).map(([key, value]) => [
+    const entries = Object.entries(fields).map(([key, value]) => [
       key,
       value instanceof Error ? value.message : value,
     ])
-    tell({ kind: 'log', ...entry, fields: Object.fromEntries(told) as LogFields })
+    tell({ kind: 'log', ...entry, fields: Object.fromEntries(entries) as LogFields })
   })
 }
 
@@ -28,10 +28,10 @@ function told(error: unknown): ToldError {
   return { code, message, name, stack, isExpected: error instanceof BrokerError }
 }
 
-/** The program of a thread that runs one node of several in a process. */
+/** Entry point of a thread that runs one of several nodes in a process. */
 export function runNodeThread(): void {
   const port = parentPort
-  assert(port !== null, 'a node of several runs in a thread of its own')
+  assert(port !== null, 'runNodeThread must be called in a worker thread')
   const tell: Tell = (news) => port.postMessage(news)
   run(port, tell, workerData as NodeThreadData).then(
     () => {
@@ -50,7 +50,7 @@ async function run(
   tell: Tell,
   { config, logLevel, mayLackHttp }: NodeThreadData,
 ): Promise<void> {
-  /** To be closed, at once or cleanly. */
+  /** Resolves with the command to stop cleanly or to abandon the node. */
   const ending = Promise.withResolvers<Exclude<NodeOrder, 'leave'>>()
   const starting = new AbortController()
   const leaving = Promise.withResolvers<void>()

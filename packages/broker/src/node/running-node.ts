@@ -1,26 +1,26 @@
 import type { Address, NodeId } from '@samsa/base'
 
-/** A node that serves clients. */
+/** A started node that is serving requests. */
 export interface RunningNode {
   readonly nodeId: NodeId
   readonly clusterId: string
-  /** Real address of each listener by name. */
+  /** The bound address of each listener, by listener name. */
   readonly addresses: ReadonlyMap<string, Address>
-  /** Real address of `samsa.http.address`; undefined where nothing listens. */
+  /** The bound address of `samsa.http.address`; undefined if HTTP is disabled. */
   readonly httpAddress: Address | undefined
   readonly logDirs: readonly string[]
   /**
-   * Hands its partitions over: the first part of a stop. Whoever stops a whole cluster has all of its nodes
-   * do so before the first one stops, since that needs a controller.
+   * Performs the controlled shutdown, the first step of `stop`. To stop a whole cluster, call this on every node
+   * before stopping any, because it needs a controller.
    */
   leave(): Promise<void>
   /**
-   * A clean stop: leadership given up, listeners closed, logs flushed, markers written, locks let go.
-   * Resolves when nothing of the node is left; calling it again gives the same promise.
+   * Shuts down cleanly: transfers leadership, closes listeners, flushes logs, writes clean shutdown markers and
+   * releases locks. Resolves when everything is released. Repeated calls return the same promise.
    */
   stop(): Promise<void>
-  /** Lets go of everything at once, as a crash would: no marker, no flush. For tests of recovery. */
+  /** Releases everything immediately, like a crash: no flush and no clean shutdown marker. For recovery tests. */
   abandon(): Promise<void>
-  /** Resolves with the reason when the node can serve no longer; `stop` still has to be called. */
+  /** Resolves with the error when the node fails. The caller must still call `stop`. */
   readonly failed: Promise<Error>
 }

@@ -8,39 +8,38 @@ import { locateDirectories } from './locate-directories.ts'
 import { NodeAssembly } from './node-assembly.ts'
 import type { RunningNode } from './running-node.ts'
 
-/** What a node is made of besides its configuration. */
 export interface StartNodeOptions {
   readonly config: StaticConfig
   readonly doors: Doors
   readonly logger: Logger
-  /** Of those in `loggerNames` that begin at another level than `logger`. */
+  /** Initial levels of individual loggers from `loggerNames`, overriding the level of `logger`. */
   readonly loggerLevels?: ReadonlyMap<string, LogLevel> | undefined
   readonly tools: BatchTools
   readonly metrics?: Metrics
-  /** Where frames and reads live; a test gives a poisoning one and looks at what is left in it. */
+  /** Pool for request frames and read buffers. Tests pass a poisoning pool and check it for leaks. */
   readonly memory?: MemoryPool
-  /** Files of logs that may be open, where the process allows fewer than `samsa.open.files.max`. */
+  /** Limit on open log files, if the process allows fewer than `samsa.open.files.max`. */
   readonly openFilesMax?: number
-  /** Where the port of `samsa.http.address` is taken the node warns, and does without. */
+  /** If the port of `samsa.http.address` is in use, log a warning and start without HTTP. */
   readonly mayLackHttp?: boolean
-  /** Of the process, for `samsa.http.address`; without it the page of metrics has none of that. */
+  /** Source of the process metrics. Without it, `/metrics` omits them. */
   readonly processStats?: ProcessStats
-  /** For tests of clients: answers in place of handlers, or after them. */
+  /** For client tests: replaces or modifies the handlers' responses. */
   readonly intercept?: Interceptor | undefined
-  /** Ends what the doors hold open, as the last step of a stop. */
+  /** Releases the doors' resources as the last step of shutdown. */
   readonly closeDoors?: () => Promise<void>
   /**
-   * Gives the start up: a node may wait for others for as long as they like. What it does by itself it still
-   * does, the recovery of a log for example; then all is closed, and `startNode` rejects with the signal's reason.
+   * Aborts the startup, which could otherwise wait for other nodes indefinitely. Local work such as log recovery
+   * finishes first; then everything is closed and `startNode` rejects with the signal's reason.
    */
   readonly signal?: AbortSignal | undefined
 }
 
 /**
- * Starts a node on formatted log directories: locks and reads them, joins the metadata quorum, and as a
- * broker loads its partitions, registers and opens for clients. Resolves when it serves. On failure everything
- * that was opened is closed again; rejects with a `BrokerError` of one sentence (`LogDirectoryUnformattedError`,
- * `DiskError` DISK_LOCKED, `NetError` NET_ADDRESS_IN_USE, `FeatureLevelError`, …).
+ * Starts a node on formatted log directories: locks and reads them, joins the metadata quorum and, on a broker,
+ * loads the logs, registers and accepts clients. Resolves when the node is serving. On failure it closes everything
+ * it opened and rejects with a `BrokerError`, such as `LogDirectoryUnformattedError`, `DiskError` (DISK_LOCKED),
+ * `NetError` (NET_ADDRESS_IN_USE) or `FeatureLevelError`.
  */
 export async function startNode(options: StartNodeOptions): Promise<RunningNode> {
   const { doors, logger, tools } = options
@@ -70,7 +69,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
   return assembly
 }
 
-/** Once the node stops nothing is put off any more. */
+/** Returns a function that schedules a callback on the timer wheel, and drops it if the node has stopped. */
 function laterBy(wheel: Wheel, clock: Clock): (delayMs: number, callback: () => void) => void {
   return (delayMs, callback) => {
     if (!wheel.isClosed) wheel.schedule(clock.monotonicMs() + delayMs, callback)

@@ -21,10 +21,10 @@ export interface FormatStorageOptions extends Pick<
   'features' | 'initialQuorum' | 'metadataVersion' | 'scramUsers'
 > {
   readonly config: StaticConfig
-  /** That of the directories that are formatted already by default, or a fresh one. */
+  /** Defaults to the cluster id of any already formatted directory, otherwise to a random id. */
   readonly clusterId?: string | undefined
   readonly ignoreFormatted?: boolean
-  /** Told what is going to be formatted, before anything is written; may refuse it. */
+  /** Called with the directories to be formatted, before anything is written. It can reject to abort formatting. */
   readonly prepare?: (paths: readonly string[]) => Promise<void>
 }
 
@@ -53,7 +53,10 @@ export async function formatStorage(options: FormatStorageOptions): Promise<Form
   return { ...result, clusterId }
 }
 
-/** Only for new directories: one that already has such a name keeps working. */
+/**
+ * Rejects a new directory whose path contains a trailing `#` comment from the properties file. Existing directories
+ * with such a name keep working.
+ */
 function rejectCommentInPath({ warnings }: StaticConfig, paths: readonly string[]): void {
   const path = paths.find((it) => /(^|\s)#/.test(it))
   const warning = warnings.find(
@@ -63,13 +66,13 @@ function rejectCommentInPath({ warnings }: StaticConfig, paths: readonly string[
   throw new ConfigError(
     'CONFIG_SYNTAX',
     warning.key,
-    `"${path}" would be the name of a new folder. ${warning.message}`,
+    `This would create a directory named "${path}". ${warning.message}`,
   )
 }
 
 /**
- * Whether a node has to be told of which cluster it is: a new one would make up a cluster of its own, and wait
- * for the others of several for ever.
+ * Whether formatting requires an explicit cluster id. A new node of a multi-node cluster would otherwise generate
+ * its own id and wait for the other nodes forever.
  */
 export async function needsClusterId(
   given: StaticConfig,
@@ -87,7 +90,7 @@ function clusterIdIn(disk: Disk, config: StaticConfig): Promise<string | undefin
   return clusterIdAmong(directoriesOf(config), disk)
 }
 
-/** That of the first of these log directories that is formatted. */
+/** The cluster id of the first formatted directory in `paths`. */
 export async function clusterIdAmong(
   paths: readonly string[],
   disk: Disk = createNodeDoors().disk,
@@ -100,7 +103,7 @@ export async function clusterIdAmong(
 }
 
 export interface StorageDescription {
-  /** Those that are formatted. */
+  /** The formatted directories. */
   readonly directories: readonly {
     readonly path: string
     readonly clusterId: string
@@ -108,18 +111,18 @@ export interface StorageDescription {
     readonly directoryId: string
     readonly hasMetadataLog: boolean
   }[]
-  /** This node's copy of the metadata log; null if it has none, or none that can be read. */
+  /** This node's copy of the metadata log; null if it is missing or unreadable. */
   readonly metadataLog: {
     readonly lastEpoch: number
     readonly endOffset: number
-    /** In the form of `--initial-controllers`; null if the voters are static. */
+    /** The voters in `--initial-controllers` format; null if they are static. */
     readonly voters: string | null
   } | null
-  /** A sentence for each. */
+  /** One sentence for each problem that prevents the node from starting. */
   readonly problems: readonly string[]
 }
 
-/** What the directories hold, and what keeps a node from starting on them. */
+/** Describes the node's log directories and any problems that would prevent it from starting. */
 export async function describeStorage(given: StaticConfig): Promise<StorageDescription> {
   const { disk } = createNodeDoors()
   const config = await locateDirectories(disk, given)
@@ -167,7 +170,7 @@ async function describeMetadataLog(
   return { lastEpoch: end.epoch, endOffset: end.offset, voters: entries.join(',') || null }
 }
 
-/** An id for a new cluster, as kafka-storage random-uuid prints it. */
+/** Generates a cluster id, like `kafka-storage random-uuid`. */
 export function randomUuid(): string {
   return uuid(createNodeDoors().random.uuid())
 }

@@ -11,13 +11,13 @@ import {
 } from './directory-settings.ts'
 
 export interface NodeSurvey {
-  /** The directories say which cluster they belong to. */
+  /** The cluster id stored in the log directories. */
   readonly clusterId: string
-  /** Log directories that the node does without for now, with their `directory.id`. */
+  /** Log directories that are temporarily unavailable: path to `directory.id`. */
   readonly away: ReadonlyMap<string, Uuid>
-  /** Where log directories were when the node last ran, by `directory.id`. */
+  /** The path of each log directory when the node last ran, by `directory.id`. */
   readonly lastPaths: ReadonlyMap<Uuid, string>
-  /** `directory.id` of all log directories that are here, or were when the node last ran. */
+  /** Ids of all log directories that are present, or were when the node last ran. */
   readonly ids: ReadonlySet<Uuid>
   /** The node has run before, and its metadata log is missing or empty. */
   readonly hasLostMetadata: boolean
@@ -31,8 +31,8 @@ export interface SurveyTools {
 }
 
 /**
- * Looks at the directories before any of them is opened. Rejects as `surveyStorage`, and with
- * `OwnerlessDataError` or `LogDirectoryUnformattedError`.
+ * Inspects the log directories before any is opened. Rejects like `surveyStorage`, and with `OwnerlessDataError` or
+ * `LogDirectoryUnformattedError`.
  */
 export async function surveyNode(
   { disk, logger, random, tools }: SurveyTools,
@@ -50,17 +50,18 @@ export async function surveyNode(
   if (own?.failure !== undefined) throw own.failure
   if (!own?.meta) throw new LogDirectoryUnformattedError(metadataDirectory)
   for (const { path } of passedOver) {
-    const message = 'another metadata log lies here, and metadata.log.dir passes it over'
+    const message = 'ignoring a metadata log outside metadata.log.dir'
     logger.log('warn', message, { path, used: metadataDirectory })
   }
   if (hasLostMetadata) {
-    const message = 'the metadata log is missing: this node fetches it from the other controllers'
+    const message = 'the metadata log is missing; fetching it from the other controllers'
     logger.log('warn', message, { path: metadataDirectory })
   }
   if (settings.givenUp.includes('*')) {
     const message =
-      `${GIVEN_UP}=* gives up every log directory that is missing at a start, even if its disk is only ` +
-      'unmounted. Remove the setting after this start; the Kubernetes operator removes its own'
+      `${GIVEN_UP}=* treats every log directory that is missing at startup as permanently lost, even if ` +
+      'its disk is only unmounted. Remove the setting after this start; the Kubernetes operator removes ' +
+      'its own'
     logger.log('warn', message)
   }
   const givenUp = givenUpDirectories(config, [...survey.away.values()])

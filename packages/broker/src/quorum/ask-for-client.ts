@@ -6,10 +6,13 @@ import { type Api, DecodeError, envelopeApi, envelopeRequest, Writer } from '@sa
 import { hostBytes } from '../security/host-bytes.ts'
 import { principalBytes } from '../security/principal-bytes.ts'
 
-/** At most, of an Envelope's header, lengths and address. */
+/** Upper bound on an Envelope's overhead: header, lengths and client address. */
 const ENVELOPE_BYTES = 128
 
-/** Sends a copy of a frame to the controller with the client's identity (KIP-590). Undefined without an answer. */
+/**
+ * Forwards a copy of a request frame to the controller with the client's identity (KIP-590). Resolves with
+ * undefined if there is no response.
+ */
 export function sendInEnvelope(
   channel: ControllerChannel,
   frame: Uint8Array,
@@ -17,7 +20,8 @@ export function sendInEnvelope(
   config: Pick<NodeConfig, 'number'>,
 ): Completion<Uint8Array | undefined> {
   const requestPrincipal = principalBytes(principal)
-  // The controller would close the connection that all clients of this broker share, at every retry.
+  // Do not send an oversized Envelope: on every retry the controller would close the connection that all clients
+  // share.
   const sizeBytes = frame.length + requestPrincipal.length + ENVELOPE_BYTES
   if (sizeBytes > config.number('socket.request.max.bytes')) {
     return Completion.of<Uint8Array | undefined>(undefined)
@@ -30,7 +34,7 @@ export function sendInEnvelope(
   return channel.ask(envelopeApi, request).map((response) => response?.responseData ?? undefined)
 }
 
-/** The same for a request that this broker has made up: the client's rights and quotas apply to it. */
+/** Sends a request built by this broker in an Envelope on a client's behalf, so the client's ACLs and quotas apply. */
 export function askForClient<Request, Response>(
   channel: ControllerChannel,
   {

@@ -5,7 +5,10 @@ import type { ConnectionInfo, Forwarder } from '@samsa/network'
 import type { RaftClient } from '@samsa/raft'
 import { sendInEnvelope } from './ask-for-client.ts'
 
-/** Sends what the controller decides there, with the identity of the client (KIP-590). */
+/**
+ * Forwards a client's request to the active controller in an Envelope (KIP-590), unless this node is the active
+ * controller.
+ */
 export class EnvelopeForwarder implements Forwarder {
   readonly #config: NodeConfig
   readonly #quorum: Pick<RaftClient, 'leaderAndEpoch'>

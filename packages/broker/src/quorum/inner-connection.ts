@@ -3,7 +3,7 @@ import type { ConnectionInfo, Principal } from '@samsa/network'
 
 const NOWHERE: Address = { host: '', port: 0 }
 
-/** Where requests come from that no connection of their own has brought. */
+/** Stands in for the connection of a request that has none: one inside an Envelope, or one from this node itself. */
 export class InnerConnection implements ConnectionInfo {
   readonly id = -1
   readonly listenerName: string
@@ -28,7 +28,7 @@ export class InnerConnection implements ConnectionInfo {
     this.softwareVersion = 'unknown'
   }
 
-  /** Whoever waits behind it is told by an answer in any case. */
+  /** Never calls back, because an inner connection does not close and its requests always get a response. */
   onClose(): () => void {
     return () => undefined
   }

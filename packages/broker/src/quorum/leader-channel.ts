@@ -6,7 +6,7 @@ import type { RaftClient } from '@samsa/raft'
 import type { ClientSecurity } from '@samsa/security'
 import type { LeaderWatch } from './leader-watch.ts'
 
-/** Answers for this node while it is the active controller. */
+/** Handles controller requests in-process while this node is the active controller. */
 export interface LocalController {
   ask<Request, Response>(
     api: Api<Request, Response>,
@@ -22,32 +22,29 @@ export interface LeaderChannelOptions {
   readonly quorum: Pick<RaftClient, 'leaderAddress' | 'leaderAndEpoch'>
   readonly leaders: LeaderWatch
   readonly local: LocalController
-  /** So long a controller is looked for and waited for; then there is no answer. */
+  /** Total time to find the active controller and get a response. After that the request resolves with undefined. */
   readonly answerMsMax: number
-  /**
-   * A connection on which one request waits for so long is given up, and the request goes again on a new one.
-   * `answerMsMax` where absent.
-   */
+  /** Timeout of one attempt, after which the request is retried on a new connection. Defaults to `responseMsMax`. */
   readonly attemptMsMax?: number | undefined
 }
 
-/** An answer that describes many topics is the largest. */
+/** Response size limit, large enough for a response that describes many topics. */
 const RESPONSE_BYTES_MAX = 100 * 1024 * 1024
-/** While no controller answers. */
+/** Retry delay while no active controller responds. */
 const RETRY_MS = 50
 
 /**
- * Requests to the active controller, which leads the quorum: within this node where that is itself, else on
- * one connection of its own. When another one leads, what waits goes to that.
+ * Sends requests to the active controller: in-process if that is this node, otherwise over a dedicated connection.
+ * Pending requests are retried on the new leader after a leader change.
  */
 export class LeaderChannel implements ControllerChannel {
   readonly #options: LeaderChannelOptions
   readonly #stopWatching: () => void
-  /** Woken early when another node leads. */
+  /** Wake-up callbacks of requests waiting to retry. A leader change calls them early. */
   readonly #pauses: Set<() => void>
   #connection: ClientConnection | undefined
   #isClosed: boolean
-  /** Called when the connection has ended, unless this channel hung up itself. */
+  /** Called when the connection closes, unless this channel closed it. */
   onDisconnected: () => void
 
   constructor(options: LeaderChannelOptions) {
@@ -71,7 +68,7 @@ export class LeaderChannel implements ControllerChannel {
     return completion
   }
 
-  /** What waits has no answer. */
+  /** Closes the channel. Pending requests resolve with undefined. */
   close(): void {
     this.#isClosed = true
     this.#stopWatching()
@@ -111,13 +108,16 @@ export class LeaderChannel implements ControllerChannel {
       const leftMs = Math.max(1, untilMs - this.#options.clock.monotonicMs())
       return await connection.send(api, connection.versionOf(api), request, leftMs)
     } catch (error) {
-      // Another controller may answer.
+      // Retry: another controller may have become active.
       if (error instanceof ClientError) return undefined
       throw error
     }
   }
 
-  /** A frozen controller accepts connections and answers nothing; the connection's own limit may end later. */
+  /**
+   * Waits for the connection to be ready, up to the request's deadline. A frozen controller accepts connections but
+   * never responds, and the connection's own timeout may be later.
+   */
   async #isReadyBy({ ready }: ClientConnection, untilMs: number): Promise<boolean> {
     const { clock } = this.#options
     const late = Promise.withResolvers<boolean>()
@@ -153,7 +153,7 @@ export class LeaderChannel implements ControllerChannel {
   #leaderChanged(): void {
     const address = this.#options.quorum.leaderAddress()
     const current = this.#connection
-    // A frozen controller would keep everybody waiting.
+    // Disconnect from the old leader: if it is frozen, pending requests would wait until they time out.
     if (current !== undefined && (address === undefined || !isSame(current.address, address))) {
       this.#hangUp()
     }

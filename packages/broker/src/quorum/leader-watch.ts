@@ -1,6 +1,6 @@
 import type { RaftListener } from '@samsa/raft'
 
-/** Calls back when another node leads the quorum, or none is known to. */
+/** Calls its subscribers when the quorum leader changes or becomes unknown. */
 export class LeaderWatch implements RaftListener {
   readonly #callbacks: Set<() => void>
 
@@ -8,7 +8,7 @@ export class LeaderWatch implements RaftListener {
     this.#callbacks = new Set()
   }
 
-  /** The returned function ends that. */
+  /** Subscribes to leader changes. Returns a function that unsubscribes. */
   onChange(callback: () => void): () => void {
     this.#callbacks.add(callback)
     return () => {

@@ -29,20 +29,20 @@ export interface QuorumListenerOptions extends Address {
   readonly net: Net
   readonly clock: Clock
   readonly logger: Logger
-  /** Of its frames; one of its own where absent. */
+  /** Pool for request frames. Defaults to a new pool. */
   readonly memory?: MemoryPool
   readonly clusterId: string
-  /** Under which the voters' endpoints are known. */
+  /** The listener name used in the voters' endpoints. */
   readonly listenerName: string
   readonly raft: RaftService
 }
 
-/** So much of what others send may be there at once. */
+/** Memory budget for incoming request frames. */
 const FRAME_BYTES_MAX = 16 * 1024 * 1024
 
 /**
- * A controller's listener that serves a replica of the metadata log and nothing besides: for quorums
- * without the rest of a node around them. What it does with connections and requests is what nodes do.
+ * A controller listener that serves only the Raft APIs, for running a quorum without full nodes. It uses the same
+ * connection and request handling as a node.
  */
 export class QuorumListener {
   readonly #name: string
@@ -53,7 +53,7 @@ export class QuorumListener {
     this.#server = serverOf(options)
   }
 
-  /** Rejects with `NetError` when the address cannot be had. */
+  /** Starts listening. Rejects with `NetError` if the address cannot be bound. */
   static async open(options: QuorumListenerOptions): Promise<QuorumListener> {
     const listener = new QuorumListener(options)
     await listener.#server.start()
@@ -64,7 +64,7 @@ export class QuorumListener {
     return this.#server.address(this.#name)!
   }
 
-  /** Ends its connections, too. */
+  /** Stops listening and closes all connections. */
   close(): Promise<void> {
     return this.#server.stop()
   }
@@ -78,7 +78,7 @@ function serverOf(options: QuorumListenerOptions): Server {
   )
   const loggers = new NamedLoggers(logger, loggerNames)
   const services: QuorumServices = {
-    // Replicas say themselves where they are reached.
+    // The advertised address is unused here, because Raft replicas report their own endpoints.
     advertised: (_, local) => local,
     nodeId: NO_NODE_ID,
     apiVersions,

@@ -19,38 +19,38 @@ export interface NetRaftTransportOptions {
   readonly logger: Logger
   readonly nodeId: NodeId
   readonly terms: WireTerms
-  /** `controller.quorum.request.timeout.ms`; connecting is part of it. */
+  /** `controller.quorum.request.timeout.ms`, including the time to connect. */
   readonly requestTimeoutMs: number
 }
 
-/** A connection to a replica. */
+/** A pooled connection to another Raft replica. */
 interface Line {
   readonly host: string
   readonly port: number
   readonly connection: ClientConnection
-  /** Somebody waits for an answer on it. */
+  /** Whether a request is in flight on this connection. */
   isBusy: boolean
-  /** With what the replica refused to look at the last request; 0 where it did not. */
+  /** Top-level error code of the last response; 0 if none. */
   refusedWith: number
 }
 
-/** To all replicas together; beyond it the one that was used least lately makes room. */
+/** Limit on connections to all replicas together. At the limit, the least recently used one is closed. */
 const LINES_MAX = 32
-/** The largest batch, or a piece of a snapshot, and what is around it. */
+/** Response size limit: the largest batch or snapshot chunk, plus overhead. */
 const RESPONSE_BYTES_MAX = 16 * 1024 * 1024
 
 const LACKS_ALTER =
-  'this controller cannot join the voters by itself: allow its principal Alter on the cluster, or add it to super.users'
+  'this controller is not authorized to add itself as a voter: allow its principal Alter on the cluster, or add it to super.users'
 
 /**
- * Requests to other replicas over the Net door. A connection has one request under way: what a replica
- * holds back (a fetch that finds nothing new) holds up nothing else, and what comes to nothing in time
- * takes its connection with it. Connections stay for the next request; one is dialled where none is free.
+ * Sends Raft requests over the Net door. Each connection has one request in flight, so a long-polling fetch blocks
+ * nothing else, and a timeout closes only that connection. Connections are reused; a new one is opened if none is
+ * free.
  */
 export class NetRaftTransport implements RaftTransport {
   readonly #options: NetRaftTransportOptions
   readonly #connecting: ClientConnectionOptions
-  /** By their last use. */
+  /** Open connections, least recently used first. */
   readonly #lines: Line[]
   #isClosed: boolean
 
@@ -123,7 +123,10 @@ export class NetRaftTransport implements RaftTransport {
     return line
   }
 
-  /** A person has to know of it: the replica is of another cluster, or does not let this one in. */
+  /**
+   * Logs a top-level error once per connection. It needs an operator: the peer is in another cluster, or denies
+   * this node access.
+   */
   #noteRefusal(line: Line, { api }: RaftRequest, { errorCode }: { errorCode: number }): void {
     if (errorCode === line.refusedWith) return
     line.refusedWith = errorCode
@@ -131,9 +134,9 @@ export class NetRaftTransport implements RaftTransport {
     const { host, port } = line
     const { logger, terms } = this.#options
     if (errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) {
-      const whose = `the data of this node are of cluster ${terms.clusterId}, and ${host}:${port} is of another`
+      const whose = `cluster id mismatch: this node's data belongs to cluster ${terms.clusterId}, but ${host}:${port} is in another cluster`
       const remedy =
-        'correct log.dirs or the addresses of the quorum, or format all nodes with one --cluster-id'
+        'correct log.dirs or the quorum addresses, or format all nodes with the same --cluster-id'
       return logger.log('warn', `${whose}: ${remedy}`)
     }
     if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
@@ -141,7 +144,7 @@ export class NetRaftTransport implements RaftTransport {
       return logger.log('warn', isJoining ? LACKS_ALTER : LACKS_CLUSTER_ACTION, { host, port, api })
     }
     const error = errorName(errorCode)
-    logger.log('warn', 'a replica of the quorum refuses', { host, port, api, error })
+    logger.log('warn', 'Raft request rejected by another replica', { host, port, api, error })
   }
 }
 

@@ -5,14 +5,14 @@ import type { ClientQuotaRecord } from '@samsa/protocol'
 import { meterIdleMsMax } from './meter.ts'
 import { RecentlyUsed } from './recently-used.ts'
 
-/** `connection_creation_rate`: new connections per second from one address (KIP-612). */
+/** Enforces `connection_creation_rate`, the limit on new connections per second from one IP address (KIP-612). */
 export class AddressQuota {
   readonly key: string
-  /** Since the node began. */
+  /** Connections rejected since the node started. */
   rejectedCount: number
   readonly #window: RateWindow
   readonly #logger: Logger
-  /** By canonical address; null is the default. */
+  /** Limits by canonical IP address. The null key holds the default. */
   readonly #limits: Map<string | null, number>
   readonly #rates: RecentlyUsed<SampledRate>
 
@@ -41,8 +41,8 @@ export class AddressQuota {
   }
 
   /**
-   * Counts a new connection and returns 0, or returns after how many milliseconds it is to be closed. The
-   * listeners of each role count apart, so that clients cannot lock out the quorum.
+   * Records a new connection and returns 0 or, if it exceeds the quota, the delay in milliseconds before it is
+   * closed. Broker and controller listeners are counted separately, so clients cannot lock out the quorum.
    */
   admit(role: 'broker' | 'controller', address: string, nowMs: number): number {
     if (this.#limits.size === 0) return 0

@@ -9,7 +9,7 @@ export interface Client {
   readonly clientId: string
 }
 
-/** Null for the default; undefined where the entity has no such part. */
+/** A user or client id in a quota entity: null for the default, undefined if the entity has no such part. */
 type Name = string | null | undefined
 
 interface Setting {
@@ -18,11 +18,11 @@ interface Setting {
   readonly isByClientId: boolean
 }
 
-/** One kind of quota, as `producer_byte_rate`: the limits that are set, and what clients have used of them. */
+/** One quota type, such as `producer_byte_rate`: its configured limits and the clients' usage. */
 export class ClientQuota {
   readonly key: string
   readonly window: RateWindow
-  /** By user, then by client id. */
+  /** Limits by user, then by client id. */
   readonly #settings: Map<Name, Map<Name, Setting>>
   readonly #meters: RecentlyUsed<Meter>
 
@@ -37,13 +37,13 @@ export class ClientQuota {
     return this.#settings.size > 0
   }
 
-  /** Replaces all limits. What clients have used goes on counting. */
+  /** Replaces all limits and keeps the recorded usage. */
   configure(records: readonly ClientQuotaRecord[]): void {
     this.#settings.clear()
     for (const { entity, value } of records) {
       const user = entityNameOf(entity, 'user')
       const clientId = entityNameOf(entity, 'client-id')
-      // Infinity, and the NaN that Apache Kafka accepts, would spoil the arithmetic.
+      // Infinity and NaN, which Apache Kafka accepts, would break the arithmetic.
       const limit = Number.isFinite(value) ? value : Number.MAX_SAFE_INTEGER
       const ofUser = this.#settings.get(user) ?? new Map<Name, Setting>()
       ofUser.set(clientId, {
@@ -56,12 +56,15 @@ export class ClientQuota {
     if (!this.isSet) this.#meters.clear()
   }
 
-  /** Per second; infinite without a quota. */
+  /** The client's limit per second; Infinity if no quota applies. */
   limitOf(client: Client): number {
     return this.#settingOf(client)?.limit ?? Infinity
   }
 
-  /** Undefined without a quota. Clients share a meter when they agree in the parts that its entity has. */
+  /**
+   * The meter that records this client's usage; undefined if no quota applies. Clients share a meter if they match
+   * on the parts (user, client id) of the quota's entity.
+   */
   meterOf(client: Client, nowMs: number): Meter | undefined {
     const setting = this.#settingOf(client)
     if (setting === undefined) return undefined
@@ -75,12 +78,15 @@ export class ClientQuota {
     return meter
   }
 
-  /** The most recently used last. */
+  /** All active meters, least recently used first. */
   meters(nowMs: number): Meter[] {
     return this.#meters.values(nowMs)
   }
 
-  /** Kafka's precedence: by user, then by client id; a name before the default, the default before none. */
+  /**
+   * Finds a client's quota using Kafka's precedence: user before client id, and for each an exact name, then the
+   * default, then none.
+   */
   #settingOf({ clientId, user }: Client): Setting | undefined {
     if (!this.isSet) return undefined
     return (
@@ -94,6 +100,6 @@ export class ClientQuota {
   }
 }
 
-/** Names may contain any separator, so their length goes first. */
+/** Prefixes a name with its length, because names can contain any separator. */
 const keyPart = (name: string | undefined): string =>
   name === undefined ? '-' : `${name.length}:${name}`

@@ -42,7 +42,7 @@ const clusterApiKeys: ReadonlySet<number> = new Set(
   ].map(({ key }) => key),
 )
 
-/** Requests that no quota applies to: those that open a connection, and those that keep the cluster running. */
+/** Identifies requests that are exempt from quotas: a connection's first ApiVersions, and requests between nodes. */
 export class Exemptions {
   readonly #greeted: WeakSet<ConnectionInfo>
 
@@ -52,7 +52,7 @@ export class Exemptions {
 
   covers(context: AuthorizingContext, request: unknown): boolean {
     const { apiKey, connection } = context
-    // Other nodes begin their connections with it, too, and may share their principal with clients.
+    // Other nodes also start their connections with ApiVersions, and may share a principal with throttled clients.
     if (apiKey === apiVersionsApi.key && !this.#greeted.has(connection)) {
       this.#greeted.add(connection)
       return true

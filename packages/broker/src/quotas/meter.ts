@@ -1,6 +1,6 @@
 import { type RateWindow, SampledRate, TokenBucket } from '@samsa/network'
 
-/** The clients that share one quota. A part that does not tell them apart is undefined. */
+/** The clients that share one quota. A field is undefined if the quota does not distinguish by it. */
 export interface QuotaGroup {
   readonly user: string | undefined
   readonly clientId: string | undefined
@@ -10,13 +10,13 @@ export interface QuotaGroup {
 export const meterIdleMsMax = ({ sampleMs, samplesMax }: RateWindow): number =>
   Math.max(3_600_000, sampleMs * samplesMax)
 
-/** What one group of clients has used of one quota. */
+/** One client group's usage of one quota. */
 export class Meter {
   readonly group: QuotaGroup
   readonly rate: SampledRate
-  /** Only mutations take from it. */
+  /** Token bucket, used only by the controller mutation quota. */
   readonly bucket: TokenBucket
-  /** Per second, as of the latest request. */
+  /** The limit per second, as of the latest request. */
   limit: number
   readonly #throttleMs: SampledRate
   readonly #throttles: SampledRate
@@ -35,7 +35,7 @@ export class Meter {
     this.#throttles.record(1, nowMs)
   }
 
-  /** Of the throttled requests in the window; 0 without any. */
+  /** Average throttle time of the throttled requests in the window; 0 if there were none. */
   averageThrottleMs(nowMs: number): number {
     return this.#throttleMs.sum(nowMs) / Math.max(1, this.#throttles.sum(nowMs))
   }

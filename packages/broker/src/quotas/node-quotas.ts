@@ -20,9 +20,9 @@ import { type ChargedQuotas, RequestCharge } from './request-charge.ts'
 import { ThrottledConnections } from './throttled-connections.ts'
 
 /**
- * The quotas of the metadata, enforced on one node. The dispatcher asks for a `RequestCharge` for each
- * request; that records on the `Meter` which a `ClientQuota` finds for the client, and hands a connection
- * that is over its quota to `ThrottledConnections`.
+ * Enforces the cluster's client quotas on one node. The dispatcher gets a `RequestCharge` for each request. The
+ * charge records usage on the client's `Meter`, found by a `ClientQuota`, and passes a connection that exceeds its
+ * quota to `ThrottledConnections`.
  */
 export class NodeQuotas
   implements ChargedQuotas, MetadataPublisher, RequestQuotas<AuthorizingContext['services']>
@@ -67,7 +67,7 @@ export class NodeQuotas
     const ofClients = [this.produce, this.fetch, this.request, this.mutation]
     for (const quota of [...ofClients, this.addresses]) quota.configure(byKey.get(quota.key) ?? [])
     this.isActive = ofClients.some(({ isSet }) => isSet)
-    // Requests must not run before the other publishers have this image too.
+    // Resume connections only after the other metadata publishers have seen this image.
     this.#clock.endOfTurn(() => this.throttled.resumeRelieved())
   }
 

@@ -1,7 +1,7 @@
 /** Clients choose their ids, so both the number of keys and their length need a limit. */
 const ENTRIES_MAX = 20_000
 const KEY_CHARACTERS_MAX = 4 * 1024 * 1024
-/** An entry moves to the end of the order at most this often. */
+/** An entry's position in the LRU order is updated at most this often. */
 const REORDER_MS = 1000
 
 interface Entry<Value> {
@@ -9,10 +9,10 @@ interface Entry<Value> {
   usedMs: number
 }
 
-/** A map that forgets entries when they are idle, and the least recently used ones when it is full. */
+/** An LRU map that also evicts idle entries. */
 export class RecentlyUsed<Value> {
   readonly #idleMsMax: number
-  /** In order of use. */
+  /** Entries, least recently used first. */
   readonly #entries: Map<string, Entry<Value>>
   #keyCharacters: number
 
@@ -32,7 +32,7 @@ export class RecentlyUsed<Value> {
     return entry.value
   }
 
-  /** For a key that `get` has not found. */
+  /** Adds an entry. The key must not be in the map. */
   add(key: string, value: Value, nowMs: number): Value {
     this.#entries.set(key, { value, usedMs: nowMs })
     this.#keyCharacters += key.length
@@ -40,7 +40,7 @@ export class RecentlyUsed<Value> {
     return value
   }
 
-  /** The most recently used last. */
+  /** All values, least recently used first. */
   values(nowMs: number): Value[] {
     this.#trim(nowMs)
     return Array.from(this.#entries.values(), ({ value }) => value)

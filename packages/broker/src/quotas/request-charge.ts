@@ -11,7 +11,7 @@ import type { Client, ClientQuota } from './client-quota.ts'
 import type { Meter } from './meter.ts'
 import type { ThrottledConnections } from './throttled-connections.ts'
 
-/** What the requests of a node are charged to. */
+/** The quotas that a request is charged against. */
 export interface ChargedQuotas {
   readonly produce: ClientQuota
   readonly fetch: ClientQuota
@@ -30,14 +30,14 @@ const strictSince: ReadonlyMap<number, number> = new Map([
 
 /** A millisecond of work in every second is a tenth of a percent. */
 const PERCENT_PER_MS = 0.1
-/** Answers carry it as an int32. */
+/** Throttle times are an int32 in responses. */
 const THROTTLE_MS_MAX = 0x7fffffff
-/** A fetch that finds its quota used up reads so many seconds' worth, and is throttled for as long. */
+/** A fetch whose quota is exhausted still reads this many seconds' worth of quota, and is throttled accordingly. */
 const FETCH_SECONDS_MIN = 0.1
 
 /**
- * Charges one request. A connection has several requests under way, so it pauses as soon as a quota is
- * exceeded, not when the answer leaves; the answer names what is left of the pause.
+ * Charges one request against the quotas. A connection can have several requests in flight, so it is paused as soon
+ * as a quota is exceeded, not when the response is sent. The response carries the remaining throttle time.
  */
 export class RequestCharge implements Charge, Client {
   readonly user: string
@@ -46,12 +46,12 @@ export class RequestCharge implements Charge, Client {
   readonly #quotas: ChargedQuotas
   readonly #context: RequestContext<unknown>
   readonly #connection: ThrottledConnection | undefined
-  /** A producer without acks gets no throttle time: as in Apache Kafka only its bytes count. */
+  /** Whether the request time quota applies. As in Apache Kafka, an acks=0 produce is charged only for its bytes. */
   readonly #countsTime: boolean
-  /** Since when the event loop works for this request; −1 while it does not. */
+  /** When the event loop started working on this request; −1 while it is not. */
   #workingSinceMs: number
   #untilMs: number
-  /** Records of a fetch that were charged; −1 when they were withheld. */
+  /** Record bytes charged for a fetch; −1 if the records were withheld. */
   #fetchedBytes: number
 
   constructor(
@@ -87,16 +87,19 @@ export class RequestCharge implements Charge, Client {
     this.#workingSinceMs = nowMs
     const response = answer as { readonly throttleTimeMs?: number }
     if (response.throttleTimeMs === undefined) return answer
-    // The controller's answer to a forwarded request may bring a throttle time.
+    // The controller's response to a forwarded request can already have a throttle time.
     const quota = strictSince.has(this.#context.apiKey) ? quotas.mutation : quotas.request
     this.#throttle(quota, undefined, response.throttleTimeMs, nowMs)
-    // Without a throttle time, clients take an empty answer to a full fetch for a broken one.
+    // Clients treat an empty response to a full fetch as invalid unless it has a throttle time.
     const leastMs = this.#fetchedBytes < 0 ? 1 : 0
     const throttleTimeMs = Math.max(leastMs, Math.round(this.#untilMs - nowMs))
     return throttleTimeMs === 0 ? answer : { ...response, throttleTimeMs }
   }
 
-  /** Too late for this answer's throttle time: the next request pays. */
+  /**
+   * Records the encoding time and response overhead. The throttle time is already set, so they count toward the
+   * next request.
+   */
   encoded(sizeBytes: number): void {
     const nowMs = this.#quotas.nowMs()
     this.#recordTime(nowMs)
@@ -119,7 +122,7 @@ export class RequestCharge implements Charge, Client {
     const meter = fetch.meterOf(this, nowMs)
     if (meter === undefined) return true
     const { limit, rate } = meter
-    // A batch that is larger than the whole window would never fit: it goes first and is paid for afterwards.
+    // A batch larger than the whole quota window would never fit, so it is sent first and throttled afterwards.
     const isOnCredit = sizeBytes > this.#windowBytes(meter) && rate.room(limit, nowMs) >= 0
     rate.record(sizeBytes, nowMs)
     const delayMs = rate.delayMs(limit, nowMs)
@@ -149,7 +152,7 @@ export class RequestCharge implements Charge, Client {
     return true
   }
 
-  /** What a client may fetch at once after a quiet window. */
+  /** The most bytes that a client can fetch at once after an idle window. */
   #windowBytes({ limit }: Meter): number {
     const { sampleMs, samplesMax } = this.#quotas.fetch.window
     return (limit * (samplesMax - 1) * sampleMs) / 1000
@@ -177,7 +180,7 @@ export class RequestCharge implements Charge, Client {
     )
   }
 
-  /** Ends a stretch of work; returns the meter that it went to, if any. */
+  /** Records the time spent on the request so far. Returns the meter that was charged, if any. */
   #recordTime(nowMs: number): Meter | undefined {
     const sinceMs = this.#workingSinceMs
     if (!this.#countsTime || sinceMs < 0) return undefined

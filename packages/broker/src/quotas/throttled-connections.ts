@@ -2,20 +2,20 @@ import type { Clock, Timer } from '@samsa/base'
 import type { ThrottledConnection } from '@samsa/network'
 import type { Client, ClientQuota } from './client-quota.ts'
 
-/** A connection that is not read may be dead without the node noticing: this bounds how long it stays. */
+/** Limit on a pause. A paused connection is not read, so the node cannot detect that it has died. */
 const PAUSE_MS_MAX = 600_000
 
 interface Pause {
   readonly quota: ClientQuota
   readonly client: Client
-  /** That the client has exceeded. */
+  /** The limit that the client exceeded. */
   readonly limit: number
   readonly untilMs: number
   readonly timer: Timer
   stopWatching: (() => void) | undefined
 }
 
-/** Connections from which no request is taken until their throttle time is over (KIP-219). */
+/** Tracks throttled connections, which are not read until their throttle time ends (KIP-219). */
 export class ThrottledConnections {
   readonly #clock: Clock
   readonly #pauses: Map<ThrottledConnection, Pause>
@@ -31,7 +31,7 @@ export class ThrottledConnections {
     return count
   }
 
-  /** Of two pauses the one that ends later holds. */
+  /** Pauses a connection. If it is already paused, the later end time applies. */
   pause(
     connection: ThrottledConnection,
     throttleMs: number,
@@ -47,7 +47,7 @@ export class ThrottledConnections {
     const pause: Pause = { quota, client, limit, untilMs, timer, stopWatching: undefined }
     this.#pauses.set(connection, pause)
     connection.beginThrottle()
-    // Last, since it calls back at once when the connection has ended.
+    // Register this last, because `onClose` calls back immediately if the connection is already closed.
     pause.stopWatching = connection.onClose(() => this.#resume(connection))
   }
 

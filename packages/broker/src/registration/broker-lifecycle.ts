@@ -22,24 +22,27 @@ import type { ImageConditions } from './image-conditions.ts'
 import { explainRegistrationError, RegistrationError } from './registration-error.ts'
 import { LACKS_CLUSTER_ACTION } from '../security/authorizer.ts'
 
-/** What this node says of itself as a broker. */
+/** The data that a broker sends in its registration and heartbeats. */
 export interface BrokerDescription {
   readonly clusterId: string
-  /** Fresh at every start of the process. */
+  /** Random id, generated at every process start. */
   readonly incarnationId: Uuid
-  /** `broker.rack`. */
+  /** The value of `broker.rack`. */
   readonly rack: string | null
-  /** From the marker of a clean stop; −1 if there was none, or if records have been lost since (KIP-966). */
+  /**
+   * The broker epoch from the clean shutdown marker; −1 if there is none, or if records have been lost since
+   * (KIP-966).
+   */
   previousBrokerEpoch(): number
-  /** What other nodes and clients are told to dial. */
+  /** The advertised listeners. */
   endpoints(): readonly EndpointImage[]
   /** `directory.id` of each log directory that is online. */
   directories(): readonly Uuid[]
-  /** Of those that were registered and are lost. */
+  /** Ids of registered log directories that have gone offline. */
   lostDirectories(): readonly Uuid[]
-  /** Online, and given no new replicas (KIP-1066). */
+  /** Ids of online log directories that get no new replicas (KIP-1066). */
   cordonedDirectories(): readonly Uuid[]
-  /** For unclean recovery. */
+  /** This broker's logs of leaderless partitions, reported for unclean recovery. */
   leaderlessLogs(): readonly LeaderlessLog[]
 }
 
@@ -55,32 +58,38 @@ export interface BrokerLifecycleOptions {
   readonly heartbeatMs: number
   /** `initial.broker.registration.timeout.ms`. */
   readonly registrationMsMax: number
-  /** Another process has registered with this node id. The node has to stop: both would lead its partitions. */
+  /**
+   * Called when another process has registered with this node id. This node must stop, or both would lead its
+   * partitions.
+   */
   readonly onReplaced: (error: RegistrationError) => void
 }
 
-/** Another process may still be known by this id: its session has to end first. */
+/** Delay between registration attempts, for example while the session of a previous process with this id expires. */
 const REGISTER_AGAIN_MS = 100
-/** While something is about to change, the controller is asked more often. */
+/** Heartbeat interval while the broker waits to be unfenced or to shut down. */
 const IMPATIENT_MS = 20
-/** A controlled shutdown that gets no further than that is given up: others take over all the same. */
+/** Timeout of a controlled shutdown. The broker then stops anyway, and its partitions fail over. */
 const LEAVING_MS_MAX = 30_000
-/** Where a whole cluster stops, the controllers may be gone first; an election is shorter. */
+/**
+ * A controlled shutdown ends if no controller responds for this long, as when the whole cluster stops. An election
+ * takes less time.
+ */
 const UNANSWERED_MS_MAX = 2500
 const LOOK_MS = 100
 
 /**
- * This broker in the eyes of the active controller (KIP-631).
+ * A broker's registration state with the active controller (KIP-631).
  *
- * | state | its heartbeats say | becomes |
+ * | state | heartbeats request | next state |
  * | --- | --- | --- |
- * | unregistered | none | fenced: `register` |
- * | fenced | keep clients away | opening: `open` · leaving: `leave` |
- * | opening | let clients in | open, once the controller has let them in |
- * | open | let clients in | leaving: `leave` |
- * | leaving | take my partitions | gone, once the controller says that it may stop |
+ * | unregistered | (none are sent) | fenced, on `register` |
+ * | fenced | stay fenced | opening, on `open`; leaving, on `leave` |
+ * | opening | unfence | open, once the controller has unfenced the broker |
+ * | open | stay unfenced | leaving, on `leave` |
+ * | leaving | controlled shutdown | gone, once the controller allows the shutdown |
  *
- * A registered broker is gone as soon as the metadata has a later registration of another process.
+ * A registered broker also becomes gone when the metadata has a later registration from another process.
  */
 type State = 'fenced' | 'gone' | 'leaving' | 'open' | 'opening' | 'unregistered'
 
@@ -90,13 +99,13 @@ export class BrokerLifecycle {
   #brokerEpoch: number
   #timer: Timer | undefined
   #isBeating: boolean
-  /** Something has changed since the heartbeat that is under way. */
+  /** Whether the state changed after the in-flight heartbeat was sent. */
   #isStale: boolean
-  /** With which error heartbeats were answered last; 0 for none. */
+  /** Error code of the last heartbeat; 0 if none. */
   #refusedWith: number
-  /** When a controller has last answered one; counts while this broker leaves. */
+  /** Time of the last heartbeat response. Used during controlled shutdown. */
   #answeredMs: number
-  /** With which error the last try to register was answered; 0 for none. */
+  /** Error code of the last registration attempt; 0 if none. */
   #registrationError: number
   readonly #gone: PromiseWithResolvers<void>
 
@@ -113,12 +122,12 @@ export class BrokerLifecycle {
     this.#gone = Promise.withResolvers<void>()
   }
 
-  /** −1 before it has registered. */
+  /** The broker epoch; −1 before registration. */
   get brokerEpoch(): number {
     return this.#brokerEpoch
   }
 
-  /** Why it still has to wait before it may join, where somebody can do something about it. */
+  /** Why the broker cannot join yet, if there is a cause that the operator can fix. */
   get obstacle(): string | undefined {
     if (this.#registrationError !== ErrorCode.NONE) return this.#explain(this.#registrationError)
     return refusedHeartbeats[this.#refusedWith]
@@ -135,7 +144,7 @@ export class BrokerLifecycle {
   }
 
   /**
-   * Registers as a fenced broker; resolves once this node's own image has it. Rejects with
+   * Registers as a fenced broker, and resolves once this node's metadata image has the registration. Rejects with
    * `RegistrationError`.
    */
   async register(): Promise<void> {
@@ -171,16 +180,19 @@ export class BrokerLifecycle {
     this.close()
     const why = `another process has registered with node.id=${nodeId}`
     onReplaced(
-      new RegistrationError(`Broker ${nodeId} stops: ${why}. Give each node an id of its own.`),
+      new RegistrationError(`Broker ${nodeId} is stopping: ${why}. Give each node a unique id.`),
     )
   }
 
-  /** Says anew what it is, and stays as open as it was: there may be more room for it now. */
+  /**
+   * Registers again without changing the fencing state, after a `metadata.version` upgrade has added registration
+   * fields.
+   */
   async registerAgain(): Promise<void> {
     if (this.#state !== 'unregistered' && this.#state !== 'gone') await this.#registerOnce()
   }
 
-  /** Lets clients in; resolves once this node's own image says so. */
+  /** Requests unfencing, and resolves once this node's metadata image shows the broker as unfenced. */
   async open(): Promise<void> {
     const { conditions, nodeId } = this.#options
     if (this.#state !== 'fenced') return
@@ -193,7 +205,7 @@ export class BrokerLifecycle {
     if (this.#state === 'opening') this.#state = 'open'
   }
 
-  /** Hands its partitions over; resolves once it leads none, or nobody answers any more. */
+  /** Performs a controlled shutdown. Resolves once the broker leads no partitions, or no controller responds. */
   async leave(): Promise<void> {
     if (this.#state === 'unregistered' || this.#state === 'gone') return this.close()
     this.#state = 'leaving'
@@ -213,14 +225,14 @@ export class BrokerLifecycle {
     clock.setTimer(LOOK_MS, () => this.#leaveWhenAlone())
   }
 
-  /** No heartbeat any more. */
+  /** Stops sending heartbeats. */
   close(): void {
     this.#state = 'gone'
     this.#timer?.cancel()
     this.#gone.resolve()
   }
 
-  /** The controller learns of it now, not with the next heartbeat. */
+  /** Sends a heartbeat now instead of waiting for the next interval. */
   tell(): void {
     if (this.#isBeating) this.#isStale = true
     else this.#beat()
@@ -275,7 +287,7 @@ export class BrokerLifecycle {
     channel.ask(brokerHeartbeatApi, request).whenSettled(
       (response) => this.#beaten(response),
       (error) => {
-        this.#options.logger.log('error', 'a heartbeat broke', { error: error.message })
+        this.#options.logger.log('error', 'broker heartbeat failed', { error: error.message })
         this.#beaten(undefined)
       },
     )
@@ -301,13 +313,12 @@ export class BrokerLifecycle {
     if (errorCode === this.#refusedWith) return
     this.#refusedWith = errorCode
     if (errorCode === ErrorCode.NONE || this.#state === 'leaving') return
-    const why =
-      refusedHeartbeats[errorCode] ?? 'the controller does not take the heartbeats of this broker'
+    const why = refusedHeartbeats[errorCode] ?? "the controller rejected this broker's heartbeat"
     this.#options.logger.log('warn', why, { error: errorName(errorCode) })
   }
 }
 
-/** A broker that is no longer registered has nothing to hand over. */
+/** Whether a heartbeat response ends a controlled shutdown. An unregistered broker has no leadership to transfer. */
 function endsShutdown(response: BrokerHeartbeatResponse | undefined): boolean {
   return (
     response === undefined ||
@@ -321,10 +332,10 @@ const refusedHeartbeats: Readonly<Record<number, string>> = {
   [ErrorCode.STALE_BROKER_EPOCH]:
     'this broker was unregistered, or another process has registered with its node id',
   [ErrorCode.REQUEST_TIMED_OUT]:
-    'no active controller answers: a majority of the controllers has to run and to be reached from here',
+    'no active controller is responding: a majority of the controllers must be running and reachable from this node',
 }
 
-/** To try again would change nothing. */
+/** Registration errors that a retry cannot fix. */
 const final: ReadonlySet<number> = new Set([
   ErrorCode.INCONSISTENT_CLUSTER_ID,
   ErrorCode.INVALID_REGISTRATION,

@@ -19,23 +19,23 @@ export interface ControllerRegistrarOptions {
   readonly nodeId: NodeId
   readonly logger: Logger
   readonly channel: ControllerChannel
-  /** Fresh at every start of the process. */
+  /** Random id, generated at every process start. */
   readonly incarnationId: Uuid
-  /** What other nodes are told to dial. */
+  /** The advertised controller listeners. */
   readonly endpoints: readonly EndpointImage[]
 }
 
 /**
- * Has the metadata say where this controller is and what it can run (KIP-919): whenever the image has no
- * registration of this life of it, and `metadata.version` has a place for one.
+ * Registers this controller's listeners and features (KIP-919) whenever the metadata image lacks a registration of
+ * this incarnation and `metadata.version` supports one.
  */
 export class ControllerRegistrar implements MetadataPublisher {
   readonly name = 'controller registration'
   readonly #options: ControllerRegistrarOptions
   #isAsking: boolean
-  /** This life of the controller was known once. */
+  /** Whether this incarnation has been registered at some point. */
   #wasRegistered: boolean
-  /** Another process has registered since. */
+  /** Whether another process has since registered with this node id. */
   #isReplaced: boolean
   #image: MetadataImage | undefined
 
@@ -52,7 +52,7 @@ export class ControllerRegistrar implements MetadataPublisher {
     this.#registerWhereNeeded()
   }
 
-  /** Whether the image has this life of the controller, or no place for it. */
+  /** Whether the metadata image has this incarnation's registration, or does not support controller registration. */
   isRegistered({ cluster, features }: MetadataImage): boolean {
     const { incarnationId, nodeId } = this.#options
     if (!hasControllerRegistration(features.metadataVersion)) return true
@@ -61,19 +61,22 @@ export class ControllerRegistrar implements MetadataPublisher {
 
   #registerWhereNeeded(): void {
     const [image, { nodeId }] = [this.#image, this.#options]
-    // Before the first level is committed there is nobody to register with.
+    // There is no active controller to register with until `metadata.version` is committed.
     if (image === undefined || image.features.metadataVersion === 0) return
     if (this.isRegistered(image)) this.#wasRegistered = true
     else if (this.#wasRegistered && image.cluster.controllers.has(nodeId)) this.#giveWay()
     else if (!this.#isAsking) this.#register()
   }
 
-  /** Two processes that both insist would fill the metadata log. */
+  /**
+   * Stops registering after another process has taken this node id. If both kept registering, they would fill the
+   * metadata log.
+   */
   #giveWay(): void {
     if (this.#isReplaced) return
     this.#isReplaced = true
     const { logger, nodeId } = this.#options
-    logger.log('error', `another controller runs with node.id=${nodeId}: stop one of the two`)
+    logger.log('error', `another controller is running with node.id=${nodeId}: stop one of the two`)
   }
 
   #register(): void {
@@ -85,13 +88,13 @@ export class ControllerRegistrar implements MetadataPublisher {
 
   async #ask(): Promise<void> {
     const { channel, logger } = this.#options
-    // Once all have been told of the change that brought it here.
+    // Wait until all metadata publishers have seen the change that triggered this registration.
     await Promise.resolve()
     const response = await channel.ask(controllerRegistrationApi, this.#request()).toPromise()
     const { errorCode = ErrorCode.REQUEST_TIMED_OUT, errorMessage = null } = response ?? {}
-    // The next change of the metadata tries again.
+    // The next metadata change triggers a retry.
     if (errorCode !== ErrorCode.NONE) {
-      logger.log('warn', 'this controller is not registered', { errorCode, errorMessage })
+      logger.log('warn', 'controller registration failed', { errorCode, errorMessage })
     }
   }
 

@@ -5,7 +5,10 @@ interface Waiting {
   readonly resolve: () => void
 }
 
-/** For whoever waits until this node's image says something. Subscribe it behind those who act on the image. */
+/**
+ * Lets callers wait until the metadata image satisfies a condition. Subscribe it after the publishers that act on
+ * the image.
+ */
 export class ImageConditions implements MetadataPublisher {
   readonly name = 'conditions'
   #image: MetadataImage | undefined
@@ -25,7 +28,7 @@ export class ImageConditions implements MetadataPublisher {
     for (const { resolve } of met) resolve()
   }
 
-  /** Resolves once `holds`; at once where it does now. */
+  /** Resolves once the metadata image satisfies `holds`, immediately if it already does. */
   when(holds: (image: MetadataImage) => boolean): Promise<void> {
     if (this.#image !== undefined && holds(this.#image)) return Promise.resolve()
     return new Promise((resolve) => {

@@ -6,15 +6,18 @@ export interface ReachCheck {
   readonly dial: Dial
   readonly logger: Logger
   readonly cluster: ClusterImage
-  /** What this broker has registered. */
+  /** The endpoints that this broker has registered. */
   readonly endpoints: readonly EndpointImage[]
   readonly interBrokerListenerName: string
 }
 
-/** Others cannot say it where somebody reads it: this broker dials what they are told to dial. */
+/**
+ * Warns if this broker's advertised address is shared with another broker or unreachable. The broker tests its own
+ * address, so that the warning appears in the log of the misconfigured node.
+ */
 export async function checkReach(check: ReachCheck): Promise<void> {
   const { cluster, dial, endpoints, interBrokerListenerName, logger } = check
-  // A broker that is alone is dialled by nobody, and may have an address for clients outside only.
+  // A single broker gets no inter-broker connections, and its address may be reachable only by external clients.
   if (cluster.brokers.size < 2) return
   for (const { name } of endpoints) {
     const conflict = describeSharedAddress(cluster, name, endpoints)
@@ -26,17 +29,20 @@ export async function checkReach(check: ReachCheck): Promise<void> {
   const warn = (why: string): void =>
     logger.log(
       'warn',
-      `the other brokers are told to dial ${name}://${addressText(endpoint)}, ${why}: correct advertised.listeners`,
+      `this broker advertises ${name}://${addressText(endpoint)} to other brokers, ${why}: correct advertised.listeners`,
     )
   const elsewhere = [...cluster.brokers.values()]
     .flatMap((broker) => broker.endpoints)
     .find((other) => other.name === name && !isLoopback(other.host))
   if (isLoopback(host) && elsewhere !== undefined) {
-    warn(`which leads here from this machine only, and one of them is at ${elsewhere.host}`)
-  } else if ((await dial(endpoint)) !== 'reached') warn('which cannot be reached from here')
+    warn(`which is a loopback address, but another broker is at ${elsewhere.host}`)
+  } else if ((await dial(endpoint)) !== 'reached') warn('which is unreachable from this broker')
 }
 
-/** Undefined unless several unfenced brokers advertise the address that `endpoints` has for the listener. */
+/**
+ * Returns a warning if several unfenced brokers advertise this broker's address for the listener, otherwise
+ * undefined.
+ */
 export function describeSharedAddress(
   { brokers }: ClusterImage,
   listenerName: string,

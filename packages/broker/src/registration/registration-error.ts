@@ -3,7 +3,7 @@ import { type EndpointImage, type MetadataImage, supportedFeatures } from '@sams
 import { ErrorCode, errorName } from '@samsa/protocol'
 import { LACKS_CLUSTER_ACTION } from '../security/authorizer.ts'
 
-/** The controller does not let this node into the cluster. */
+/** The controller has rejected this broker's registration, or another process has replaced it. */
 export class RegistrationError extends BrokerError {
   override readonly name = 'RegistrationError'
   readonly code = 'NODE_REGISTRATION_REFUSED'
@@ -16,8 +16,8 @@ export interface RegisteringBroker {
 }
 
 /**
- * The cause and its remedy. A BrokerRegistration response has only an error code, which can have several causes:
- * the broker's own copy of the metadata shows which one applies.
+ * Returns the cause of a registration error and how to fix it. The response has only an error code, which can have
+ * several causes, so the broker's own metadata is used to find the right one.
  */
 export function explainRegistrationError(
   errorCode: number,
@@ -26,9 +26,12 @@ export function explainRegistrationError(
 ): string {
   switch (errorCode) {
     case ErrorCode.INCONSISTENT_CLUSTER_ID:
-      return 'the controllers are of another cluster. Correct controller.quorum.voters or controller.quorum.bootstrap.servers, or take the log directories that belong to it.'
+      return 'the controllers belong to another cluster. Correct controller.quorum.voters or controller.quorum.bootstrap.servers, or use the log directories that belong to that cluster.'
     case ErrorCode.DUPLICATE_BROKER_REGISTRATION:
-      return `another process with node.id=${broker.nodeId} is alive. Give each node an id of its own. If that process was just killed, its session ends after broker.session.timeout.ms.`
+      return (
+        `another process with node.id=${broker.nodeId} is running. Give each node a unique id. If that ` +
+        'process was just killed, its session expires after broker.session.timeout.ms.'
+      )
     case ErrorCode.CLUSTER_AUTHORIZATION_FAILED:
       return `${LACKS_CLUSTER_ACTION}.`
     case ErrorCode.INVALID_REGISTRATION:
@@ -36,9 +39,9 @@ export function explainRegistrationError(
     case ErrorCode.UNSUPPORTED_VERSION:
       return explainUnsupportedFeature(image)
     case ErrorCode.REQUEST_TIMED_OUT:
-      return 'no active controller has answered within initial.broker.registration.timeout.ms.'
+      return 'no active controller responded within initial.broker.registration.timeout.ms.'
     default:
-      return `the controller answers ${errorName(errorCode)}; its log says why.`
+      return `the controller returned ${errorName(errorCode)}. See the controller's log for the reason.`
   }
 }
 
@@ -60,9 +63,9 @@ function explainInvalidRegistration(
   }
   const unreachable = endpoints.find(({ host, port }) => host === '' || port === 0)
   if (unreachable !== undefined) {
-    return `listener ${unreachable.name} has no address that others can dial. Correct advertised.listeners.`
+    return `listener ${unreachable.name} has no address that other nodes can connect to. Correct advertised.listeners.`
   }
-  return 'the controller answers INVALID_REGISTRATION, and its log says why. The usual cause is a log directory that was copied from another broker with its directory.id.'
+  return 'the controller returned INVALID_REGISTRATION; see its log for the reason. The usual cause is a log directory that was copied from another broker with its directory.id.'
 }
 
 function explainUnsupportedFeature({ features }: MetadataImage): string {
@@ -72,5 +75,5 @@ function explainUnsupportedFeature({ features }: MetadataImage): string {
     const remedy = level > max ? 'Lower' : 'Raise'
     return `the cluster has finalized ${name} at level ${level}, and this release supports ${min} to ${max}. ${remedy} the level with kafka-features.`
   }
-  return 'the cluster has finalized features that this release does not have. Lower their levels with kafka-features.'
+  return 'the cluster has finalized features that this release does not support. Lower their levels with kafka-features.'
 }

@@ -6,10 +6,7 @@ import {
   type MetadataPublisher,
 } from '@samsa/metadata'
 
-/**
- * Calls `renew` when a rise of `metadata.version` has a place for what this broker could not say when it
- * registered: its log directories.
- */
+/** Calls `renew` when a `metadata.version` upgrade allows this broker to register its log directories. */
 export class RegistrationRenewal implements MetadataPublisher {
   readonly name = 'registration'
   readonly #nodeId: NodeId
@@ -26,7 +23,7 @@ export class RegistrationRenewal implements MetadataPublisher {
 
   #isIncomplete({ cluster, features }: MetadataImage): boolean {
     const broker = cluster.brokers.get(this.#nodeId)
-    // Unregistered: it comes back with all it has to say.
+    // An unregistered broker sends its directories when it next registers.
     if (broker === undefined) return false
     return hasDirectoryAssignment(features.metadataVersion) && broker.directories.length === 0
   }

@@ -3,7 +3,10 @@ import type { QuorumVoter } from '@samsa/config'
 import type { MetadataDelta, MetadataImage, MetadataPublisher } from '@samsa/metadata'
 import type { RaftClient } from '@samsa/raft'
 
-/** After a start the metadata has the registrations of before, until each controller has renewed its own. */
+/**
+ * Delay before a mismatch is logged. After a restart, the metadata has old registrations until each controller
+ * renews its own.
+ */
 const SETTLE_MS = 10_000
 
 export interface VotersCheckOptions {
@@ -15,9 +18,9 @@ export interface VotersCheckOptions {
 }
 
 /**
- * Nodes do not tell each other their `controller.quorum.voters`. Where the list names another port than the
- * controller of that id has registered, either two lists differ, or two processes have one id. A
- * contradiction is logged once it has lasted.
+ * Warns if `controller.quorum.voters` contradicts the metadata for ten seconds. Nodes do not exchange this setting.
+ * If it lists a different port than a controller has registered, either two nodes have different lists or two
+ * processes share an id.
  */
 export class VotersCheck implements MetadataPublisher {
   readonly name = 'voters check'
@@ -53,13 +56,13 @@ export class VotersCheck implements MetadataPublisher {
   }
 }
 
-/** From `kraft.version` 1 on the metadata log says who votes. */
+/** From `kraft.version` 1 the metadata log defines the voters, and the static list is ignored. */
 function overruledComplaint({ listed, quorum }: VotersCheckOptions): string | undefined {
   const [named, voting] = [idsText(listed.map(({ id }) => id)), idsText(quorum.voters())]
   if (named === voting) return undefined
   return (
-    `controller.quorum.voters names ${named} and has no effect: the metadata log gives a vote to ${voting}, ` +
-    'and the cluster needs a majority of those'
+    `controller.quorum.voters lists ${named} but is ignored: the metadata log defines the voters as ` +
+    `${voting}, and the cluster needs a majority of those`
   )
 }
 
@@ -74,8 +77,8 @@ function membersComplaint(
   // Before metadata.version 3.7 controllers do not register.
   if (cluster.controllers.size === 0 || named === joined) return undefined
   return (
-    `controller.quorum.voters names ${named}, and the controllers that have joined the cluster are ${joined}: ` +
-    'see that all nodes have the same list'
+    `controller.quorum.voters lists ${named}, but the registered controllers are ${joined}: use the same ` +
+    'list on all nodes'
   )
 }
 
@@ -83,7 +86,7 @@ function idsText(ids: readonly number[]): string {
   return ids.toSorted((one, other) => one - other).join(', ')
 }
 
-/** Undefined where the list agrees with what controllers say of themselves. */
+/** Returns a warning if a listed voter's port differs from the one that controller registered, otherwise undefined. */
 export function votersComplaint(
   voters: readonly QuorumVoter[],
   { cluster }: Pick<MetadataImage, 'cluster'>,
@@ -93,8 +96,8 @@ export function votersComplaint(
     const [registered] = endpoints
     if (registered === undefined || endpoints.some((it) => it.port === port)) continue
     return (
-      `controller.quorum.voters names ${id}@${addressText({ host, port })}, and controller ${id} says that it ` +
-      `is at ${addressText(registered)}: give all nodes the same list, and each an id of its own`
+      `controller.quorum.voters lists ${id}@${addressText({ host, port })}, but controller ${id} ` +
+      `registered ${addressText(registered)}: use the same list on all nodes, and a unique id for each`
     )
   }
   return undefined

@@ -1,13 +1,13 @@
 import type { Authorizer, Principal, Resource } from '@samsa/network'
 
-/** Kafka's name of the one cluster resource. */
+/** The cluster resource, with the fixed name that Kafka uses. */
 export const CLUSTER: Resource = { type: 'cluster', name: 'kafka-cluster' }
 
 export const topicResource = (name: string): Resource => ({ type: 'topic', name })
 
 export const groupResource = (name: string): Resource => ({ type: 'group', name })
 
-/** No `authorizer.class.name`: everything is allowed. */
+/** The authorizer used if `authorizer.class.name` is not set. */
 export const allowEverything: Authorizer = {
   isEnabled: false,
   isReady: true,
@@ -17,11 +17,11 @@ export const allowEverything: Authorizer = {
 }
 
 /**
- * Of the requests that a node sends to its own controller. This very object is trusted, not its name, so
- * no login and no Envelope can claim it.
+ * The principal of requests that a node sends to its own controller. It is trusted by object identity, not by name,
+ * so no login or Envelope can claim it.
  */
 export const THIS_NODE: Principal = { type: 'Node', name: 'self' }
 
-/** For the log of a node that a controller answers with CLUSTER_AUTHORIZATION_FAILED. */
+/** Logged by a node that gets CLUSTER_AUTHORIZATION_FAILED from a controller. */
 export const LACKS_CLUSTER_ACTION =
-  "a controller denies ClusterAction to this node's principal: add it to super.users on all nodes (the controller's log names it)"
+  "a controller denied ClusterAction to this node's principal: add the principal to super.users on all nodes (see the controller's log for its name)"

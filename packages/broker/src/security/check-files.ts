@@ -12,7 +12,10 @@ import { readTlsEnds } from './tls/tls-ends.ts'
 import { TlsInputs } from './tls/tls-inputs.ts'
 import { tlsPropertiesOf, tlsUsesOf } from './tls/tls-uses.ts'
 
-/** The errors that `reportConfig` cannot see without keystores and the JAAS file; none where it finds others. */
+/**
+ * Checks the keystores and the JAAS file, which `reportConfig` does not read. Returns no errors if the
+ * configuration is otherwise invalid.
+ */
 export async function checkSecurityFiles(
   sources: ConfigSources,
   { clock, disk, net }: Pick<Doors, 'clock' | 'disk'> & { readonly net: { tls(): TlsServing } },

@@ -2,7 +2,7 @@ import { canonicalIp } from '@samsa/base'
 
 const GROUPS = 8
 
-/** An address as 4 or 16 bytes; four zeros where the text is none. */
+/** Encodes an IP address as 4 or 16 bytes. Text that is not an IP address becomes 0.0.0.0. */
 export function hostBytes(host: string): Uint8Array {
   const address = canonicalIp(host) ?? '0.0.0.0'
   if (!address.includes(':')) return Uint8Array.from(address.split('.'), Number)
@@ -10,7 +10,7 @@ export function hostBytes(host: string): Uint8Array {
   return Uint8Array.from(groups.flatMap((group) => [group >> 8, group & 0xff]))
 }
 
-/** The text of 4 or 16 bytes as Java writes it, IPv6 in eight groups; '' for anything else. */
+/** Formats 4 or 16 address bytes as Java does, with IPv6 in eight groups. Returns '' for other lengths. */
 export function hostText(bytes: Uint8Array): string {
   if (bytes.length === 4) return bytes.join('.')
   if (bytes.length !== 2 * GROUPS) return ''

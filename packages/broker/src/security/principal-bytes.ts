@@ -9,7 +9,7 @@ import {
 
 const VERSION = 0
 
-/** As Kafka's default principal builder writes it: a version, then the principal. */
+/** Serializes a principal like Kafka's default principal builder: a version, then the principal data. */
 export function principalBytes({ type, name, isTokenAuthenticated }: Principal): Uint8Array {
   const writer = new Writer()
   writer.int16(VERSION)
@@ -22,7 +22,7 @@ export function principalBytes({ type, name, isTokenAuthenticated }: Principal):
   return writer.finishBytes()
 }
 
-/** Undefined where it is none, or of another builder. */
+/** Deserializes a principal. Returns undefined if the bytes are invalid or come from another principal builder. */
 export function principalOf(bytes: Uint8Array | null): Principal | undefined {
   if (bytes === null) return undefined
   try {

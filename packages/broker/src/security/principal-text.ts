@@ -1,6 +1,6 @@
 import type { Principal } from '@samsa/network'
 
-/** As records and ACLs name it. */
+/** Formats a principal as in metadata records and ACLs, such as `User:alice`. */
 export const principalText = ({ type, name }: Principal): string => `${type}:${name}`
 
 export function principalOfText(text: string): Principal {

@@ -57,7 +57,7 @@ test.each<[string | undefined, number, string, string | null]>([
   expect(listAfter(current, operation, value)).toBe(after)
 })
 
-test('a list with an entry appended and subtracted again is as it was', () => {
+test('appending and then subtracting an entry restores the list', () => {
   const entry = fc.stringMatching(/^[a-z]{1,4}$/)
   fc.assert(
     fc.property(fc.uniqueArray(entry, { maxLength: 8 }), entry, (entries, extra) => {
@@ -70,13 +70,13 @@ test('a list with an entry appended and subtracted again is as it was', () => {
   )
 })
 
-test('long lists are altered in time that grows with their length alone', () => {
+test('altering a long list takes linear time', () => {
   const many = Array.from({ length: 50_000 }, (_, index) => `e${index}`).join(',')
   expect(listAfter(many, subtract, many)).toBe('')
   expect(String(listAfter(many, append, many)).length).toBe(many.length)
 })
 
-test('new values replace, add and remove, and leave the others', () => {
+test('new values replace, add and remove configs, and leave the others unchanged', () => {
   const current = new Map([
     ['a', '1'],
     ['b', '2'],
@@ -100,7 +100,7 @@ test('new values replace, add and remove, and leave the others', () => {
   )
 })
 
-test('after AlterConfigs a resource sets what the request named, and nothing else', () => {
+test('after AlterConfigs a resource has exactly the configs in the request', () => {
   const configs = fc.dictionary(fc.constantFrom('a', 'b', 'c', 'd'), fc.string({ maxLength: 2 }))
   fc.assert(
     fc.property(configs, configs, (before, named) => {
@@ -117,7 +117,7 @@ test('after AlterConfigs a resource sets what the request named, and nothing els
   )
 })
 
-test('a topic gets a record for each config whose value differs, and only for those', () => {
+test('a topic gets a record only for each config whose value changes', () => {
   const cluster = clusterWithTopic()
   cluster.configure(2, 't', { 'retention.ms': '5', 'segment.ms': '6' })
   const { records } = decide(cluster, [
@@ -147,7 +147,7 @@ test('a topic gets a record for each config whose value differs, and only for th
   ])
 })
 
-test('a broker gets a record for every change, under the plain form of its id', () => {
+test('a broker gets a record for every change, under its normalized id', () => {
   const cluster = new Cluster()
   cluster.configure(4, '1', { 'log.retention.ms': '5' })
   const { records, response } = decide(cluster, [[4, '01', [['log.retention.ms', set, '5']]]])
@@ -162,7 +162,7 @@ test('a broker gets a record for every change, under the plain form of its id', 
   expect(response.responses[0]).toMatchObject({ resourceName: '01', errorCode: 0 })
 })
 
-test('one resource that is refused does not hold up the others', () => {
+test('a rejected resource does not affect the others', () => {
   const cluster = clusterWithTopic()
   const { records, response } = decide(cluster, [
     [2, 'gone', [['retention.ms', set, '5']]],
@@ -173,7 +173,7 @@ test('one resource that is refused does not hold up the others', () => {
   expect(records).toHaveLength(1)
 })
 
-test('a request that would take more records than one operation may write changes nothing', () => {
+test('a request that exceeds the record limit of one operation changes nothing', () => {
   const changes = Array.from({ length: 10_001 }, (_, index) => [`k${index}`, set, 'x'] as const)
   const { records, response } = decide(clusterWithTopic(), [
     [4, '', changes],
@@ -183,7 +183,7 @@ test('a request that would take more records than one operation may write change
   expect(response.responses.map(({ errorCode }) => errorCode)).toEqual([44, 44])
 })
 
-test('with eligible leader replicas min.insync.replicas is set for the whole cluster or not at all', () => {
+test('with eligible leader replicas, min.insync.replicas can only be set cluster-wide and cannot be removed', () => {
   const cluster = new Cluster()
   const answer = (name: string, operation: number): unknown =>
     decide(cluster, [[4, name, [['min.insync.replicas', operation, '2']]]]).response.responses.map(
@@ -200,7 +200,7 @@ test('with eligible leader replicas min.insync.replicas is set for the whole clu
   expect(answer('', set)).toEqual([[0, null]])
 })
 
-test('a stored value that would be refused today does not hinder a good one', () => {
+test('an invalid stored value does not block a valid change', () => {
   const cluster = new Cluster()
   cluster.configure(4, '', { 'message.max.bytes': 'x' })
   const { response } = decide(cluster, [[4, '', [['log.retention.ms', set, '5']]]])
@@ -212,7 +212,7 @@ test.each([
   [16, 'm', 'interval.ms', 'from.the.future'],
   [32, 'g', 'consumer.session.timeout.ms', 'consumer.assignor.offload.enable'],
 ])(
-  'of resource %d "%s" %s can be altered, whatever other releases stored',
+  'resource %d "%s": %s can be altered despite keys stored by other releases',
   (type, name, key, other) => {
     const cluster = clusterWithTopic()
     cluster.configure(type, name, { [other]: 'x' })
@@ -225,7 +225,7 @@ test.each([
   },
 )
 
-test('remote storage that Apache had switched on may go only with its data', () => {
+test('remote storage enabled by Apache Kafka can be disabled only if its data is deleted', () => {
   const layers = layersOf(startupWith(), new Cluster().image.configs)
   const existing = new Map([['remote.storage.enable', 'true']])
   const off = new Map([['remote.storage.enable', 'false']])
@@ -239,7 +239,7 @@ test('remote storage that Apache had switched on may go only with its data', () 
   expect(validateTopicConfigs(cleanly, layers, existing)).toBeNull()
 })
 
-test('a lag of compaction is checked against what the topic inherits', () => {
+test('the compaction lag is validated against inherited values', () => {
   const cluster = new Cluster()
   cluster.configure(4, '', { 'log.cleaner.max.compaction.lag.ms': '5' })
   const layers = layersOf(startupWith(), cluster.image.configs)
@@ -263,6 +263,6 @@ test.each([
   ],
   ['a.b_c-D9', null],
   ['x'.repeat(249), null],
-])('of the topic name "%s" is said: %s', (name, complaint) => {
+])('topic name "%s" gives the error: %s', (name, complaint) => {
   expect(topicNameProblem(name)).toBe(complaint)
 })

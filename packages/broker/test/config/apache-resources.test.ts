@@ -6,13 +6,13 @@ import { ConfigClient } from './support/config-client.ts'
 
 const session = resourcesSession()
 
-/** An operation that nobody knows is the client's fault, and told so; a null pointer there. */
+/** Samsa reports an unknown operation as a client error. Apache Kafka throws a NullPointerException. */
 const unknownOperation = [
   42,
   'Unknown operation type 9 is not allowed for the BROKER_LOGGER resource',
 ]
 
-test('groups, client metrics, loggers and whole configurations are dealt with as Apache Kafka does', () => {
+test('group, client metrics, logger and AlterConfigs requests match a recording of Apache Kafka', () => {
   const startup = loadStaticConfig({ propertiesText: session.properties })
   if (!startup.ok) throw new AggregateError(startup.failure)
   const client = new ConfigClient({ startup: startup.value })

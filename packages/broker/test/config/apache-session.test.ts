@@ -42,12 +42,13 @@ function create({ cluster, config }: ConfigClient, step: CreateStep): CreateStep
   })
 }
 
-/** Apache's answer as ours would be: what we say otherwise, on purpose. */
+/** Adjusts Apache Kafka's response for Samsa's intentional differences. */
 function adapted(config: ToldConfig): ToldConfig {
   const [name, value, source, isReadOnly, ...rest] = config
-  // Listeners do not change while a node of ours runs.
+  // Samsa's listeners cannot change at runtime.
   const isFixedHere = name === 'listeners' || name === 'listener.security.protocol.map'
-  // Apache forgets a static value once a better synonym is set dynamically, and tells of it as a source.
+  // Apache Kafka loses a static value once a higher-precedence synonym is set dynamically, but still reports a
+  // static source.
   const isForgotten = name === 'log.retention.hours' && value === '168' && source === 4
   return [name, isForgotten ? '100' : value, source, isReadOnly || isFixedHere, ...rest]
 }
@@ -57,16 +58,16 @@ const fixed = (name: string): [number, string] => [
   `Cannot update these configs dynamically: [${name}]`,
 ]
 
-/** What we answer where Apache refuses in another way, or refuses what we take: by `changeId`. */
+/** Samsa's result, by `changeId`, for changes that Apache Kafka rejects differently or that only Samsa accepts. */
 const otherAnswers: ReadonlyMap<string, readonly [number, string | null]> = new Map<
   string,
   [number, string | null]
 >([
-  // Of several unknown names Apache complains of the first in the order of a Java hash table.
+  // With several unknown names, Apache Kafka reports the first in Java hash table order.
   ['2 t1 0:foo=10,0:bar=5', [40, 'Unknown topic config name: foo']],
-  // Class names of Java are no loggers here.
+  // Java class names are not logger names in Samsa.
   ['8 1 1:kafka.server.KafkaApis=null', [40, 'Logger kafka.server.KafkaApis does not exist!']],
-  // A null pointer there.
+  // Apache Kafka throws a NullPointerException here.
   ['2 t1 7:retention.ms=1', [42, 'Unknown operations type 7']],
   ['4 1 0:listeners=PLAINTEXT://:1', fixed('listeners')],
   ['4  0:listeners=PLAINTEXT://:1', fixed('listeners')],
@@ -97,7 +98,7 @@ function expectedAnswers(step: AlterStep): AlterStep['result'] {
 const strangers: readonly number[] = [0, 1, 3, 99]
 const describes = session.steps.filter((step) => 'describe' in step)
 
-test('a session of altering and describing is answered as Apache Kafka answered it', () => {
+test('altering and describing configs matches a recording of Apache Kafka', () => {
   const client = new ConfigClient({ startup: startup() })
   client.cluster.registerBroker()
   for (const step of session.steps) {
@@ -117,7 +118,7 @@ test('a session of altering and describing is answered as Apache Kafka answered 
   }
 })
 
-test('one resource of a type that Kafka does not have fails a whole DescribeConfigs request', () => {
+test('one unknown resource type fails the whole DescribeConfigs request', () => {
   const client = new ConfigClient({ startup: startup() })
   const wrong = describes.filter((step) => step.describe.some(([type]) => strangers.includes(type)))
   expect(wrong).toHaveLength(4)
@@ -131,7 +132,7 @@ test('one resource of a type that Kafka does not have fails a whole DescribeConf
   }
 })
 
-test('a request that only validates writes no record, and says the same', () => {
+test('a validate-only request writes no record and returns the same result', () => {
   const client = new ConfigClient({ startup: startup() })
   const { cluster } = client
   cluster.createTopic('t1')

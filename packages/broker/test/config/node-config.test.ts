@@ -26,7 +26,7 @@ function nodeWith(changes: Readonly<Record<string, string | undefined>> = {}): {
   return { config, cluster }
 }
 
-test('a value is that of this broker, else of all brokers, else the static one, else the default', () => {
+test('precedence is per-broker, cluster-wide, static, default', () => {
   const { config, cluster } = nodeWith({ 'message.max.bytes': ' 2000000 ' })
   expect(config.number('message.max.bytes')).toBe(2_000_000)
   cluster.configure(BROKER, '', { 'message.max.bytes': '3000000' })
@@ -41,7 +41,7 @@ test('a value is that of this broker, else of all brokers, else the static one, 
   expect(nodeWith().config.number('message.max.bytes')).toBe(1_048_588)
 })
 
-test('a setting in several units counts in its best one, in the unit of that one', () => {
+test('synonyms in different units resolve by precedence and convert to the primary unit', () => {
   const { config, cluster } = nodeWith({ 'log.retention.hours': '2' })
   expect(config.number('log.retention.ms')).toBe(7_200_000)
   cluster.configure(BROKER, '', { 'log.retention.ms': '5' })
@@ -52,7 +52,7 @@ test('a setting in several units counts in its best one, in the unit of that one
   expect(minutes.config.number('log.flush.interval.ms')).toBe(Number.MAX_SAFE_INTEGER)
 })
 
-test('values come with the type of their key', () => {
+test('values have the type of their key', () => {
   const { config } = nodeWith({ 'auto.create.topics.enable': ' FALSE ' })
   expect(config.flag('auto.create.topics.enable')).toBe(false)
   expect(config.flag('delete.topic.enable')).toBe(true)
@@ -71,11 +71,11 @@ test.each<[string, (config: LayeredNodeConfig) => unknown]>([
   ['a number as a flag', (config) => config.flag('num.partitions')],
   ['a text as a list', (config) => config.list('compression.type')],
   ['a number without a value', (config) => config.number('num.replica.alter.log.dirs.threads')],
-])('asking for %s is a bug of ours', (_, ask) => {
+])('reading %s fails an assertion', (_, ask) => {
   expect(() => ask(nodeWith().config)).toThrow(AssertionError)
 })
 
-test('dynamic values that would be refused have no effect', () => {
+test('invalid dynamic values have no effect', () => {
   const { config, cluster } = nodeWith()
   cluster.configure(BROKER, '', {
     'message.max.bytes': 'x',
@@ -87,7 +87,7 @@ test('dynamic values that would be refused have no effect', () => {
   expect(config.number('log.retention.ms')).toBe(5)
 })
 
-test('a listener of keys is called when a value in force changes, and only then', () => {
+test('a change listener is called only when an effective value changes', () => {
   const { config, cluster } = nodeWith({ 'message.max.bytes': '5' })
   const seen: number[] = []
   const stop = config.onChange(['message.max.bytes', 'log.retention.ms'], () => {
@@ -109,7 +109,7 @@ test('a listener of keys is called when a value in force changes, and only then'
   expect(seen).toEqual([6, 7])
 })
 
-test('a listener of log.retention.hours hears of log.retention.ms, whose kin it is', () => {
+test('a listener for log.retention.hours is called when its synonym log.retention.ms changes', () => {
   const { config, cluster } = nodeWith()
   let calls = 0
   config.onChange(['log.retention.hours'], () => calls++)
@@ -117,7 +117,7 @@ test('a listener of log.retention.hours hears of log.retention.ms, whose kin it 
   expect(calls).toBe(1)
 })
 
-test('limits made of several keys are the same object until a dynamic value changes', () => {
+test('a live value keeps its identity until a dynamic config changes', () => {
   const { config, cluster } = nodeWith()
   const limits = config.live((now) => ({
     count: now.number('max.connections'),
@@ -132,7 +132,7 @@ test('limits made of several keys are the same object until a dynamic value chan
   expect(limits()).toBe(limits())
 })
 
-test('unknown dynamic keys change nothing and disturb nobody', () => {
+test('unknown dynamic keys change nothing and call no listener', () => {
   const { config, cluster } = nodeWith()
   let calls = 0
   config.onChange(['message.max.bytes'], () => calls++)
@@ -141,7 +141,7 @@ test('unknown dynamic keys change nothing and disturb nobody', () => {
   expect(config.layers.clusterDefault.get('foo')).toBe('bar')
 })
 
-test('the defaults of a topic are those of Kafka', () => {
+test("topic defaults match Kafka's", () => {
   const { config } = nodeWith()
   expect(config.topics.of('t')).toEqual({
     log: defaultLogConfig,
@@ -159,7 +159,7 @@ test('the defaults of a topic are those of Kafka', () => {
   })
 })
 
-test('what a topic sets itself wins over the broker, and topics that set nothing share one object', () => {
+test('topic overrides win over broker defaults, and topics without overrides share one object', () => {
   const { config, cluster } = nodeWith({
     'log.retention.hours': '1',
     'log.segment.bytes': '2000000',
@@ -191,24 +191,24 @@ test.each([
   [{ 'compression.type': 'lz4' }, 9],
   [{ 'compression.type': 'snappy' }, null],
   [{ 'compression.type': 'uncompressed' }, null],
-])('the effort of %j is %s', (overrides, level) => {
+])('the compression level of %j is %s', (overrides, level) => {
   const { config, cluster } = nodeWith()
   cluster.configure(TOPIC, 't', overrides)
   expect(config.topics.of('t').compressionLevel).toBe(level)
 })
 
-test('retention without bound is -1, however it is said', () => {
+test('any negative retention is normalized to -1', () => {
   const { config } = nodeWith({ 'log.retention.hours': '-5', 'log.retention.bytes': '-7' })
   expect(config.topics.of('t').log).toMatchObject({ retentionMs: -1, retentionBytes: -1 })
 })
 
-test('a topic value that cannot be read leaves the inherited one', () => {
+test('an invalid topic override leaves the inherited value', () => {
   const { config, cluster } = nodeWith()
   cluster.configure(TOPIC, 't', { 'retention.ms': 'x', 'no.such.config': '1', 'segment.ms': '9' })
   expect(config.topics.of('t').log).toMatchObject({ retentionMs: 604_800_000, segmentMs: 9 })
 })
 
-test('subscribers hear of each topic that changed, or of all where a broker value did', () => {
+test('subscribers are notified per changed topic, or for all topics when a broker default changes', () => {
   const { config, cluster } = nodeWith()
   const heard: (readonly [string | null, number])[] = []
   const stop = config.topics.subscribe((topic) => {
@@ -232,7 +232,7 @@ test('subscribers hear of each topic that changed, or of all where a broker valu
   expect(heard).toHaveLength(4)
 })
 
-test('a topic with values of its own follows the broker in the others', () => {
+test('a topic with overrides still inherits its other values from the broker', () => {
   const { config, cluster } = nodeWith()
   cluster.configure(TOPIC, 'a', { 'retention.ms': '5' })
   expect(config.topics.of('a').log.segmentMs).toBe(604_800_000)
@@ -240,7 +240,7 @@ test('a topic with values of its own follows the broker in the others', () => {
   expect(config.topics.of('a').log).toMatchObject({ retentionMs: 5, segmentMs: 77 })
 })
 
-test('a topic that is deleted and made again begins without the old values', () => {
+test('a recreated topic starts without the old overrides', () => {
   const { config, cluster } = nodeWith()
   cluster.createTopic('a')
   cluster.configure(TOPIC, 'a', { 'retention.ms': '5' })
@@ -248,7 +248,7 @@ test('a topic that is deleted and made again begins without the old values', () 
   expect(config.topics.of('a')).toBe(config.topics.of('never'))
 })
 
-test('a listener already sees every value of the change that it is told of', () => {
+test('a change listener sees all values of the change', () => {
   const { config, cluster } = nodeWith()
   let seen: unknown
   config.onChange(['log.retention.ms'], () => {
@@ -258,7 +258,7 @@ test('a listener already sees every value of the change that it is told of', () 
   expect(seen).toEqual([2, 2])
 })
 
-test('limits of network and log come from the keys, and their defaults are the parts’ own', () => {
+test('the default network and log limits match those of their packages', () => {
   const { config } = nodeWith()
   expect(netLimitsOf(config)).toEqual(defaultNetLimits)
   expect({ ...defaultLogLimits, ...logLimitsOf(config) }).toEqual(defaultLogLimits)
@@ -267,7 +267,7 @@ test('limits of network and log come from the keys, and their defaults are the p
   expect(netLimitsOf(never).connectionIdleMsMax).toBe(Number.MAX_SAFE_INTEGER)
 })
 
-test('request memory has room for the largest request, unless somebody says how much there is', () => {
+test('request memory fits the largest request unless it is configured explicitly', () => {
   const frame = { 'socket.request.max.bytes': '400000000' }
   expect(frameBudgetOf(nodeWith().config).largeFramesBytesMax).toBe(268_435_456)
   expect(frameBudgetOf(nodeWith(frame).config).largeFramesBytesMax).toBe(800_000_000)
@@ -275,7 +275,7 @@ test('request memory has room for the largest request, unless somebody says how 
   expect(frameBudgetOf(set).largeFramesBytesMax).toBe(300_000_000)
 })
 
-test('what is said of one listener holds for it, whatever is said later of all', () => {
+test('a listener-prefixed value overrides later changes of the unprefixed key', () => {
   const own = 'listener.name.internal.max.connections'
   const { config, cluster } = nodeWith({ [own]: '5' })
   const maxima = (): unknown => {
@@ -289,7 +289,7 @@ test('what is said of one listener holds for it, whatever is said later of all',
   expect(maxima()).toEqual([7, 6, 7])
 })
 
-test('overrides by the names of hosts, which Apache Kafka may have stored, have no effect', () => {
+test('per-IP overrides with host names, which Apache Kafka may have stored, have no effect', () => {
   const { config, cluster } = nodeWith()
   const key = 'max.connections.per.ip.overrides'
   cluster.configure(BROKER, '', { [key]: 'kafka.example:200' })
@@ -298,7 +298,7 @@ test('overrides by the names of hosts, which Apache Kafka may have stored, have 
   expect(connectionLimitsOf(config, []).perAddressOverrides).toEqual(new Map([['10.0.0.1', 200]]))
 })
 
-test('connections are unlimited by default, and overrides are read by address', () => {
+test('connections are unlimited by default, and overrides are parsed by address', () => {
   const { listeners, ...limits } = connectionLimitsOf(nodeWith().config, [])
   expect({ ...limits, listeners }).toEqual(unlimitedConnections)
   const overrides = 'localhost:3, 10.0.0.1:200 ,0:0:0:0:0:0:0:1:4'

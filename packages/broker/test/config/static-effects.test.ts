@@ -20,7 +20,7 @@ import { GroupConfig } from '@samsa/coordinator'
 import { fetchLimitsOf, fetchSettingsOf } from '@samsa/replica'
 import { startupWith } from '@samsa/config/test-support'
 
-/** What the parts of a node are bounded by. */
+/** All limits of a node's components, given these config changes. */
 function boundsWith(changes: Readonly<Record<string, string>>): ReadonlyMap<string, unknown> {
   const config = new LayeredNodeConfig(startupWith(changes), silentLogger)
   const { retention, ...snapshots } = snapshotLimitsOf(config)
@@ -66,7 +66,7 @@ function boundsWith(changes: Readonly<Record<string, string>>): ReadonlyMap<stri
 
 const defaults = boundsWith({})
 
-/** Keys that bound a part of the node from its start on: a value, and the one bound that it moves. */
+/** Static keys that set a limit: a test value, and the one limit that it changes. */
 const effects: readonly (readonly [
   key: string,
   value: number | boolean,
@@ -146,7 +146,7 @@ const effects: readonly (readonly [
   ['socket.send.buffer.bytes', 90_000, 'net.sendBufferBytes'],
 ]
 
-test.for(effects)('%s=%s moves %s and nothing else', ([key, value, bound, becomes = value]) => {
+test.for(effects)('%s=%s changes %s and nothing else', ([key, value, bound, becomes = value]) => {
   const moved = [...boundsWith({ [key]: String(value) })].filter(
     ([name, now]) => now !== defaults.get(name),
   )
@@ -164,7 +164,7 @@ const saslConfig = 'packages/config/test/sasl-config.test.ts'
 const oauth = 'packages/security/test/oauth.test.ts'
 const made = 'packages/broker/test/handlers/metadata.test.ts'
 
-/** Keys that are no bounds: the test that sees what they do. */
+/** Keys that are not limits, each with the test file that covers it. */
 const seenElsewhere: Readonly<Record<string, string>> = {
   'allow.everyone.if.no.acl.found': 'test/sim/acls.test.ts',
   'authorizer.class.name': 'test/sim/acls.test.ts',
@@ -240,7 +240,7 @@ const seenElsewhere: Readonly<Record<string, string>> = {
   'unclean.leader.election.interval.ms': duties,
 }
 
-test('every key in use that is read at start has a test that sees what it does', () => {
+test('every used static key is covered by a test', () => {
   const bounds = new Set(effects.map(([key]) => key))
   const used = describedKeys().filter(({ isUsed, update }) => isUsed && update === 'read-only')
   expect(used.length).toBeGreaterThan(60)

@@ -42,7 +42,7 @@ function told(client: ConfigClient, ...configurationKeys: string[]): unknown[] {
   return (results[0]?.configs ?? []).map((one) => [one.name, one.value, one.configSource])
 }
 
-test.each([0, 1, 2])('AlterConfigs v%i sets a topic back to what it does not name', (version) => {
+test.each([0, 1, 2])('AlterConfigs v%i resets the topic configs that it omits', (version) => {
   const client = new ConfigClient()
   client.cluster.createTopic('t')
   client.cluster.configure(TOPIC, 't', {
@@ -71,7 +71,7 @@ test.each([0, 1, 2])('AlterConfigs v%i sets a topic back to what it does not nam
   })
 })
 
-test('a resource that AlterConfigs names twice is refused, and others of the request are not', () => {
+test('AlterConfigs rejects a duplicate resource and still applies the others', () => {
   const client = new ConfigClient()
   for (const name of ['t', 'other']) client.cluster.createTopic(name)
   const request = topicRequest({ 'retention.ms': '5' }, false, 't', 'other', 't')
@@ -81,7 +81,7 @@ test('a resource that AlterConfigs names twice is refused, and others of the req
   expect(client.config.topics.of('other').log.retentionMs).toBe(5)
 })
 
-test('levels of loggers change at once, those below follow, and no record is written', () => {
+test('logger levels change immediately, child loggers inherit them, and no record is written', () => {
   const client = new ConfigClient()
   const change = (name: string, operation: number, value: string | null): unknown =>
     client.alter(alterRequest([[BROKER_LOGGER, '1', [[name, operation, value]]]]), 1).responses[0]
@@ -96,7 +96,7 @@ test('levels of loggers change at once, those below follow, and no record is wri
   expect(client.records).toEqual([])
 })
 
-test('whoever may not describe the cluster is told of no resource', () => {
+test('ListConfigResources returns CLUSTER_AUTHORIZATION_FAILED to an unauthorized client', () => {
   const authorizer = denyEverything
   const client = new ConfigClient({ authorizer })
   client.cluster.createTopic('t')

@@ -25,7 +25,7 @@ function controller(options: AdminNodeOptions = {}): AdminNode {
   return node
 }
 
-/** Broker 1 says that it alone is in sync. */
+/** A request from broker 1 to shrink the ISR to itself. */
 function shrinking(node: AdminNode, version: number) {
   const brokerEpoch = node.bench.image.cluster.brokers.get(nodeId(1))!.epoch
   const replica = alterPartitionRequestTopicPartitionNewIsrReplica({ brokerId: 1, brokerEpoch })
@@ -35,7 +35,7 @@ function shrinking(node: AdminNode, version: number) {
   return alterPartitionRequest({ brokerId: 1, brokerEpoch, topics })
 }
 
-test('a leader changes who is in sync, in every version', async () => {
+test('a leader changes the ISR, in every version', async () => {
   for (const version of [2, 3]) {
     using node = controller()
     const answer = await node.ask(alterPartitionApi, version, shrinking(node, version))
@@ -49,7 +49,7 @@ test('a leader changes who is in sync, in every version', async () => {
   }
 })
 
-test('only the active controller answers, and only who acts for the cluster', async () => {
+test('AlterPartition requires the active controller and ClusterAction', async () => {
   using forbidding = controller({ authorizer: allowing('alter cluster kafka-cluster') })
   const forbidden = await forbidding.ask(alterPartitionApi, 3, shrinking(forbidding, 3))
   expect(forbidden.errorCode).toBe(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)

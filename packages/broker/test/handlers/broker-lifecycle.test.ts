@@ -41,7 +41,7 @@ const metadataVersion = (min: number, max: number) =>
     maxSupportedVersion: max,
   })
 
-/** Broker 7, as it registers when it starts. */
+/** The registration request of broker 7. */
 function registration(fields: Partial<BrokerRegistrationRequest> = {}): BrokerRegistrationRequest {
   return brokerRegistrationRequest({
     brokerId: 7,
@@ -58,10 +58,10 @@ function registration(fields: Partial<BrokerRegistrationRequest> = {}): BrokerRe
 }
 
 describe('a broker', () => {
-  test('is fenced once it is registered and serves once it wants to, in every version', async () => {
+  test('is fenced after registering and unfenced on request, in every version', async () => {
     for (const version of versions(brokerRegistrationApi)) {
       using node = controller()
-      // Directories are told from v2 on.
+      // Log directories are sent from v2.
       if (version < 2) node.bench.write([level('metadata.version', 16)])
       const registered = await node.ask(brokerRegistrationApi, version, registration())
       const { brokerEpoch, errorCode } = registered
@@ -151,11 +151,11 @@ describe('a broker', () => {
     }
   })
 
-  test('keeps its node id from other processes while it is alive', async () => {
+  test('blocks other processes from using its node id while it is alive', async () => {
     using node = controller()
     const another = registration({ incarnationId: testUuid(2) })
     const first = await node.ask(brokerRegistrationApi, 4, registration())
-    // Not heard of yet: the process may have ended before its first heartbeat.
+    // No heartbeat yet, so the first process may already have exited.
     const { brokerEpoch } = await node.ask(brokerRegistrationApi, 4, another)
     expect(brokerEpoch).toBeGreaterThan(first.brokerEpoch)
     const heartbeat = brokerHeartbeatRequest({ brokerId: 7, brokerEpoch, wantFence: true })
@@ -166,7 +166,7 @@ describe('a broker', () => {
     expect(await node.ask(brokerRegistrationApi, 4, another)).toMatchObject({ brokerEpoch })
   })
 
-  test('that was told to stop can be followed by another process at once', async () => {
+  test('can be replaced immediately after a controlled shutdown', async () => {
     using node = controller()
     const { brokerEpoch } = await node.ask(brokerRegistrationApi, 4, registration())
     const heartbeat = { brokerId: 7, brokerEpoch, currentMetadataOffset: brokerEpoch }
@@ -177,7 +177,7 @@ describe('a broker', () => {
     expect(await node.ask(brokerRegistrationApi, 4, next)).toMatchObject({ errorCode: 0 })
   })
 
-  test('of the controller’s own node is replaced at once after a kill, others once they are silent', async () => {
+  test('on the controller’s own node is replaced immediately after a kill, others only after their session expires', async () => {
     using node = controller({ brokers: 2 })
     node.bench.loader.handleLeaderChange(node.bench.raft.leaderAndEpoch())
     const codes: number[] = []
@@ -188,7 +188,7 @@ describe('a broker', () => {
     expect(codes).toEqual([ErrorCode.NONE, ErrorCode.DUPLICATE_BROKER_REGISTRATION])
   })
 
-  test('gets blocks of producer ids in its present life only', async () => {
+  test('gets producer id blocks only with its current broker epoch', async () => {
     using node = controller()
     const { brokerEpoch } = await node.ask(brokerRegistrationApi, 4, registration())
     const ask = (epoch: number, brokerId: number = 7) =>
@@ -204,7 +204,7 @@ describe('a broker', () => {
     expect(await ask(-1, 8)).toMatchObject(stale)
   })
 
-  test('says where its replicas lie, and is told which of them it does not have', async () => {
+  test('assigns replicas to directories, and gets errors for replicas that it does not host', async () => {
     using node = controller()
     const [t, u] = [testUuid(300), testUuid(301)]
     node.bench.write([
@@ -256,7 +256,7 @@ describe('a controller', () => {
     ],
   })
 
-  test('is known once it is registered', async () => {
+  test('appears in the metadata once registered', async () => {
     using node = controller()
     const answer = await node.ask(controllerRegistrationApi, 0, request)
     expect(answer).toMatchObject({ errorCode: ErrorCode.NONE, errorMessage: '' })
@@ -264,13 +264,14 @@ describe('a controller', () => {
     expect(node.bench.image.cluster.controllers.get(nodeId(7))).toMatchObject({ endpoints })
   })
 
-  test('is told when the metadata has no place for it, and when nobody could dial it', async () => {
+  test('is rejected if metadata.version is too old or its address is unusable', async () => {
     using node = controller()
     const listeners = [controllerRegistrationRequestListener({ name: 'CONTROLLER', port: 9093 })]
     const unreachable = { ...request, listeners }
     expect(await node.ask(controllerRegistrationApi, 0, unreachable)).toMatchObject({
       errorCode: ErrorCode.INVALID_REGISTRATION,
-      errorMessage: 'listener CONTROLLER has no address that others can dial',
+      errorMessage:
+        'listener CONTROLLER has an empty host or port 0, so other nodes cannot connect to it',
     })
     node.bench.write([level('metadata.version', 14)])
     expect(await node.ask(controllerRegistrationApi, 0, request)).toMatchObject({
@@ -279,7 +280,7 @@ describe('a controller', () => {
   })
 })
 
-describe('what brokers and controllers say of themselves', () => {
+describe('broker and controller lifecycle APIs', () => {
   const requests: readonly (readonly [AnyApi, unknown])[] = [
     [brokerRegistrationApi, registration()],
     [brokerHeartbeatApi, brokerHeartbeatRequest()],
@@ -296,13 +297,13 @@ describe('what brokers and controllers say of themselves', () => {
     return answers
   }
 
-  test('needs the right to act for the cluster', async () => {
+  test('require ClusterAction', async () => {
     using node = controller({ authorizer: allowing('alter cluster kafka-cluster') })
     const refused = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
     expect(await codes(node)).toEqual(requests.map(() => refused))
   })
 
-  test('is for the active controller alone', async () => {
+  test('return NOT_CONTROLLER on a standby controller', async () => {
     using node = controller()
     node.bench.loader.handleLeaderChange({ leaderId: nodeId(2), epoch: leaderEpoch(2) })
     expect(await codes(node)).toEqual(requests.map(() => ErrorCode.NOT_CONTROLLER))

@@ -76,7 +76,7 @@ function features(feature: string, maxVersionLevel: number) {
   return updateFeaturesRequest({ featureUpdates })
 }
 
-/** Error codes of an answer, from the outside in. */
+/** All error codes in a response, outermost first. */
 function codes(value: unknown): number[] {
   if (typeof value !== 'object' || value === null) return []
   return Object.entries(value).flatMap(([key, it]) =>
@@ -90,7 +90,7 @@ const versions = ({ versionMin, versionMaxStable }: Versions): number[] =>
   Array.from({ length: versionMaxStable - versionMin + 1 }, (_, index) => versionMin + index)
 
 describe('ElectLeaders', () => {
-  test('every version gives a partition back to its preferred leader once that is in sync', async () => {
+  test('every version elects the preferred leader once it is in the ISR', async () => {
     for (const version of versions(electLeadersApi)) {
       using node = await nodeWithTopic()
       const leaders = (): unknown =>
@@ -104,13 +104,13 @@ describe('ElectLeaders', () => {
       node.bench.run(fenceBroker(nodeId(1)))
       node.bench.run(unfenceBroker(nodeId(1)))
       expect(leaders()).toEqual([2, 2])
-      // Broker 1 has left the ISR: without replication nobody brings it back.
+      // Broker 1 has left the ISR, and without replication it cannot rejoin.
       const all = await node.ask(electLeadersApi, version, elections(0, null))
       expect(codes(all)).toEqual([ErrorCode.NONE, ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE])
     }
   })
 
-  test('no time at all is a timeout, told where the version has a place for it', async () => {
+  test('a timeout of 0 returns REQUEST_TIMED_OUT, also at the top level from v1', async () => {
     using node = await nodeWithTopic()
     const request = { ...elections(0, [0]), timeoutMs: 0 }
     const timedOut = ErrorCode.REQUEST_TIMED_OUT
@@ -122,7 +122,7 @@ describe('ElectLeaders', () => {
 })
 
 describe('partition reassignments', () => {
-  test('a move to a broker that is down is listed until it is cancelled', async () => {
+  test('a reassignment to an offline broker is listed until it is cancelled', async () => {
     for (const version of versions(alterPartitionReassignmentsApi)) {
       using node = await nodeWithTopic({ brokers: 3 })
       node.bench.run(fenceBroker(nodeId(3)))
@@ -149,7 +149,7 @@ describe('partition reassignments', () => {
 })
 
 describe('DescribeQuorum', () => {
-  test('every version tells leader, epoch and how far the log is; later ones where voters are', async () => {
+  test("every version returns the leader, epoch and log end offsets, and v2 the voters' addresses", async () => {
     using node = await nodeWithTopic()
     for (const version of versions(describeQuorumApi)) {
       const { errorCode, topics, nodes } = await node.ask(describeQuorumApi, version, quorum())
@@ -170,14 +170,14 @@ describe('DescribeQuorum', () => {
     }
   })
 
-  test('a broker that does not lead, and got no answer from the leader, says REQUEST_TIMED_OUT', async () => {
+  test('a broker returns REQUEST_TIMED_OUT if the quorum leader does not respond', async () => {
     using node = await nodeWithTopic()
     node.bench.raft.leaderAndEpoch = () => ({ leaderId: nodeId(2), epoch: leaderEpoch(7) })
     const told = await node.ask(describeQuorumApi, 2, quorum())
     expect(codes(told)).toEqual([ErrorCode.REQUEST_TIMED_OUT])
   })
 
-  test('anything but the metadata log is not here', async () => {
+  test('any partition other than the metadata log returns UNKNOWN_TOPIC_OR_PARTITION', async () => {
     using node = await nodeWithTopic()
     const other = await node.ask(describeQuorumApi, 2, quorum('t'))
     expect(codes(other)).toEqual([ErrorCode.NONE, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION])
@@ -188,7 +188,7 @@ describe('DescribeQuorum', () => {
 })
 
 describe('UpdateFeatures', () => {
-  test('up to version 1 each feature is told, after it the request alone', async () => {
+  test('results are per feature up to v1 and top-level only after that', async () => {
     using node = await nodeWithTopic()
     for (const version of versions(updateFeaturesApi)) {
       const answer = await node.ask(updateFeaturesApi, version, features('metadata.version', 30))
@@ -212,7 +212,7 @@ test('an unregistered broker is gone from the metadata, and can be unregistered 
   })
 })
 
-test('whoever may not alter or describe the cluster is told so, in every version', async () => {
+test('an unauthorized client gets CLUSTER_AUTHORIZATION_FAILED, in every version', async () => {
   using node = new AdminNode({ authorizer: allowing('read topic t') })
   async function expectRefused<Request>(api: Api<Request, unknown>, request: Request) {
     for (const version of versions(api)) {

@@ -13,7 +13,7 @@ import { TestFollower } from '../replica/support/test-follower.ts'
 import { TestNode } from '../replica/support/test-node.ts'
 import { denyEverything } from './support/deny-everything.ts'
 
-/** Topic, partition, offset; the answer as `[error, low watermark]`, in the order of the request. */
+/** Deletes records for each `[topic, partition, offset]`. Returns `[error, low watermark]` in request order. */
 async function cut(
   client: TestClient,
   parts: readonly (readonly [topic: string, partition: number, offset: number])[],
@@ -35,7 +35,7 @@ async function cut(
 }
 
 test.each([0, 1, 2])(
-  'v%i moves the log start up, never down, never past the end',
+  'v%i advances the log start offset, never backwards or past the end',
   async (version) => {
     await using node = await TestNode.start()
     await node.createTopic('t')
@@ -61,7 +61,7 @@ test.each([0, 1, 2])(
   },
 )
 
-test('what was deleted stays deleted over a crash', async () => {
+test('deleted records stay deleted after a crash', async () => {
   await using first = await TestNode.start()
   const id = await first.createTopic('t')
   const client = first.client()
@@ -77,7 +77,7 @@ test('what was deleted stays deleted over a crash', async () => {
   expect((await listOffset(again, 't', -1)).offset).toBe(3)
 })
 
-test('a topic that is only compacted keeps its records: error 44', async () => {
+test('a compact-only topic returns POLICY_VIOLATION', async () => {
   await using node = await TestNode.start()
   await node.createTopics({
     compacted: { configs: { 'cleanup.policy': 'compact' } },
@@ -101,7 +101,7 @@ test('a topic that is only compacted keeps its records: error 44', async () => {
   ])
 })
 
-test('internal topics are error 17, unknown ones 3, and the others are cut all the same', async () => {
+test('internal topics return INVALID_TOPIC_EXCEPTION, unknown ones UNKNOWN_TOPIC_OR_PARTITION, and the others succeed', async () => {
   await using node = await TestNode.start()
   await node.createTopics({ __consumer_offsets: {}, t: {} })
   using client = node.client()
@@ -122,7 +122,7 @@ test('internal topics are error 17, unknown ones 3, and the others are cut all t
   ])
 })
 
-test('a partition that is named twice is cut once, as it is named last', async () => {
+test('a partition listed twice uses its last offset', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -144,7 +144,7 @@ test('records above the high watermark cannot be deleted', async () => {
   expect(await cut(client, [['t', 0, -1]])).toEqual([[0, 0]])
 })
 
-test('what follows on the connection sees the records gone', async () => {
+test('the next request on the connection sees the deletion', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -155,7 +155,7 @@ test('what follows on the connection sees the records gone', async () => {
   expect(told(await read)).toEqual(['t-0: error 1'])
 })
 
-test('it is answered once the last live replica begins there, with where that is', async () => {
+test('the response waits for all live replicas and returns the low watermark', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { isr: [1, 2, 3] })
   using two = new TestFollower(node, 2)
@@ -180,7 +180,7 @@ test('it is answered once the last live replica begins there, with where that is
   expect(await withoutThree).toEqual([[0, 3]])
 })
 
-test('without the right to delete the answer is error 29', async () => {
+test('an unauthorized client gets TOPIC_AUTHORIZATION_FAILED', async () => {
   await using node = await TestNode.start({
     authorizer: {
       ...denyEverything,

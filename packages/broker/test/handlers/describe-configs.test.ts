@@ -18,12 +18,12 @@ function request(...asked: readonly (readonly [type: number, name: string, keys?
   })
 }
 
-test('it serves the versions that Apache Kafka 4.3.1 serves', () => {
+test('supports the same versions as Apache Kafka 4.3.1', () => {
   expect(describeConfigsHandler.versions).toEqual([1, 4])
 })
 
 test.each([1, 2, 3, 4])(
-  'v%i tells of a topic, a broker and the values for all brokers',
+  'v%i describes a topic, a broker and the cluster-wide defaults',
   (version) => {
     const client = new ConfigClient()
     client.cluster.createTopic('t')
@@ -62,7 +62,7 @@ test.each([1, 2, 3, 4])(
   },
 )
 
-test('a value of this broker goes before one for all brokers', () => {
+test('a per-broker value overrides the cluster-wide one', () => {
   const client = new ConfigClient()
   client.cluster.configure(4, '', { 'log.retention.ms': '7' })
   client.alter(alterRequest([[4, '1', [['log.retention.ms', 0, '8']]]]), 1)
@@ -72,7 +72,7 @@ test('a value of this broker goes before one for all brokers', () => {
   expect(config?.synonyms.map(({ source }) => source)).toEqual([2, 3, 5])
 })
 
-test('each resource has its own error, and a topic that does not exist has no sentence', () => {
+test('each resource has its own error, and an unknown topic has no error message', () => {
   const client = new ConfigClient()
   const response = client.describe(
     request([2, 'gone'], [2, 'a b'], [4, '7'], [4, 'x'], [16, ''], [4, '1', ['node.id']]),
@@ -91,7 +91,7 @@ test('each resource has its own error, and a topic that does not exist has no se
   ])
 })
 
-test('whoever may not describe a resource is told so, and of nothing else', () => {
+test('an unauthorized resource returns an authorization error and no configs', () => {
   const client = new ConfigClient({
     authorizer: {
       ...denyEverything,

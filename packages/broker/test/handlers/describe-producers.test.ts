@@ -13,7 +13,7 @@ const producer = {
   currentTransactionFirstOffset: -1,
 }
 
-/** Of a node whose one partition knows `count` producers; counts how often it is asked for them. */
+/** The context of a node whose one partition has `count` producers. Calls back each time they are listed. */
 function contextOf(count: number, asked: () => void): NodeContext {
   const activeProducers = (): unknown[] => {
     asked()
@@ -27,7 +27,7 @@ function contextOf(count: number, asked: () => void): NodeContext {
   return { services, may: () => true } as unknown as NodeContext
 }
 
-test('naming a partition again and again does not make the answer endless', () => {
+test('repeating a partition cannot make the response arbitrarily large', () => {
   let askedCount = 0
   const context = contextOf(400_000, () => void askedCount++)
   const partitionIndexes = new Array<number>(1000).fill(0)

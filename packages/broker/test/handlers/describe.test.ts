@@ -60,7 +60,7 @@ class Node extends AdminNode {
   }
 }
 
-/** Names with the partitions told, errors, and where the next page begins. */
+/** Summarizes a response: topic names with their partitions or errors, and the next cursor. */
 function outline({ topics, nextCursor }: DescribeTopicPartitionsResponse) {
   return {
     topics: topics.map(({ name, errorCode, partitions }) =>
@@ -73,7 +73,7 @@ function outline({ topics, nextCursor }: DescribeTopicPartitionsResponse) {
 }
 
 describe('DescribeCluster', () => {
-  test('tells the brokers as this listener’s clients dial them', async () => {
+  test("returns the brokers' addresses on this listener", async () => {
     using node = await Node.with({}, { brokers: 2 })
     for (let version = 0; version <= 2; version++) {
       expect(await node.cluster(version)).toMatchObject({
@@ -91,7 +91,7 @@ describe('DescribeCluster', () => {
     }
   })
 
-  test('tells fenced brokers only when asked for', async () => {
+  test('includes fenced brokers only on request', async () => {
     using node = await Node.with({}, { brokers: 2 })
     node.bench.run(fenceBroker(nodeId(2)))
     const alive = await node.cluster(2)
@@ -103,7 +103,7 @@ describe('DescribeCluster', () => {
     ])
   })
 
-  test('names another broker as controller when this one is fenced, and none when all are', async () => {
+  test('reports another broker as controller if this one is fenced, and none if all are', async () => {
     using node = await Node.with({}, { brokers: 2 })
     node.bench.run(fenceBroker(nodeId(1)))
     expect((await node.cluster(0)).controllerId).toBe(2)
@@ -111,7 +111,7 @@ describe('DescribeCluster', () => {
     expect(await node.cluster(0)).toMatchObject({ controllerId: -1, brokers: [] })
   })
 
-  test('tells what the client may do when asked', async () => {
+  test('returns the authorized operations on request', async () => {
     using node = await Node.with({})
     const asked = { includeClusterAuthorizedOperations: true }
     expect((await node.cluster(1, asked)).clusterAuthorizedOperations).toBe(8096)
@@ -125,7 +125,7 @@ describe('DescribeCluster', () => {
     expect((await third.cluster(1, asked)).clusterAuthorizedOperations).toBe(bits)
   })
 
-  test('refuses to speak for controllers, and kinds that do not exist', async () => {
+  test('rejects the controller endpoint type and unknown types', async () => {
     using node = await Node.with({})
     expect(await node.cluster(1, { endpointType: 2 })).toMatchObject({
       errorCode: ErrorCode.MISMATCHED_ENDPOINT_TYPE,
@@ -141,7 +141,7 @@ describe('DescribeCluster', () => {
   })
 })
 
-describe('DescribeCluster on the listener of controllers', () => {
+describe('DescribeCluster on a controller listener', () => {
   const asks = async (
     node: Node,
     fields: Partial<DescribeClusterRequest> = { endpointType: 2 },
@@ -156,7 +156,7 @@ describe('DescribeCluster on the listener of controllers', () => {
     endpoints: [{ name: 'PLAINTEXT', host: 'host-1', port: 9093, securityProtocol: 0 }],
   }
 
-  test('tells the controllers, and the one that leads once it is registered', async () => {
+  test('returns the controllers, and the leader once it is registered', async () => {
     using node = await Node.with({})
     expect(await asks(node)).toMatchObject({ errorCode: 0, controllerId: -1, brokers: [] })
     node.bench.run(registerController(registration))
@@ -168,7 +168,7 @@ describe('DescribeCluster on the listener of controllers', () => {
     })
   })
 
-  test('refuses to speak for brokers, in words that the version has', async () => {
+  test('rejects the broker endpoint type with the error that the version supports', async () => {
     using node = await Node.with({})
     expect(await asks(node, {}, 0)).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST })
     expect(await asks(node, {}, 1)).toMatchObject({ errorCode: ErrorCode.MISMATCHED_ENDPOINT_TYPE })
@@ -177,7 +177,7 @@ describe('DescribeCluster on the listener of controllers', () => {
     expect(await asks(other)).toMatchObject(refused)
   })
 
-  test('refuses all below the level that controllers register at', async () => {
+  test('returns UNSUPPORTED_VERSION if metadata.version predates controller registration', async () => {
     using node = await Node.with({})
     node.bench.write([level('metadata.version', 14)])
     expect(await asks(node)).toMatchObject({ errorCode: ErrorCode.UNSUPPORTED_VERSION })
@@ -185,7 +185,7 @@ describe('DescribeCluster on the listener of controllers', () => {
 })
 
 describe('DescribeTopicPartitions', () => {
-  test('tells topics in order of name, each once', async () => {
+  test('returns topics sorted by name, without duplicates', async () => {
     using node = await Node.with({ b: 2, a: 1 })
     const answer = await node.topics(['b', 'a', 'b'])
     expect(outline(answer)).toEqual({
@@ -214,7 +214,7 @@ describe('DescribeTopicPartitions', () => {
     })
   })
 
-  test('walked page by page tells every partition of every topic once', async () => {
+  test('paging returns every partition of every topic once', async () => {
     const sizes = { a: 3, b: 1, c: 7, d: 2 }
     using node = await Node.with(sizes)
     for (const names of [[], Object.keys(sizes)]) {
@@ -244,7 +244,7 @@ describe('DescribeTopicPartitions', () => {
     }
   })
 
-  test('gives at least one partition, and never more than the node allows', async () => {
+  test("returns at least one partition and at most the broker's limit", async () => {
     using node = await Node.with(
       { a: 5 },
       { properties: { 'max.request.partition.size.limit': '3' } },
@@ -256,7 +256,7 @@ describe('DescribeTopicPartitions', () => {
     expect(outline(await node.topics(['a']))).toEqual({ topics: [['a', 0, 1, 2]], next: ['a', 3] })
   })
 
-  test('goes on where the cursor says, also where that topic is gone or shorter', async () => {
+  test('continues at the cursor, even if its topic was deleted or has fewer partitions', async () => {
     using node = await Node.with({ a: 2, c: 2 })
     expect(outline(await node.topics([], ['a', 1]))).toEqual({
       topics: [
@@ -269,7 +269,7 @@ describe('DescribeTopicPartitions', () => {
     expect(outline(await node.topics(['a'], ['a', 9]))).toEqual({ topics: [['a']], next: null })
   })
 
-  test('refuses a cursor at a topic that is not asked for, or before the first partition', async () => {
+  test('rejects a cursor with an unrequested topic or a negative partition', async () => {
     using node = await Node.with({ a: 1, b: 1 })
     for (const cursor of [
       ['b', 0],
@@ -283,7 +283,7 @@ describe('DescribeTopicPartitions', () => {
     expect(outline(await node.topics([], ['a', -1]))).toEqual({ topics: [], next: null })
   })
 
-  test('says what is not there, and what cannot be', async () => {
+  test('returns errors for unknown and invalid topic names', async () => {
     using node = await Node.with({ m: 1 })
     const answer = await node.topics(['z', 'm', 'a/b'])
     expect(outline(answer).topics).toEqual([
@@ -294,7 +294,7 @@ describe('DescribeTopicPartitions', () => {
     expect(answer.topics[0]!.topicId).toBe(ZERO_UUID)
   })
 
-  test('keeps back what the client may not describe', async () => {
+  test('hides topics that the client may not describe', async () => {
     const authorizer = allowing('create cluster kafka-cluster', 'describe topic b')
     using node = await Node.with({ a: 1, b: 1 }, { authorizer })
     expect(outline(await node.topics(['a', 'b'])).topics).toEqual([
@@ -304,7 +304,7 @@ describe('DescribeTopicPartitions', () => {
     expect(outline(await node.topics([])).topics).toEqual([['b', 0]])
   })
 
-  test('tells replicas of fenced brokers as offline', async () => {
+  test('reports replicas on fenced brokers as offline', async () => {
     using node = await Node.with({ a: 1 })
     node.bench.run(fenceBroker(nodeId(1)))
     const { topics } = await node.topics(['a'])

@@ -18,7 +18,7 @@ const READ_COMMITTED = 1
 const PLENTY_MS = 60_000
 const TIMESTAMP = 1_750_000_000_000
 
-/** Appends as the coordinator of transactions does, and waits until it is written. */
+/** Appends like the transaction coordinator, and waits for the write. */
 async function append(node: TestNode, bytes: Uint8Array): Promise<void> {
   const partition = node.partition('t')
   const end = partition.log.logEndOffset
@@ -57,7 +57,7 @@ function committed(
 }
 
 describe.each([4, 5, 7, 11, 12, 13, 15, 18])('v%i', (version) => {
-  test('read_committed ends at the last stable offset, and names what was aborted', async () => {
+  test('read_committed stops at the last stable offset and lists aborted transactions', async () => {
     await using node = await TestNode.start()
     const id = await node.createTopic('t')
     using client = node.client()
@@ -84,7 +84,7 @@ test.each([
   ['from the cache', {}],
   ['from the file', { tailCacheBytesMax: 0 }],
   ['as a span of the file', { tailCacheBytesMax: 0, spanBytesMin: 1 }],
-])('aborted transactions are named when the records come %s', async (_how, logLimits) => {
+])('aborted transactions are listed when the records come %s', async (_how, logLimits) => {
   await using node = await TestNode.start({ logLimits })
   await node.createTopic('t')
   using client = node.client()
@@ -99,7 +99,7 @@ test.each([
   expect(partitionsOf(later)[0]?.abortedTransactions).toEqual([])
 })
 
-test('a waiting read_committed fetch ends with the transaction before it, and with nothing else', async () => {
+test('a parked read_committed fetch completes only when the open transaction ends', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using reader = node.client()
@@ -117,7 +117,7 @@ test('a waiting read_committed fetch ends with the transaction before it, and wi
   expect(offsetsIn(response!)).toEqual([0, 1, 2])
 })
 
-test('what is not decided does not count for min_bytes', async () => {
+test('records of open transactions do not count toward min_bytes', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using reader = node.client()
@@ -136,7 +136,7 @@ test('what is not decided does not count for min_bytes', async () => {
   expect(offsetsIn(response!)).toEqual([0, 1, 2, 3, 4, 5])
 })
 
-test('an incremental session goes on with the transaction that it had to wait for', async () => {
+test('an incremental session returns a transaction once it has ended', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -154,7 +154,7 @@ test('an incremental session goes on with the transaction that it had to wait fo
   expect(partitionsOf(last)[0]?.abortedTransactions).toMatchObject(aborted)
 })
 
-test('a marker that is not committed itself decides nothing yet', async () => {
+test('a transaction marker has no effect until it is below the high watermark', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -169,7 +169,7 @@ test('a marker that is not committed itself decides nothing yet', async () => {
   expect(offsetsIn(await committed(client, 0))).toEqual([0, 1, 2])
 })
 
-test('a follower reads to the end, and is not told of transactions', async () => {
+test('a follower reads to the log end and gets no aborted transactions', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -179,7 +179,7 @@ test('a follower reads to the end, and is not told of transactions', async () =>
   expect(partitionsOf(debug)[0]?.abortedTransactions).toBeNull()
 })
 
-test('ListOffsets sees as far as the isolation level lets it', async () => {
+test('ListOffsets respects the isolation level', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()

@@ -17,7 +17,7 @@ import { ZERO_UUID } from '@samsa/base'
 import { TestNode, UNKNOWN_ID } from '../replica/support/test-node.ts'
 import { denyEverything } from './support/deny-everything.ts'
 
-/** A fetch under way: what came of it, once something did. */
+/** An in-flight fetch, and its response once there is one. */
 class Pending {
   response: FetchResponse | undefined
 
@@ -38,7 +38,7 @@ class Pending {
 
 const PLENTY_MS = 60_000
 
-test.each([4, 5, 7, 11, 12])('v%i gives records and offsets of topics by name', async (version) => {
+test.each([4, 5, 7, 11, 12])('v%i returns records and offsets by topic name', async (version) => {
   await using node = await TestNode.start()
   await node.createTopics({ t: {}, u: {} })
   using client = node.client()
@@ -59,11 +59,11 @@ test.each([4, 5, 7, 11, 12])('v%i gives records and offsets of topics by name', 
     abortedTransactions: null,
     preferredReadReplica: -1,
   })
-  // No records is an empty set, never null.
+  // An empty result is an empty record set, never null.
   expect(partitionsOf(response)[1]?.records?.sizeBytes).toBe(0)
 })
 
-test.each([13, 16, 18])('v%i names topics by id', async (version) => {
+test.each([13, 16, 18])('v%i identifies topics by id', async (version) => {
   await using node = await TestNode.start()
   const id = await node.createTopic('t')
   using client = node.client()
@@ -80,14 +80,14 @@ test.each([13, 16, 18])('v%i names topics by id', async (version) => {
   expect(told(response)).toEqual(['-0: a', '-0: error 100'])
 })
 
-test('the zero id, and a name in its place, are topics that nobody has', async () => {
+test('the zero topic id and the empty name are unknown topics', async () => {
   await using node = await TestNode.start()
   using client = node.client()
   expect(told(await fetch(client, [[ZERO_UUID, 0, 0]], { version: 13 }))).toEqual(['-0: error 100'])
   expect(told(await fetch(client, [['', 0, 0]]))).toEqual(['-0: error 3'])
 })
 
-test('a fetch at the end waits for max_wait and no longer', async () => {
+test('a fetch at the log end waits exactly max_wait', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -98,7 +98,7 @@ test('a fetch at the end waits for max_wait and no longer', async () => {
   expect(told(await pending.answered())).toEqual(['t-0:'])
 })
 
-test('a waiting fetch ends with the record that is produced meanwhile', async () => {
+test('a parked fetch completes when a record is produced', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using reader = node.client()
@@ -111,7 +111,7 @@ test('a waiting fetch ends with the record that is produced meanwhile', async ()
   expect(node.wheel.count).toBe(timers)
 })
 
-test('below min_bytes a fetch waits, and then gives what there is', async () => {
+test('below min_bytes a fetch waits, then returns the available records', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -123,7 +123,7 @@ test('below min_bytes a fetch waits, and then gives what there is', async () => 
   expect(told(await pending.answered())).toEqual(['t-0: little'])
 })
 
-test('a waiting fetch ends once min_bytes have come, over all its partitions', async () => {
+test('a parked fetch completes once min_bytes are available across its partitions', async () => {
   await using node = await TestNode.start()
   await node.createTopics({ t: {}, u: {} })
   using reader = node.client()
@@ -143,7 +143,7 @@ test('a waiting fetch ends once min_bytes have come, over all its partitions', a
   expect(sizes).toEqual([2 * size, size])
 })
 
-test('min_bytes above max_bytes, or above a partition that is cut, does not wait', async () => {
+test('a fetch limited by max_bytes or a partition limit does not wait for min_bytes', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -154,7 +154,7 @@ test('min_bytes above max_bytes, or above a partition that is cut, does not wait
   expect(partition?.records?.sizeBytes).toBe(2 * size)
 })
 
-test('a fetch that wants nothing, or will not wait, is answered at once', async () => {
+test('a fetch with no min_bytes, max_wait or partitions returns immediately', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -165,7 +165,7 @@ test('a fetch that wants nothing, or will not wait, is answered at once', async 
   expect((await fetch(client, [], { maxWaitMs: PLENTY_MS })).responses).toEqual([])
 })
 
-test('max_wait is bounded, whatever a client asks for', async () => {
+test('the broker caps max_wait', async () => {
   await using node = await TestNode.start({ fetchLimits: { waitMsMax: 5000 } })
   await node.createTopic('t')
   using client = node.client()
@@ -176,7 +176,7 @@ test('max_wait is bounded, whatever a client asks for', async () => {
   expect(told(await pending.answered())).toEqual(['t-0:'])
 })
 
-test('the first partition with records gives one whole batch, however small the limits', async () => {
+test('the first partition with records returns one whole batch, however small the limits', async () => {
   await using node = await TestNode.start()
   await node.createTopics({ t: {}, u: {}, v: {} })
   using client = node.client()
@@ -196,7 +196,7 @@ test('the first partition with records gives one whole batch, however small the 
   expect(await sizes(1 << 20, 2 * size)).toEqual([0, size, size])
 })
 
-test('negative sizes are an error of the partition that meets them first', async () => {
+test('negative size limits are reported as partition errors', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { partitions: 2 })
   using client = node.client()
@@ -211,7 +211,7 @@ test('negative sizes are an error of the partition that meets them first', async
   expect(told(await fetch(client, negative as never))).toEqual(['t-0: error -1', 't-1: error -1'])
 })
 
-test('an answer is bounded by the node, not only by the client', async () => {
+test('the broker caps the response size', async () => {
   await using node = await TestNode.start({ fetchLimits: { responseBytesMax: 1000 } })
   await node.createTopic('t')
   using client = node.client()
@@ -221,7 +221,7 @@ test('an answer is bounded by the node, not only by the client', async () => {
   expect(partition?.records?.sizeBytes).toBeGreaterThan(500)
 })
 
-test('an offset outside of the log is error 1 and tells no offsets', async () => {
+test('an offset outside the log returns OFFSET_OUT_OF_RANGE without offsets', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { partitions: 2 })
   using client = node.client()
@@ -234,7 +234,7 @@ test('an offset outside of the log is error 1 and tells no offsets', async () =>
     ],
     { maxWaitMs: 0 },
   )
-  // Named twice: as it is named last.
+  // A partition listed twice uses its last entry.
   expect(told(response)).toEqual(['t-0:'])
   const errors = await fetch(
     client,
@@ -253,7 +253,7 @@ test('an offset outside of the log is error 1 and tells no offsets', async () =>
   })
 })
 
-test('a wrong leader epoch is error 74 or 75; the right one and none pass', async () => {
+test('a wrong leader epoch returns FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH; the right one or none succeeds', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   node.alterTopic('t', () => ({ leaderEpoch: 4 as never }))
@@ -267,7 +267,7 @@ test('a wrong leader epoch is error 74 or 75; the right one and none pass', asyn
   expect(await codeAt(-2)).toBe(0)
 })
 
-test('the right leader stands beside errors 6 and 74 from v16 on', async () => {
+test('from v16, NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH include the current leader', async () => {
   await using node = await TestNode.start()
   const id = await node.createTopic('t')
   node.alterTopic('t', () => ({ leaderEpoch: 4 as never }))
@@ -280,7 +280,7 @@ test('the right leader stands beside errors 6 and 74 from v16 on', async () => {
   expect(partitionsOf(none)[0]?.currentLeader).toMatchObject({ leaderId: -1, leaderEpoch: -1 })
 })
 
-test('an epoch that ends earlier here than where the client is tells where to go back to', async () => {
+test('a fetch beyond the end of its last fetched epoch returns the diverging epoch', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -297,11 +297,11 @@ test('an epoch that ends earlier here than where the client is tells where to go
   expect(await at(3, 0)).toEqual([0, 0, 2, false])
   // An epoch between two: the earlier one ends where the later begins.
   expect(await at(2, 1)).toEqual([0, 0, 2, false])
-  // Unknown, so that nothing can be said.
+  // An unknown epoch has no end offset.
   expect(await at(2, 9)).toEqual([1, -1, -1, false])
 })
 
-test('an unknown topic does not keep the others from waiting, but alone it is answered at once', async () => {
+test('an unknown topic does not end the wait of others, but alone it returns immediately', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -316,11 +316,11 @@ test('an unknown topic does not keep the others from waiting, but alone it is an
   const pending = new Pending(client, parts, { maxWaitMs: 500 })
   expect(await pending.isParked()).toBe(true)
   await node.clock.advance(500 + WAIT_SLACK_MS_MAX)
-  // As in Apache Kafka those that were refused at the door come last.
+  // As in Apache Kafka, partitions rejected up front come last.
   expect(told(await pending.answered())).toEqual(['t-0:', 'nope-0: error 3', 't-7: error 3'])
 })
 
-test('deleting the topic under waiting fetches ends them at once', async () => {
+test('deleting a topic completes its parked fetches immediately', async () => {
   await using node = await TestNode.start()
   const id = await node.createTopic('t')
   await node.createTopic('u')
@@ -338,14 +338,14 @@ test('deleting the topic under waiting fetches ends them at once', async () => {
   expect(await byName.isParked()).toBe(true)
   expect(await byId.isParked()).toBe(true)
   node.deleteTopic('t')
-  // It was let in: none of those that were refused at the door, which come last.
+  // The partition was valid when the fetch arrived, so it keeps its position.
   const named = await byName.answered()
   expect(told(named)).toEqual(['t-0: error 3', 'u-0:'])
   expect(partitionsOf(named)[0]?.abortedTransactions).toBeNull()
   expect(told(await byId.answered())).toEqual(['-0: error 3'])
 })
 
-test('a new leader ends waiting fetches before v11 with error 6, a new epoch only those that named the old one', async () => {
+test('a new leader ends parked fetches before v11 with NOT_LEADER_OR_FOLLOWER; a new epoch ends only those that sent the old one', async () => {
   await using node = await TestNode.start()
   await node.createTopics({ t: {}, u: {} })
   using one = node.client()
@@ -365,7 +365,7 @@ test('a new leader ends waiting fetches before v11 with error 6, a new epoch onl
   expect(told(await careless.answered())).toEqual(['u-0: still here'])
 })
 
-test('a fetch below a log start that has moved ends with error 1', async () => {
+test('a parked fetch gets OFFSET_OUT_OF_RANGE when the log start offset passes it', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -377,7 +377,7 @@ test('a fetch below a log start that has moved ends with error 1', async () => {
   expect(told(await pending.answered())).toEqual(['t-0: error 1'])
 })
 
-test('a lost directory ends waiting fetches with error 56, which old clients read as 6', async () => {
+test('an offline directory ends parked fetches with KAFKA_STORAGE_ERROR, or NOT_LEADER_OR_FOLLOWER for old clients', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -390,7 +390,7 @@ test('a lost directory ends waiting fetches with error 56, which old clients rea
   expect((await produceAll(client, [['t', 0, batch(['a'])]]))[0]?.errorCode).toBe(56)
 })
 
-test('a client that hangs up leaves nothing behind', async () => {
+test('a disconnect releases the parked fetch', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   const client = node.client()
@@ -404,7 +404,7 @@ test('a client that hangs up leaves nothing behind', async () => {
   expect(client.heldBytes).toBe(0)
 })
 
-test('a fetch that waits holds no memory of its connection', async () => {
+test('a parked fetch holds no frame memory', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -416,7 +416,7 @@ test('a fetch that waits holds no memory of its connection', async () => {
   expect(told(await pending.answered())).toEqual(['t-0: a'])
 })
 
-test('one fetch of a connection waits at a time, and other requests pass it', async () => {
+test('a connection parks one fetch at a time, and other requests are not blocked by it', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -432,7 +432,7 @@ test('one fetch of a connection waits at a time, and other requests pass it', as
   expect(told(await second.answered())).toEqual(['t-0: b'])
 })
 
-test('a produce and the fetch it wakes on the same connection do not spoil each other', async () => {
+test('a produce and the fetch that it wakes on the same connection both succeed', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -443,7 +443,7 @@ test('a produce and the fetch it wakes on the same connection do not spoil each 
   expect(await produced).toMatchObject([{ errorCode: 0, baseOffset: 0 }])
 })
 
-test('a fetch is woken once by all partitions of one produce', async () => {
+test('one produce to many partitions wakes a fetch once', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { partitions: 12 })
   using reader = node.client()
@@ -460,7 +460,7 @@ test('a fetch is woken once by all partitions of one produce', async () => {
   expect(answers.every(({ records }) => records!.sizeBytes > 0)).toBe(true)
 })
 
-test('hundreds of fetches that one record wakes are all answered, and let I/O pass in between', async () => {
+test('hundreds of fetches woken by one record all complete, with I/O in between', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using writer = node.client()
@@ -477,7 +477,7 @@ test('hundreds of fetches that one record wakes are all answered, and let I/O pa
   expect(answered).toBe(350)
 })
 
-test('a bug that a waiting fetch runs into closes its connection and no other', async () => {
+test('an exception in a parked fetch closes only its own connection', async () => {
   await using node = await TestNode.start()
   await node.createTopics({ t: {}, u: {} })
   using unlucky = node.client()
@@ -506,7 +506,7 @@ test('a bug that a waiting fetch runs into closes its connection and no other', 
   expect(told(await fine.answered())).toEqual(['t-0: a', 'u-0:'])
 })
 
-test('a replica that nobody knows is refused: it is not told what is not committed', async () => {
+test('an unknown replica is rejected and cannot read uncommitted records', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -518,7 +518,7 @@ test('a replica that nobody knows is refused: it is not told what is not committ
   expect(told(await fetch(client, [['t', 0, 0]], { replicaId: -2 }))).toEqual(['t-0: a'])
 })
 
-test('without the right to act for the cluster a replica is error 29, without that to read a consumer', async () => {
+test('a follower without ClusterAction and a consumer without Read get TOPIC_AUTHORIZATION_FAILED', async () => {
   await using node = await TestNode.start({
     authorizer: {
       ...denyEverything,
@@ -541,7 +541,7 @@ test('without the right to act for the cluster a replica is error 29, without th
   expect(told(asReplica)).toEqual(['t-0: error 29'])
 })
 
-test('records above the high watermark are not given', async () => {
+test('records above the high watermark are not returned', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { isr: [1, 2] })
   using client = node.client()
@@ -554,7 +554,7 @@ test('records above the high watermark are not given', async () => {
   expect(told(await pending.answered())).toEqual(['t-0: not committed'])
 })
 
-test('read_committed lists no aborted transactions, read_uncommitted says nothing of them', async () => {
+test('aborted transactions are an empty list for read_committed and null for read_uncommitted', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()

@@ -38,7 +38,7 @@ import type { SessionClient } from './support/groups-session.ts'
 const REFUSED = ErrorCode.GROUP_AUTHORIZATION_FAILED
 const TRANSACTION_KEY = 1
 
-/** A node with topics `open` and `closed` whose groups are ready, and a client on it. */
+/** A node with topics `open` and `closed` and a loaded group coordinator, and a client for it. */
 async function nodeAllowing(
   ...rights: readonly string[]
 ): Promise<{ node: GroupNode; client: SessionClient; ids: Map<string, Uuid> }> {
@@ -70,7 +70,7 @@ const commitOf = (groupId: string, ids: ReadonlyMap<string, Uuid> = new Map()) =
     ),
   })
 
-test('who may not read a group can do nothing in it', async () => {
+test('without Read on a group, all its member and commit requests fail', async () => {
   const { node, client } = await nodeAllowing('read topic open', 'read topic closed')
   using _node = node
   const groupId = 'g'
@@ -90,7 +90,7 @@ test('who may not read a group can do nothing in it', async () => {
   expect(topics.map(({ partitions }) => partitions[0]?.errorCode)).toEqual([REFUSED, REFUSED])
 })
 
-test('who may not describe a group does not see it, nor where it lives', async () => {
+test('without Describe on a group, neither the group nor its coordinator is visible', async () => {
   const { node, client } = await nodeAllowing('read group g', 'read topic open', 'describe group h')
   using _node = node
   await client.call(offsetCommitApi, 8, commitOf('g'))
@@ -111,7 +111,7 @@ test('who may not describe a group does not see it, nor where it lives', async (
   expect(fetched.groups).toMatchObject([{ errorCode: REFUSED, topics: [] }])
 })
 
-test('before OffsetFetch v2 every partition says what the group was refused for', async () => {
+test('before OffsetFetch v2, a group error is repeated on every partition', async () => {
   const { node, client } = await nodeAllowing()
   using _node = node
   const topics = [offsetFetchRequestTopic({ name: 'open', partitionIndexes: [0, 1] })]
@@ -122,7 +122,7 @@ test('before OffsetFetch v2 every partition says what the group was refused for'
   expect(second).toMatchObject({ errorCode: REFUSED, topics: [] })
 })
 
-test('who may not delete a group is told so, beside those that it may delete', async () => {
+test('DeleteGroups authorizes each group separately', async () => {
   const { node, client } = await nodeAllowing('delete group mine')
   using _node = node
   const request = deleteGroupsRequest({ groupsNames: ['mine', 'theirs', 'mine'] })
@@ -133,7 +133,7 @@ test('who may not delete a group is told so, beside those that it may delete', a
   ])
 })
 
-test('offsets of topics that a client may not read are refused, those it may not see are hidden', async () => {
+test('offsets of unreadable topics are rejected, and those of undescribable topics are hidden', async () => {
   const rights = ['read group g', 'describe group g', 'read topic open', 'describe topic open']
   const { node, client, ids } = await nodeAllowing(...rights)
   using _node = node
@@ -163,7 +163,7 @@ test('offsets of topics that a client may not read are refused, those it may not
   }
 })
 
-test('what a client may do in a group is told as it is', async () => {
+test('DescribeGroups returns the authorized operations', async () => {
   const { node, client } = await nodeAllowing('describe group g', 'read group g', 'read topic open')
   using _node = node
   await client.call(offsetCommitApi, 8, commitOf('g'))
@@ -172,7 +172,7 @@ test('what a client may do in a group is told as it is', async () => {
   expect(groups).toMatchObject([{ errorCode: 0, authorizedOperations: (1 << 3) | (1 << 8) }])
 })
 
-test('a coordinator of a type that nobody knows is refused with the words of Apache Kafka', async () => {
+test("an unknown coordinator type is rejected with Apache Kafka's message", async () => {
   const { node, client } = await nodeAllowing('clusterAction cluster kafka-cluster')
   using _node = node
   const words = /^This most likely occurs because of a request being malformed by the client/
@@ -193,7 +193,7 @@ test('a coordinator of a type that nobody knows is refused with the words of Apa
       expect(coordinators.map(({ errorCode }) => errorCode)).toEqual([42, 42])
       for (const { errorMessage } of coordinators) expect(errorMessage).toMatch(words)
     }
-    // A type that is known, and not served.
+    // A known but unsupported type.
     const find = findCoordinatorRequest({ ...request, keyType: 2 })
     const { coordinators } = await client.call(findCoordinatorApi, version, find)
     expect(coordinators).toMatchObject([
@@ -203,7 +203,7 @@ test('a coordinator of a type that nobody knows is refused with the words of Apa
   }
 })
 
-test('a transactional id is refused for good, in every version that can ask for one', async () => {
+test('a transactional id gets a non-retriable error in every version', async () => {
   const { node, client } = await nodeAllowing()
   using _node = node
   const refused = ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
@@ -218,7 +218,7 @@ test('a transactional id is refused for good, in every version that can ask for 
   }
 })
 
-test('a commit is answered for every topic, also where the ids of several are unknown', async () => {
+test('an offset commit returns a result for every topic, even with several unknown topic ids', async () => {
   const { node, client, ids } = await nodeAllowing('read group g', 'read topic open')
   using _node = node
   const unknown = [uuid('MAAAAAAAQ_-AAAAAAAAAAA'), uuid('MAAAAAAAQ_-AAAAAAAAAAQ')]

@@ -29,7 +29,7 @@ import { turn } from '@samsa/testkit/by-hand'
 import { GroupNode } from './support/group-node.ts'
 import type { SessionClient } from './support/groups-session.ts'
 
-/** More than anything takes that is not held up. */
+/** Enough event loop turns for any request that is not blocked. */
 const TURNS = 20
 const groupId = 'g'
 
@@ -60,7 +60,7 @@ class Scene {
     return this.client.call(joinGroupApi, 5, request)
   }
 
-  /** The group's only member is there, and has no assignment yet. */
+  /** Joins the group's only member, which has no assignment yet. */
   async joined(): Promise<void> {
     const joined = this.join('i')
     await this.node.wait(50)
@@ -224,7 +224,7 @@ test.each(cases)('on a slow disk $name', async ({ before, write, read, sees }) =
   expect(seen).toEqual(sees)
 })
 
-test('what comes behind a parked JoinGroup goes on as soon as the group is stored', async () => {
+test('a request pipelined after a parked JoinGroup proceeds once the group is stored', async () => {
   const scene = await sceneOf({ 'group.initial.rebalance.delay.ms': '3000' })
   using node = scene.node
   const other = new Scene(node)

@@ -17,7 +17,7 @@ import { describeGroupsHandler } from '../../src/handlers/015-describe-groups.ts
 
 const { NONE, INVALID_REQUEST } = ErrorCode
 
-/** Of a node that has every group there is. */
+/** The context of a node on which every group exists. */
 const context = {
   services: {
     metadata: { image: () => ({ topics: { byName: () => undefined } }) },
@@ -30,14 +30,14 @@ const context = {
   version: 9,
 } as unknown as NodeContext
 
-test('a group is described once in an answer', () => {
+test('a group is described once per response', () => {
   const request = describeGroupsRequest({ groups: ['a', 'b', 'a'] })
   const { response } = describeGroupsHandler.admit(request, context)
   const codes = (response as DescribeGroupsResponse).groups.map(({ errorCode }) => errorCode)
   expect(codes).toEqual([NONE, NONE, INVALID_REQUEST])
 })
 
-test('a group tells all its offsets once in an answer, and single ones as often as they are asked for', () => {
+test('all offsets of a group are returned once per response, and specific offsets as often as requested', () => {
   const all = offsetFetchRequestGroup({ groupId: 'a', topics: null })
   const one = offsetFetchRequestGroup({
     groupId: 'a',

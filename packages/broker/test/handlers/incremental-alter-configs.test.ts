@@ -13,11 +13,11 @@ function answers(client: ConfigClient, alter: AlterStep['alter'], version: numbe
   return responses.map(({ errorCode, errorMessage }) => [errorCode, errorMessage])
 }
 
-test('it serves the versions that Apache Kafka 4.3.1 serves', () => {
+test('supports the same versions as Apache Kafka 4.3.1', () => {
   expect(incrementalAlterConfigsHandler.versions).toEqual([0, 1])
 })
 
-test.each([0, 1])('v%i changes what the node goes by', (version) => {
+test.each([0, 1])("v%i changes the node's effective configs", (version) => {
   const client = new ConfigClient()
   client.cluster.createTopic('t')
   const alter: AlterStep['alter'] = [
@@ -38,7 +38,7 @@ test.each([0, 1])('v%i changes what the node goes by', (version) => {
   expect(client.config.topics.of('t').log.retentionMs).toBe(604_800_000)
 })
 
-test('keys that a change does not name stay as they are, with their source', () => {
+test('omitted keys keep their value and source', () => {
   const client = new ConfigClient()
   client.cluster.createTopic('t')
   client.cluster.configure(2, 't', {
@@ -78,7 +78,7 @@ test('keys that a change does not name stay as they are, with their source', () 
   ])
 })
 
-test('a request that only validates changes nothing and says what would be said', () => {
+test('a validate-only request changes nothing and returns the same results', () => {
   const client = new ConfigClient()
   client.cluster.createTopic('t')
   const request = alterRequest(
@@ -117,7 +117,7 @@ test('each resource has its own error', () => {
   ])
 })
 
-test('whoever may not alter a resource is told so, and it stays as it is', () => {
+test('an unauthorized resource returns an authorization error and is unchanged', () => {
   const client = new ConfigClient({
     authorizer: {
       ...denyEverything,
@@ -140,7 +140,7 @@ test('whoever may not alter a resource is told so, and it stays as it is', () =>
   expect(client.config.topics.of('mine').log.retentionMs).toBe(5)
 })
 
-test('a node that is not the active controller answers NOT_CONTROLLER for every resource', () => {
+test('a node that is not the active controller returns NOT_CONTROLLER for every resource', () => {
   const client = new ConfigClient()
   client.isActiveController = false
   expect(

@@ -22,24 +22,21 @@ async function init(
   return [answer.errorCode, answer.producerId, answer.producerEpoch]
 }
 
-test.each([0, 1, 2, 3, 4, 5])(
-  'v%i hands out ids that nobody had, with epoch 0',
-  async (version) => {
-    await using node = await TestNode.start()
-    using client = node.client()
-    expect(await init(client, version)).toEqual([0, 0, 0])
-    expect(await init(client, version)).toEqual([0, 1, 0])
-  },
-)
+test.each([0, 1, 2, 3, 4, 5])('v%i returns unused producer ids with epoch 0', async (version) => {
+  await using node = await TestNode.start()
+  using client = node.client()
+  expect(await init(client, version)).toEqual([0, 0, 0])
+  expect(await init(client, version)).toEqual([0, 1, 0])
+})
 
-test('an idempotent producer that names its id gets a new one', async () => {
+test('an idempotent producer that sends its id gets a new one', async () => {
   await using node = await TestNode.start()
   using client = node.client()
   await init(client, 5)
   expect(await init(client, 5, { producerId: 0, producerEpoch: 3 })).toEqual([0, 1, 0])
 })
 
-test('an id without an epoch, an epoch without an id and an empty transactional id are error 42', async () => {
+test('an id without an epoch, an epoch without an id and an empty transactional id return INVALID_REQUEST', async () => {
   await using node = await TestNode.start()
   using client = node.client()
   const nothing = [42, -1, -1]
@@ -50,7 +47,7 @@ test('an id without an epoch, an epoch without an id and an empty transactional 
   }
 })
 
-test('a transactional id gets at once an error that no client takes for a passing one', async () => {
+test('a transactional id gets the non-retriable TRANSACTIONAL_ID_AUTHORIZATION_FAILED', async () => {
   await using node = await TestNode.start()
   using client = node.client()
   for (const version of [0, 2, 5]) {
@@ -58,7 +55,7 @@ test('a transactional id gets at once an error that no client takes for a passin
   }
 })
 
-test('without the right to write idempotently the answer is error 31', async () => {
+test('an unauthorized producer gets CLUSTER_AUTHORIZATION_FAILED', async () => {
   await using node = await TestNode.start({
     authorizer: denyEverything,
   })

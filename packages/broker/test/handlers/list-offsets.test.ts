@@ -23,7 +23,7 @@ async function fill(client: TestClient): Promise<void> {
   }
 }
 
-test('a time gives the first record that is not older, with its own timestamp', async () => {
+test("a timestamp returns the first record at or after it, with that record's timestamp", async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -49,7 +49,7 @@ test('a time gives the first record that is not older, with its own timestamp', 
   }
 })
 
-test('on an emptied log a time gives nothing, and both ends are the log start', async () => {
+test('on an emptied log a timestamp finds nothing, and earliest equals latest', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -60,7 +60,7 @@ test('on an emptied log a time gives nothing, and both ends are the log start', 
   expect(found(await listOffset(client, 't', -1))).toEqual([0, -1, 4])
 })
 
-test('a negative timestamp that the version does not know is error 35, for that partition', async () => {
+test('a special timestamp that the version lacks returns UNSUPPORTED_VERSION for that partition', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -83,7 +83,7 @@ test('a negative timestamp that the version does not know is error 35, for that 
   }
 })
 
-test('-3 is the record with the largest timestamp, -4 the log start, -5 and -6 are nowhere', async () => {
+test('-3 returns the record with the largest timestamp, -4 the log start, -5 and -6 nothing', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -96,7 +96,7 @@ test('-3 is the record with the largest timestamp, -4 the log start, -5 and -6 a
   expect(found(await listOffset(client, 't', -6))).toEqual([0, -1, -1])
 })
 
-test('an empty log has ends and nothing else', async () => {
+test('an empty log has only start and end offsets', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -109,7 +109,7 @@ test('an empty log has ends and nothing else', async () => {
   ])
 })
 
-test('the leader epoch stands beside the offset from v4 on', async () => {
+test('the response includes the leader epoch from v4', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -139,7 +139,7 @@ test('a consumer sees committed records only, a replica all', async () => {
   expect(found(await listOffset(client, 't', 1_750_000_000_999))).toEqual([0, -1, -1])
 })
 
-test('a follower tells what it has only to who debugs', async () => {
+test('a follower responds only to the debugging replica id', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -150,7 +150,7 @@ test('a follower tells what it has only to who debugs', async () => {
   expect(found(await listOffset(client, 't', -1, { replicaId: -2 }))).toEqual([0, -1, 2])
 })
 
-test('a new leader says nothing of the end until it knows what was committed', async () => {
+test('a new leader withholds the end offset until its high watermark has caught up', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { isr: [1, 2] })
   using client = node.client()
@@ -164,7 +164,7 @@ test('a new leader says nothing of the end until it knows what was committed', a
   expect(found(await listOffset(client, 't', -1))).toEqual([0, -1, 1])
 })
 
-test('errors tell no offset: unknown, wrong epoch, unknown isolation level', async () => {
+test('errors return no offset: unknown partition, wrong epoch, unknown isolation level', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   node.alterTopic('t', () => ({ leaderEpoch: 4 as never }))
@@ -181,7 +181,7 @@ test('errors tell no offset: unknown, wrong epoch, unknown isolation level', asy
   expect(found(await listOffset(client, 't', -1))).toEqual(none(6))
 })
 
-test('a partition that is named twice is error 42, once; the others are answered', async () => {
+test('a duplicate partition returns INVALID_REQUEST once, and the others succeed', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { partitions: 2 })
   using client = node.client()

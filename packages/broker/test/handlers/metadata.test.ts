@@ -56,7 +56,7 @@ class Node extends AdminNode {
 const codes = ({ topics }: MetadataResponse) => topics.map((it) => [it.name, it.errorCode])
 const byId = (topicId: Uuid) => ({ name: null, topicId })
 
-test('every version tells brokers, controller and the topic asked for, as far as it can', async () => {
+test('every version returns the brokers, the controller and the requested topic', async () => {
   using node = await Node.with({ a: 2 }, { brokers: 2 })
   for (let version = 0; version <= 13; version++) {
     const { brokers, clusterId, controllerId, topics } = await node.metadata(version, ['a'])
@@ -85,7 +85,7 @@ test('every version tells brokers, controller and the topic asked for, as far as
   }
 })
 
-test('all topics are told for null, and in v0 for the empty list; elsewhere empty means none', async () => {
+test('null requests all topics; an empty list means all in v0 and none later', async () => {
   using node = await Node.with({ b: 1, a: 1, __consumer_offsets: 1 })
   const all = [
     ['__consumer_offsets', 0],
@@ -101,8 +101,8 @@ test('all topics are told for null, and in v0 for the empty list; elsewhere empt
   expect(topics.map(({ isInternal }) => isInternal)).toEqual([true, false, false])
 })
 
-describe('topics asked for', () => {
-  test('twice are told once', async () => {
+describe('requested topics', () => {
+  test('are returned once if listed twice', async () => {
     using node = await Node.with({ a: 1, b: 1 })
     expect(codes(await node.metadata(12, ['a', 'b', 'a']))).toEqual([
       ['a', 0],
@@ -110,7 +110,7 @@ describe('topics asked for', () => {
     ])
   })
 
-  test('that are not there are unknown, or have a name that no topic can have', async () => {
+  test('that do not exist are unknown or have an invalid name', async () => {
     using node = await Node.with({ a: 1 })
     const answer = await node.metadata(12, ['none', 'a', 'x/y', '', '__consumer_offsets'], {
       allowAutoTopicCreation: false,
@@ -131,7 +131,7 @@ describe('topics asked for', () => {
     ])
   })
 
-  test('by id are told by name; ids that are not there are unknown', async () => {
+  test('by id are returned with their name, or with UNKNOWN_TOPIC_ID', async () => {
     using node = await Node.with({ a: 1 })
     const id = node.idOf('a')
     const answer = await node.metadata(12, [byId(UNKNOWN_ID), byId(id)])
@@ -143,7 +143,7 @@ describe('topics asked for', () => {
     )
   })
 
-  test('by name count for nothing beside ids', async () => {
+  test('by name are ignored if the request has ids', async () => {
     using node = await Node.with({ a: 1, b: 1 })
     expect(codes(await node.metadata(12, ['b', byId(node.idOf('a'))]))).toEqual([['a', 0]])
     expect(codes(await node.metadata(12, [{ name: 'b', topicId: node.idOf('a') }]))).toEqual([
@@ -151,7 +151,7 @@ describe('topics asked for', () => {
     ])
   })
 
-  test('by neither, or by id where the version has none, are a bad request', async () => {
+  test('with neither name nor id, or by id before v12, return INVALID_REQUEST', async () => {
     using node = await Node.with({ a: 1 })
     const id = node.idOf('a')
     for (const version of [10, 11]) {
@@ -163,8 +163,8 @@ describe('topics asked for', () => {
   })
 })
 
-describe('a topic that is not there', () => {
-  test('is made when the request and the node say so, and is still unknown in this answer', async () => {
+describe('a missing topic', () => {
+  test('is created if the request and the broker allow it, but is still unknown in this response', async () => {
     using node = await Node.with({}, { properties: { 'num.partitions': '3' } })
     for (const version of [0, 4, 12]) {
       const name = `auto-${version}`
@@ -176,7 +176,7 @@ describe('a topic that is not there', () => {
     }
   })
 
-  test('is not made when one of them says no, when all are asked for, or when its name is bad', async () => {
+  test('is not created if either forbids it, if all topics are requested, or if its name is invalid', async () => {
     using node = await Node.with({})
     await node.metadata(4, ['no'], { allowAutoTopicCreation: false })
     await node.metadata(4, ['x/y'], { allowAutoTopicCreation: true })
@@ -195,7 +195,7 @@ describe('a topic that is not there', () => {
     }
   })
 
-  test('of the internal ones only the offsets topic is made, with its own settings', async () => {
+  test('that is internal is created only if it is the offsets topic, with its own settings', async () => {
     const properties = {
       'offsets.topic.replication.factor': '1',
       'offsets.topic.num.partitions': '4',
@@ -241,7 +241,7 @@ describe('a leader', () => {
     return node
   }
 
-  test('that is gone leaves the partition without one, and its replica offline', async () => {
+  test('that is fenced leaves the partition leaderless and its replica offline', async () => {
     using node = await withLeader('fenced')
     for (const version of [1, 5, 6, 13]) {
       const { brokers, topics } = await node.metadata(version, ['a'])
@@ -260,7 +260,7 @@ describe('a leader', () => {
     expect(topics[0]!.partitions).toMatchObject([{ errorCode: 5, replicaNodes: [], isrNodes: [] }])
   })
 
-  test('that lacks the listener is told as such from v6 on', async () => {
+  test('that lacks the listener gives LISTENER_NOT_FOUND from v6', async () => {
     using node = await withLeader('without listener')
     const errors = []
     for (const version of [5, 6]) {
@@ -272,7 +272,7 @@ describe('a leader', () => {
 })
 
 describe('rights', () => {
-  test('are told when asked for, where the version has them', async () => {
+  test('are returned on request in the versions that support them', async () => {
     using node = await Node.with({ a: 1 })
     const asked = { includeTopicAuthorizedOperations: true }
     for (const version of [8, 10]) {
@@ -288,7 +288,7 @@ describe('rights', () => {
     expect(answer.clusterAuthorizedOperations).toBe(NOT_ASKED)
   })
 
-  test('decide what is told: what may not be described is not, and not even its id', async () => {
+  test('hide topics that may not be described, also by id', async () => {
     const authorizer = allowing(
       'describe topic a',
       'describe topic none',
@@ -312,7 +312,7 @@ describe('rights', () => {
     ])
   })
 
-  test('decide what is made', async () => {
+  test('determine which topics are created', async () => {
     const authorizer = allowing('describe topic mine', 'describe topic yours', 'create topic mine')
     using node = await Node.with({}, { authorizer })
     const answer = await node.metadata(12, ['mine', 'yours'], { allowAutoTopicCreation: true })
@@ -324,7 +324,7 @@ describe('rights', () => {
   })
 })
 
-test('what a topic costs does not depend on how many there are', async () => {
+test('the cost per topic does not depend on the number of topics', async () => {
   using node = await Node.with({})
   let count = 0
   /** Fastest of three, per topic. */

@@ -33,7 +33,7 @@ async function endOf(
 }
 
 test.each([2, 3, 4])(
-  'v%i tells where an epoch ended, and the last one where the log does',
+  "v%i returns an epoch's end offset, and the log end for the latest epoch",
   async (version) => {
     await using node = await TestNode.start()
     await node.createTopic('t')
@@ -43,11 +43,11 @@ test.each([2, 3, 4])(
     await put(client, 't', 'c')
     expect(await endOf(client, 't', 0, { version })).toEqual([0, 0, 2])
     expect(await endOf(client, 't', 3, { version })).toEqual([0, 3, 3])
-    // Never led here: the largest before it.
+    // An epoch that is not in the log resolves to the largest one before it.
     expect(await endOf(client, 't', 2, { version })).toEqual([0, 0, 2])
     expect(await endOf(client, 't', 4, { version })).toEqual([0, -1, -1])
     expect(await endOf(client, 't', -1, { version })).toEqual([0, -1, -1])
-    // Only −1 stands for none.
+    // Only −1 means "no epoch".
     expect(await endOf(client, 't', -5, { version })).toEqual([0, -5, 0])
   },
 )
@@ -62,7 +62,7 @@ test('a new epoch begins at the end of the log, before its first record', async 
   expect(await endOf(client, 't', 7)).toEqual([0, 7, 1])
 })
 
-test('a client with another leader epoch is told so, and an unknown partition is error 3', async () => {
+test('a wrong leader epoch, an unknown partition and a non-leader each return their error', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   node.alterTopic('t', () => ({ leaderEpoch: 4 as never }))
@@ -77,7 +77,7 @@ test('a client with another leader epoch is told so, and an unknown partition is
   expect(await endOf(client, 't', 4)).toEqual([6, -1, -1])
 })
 
-test('a topic may be described, or the client acts for the cluster; else it is error 29', async () => {
+test('requires Describe on the topic or ClusterAction, otherwise returns TOPIC_AUTHORIZATION_FAILED', async () => {
   const allowed = new Set(['describe'])
   await using node = await TestNode.start({
     authorizer: {

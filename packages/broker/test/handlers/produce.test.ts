@@ -21,22 +21,25 @@ const MAGIC_OFFSET = 16
 const codes = (partitions: readonly { errorCode: number }[]): number[] =>
   partitions.map(({ errorCode }) => errorCode)
 
-test.each([3, 5, 8, 9, 10, 12])('v%i appends a batch and says where', async (version) => {
-  await using node = await TestNode.start()
-  await node.createTopic('t')
-  using client = node.client()
-  await put(client, 't', 'before')
-  const [partition] = await produceAll(client, [['t', 0, batch(['a', 'b'])]], { version })
-  expect(partition).toMatchObject({
-    errorCode: 0,
-    baseOffset: 1,
-    logAppendTimeMs: -1,
-    logStartOffset: version >= 5 ? 0 : -1,
-  })
-  expect(told(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0: before a b'])
-})
+test.each([3, 5, 8, 9, 10, 12])(
+  'v%i appends a batch and returns its base offset',
+  async (version) => {
+    await using node = await TestNode.start()
+    await node.createTopic('t')
+    using client = node.client()
+    await put(client, 't', 'before')
+    const [partition] = await produceAll(client, [['t', 0, batch(['a', 'b'])]], { version })
+    expect(partition).toMatchObject({
+      errorCode: 0,
+      baseOffset: 1,
+      logAppendTimeMs: -1,
+      logStartOffset: version >= 5 ? 0 : -1,
+    })
+    expect(told(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0: before a b'])
+  },
+)
 
-test('from v13 on topics are named by id, and an id that is not there is error 100', async () => {
+test('from v13 topics are identified by id, and an unknown id returns UNKNOWN_TOPIC_ID', async () => {
   await using node = await TestNode.start()
   const id = await node.createTopic('t')
   using client = node.client()
@@ -45,7 +48,7 @@ test('from v13 on topics are named by id, and an id that is not there is error 1
   expect(codes(await produceAll(client, [[id, 7, batch(['a'])]], { version: 13 }))).toEqual([3])
 })
 
-test('an unknown topic or partition is error 3 and tells no offsets', async () => {
+test('an unknown topic or partition returns UNKNOWN_TOPIC_OR_PARTITION without offsets', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -60,7 +63,7 @@ test('an unknown topic or partition is error 3 and tells no offsets', async () =
   expect(answers[0]).toMatchObject({ baseOffset: -1, logAppendTimeMs: -1, logStartOffset: -1 })
 })
 
-test('acks other than -1, 0 and 1 are error 21, behind what the topic itself is', async () => {
+test('acks other than -1, 0 and 1 return INVALID_REQUIRED_ACKS, unless the topic is unknown', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -72,7 +75,7 @@ test('acks other than -1, 0 and 1 are error 21, behind what the topic itself is'
   expect(node.partition('t').log.logEndOffset).toBe(0)
 })
 
-test('acks 0 is not answered, and an error closes the connection', async () => {
+test('acks=0 gets no response, and an error closes the connection', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -84,7 +87,7 @@ test('acks 0 is not answered, and an error closes the connection', async () => {
   expect(await produce(client, [['nope', 0, batch(['a'])]], { acks: 0 })).toBe(CLOSED)
 })
 
-test('a transactional batch fails the whole request with error 53, with and without an id', async () => {
+test('a transactional batch fails the whole request with TRANSACTIONAL_ID_AUTHORIZATION_FAILED, with or without an id', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { partitions: 2 })
   using client = node.client()
@@ -104,7 +107,7 @@ test('a transactional batch fails the whole request with error 53, with and with
   expect(await produce(client, parts, { acks: 0 })).toBe(CLOSED)
 })
 
-test('a transactional id without a transactional batch is nothing special', async () => {
+test('a transactional id without a transactional batch is accepted', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -112,7 +115,7 @@ test('a transactional id without a transactional batch is nothing special', asyn
   expect(codes(answers)).toEqual([0])
 })
 
-test('bytes that cannot be a batch fail the whole request with error 2', async () => {
+test('a malformed batch fails the whole request with CORRUPT_MESSAGE', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { partitions: 2 })
   using client = node.client()
@@ -131,7 +134,7 @@ test('bytes that cannot be a batch fail the whole request with error 2', async (
   expect(node.partition('t').log.logEndOffset).toBe(0)
 })
 
-test('what is wrong with one batch is told of its partition alone', async () => {
+test('an invalid batch fails only its own partition', async () => {
   await using node = await TestNode.start()
   await node.createTopics({
     t: { partitions: 2 },
@@ -153,7 +156,7 @@ test('what is wrong with one batch is told of its partition alone', async () => 
   expect(answers[2]?.errorMessage).toContain('keyed-0')
 })
 
-test('records at fault and messages are left out before v8', async () => {
+test('record errors and error messages are omitted before v8', async () => {
   await using node = await TestNode.start()
   await node.createTopic('keyed', { configs: { 'cleanup.policy': 'compact' } })
   using client = node.client()
@@ -162,7 +165,7 @@ test('records at fault and messages are left out before v8', async () => {
   expect(old).toMatchObject({ errorCode: 87, recordErrors: [], errorMessage: null })
 })
 
-test('what is not one batch of format 2 is error 87 without a log start', async () => {
+test('anything but a single format 2 batch returns INVALID_RECORD without a log start offset', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -176,7 +179,7 @@ test('what is not one batch of format 2 is error 87 without a log start', async 
   }
   const moved = Uint8Array.from(whole)
   moved[7] = 1
-  // The log itself refuses this one.
+  // This batch is rejected by the log itself.
   const [answer] = await produceAll(client, [['t', 0, moved]])
   expect(answer).toMatchObject({ errorCode: 87, logStartOffset: 0 })
 })
@@ -190,7 +193,7 @@ test('zstd needs v7', async () => {
   expect(codes(await produceAll(client, [['t', 0, zstd]], { version: 7 }))).toEqual([0])
 })
 
-test('internal topics are closed to clients, but not to the tools that mend them', async () => {
+test('internal topics reject ordinary clients but accept the admin client id', async () => {
   await using node = await TestNode.start()
   await node.createTopic('__consumer_offsets', { configs: { 'cleanup.policy': 'compact' } })
   using client = node.client()
@@ -200,7 +203,7 @@ test('internal topics are closed to clients, but not to the tools that mend them
   expect(codes(await produceAll(admin, [part]))).toEqual([0])
 })
 
-test('a topic that may not be written is error 29, whatever is wrong besides', async () => {
+test('an unauthorized topic returns TOPIC_AUTHORIZATION_FAILED before any other error', async () => {
   await using node = await TestNode.start({
     authorizer: {
       ...denyEverything,
@@ -222,7 +225,7 @@ test('a topic that may not be written is error 29, whatever is wrong besides', a
   expect(codes(answers)).toEqual([29, 29, 29, 0])
 })
 
-test('a partition that is named twice takes the batch that is named last, once', async () => {
+test('a partition listed twice gets only its last batch', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { partitions: 2 })
   using client = node.client()
@@ -238,7 +241,7 @@ test('a partition that is named twice takes the batch that is named last, once',
   expect(told(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0: last last too'])
 })
 
-test('LogAppendTime stamps the batch and tells the time', async () => {
+test('LogAppendTime stamps the batch and returns the time', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { configs: { 'message.timestamp.type': 'LogAppendTime' } })
   using client = node.client()
@@ -246,7 +249,7 @@ test('LogAppendTime stamps the batch and tells the time', async () => {
   expect(partition?.logAppendTimeMs).toBe(node.clock.wallMs())
 })
 
-test("a topic's config counts from the moment it changes", async () => {
+test('a topic config change applies immediately', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -286,7 +289,7 @@ test('below min.insync.replicas acks=all writes nothing, and acks=1 stays uncomm
   expect(node.partition('t').highWatermark).toBe(0)
 })
 
-test('a lone replica is enough for itself, whatever min.insync.replicas says', async () => {
+test('a single replica satisfies any min.insync.replicas', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { configs: { 'min.insync.replicas': '3' } })
   using client = node.client()
@@ -294,7 +297,7 @@ test('a lone replica is enough for itself, whatever min.insync.replicas says', a
   expect(node.partition('t').highWatermark).toBe(1)
 })
 
-test('an append that waits for other replicas is answered when this one is alone in sync', async () => {
+test('an acks=all append completes when the ISR shrinks to the leader', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { isr: [1, 2] })
   using client = node.client()
@@ -304,7 +307,7 @@ test('an append that waits for other replicas is answered when this one is alone
   expect(codes(await answers)).toEqual([0])
 })
 
-test('an append that waits for other replicas ends when another leader is elected', async () => {
+test('an acks=all append fails when another leader is elected', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { isr: [1, 2] })
   using client = node.client()
@@ -318,7 +321,7 @@ test('an append that waits for other replicas ends when another leader is electe
   })
 })
 
-test('the right leader and its address stand beside error 6 from v10 on', async () => {
+test('from v10, NOT_LEADER_OR_FOLLOWER includes the current leader and its address', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   node.alterTopic('t', () => ({ leader: -1 as never, leaderEpoch: 3 as never }))
@@ -334,7 +337,7 @@ test('the right leader and its address stand beside error 6 from v10 on', async 
   expect(hint.nodeEndpoints).toEqual([])
 })
 
-test('a partition whose log is still being opened is error 6 with this node as its leader', async () => {
+test('a partition whose log is still opening returns NOT_LEADER_OR_FOLLOWER with this node as leader', async () => {
   await using node = await TestNode.start()
   const opening = node.createTopic('t')
   using client = node.client()
@@ -348,14 +351,14 @@ test('a partition whose log is still being opened is error 6 with this node as i
   expect(codes(await produceAll(client, [['t', 0, batch(['a'])]]))).toEqual([0])
 })
 
-test('requests of one connection are appended and answered in their order', async () => {
+test("a connection's requests are appended and completed in order", async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
   const frames: Uint8Array[] = []
   const answers: Promise<ProduceResponse | typeof CLOSED>[] = []
   for (let index = 0; index < 6; index++) {
-    // Small ones are written at once, large ones on the pool.
+    // Small batches are written synchronously, large ones on the thread pool.
     const text = index % 2 === 0 ? 'x'.repeat(300_000) : 'small'
     const request = produceOf(8, [['t', 0, batch([`${index} ${text}`])]])
     frames.push(client.frame(produceApi, 8, request))
@@ -373,7 +376,7 @@ test('requests of one connection are appended and answered in their order', asyn
   expect(read?.records?.sizeBytes).toBeGreaterThan(900_000)
 })
 
-test('an idempotent producer whose state is gone goes on with any sequence', async () => {
+test('an idempotent producer whose state is gone can continue with any sequence', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -392,7 +395,7 @@ test('an idempotent producer whose state is gone goes on with any sequence', asy
   expect(codes(await produceAll(client, [['t', 0, stale]]))).toEqual([47])
 })
 
-test('ids that look like prototypes, and topics of a deleted topic, are ordinary unknown ones', async () => {
+test('ids that resemble prototype keys, and deleted topics, are ordinary unknown topics', async () => {
   await using node = await TestNode.start()
   const id = await node.createTopic('t')
   node.deleteTopic('t')

@@ -71,7 +71,7 @@ class Node extends AdminNode {
 const codes = ({ topics }: CreateTopicsResponse) => topics.map((it) => [it.name, it.errorCode])
 
 describe('CreateTopics', () => {
-  test('answers in every version what that version can say', async () => {
+  test('returns the fields that each version supports', async () => {
     using node = new Node()
     for (let version = 2; version <= 7; version++) {
       const name = `v${version}`
@@ -87,7 +87,7 @@ describe('CreateTopics', () => {
     expect(node.names).toEqual(['v2', 'v3', 'v4', 'v5', 'v6', 'v7'])
   })
 
-  test('takes counts from the configuration where the request leaves them open', async () => {
+  test('uses the broker defaults for an unspecified partition count and replication factor', async () => {
     using node = new Node({
       brokers: 3,
       properties: { 'num.partitions': '4', 'default.replication.factor': '2' },
@@ -96,7 +96,7 @@ describe('CreateTopics', () => {
     expect([topics[0]!.numPartitions, topics[0]!.replicationFactor]).toEqual([4, 2])
   })
 
-  test('tells the configs in force, those set and those inherited, in order of name', async () => {
+  test('returns the effective configs, both set and inherited, sorted by name', async () => {
     using node = new Node({ properties: { 'log.retention.ms': '4000' } })
     const configs = [createTopicsRequestTopicConfig({ name: 'segment.bytes', value: '2097152' })]
     const { topics } = await node.create([{ name: 'a', configs }])
@@ -108,7 +108,7 @@ describe('CreateTopics', () => {
     expect(of('cleanup.policy')).toMatchObject({ value: 'delete', configSource: 5 })
   })
 
-  test('keeps configs back from whoever may not see them', async () => {
+  test('omits the configs for a client that may not describe them', async () => {
     using node = new Node({ authorizer: allowing('create cluster kafka-cluster') })
     const { topics } = await node.create([{ name: 'a' }])
     expect(topics[0]).toMatchObject({
@@ -119,7 +119,7 @@ describe('CreateTopics', () => {
     })
   })
 
-  test('refuses bad configs in the words of Apache Kafka', async () => {
+  test("rejects invalid configs with Apache Kafka's messages", async () => {
     using node = new Node()
     const refusals = []
     for (const [name, value] of [
@@ -139,7 +139,7 @@ describe('CreateTopics', () => {
     expect(node.names).toEqual([])
   })
 
-  test('refuses names given twice and the quorum’s own, and makes the others', async () => {
+  test('rejects duplicate names and __cluster_metadata, and creates the others', async () => {
     using node = new Node()
     const asked = ['twice', 'a', 'twice', '__cluster_metadata', 'b', 'twice'].map((name) => ({
       name,
@@ -154,7 +154,7 @@ describe('CreateTopics', () => {
     expect(node.names).toEqual(['a', 'b'])
   })
 
-  test('makes only what the client may make', async () => {
+  test('creates only the topics that the client is authorized for', async () => {
     using node = new Node({ authorizer: allowing('create topic mine') })
     const { topics } = await node.create([{ name: 'mine' }, { name: 'yours' }])
     expect(topics.map((it) => [it.name, it.errorCode, it.errorMessage])).toEqual([
@@ -163,7 +163,7 @@ describe('CreateTopics', () => {
     ])
   })
 
-  test('makes nothing when it is only to validate, and names an id all the same', async () => {
+  test('validate-only creates nothing but still returns a topic id', async () => {
     using node = new Node()
     const { topics } = await node.create([{ name: 'a', numPartitions: 3 }], { validateOnly: true })
     expect(topics).toMatchObject([{ errorCode: 0, numPartitions: 3 }])
@@ -171,7 +171,7 @@ describe('CreateTopics', () => {
     expect(node.names).toEqual([])
   })
 
-  test('without time to wait is a timeout, and makes nothing', async () => {
+  test('a timeout of 0 or less returns REQUEST_TIMED_OUT and creates nothing', async () => {
     using node = new Node()
     for (const timeoutMs of [0, -1]) {
       expect(codes(await node.create([{ name: 'a' }], { timeoutMs }))).toEqual([['a', 7]])
@@ -179,7 +179,7 @@ describe('CreateTopics', () => {
     expect(node.names).toEqual([])
   })
 
-  test('takes __proto__ and constructor for ordinary names', async () => {
+  test('treats __proto__ and constructor as ordinary names', async () => {
     using node = new Node()
     const answer = await node.create([{ name: '__proto__' }, { name: 'constructor' }])
     expect(codes(answer)).toEqual([
@@ -191,7 +191,7 @@ describe('CreateTopics', () => {
 })
 
 describe('DeleteTopics', () => {
-  test('by name answers in the older versions', async () => {
+  test('deletes by name in the older versions', async () => {
     using node = new Node()
     for (const version of [1, 3, 4, 5]) {
       await node.create([{ name: 'a' }])
@@ -213,7 +213,7 @@ describe('DeleteTopics', () => {
     }
   })
 
-  test('by name or id takes the topic with its configs', async () => {
+  test('deletes a topic and its configs by name or id', async () => {
     using node = new Node()
     const configs = [createTopicsRequestTopicConfig({ name: 'retention.ms', value: '1000' })]
     await node.create([{ name: 'a', configs }, { name: 'b' }])
@@ -226,7 +226,7 @@ describe('DeleteTopics', () => {
     expect([node.names, node.bench.image.configs.of(2, 'a').size]).toEqual([[], 0])
   })
 
-  test('refuses what is not there, not said, or said twice, and says which', async () => {
+  test('rejects unknown, unspecified and duplicate topics, each with its message', async () => {
     using node = new Node()
     await node.create([{ name: 'a' }, { name: 'b' }, { name: 'c' }])
     const [a, b] = [node.idOf('a'), node.idOf('b')]
@@ -258,7 +258,7 @@ describe('DeleteTopics', () => {
     expect(node.names).toEqual(['a', 'b', 'c'])
   })
 
-  test('is refused as a whole where topics may not be deleted', async () => {
+  test('rejects all topics with delete.topic.enable=false', async () => {
     using node = new Node({ properties: { 'delete.topic.enable': 'false' } })
     await node.create([{ name: 'a' }])
     const { responses } = await node.delete([{ name: 'a' }])
@@ -299,7 +299,7 @@ describe('DeleteTopics', () => {
     expect(node.names).toEqual(['hidden', 'seen'])
   })
 
-  test('without time to wait is a timeout', async () => {
+  test('a timeout of 0 returns REQUEST_TIMED_OUT', async () => {
     using node = new Node()
     await node.create([{ name: 'a' }])
     const { responses } = await node.delete([{ name: 'a' }], { timeoutMs: 0 })
@@ -321,7 +321,7 @@ describe('CreatePartitions', () => {
     }
   })
 
-  test('adds nothing when it is only to validate', async () => {
+  test('validate-only adds nothing', async () => {
     using node = new Node()
     await node.create([{ name: 'a' }])
     const { results } = await node.grow([{ name: 'a', count: 5 }], { validateOnly: true })
@@ -329,7 +329,7 @@ describe('CreatePartitions', () => {
     expect(node.bench.image.topics.byName('a')!.partitions).toHaveLength(1)
   })
 
-  test('refuses a name given twice, and what the client may not alter', async () => {
+  test('rejects duplicate and unauthorized topics', async () => {
     const authorizer = allowing('create cluster kafka-cluster', 'alter topic a')
     using node = new Node({ authorizer })
     await node.create([{ name: 'a' }, { name: 'b' }])
@@ -347,7 +347,7 @@ describe('CreatePartitions', () => {
     ])
   })
 
-  test('without time to wait is a timeout', async () => {
+  test('a timeout of 0 returns REQUEST_TIMED_OUT', async () => {
     using node = new Node()
     await node.create([{ name: 'a' }])
     const { results } = await node.grow([{ name: 'a', count: 2 }], { timeoutMs: 0 })
@@ -355,7 +355,7 @@ describe('CreatePartitions', () => {
   })
 })
 
-test('a pipelined request sees what the one before it made', async () => {
+test('a pipelined request sees the topic that the previous one created', async () => {
   using node = new Node()
   const { client } = node
   const topic = createTopicsRequestTopic({ name: 'a', numPartitions: 1, replicationFactor: 1 })

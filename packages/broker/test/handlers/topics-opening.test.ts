@@ -27,12 +27,12 @@ import { AdminNode } from './support/admin-node.ts'
 
 const TIMEOUT_MS = 60_000
 
-/** A node that makes topics and hosts them, on a disk that opens files when it is told to. */
+/** A node that creates and hosts topics, on a disk whose file opens the test controls. */
 class Node implements AsyncDisposable {
   readonly opens: HeldOpens
   readonly data: TestNode
   readonly #admin: AdminNode
-  /** Another connection: what waits on the first one does not keep it from being heard. */
+  /** A second connection, which is not blocked by requests waiting on the first. */
   readonly #other: TestClient
 
   static async start(brokers: number = 2): Promise<Node> {
@@ -49,7 +49,7 @@ class Node implements AsyncDisposable {
     this.#other = new TestClient(this.#admin.services, brokerHandlers)
   }
 
-  /** Makes a topic with a partition per broker that is to lead it. */
+  /** Creates a topic with one partition for each broker in `leaders`. */
   create(name: string, leaders: readonly number[] = [1], more: object = {}): Asked {
     const assignments = leaders.map((id, partitionIndex) => ({
       partitionIndex,
@@ -119,7 +119,7 @@ class Node implements AsyncDisposable {
   }
 }
 
-/** Error codes of an answer, when it comes. */
+/** A pending response's error codes. */
 class Asked {
   readonly answer: Promise<readonly number[]>
   codes: readonly number[] | undefined
@@ -129,14 +129,14 @@ class Asked {
     this.answer = answer.then((codes) => (this.codes = codes))
   }
 
-  /** Whether it is not there, however many turns pass. */
+  /** Whether the response is still missing after several event loop turns. */
   async isMissing(): Promise<boolean> {
     for (let turns = 0; turns < 10; turns++) await turn()
     return this.codes === undefined
   }
 }
 
-test('a topic is told to be made when all that this node leads of it is open', async () => {
+test('CreateTopics responds once the partitions that this node leads are open', async () => {
   await using node = await Node.start()
   const made = node.create('t', [1, 2, 1])
   await node.whenHeld(2)
@@ -147,7 +147,7 @@ test('a topic is told to be made when all that this node leads of it is open', a
   expect(node.data.wheel.count).toBe(0)
 })
 
-test('partitions are told to be added when they are open', async () => {
+test('CreatePartitions responds once the new partitions are open', async () => {
   await using node = await Node.start()
   node.opens.release()
   await node.create('t').answer
@@ -160,7 +160,7 @@ test('partitions are told to be added when they are open', async () => {
   expect(node.data.partition('t', 1).refusal).toBe(0)
 })
 
-test('what is made for other nodes alone, or only looked at, waits for nothing', async () => {
+test('partitions on other nodes and validate-only requests do not wait', async () => {
   await using node = await Node.start()
   expect(await node.create('elsewhere', [2, 2]).answer).toEqual([0])
   expect(await node.create('tried', [1], { validateOnly: true }).answer).toEqual([0])
@@ -172,7 +172,7 @@ test('what is made for other nodes alone, or only looked at, waits for nothing',
   expect(await node.grow('held', 2, { validateOnly: true }).answer).toEqual([0])
 })
 
-test('a log that cannot be opened ends the waiting', async () => {
+test('a log that cannot be opened ends the wait', async () => {
   await using node = await Node.start()
   const made = node.create('t', [1, 1])
   await node.whenHeld(2)
@@ -187,7 +187,7 @@ test('a log that cannot be opened ends the waiting', async () => {
   expect(node.data.partition('t').refusal).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
 })
 
-test('a topic that is deleted again ends the waiting', async () => {
+test('deleting the topic ends the wait', async () => {
   await using node = await Node.start()
   const made = node.create('t')
   await node.whenHeld(1)
@@ -195,12 +195,12 @@ test('a topic that is deleted again ends the waiting', async () => {
   expect(await made.answer).toEqual([0])
 })
 
-test('nobody waits longer than the client has time, or than the limit', async () => {
+test("the wait is limited by the request timeout and the broker's limit", async () => {
   await using node = await Node.start()
   const { clock, wheel } = node.data
   for (const [name, timeoutMs, waitMs] of [
     ['hasty', 300, 300],
-    ['patient', TIMEOUT_MS, OPENING_WAIT_MS_MAX],
+    ['slow', TIMEOUT_MS, OPENING_WAIT_MS_MAX],
   ] as const) {
     const made = node.create(name, [1], { timeoutMs })
     await node.whenHeld(1)
@@ -213,7 +213,7 @@ test('nobody waits longer than the client has time, or than the limit', async ()
   expect(wheel.count).toBe(0)
 })
 
-test('a partition that is still being opened has no leader that Metadata or DescribeTopicPartitions would name', async () => {
+test('a partition that is still opening has no leader in Metadata or DescribeTopicPartitions', async () => {
   await using node = await Node.start()
   const made = node.create('t', [1, 2])
   await node.whenHeld(1)
@@ -233,7 +233,7 @@ test('a partition that is still being opened has no leader that Metadata or Desc
   ])
 })
 
-test('a topic that Metadata makes has a leader there once it can be produced to', async () => {
+test('an auto-created topic has a leader once it accepts produce requests', async () => {
   await using node = await Node.start(1)
   expect(await node.metadata('auto')).toEqual([])
   expect(await node.metadata('auto')).toEqual([[ErrorCode.LEADER_NOT_AVAILABLE, -1]])

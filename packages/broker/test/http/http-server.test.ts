@@ -6,14 +6,14 @@ import { HttpServer, type HttpServerOptions } from '../../src/http/http-server.t
 
 const PORT = 9404
 
-/** What one connection has got so far, and when it ended. */
+/** The text that a connection has received so far, and when it closed. */
 interface Talk {
   readonly socket: Socket
   text: string
   endedMs: number
 }
 
-/** Three small pages: a text, pieces, and one that fails. */
+/** Three test pages: plain text, chunked, and one that throws. */
 function pages({ path }: HttpRequest): HttpAnswer {
   if (path === '/text') return textAnswer(200, 'é')
   if (path === '/fails') throw new Error('no page')
@@ -37,7 +37,7 @@ function listen(options: Partial<HttpServerOptions> = {}) {
     for (const piece of pieces) socket.write([Buffer.from(piece)], () => {})
     return talk
   }
-  /** Runs the simulation with these on their way. */
+  /** Starts the server, opens the connections and runs the simulation for `ms`. */
   const pass = (ms: number, dials: () => void): Promise<unknown> =>
     simulation.complete(async () => {
       await server.listen({ host: '', port: PORT })
@@ -53,7 +53,7 @@ const get = (path: string, ...headers: string[]): string =>
 const bodyOf = ({ text }: Talk): string => text.slice(text.indexOf('\r\n\r\n') + 4)
 const statusOf = ({ text }: Talk): number => Number(text.split(' ')[1])
 
-test('requests on one connection are answered in turn, however they are cut', async () => {
+test('pipelined requests get their responses in order, however the bytes are split', async () => {
   const { dial, pass } = listen()
   const talks: Talk[] = []
   await pass(100, () => {
@@ -69,7 +69,7 @@ test('requests on one connection are answered in turn, however they are cut', as
   expect(talks.every(({ endedMs }) => endedMs >= 0)).toBe(true)
 })
 
-test('a page that is made in pieces comes in chunks, to HTTP/1.0 up to the end', async () => {
+test('a streamed page is chunked for HTTP/1.1 and ends by closing for HTTP/1.0', async () => {
   const { dial, pass } = listen()
   const talks: Talk[] = []
   await pass(100, () => {
@@ -80,7 +80,7 @@ test('a page that is made in pieces comes in chunks, to HTTP/1.0 up to the end',
   expect(talks.map(({ endedMs }) => endedMs >= 0)).toEqual([false, true, false])
 })
 
-test('what is no plain GET or HEAD is told so, and the connection ends', async () => {
+test('anything but a plain GET or HEAD gets an error and closes the connection', async () => {
   const { dial, pass } = listen()
   const wrong: readonly (readonly [number, string])[] = [
     [400, '\0\0\0\u0010'],
@@ -100,7 +100,7 @@ test('what is no plain GET or HEAD is told so, and the connection ends', async (
   expect(talks.every(({ endedMs }) => endedMs >= 0)).toBe(true)
 })
 
-test('a page that fails is answered 500, and the next one as ever', async () => {
+test('a failing page returns 500, and the next request succeeds', async () => {
   const { dial, pass } = listen()
   const talks: Talk[] = []
   await pass(100, () => talks.push(dial(get('/fails')), dial(get('/fails') + get('/text'))))
@@ -114,7 +114,7 @@ const answerWithoutEnd = (request: HttpRequest): HttpAnswer => {
   return { status: 200, contentType: 'text/plain', body }
 }
 
-test('who is silent, or sends slowly, is let go in time', async () => {
+test('idle and slow clients time out', async () => {
   const { dial, pass } = listen({ limits: { headMsMax: 1000, idleMsMax: 3000 } })
   const talks: Talk[] = []
   await pass(10_000, () => talks.push(dial(), dial('GET /te'), dial(get('/text'))))
@@ -122,7 +122,7 @@ test('who is silent, or sends slowly, is let go in time', async () => {
   expect(talks.map(({ text }) => text.split(' ')[1])).toEqual([undefined, '408', '200'])
 })
 
-test('who does not read holds its place for a while, and one that only waits gives it up', async () => {
+test('a client that does not read keeps its slot until the timeout, and an idle one is evicted', async () => {
   const limits = { connectionsMax: 1, answerMsMax: 5000 }
   const { dial, pass, at } = listen({ limits, answer: answerWithoutEnd })
   const talks: Talk[] = []

@@ -50,7 +50,7 @@ function* snapshotsOf({ directory }: Sample) {
   }
 }
 
-/** Topics of an image as the Admin client tells them. */
+/** The topics of a metadata image in the form that the Admin client returns. */
 function topicsOf({ configs, topics }: MetadataImage): Expected['topics'] {
   const told: Record<string, Expected['topics'][string]> = {}
   for (const { name, id, partitions } of topics.ascending('')) {
@@ -92,7 +92,7 @@ function expectedCounts({ acls, quotas, scram }: Expected): Record<string, numbe
   return Object.fromEntries(Object.entries(counts).filter(([, count]) => count > 0))
 }
 
-/** The images after each batch, the last one as it is after all of them. */
+/** The metadata image after each batch. */
 function* imagesOf(batches: readonly CommittedBatch[]): Generator<MetadataImage> {
   const replay = new MetadataReplay(emptyImage, new ListInterner())
   for (const { baseOffset, leaderEpoch, records, controlRecords } of batches) {
@@ -111,7 +111,7 @@ describe.each(samples())('metadata of $sample/$node, by Apache Kafka', (sample) 
   const { expected } = sample
   const batches = batchesOf(sample)
 
-  test('was once exactly what the Admin client was told', () => {
+  test("matches the Admin client's view at some offset", () => {
     const told = [...imagesOf(batches)].filter((image) =>
       isDeepStrictEqual(topicsOf(image), expected.topics),
     )
@@ -132,7 +132,7 @@ describe.each(samples())('metadata of $sample/$node, by Apache Kafka', (sample) 
     expect(withoutLeaders(topicsOf(replayed(batches)))).toEqual(withoutLeaders(expected.topics))
   })
 
-  test('is in a snapshot what the records before it make', () => {
+  test('has snapshots that match a replay of the records before them', () => {
     for (const snapshot of snapshotsOf(sample)) {
       const replay = new MetadataReplay(emptyImage, new ListInterner())
       const reading = replay.snapshot(snapshot)
@@ -144,7 +144,7 @@ describe.each(samples())('metadata of $sample/$node, by Apache Kafka', (sample) 
   })
 })
 
-/** Record by record, with what Apache Kafka keeps in hash maps in one order. */
+/** Serializes each record, sorting the fields that Apache Kafka keeps in hash maps. */
 function listed(records: Iterable<MetadataRecord>): readonly string[] {
   const byText = (a: unknown, b: unknown): number =>
     JSON.stringify(a) < JSON.stringify(b) ? -1 : 1
@@ -181,7 +181,7 @@ describe.each(samples().filter(({ sample }) => sample.startsWith('single')))(
     const { expected } = sample
     const clusterId = samplesMissing === undefined ? propertyOf(sample, 'cluster.id') : ''
 
-    test('not, while its feature levels are above those of this release', async () => {
+    test('but fails while its feature levels are above those of this release', async () => {
       await using workshop = new Workshop()
       copySample(sample, workshop.directory)
       await expect(workshop.open({}, workshop.doors.disk, clusterId)).rejects.toThrow(
@@ -189,7 +189,7 @@ describe.each(samples().filter(({ sample }) => sample.startsWith('single')))(
       )
     })
 
-    test('when they are tolerated, leads its partitions again and keeps the rest', async () => {
+    test('and with tolerated feature levels leads its partitions again and keeps the rest', async () => {
       await using workshop = new Workshop()
       copySample(sample, workshop.directory)
       const opened = await workshop.open(
@@ -210,7 +210,7 @@ describe.each(samples().filter(({ sample }) => sample.startsWith('single')))(
   },
 )
 
-test('data directories of Apache Kafka are there to be read', ({ skip }) => {
+test('the sample data directories of Apache Kafka are available', ({ skip }) => {
   skip(samplesMissing !== undefined, samplesMissing)
   expect(samples().length).toBeGreaterThanOrEqual(8)
 })

@@ -30,7 +30,7 @@ async function levelsIn(workshop: Workshop, directory: string): Promise<object[]
   return records.map(({ message }) => message as object)
 }
 
-test('a directory has what kafka-storage format leaves in one', async () => {
+test('formatting writes the same files as kafka-storage format', async () => {
   await using workshop = new Workshop()
   const { directory, doors } = workshop
   const { formatted, alreadyFormatted } = await workshop.format()
@@ -54,13 +54,13 @@ test('a directory has what kafka-storage format leaves in one', async () => {
   ])
 })
 
-test('voters of the configuration need no first snapshot', async () => {
+test('static voters need no initial snapshot', async () => {
   await using workshop = new Workshop()
   await workshop.format({ initialVoters: null })
   expect(filesIn(workshop.directory)).toEqual(['bootstrap.checkpoint', 'meta.properties'])
 })
 
-test('each of several directories is made with an id of its own, one with the metadata', async () => {
+test('each directory gets its own id, and one gets the metadata log', async () => {
   await using workshop = new Workshop()
   const directories = ['a', 'deep/b', 'c'].map((name) => join(workshop.directory, name))
   await workshop.format({ directories, metadataDirectory: directories[1]! })
@@ -78,7 +78,7 @@ test('each of several directories is made with an id of its own, one with the me
   expect(new Set(report.directories.map(({ meta }) => meta?.directoryId)).size).toBe(3)
 })
 
-test('features are written by name, those at level 0 are not', async () => {
+test('features are written by name, except those at level 0', async () => {
   await using workshop = new Workshop()
   await workshop.format({ metadataVersion: 21, features: new Map([['group.version', 0]]) })
   expect(await levelsIn(workshop, workshop.directory)).toMatchObject([
@@ -86,7 +86,7 @@ test('features are written by name, those at level 0 are not', async () => {
   ])
 })
 
-describe('what cannot be formatted', () => {
+describe('formatting rejects', () => {
   const refusals: [string, Partial<FormatOptions>, new (...args: never[]) => Error][] = [
     ['a cluster id with a slash', { clusterId: 'a/b' }, FormatOptionError],
     [
@@ -110,31 +110,31 @@ describe('what cannot be formatted', () => {
     expect(filesIn(workshop.directory)).toEqual([])
   })
 
-  test('a directory named twice: nothing is written', async () => {
+  test('a directory listed twice: nothing is written', async () => {
     await using workshop = new Workshop()
     const directories = [workshop.directory, workshop.directory]
     await expect(workshop.format({ directories })).rejects.toThrow(FormatOptionError)
     expect(filesIn(workshop.directory)).toEqual([])
   })
 
-  test('a directory under two names: the one that it got goes on working', async () => {
+  test('one directory under two paths, and leaves it usable', async () => {
     await using workshop = new Workshop()
     const { directory } = workshop
     const directories = [directory, `${directory}/`]
-    await expect(workshop.format({ directories })).rejects.toThrow(/named twice: .*\/ is another/)
+    await expect(workshop.format({ directories })).rejects.toThrow(/listed twice: .*\/ is another/)
     expect((await workshop.open()).metadata.reader.image().features.metadataVersion).toBe(30)
   })
 
   test.each(['~/kafka', '"/var/kafka"', '$HOME/kafka'])(
-    '%s: no folder is made whose name begins with what a shell takes away',
+    '%s: a path with unexpanded shell syntax',
     async (path) => {
       await using workshop = new Workshop()
       const named = { directories: [path], metadataDirectory: path }
-      await expect(workshop.format(named)).rejects.toThrow(/Write the whole path/)
+      await expect(workshop.format(named)).rejects.toThrow(/Put the full path/)
     },
   )
 
-  test('one that is formatted already, and its neighbours stay as they are', async () => {
+  test('an already formatted directory, and leaves the others unchanged', async () => {
     await using workshop = new Workshop()
     const [a, b] = ['a', 'b'].map((name) => join(workshop.directory, name)) as [string, string]
     await workshop.format({ directories: [b], metadataDirectory: b })
@@ -149,7 +149,7 @@ describe('what cannot be formatted', () => {
     expect(readFileSync(join(b, 'meta.properties'), 'utf8')).toBe(meta)
   })
 
-  test('one of another cluster or node, even where formatted ones are left alone', async () => {
+  test('a directory of another cluster or node, even when ignoring formatted ones', async () => {
     await using workshop = new Workshop()
     await workshop.format()
     for (const other of [{ clusterId: 'AAAAAAAAAAAAAAAAAAABAA' }, { nodeId: nodeId(2) }]) {
@@ -160,7 +160,7 @@ describe('what cannot be formatted', () => {
   })
 })
 
-test('what a crash left half formatted is formatted again', async () => {
+test('a directory left half formatted by a crash is formatted again', async () => {
   await using workshop = new Workshop()
   const { directory } = workshop
   await workshop.format()
@@ -173,7 +173,7 @@ test('what a crash left half formatted is formatted again', async () => {
 })
 
 describe('a directory that has lost its meta.properties', () => {
-  test('is not formatted anew, and its lines are told where the voters know them', async () => {
+  test("is not reformatted, and the error suggests the file's lines from the voter set", async () => {
     await using workshop = new Workshop()
     const { directory, doors } = workshop
     await workshop.format()
@@ -196,7 +196,7 @@ describe('a directory that has lost its meta.properties', () => {
     expect([told!.meta, whole]).toEqual([info!.meta, expect.stringContaining(CLUSTER_ID)])
   })
 
-  test('nor where others tell whose it is: then the lines are complete', async () => {
+  test('is not reformatted, and the suggested lines are complete if other directories identify the node', async () => {
     await using workshop = new Workshop()
     const [a, b] = ['a', 'b'].map((name) => join(workshop.directory, name)) as [string, string]
     const directories = { directories: [a, b], metadataDirectory: a }
@@ -208,16 +208,16 @@ describe('a directory that has lost its meta.properties', () => {
     await expect(workshop.format({ ...directories, ignoresFormatted: true })).rejects.toThrow(lines)
   })
 
-  test('nor with partitions alone in it', async () => {
+  test('is not reformatted if it holds only partitions', async () => {
     await using workshop = new Workshop()
     mkdirSync(join(workshop.directory, 'orders-0'))
     writeFileSync(join(workshop.directory, 'orders-0', '00000000000000000007.log'), '')
-    await expect(workshop.format()).rejects.toThrow(/holds orders-0 but has no meta.properties/)
+    await expect(workshop.format()).rejects.toThrow(/contains orders-0 but has no meta.properties/)
   })
 })
 
-describe('a look at the storage', () => {
-  test('tells what keeps a node from starting', async () => {
+describe('inspecting the storage', () => {
+  test('reports the problems that prevent a start', async () => {
     await using workshop = new Workshop()
     const paths = ['a', 'b', 'c', 'd', 'e'].map((name) => join(workshop.directory, name))
     const [a, b, c, d, e] = paths as [string, string, string, string, string]
@@ -239,8 +239,8 @@ describe('a look at the storage', () => {
       [true, CLUSTER_ID],
     ])
     expect(report.problems).toEqual([
-      `${b} belongs to cluster other, ${a} to another.`,
-      `${c} belongs to node 2, ${a} to another.`,
+      `${b} belongs to cluster other, but ${a} belongs to a different cluster.`,
+      `${c} belongs to node 2, but ${a} belongs to a different node.`,
       `${d} is not formatted.`,
       `${e} does not exist.`,
       `${twin} has the same directory.id as ${a}.`,

@@ -7,7 +7,7 @@ import { CLUSTER_ID, Workshop } from './support/workshop.ts'
 
 const IDS = ['7WJ-YhEzT66Lqf3izY_5PQ', 'vZkpshDwT8WYDQSkk0Bg5A', 'EjRWeJCrze9-3LoJh2VDIQ'].map(uuid)
 
-/** What a log directory has in it, besides being formatted. */
+/** The contents of a formatted log directory. */
 type Content = 'metadata' | 'formatted metadata' | 'partition' | 'checkpoint' | 'known' | 'nothing'
 
 let workshop: Workshop
@@ -19,7 +19,7 @@ afterEach(() => workshop[Symbol.asyncDispose]())
 
 const at = (name: string): string => join(workshop.directory, name)
 
-/** Log directories by name; `id` picks another `directory.id` than their place in the order. */
+/** Creates log directories by name. `ids` overrides their `directory.id`s. */
 function lay(
   directories: Readonly<Record<string, readonly Content[]>>,
   { ids = IDS, metadataLogDir = 'old' } = {},
@@ -57,7 +57,10 @@ function lay(
   }
 }
 
-/** With the first as the metadata's, unless `chosen` says it. Resolves with what is away or passed over. */
+/**
+ * Surveys the directories; the first holds the metadata unless `chosen` is set. Resolves with the unavailable or
+ * ignored ones.
+ */
 async function survey(
   names: readonly string[],
   chosen?: string,
@@ -85,75 +88,75 @@ async function survey(
 
 const elsewhere = (verb: string, key: string): RegExp =>
   new RegExp(
-    `^The metadata of this node ${verb} in \\S+/old.* in \\S+/new \\(${key}\\).*=\\S+/old$`,
+    `^The metadata log of this node ${verb} in \\S+/old.* in \\S+/new \\(${key}\\).*=\\S+/old$`,
   )
-const first = 'the first of log.dirs'
+const first = 'the first entry of log.dirs'
 
-test('a new directory in front of the old ones, and any that has not the metadata, is told of', async () => {
+test('a metadata directory that does not hold the existing metadata log is reported', async () => {
   lay({ old: ['metadata', 'partition'] })
-  expect(await survey(['new', 'old'])).toEqual([expect.stringMatching(elsewhere('lies', first))])
+  expect(await survey(['new', 'old'])).toEqual([expect.stringMatching(elsewhere('is', first))])
   const chosen = await survey(['old'], 'new')
-  expect(chosen).toEqual([expect.stringMatching(elsewhere('lies', 'metadata.log.dir'))])
+  expect(chosen).toEqual([expect.stringMatching(elsewhere('is', 'metadata.log.dir'))])
   expect(await survey(['new', 'old'], 'old')).toEqual([])
   expect(await survey(['old', 'new'])).toEqual([])
-  // It is formatted already, by hand or by an earlier release, and no node has run on it.
+  // The directory was formatted by hand or by an earlier release, and no node has run on it.
   lay({ new: ['formatted metadata'] }, { ids: IDS.slice(1) })
-  expect(await survey(['new', 'old'])).toEqual([expect.stringMatching(elsewhere('lies', first))])
+  expect(await survey(['new', 'old'])).toEqual([expect.stringMatching(elsewhere('is', first))])
   expect(await survey(['old', 'new'])).toEqual([])
 })
 
-test('settings without the directory of the metadata hear where it was, from the others', async () => {
+test('if the metadata directory is dropped from the config, the error gives its old path', async () => {
   lay({ old: ['metadata'], new: ['known'] })
   rmSync(at('old'), { recursive: true })
-  expect(await survey(['new'])).toEqual([expect.stringMatching(elsewhere('lay', first))])
+  expect(await survey(['new'])).toEqual([expect.stringMatching(elsewhere('was', first))])
 })
 
 test.each<Content>(['partition', 'checkpoint', 'known'])(
-  'without the metadata log nothing begins anew where there is a %s',
+  'a node without its metadata log does not start a new cluster if there is a %s',
   async (content) => {
     lay({ new: ['formatted metadata'], old: [content] }, { metadataLogDir: 'new' })
-    const gone = [expect.stringMatching(/old has served cluster .* metadata log/)]
+    const gone = [expect.stringMatching(/old was used by cluster .* metadata log/)]
     expect(await survey(['new', 'old'])).toEqual(gone)
     rmSync(at('new'), { recursive: true })
     expect(await survey(['new', 'old'])).toEqual(gone)
   },
 )
 
-test('a node that can fetch the metadata log does not take an unmounted disk for a lost one', async () => {
+test('a node that can fetch the metadata log does not treat an unmounted disk as lost', async () => {
   const more = { hasOtherVoters: true }
   lay({ new: ['formatted metadata'], old: ['partition'] }, { metadataLogDir: 'new' })
   expect(await survey(['old'], 'new', more)).toEqual([])
   rmSync(at('new'), { recursive: true })
   const [message] = await survey(['old'], 'new', more)
-  mkdirSync(/Mount that disk.*create the empty folder (\S+)/.exec(message!)![1]!, {
+  mkdirSync(/Mount that disk.*create the empty directory (\S+)/.exec(message!)![1]!, {
     recursive: true,
   })
   expect(await survey(['old'], 'new', more)).toEqual([])
 })
 
-test('a node that has not run yet may begin, also where formatting was cut short', async () => {
+test('a node that has never run can start, even after interrupted formatting', async () => {
   lay({ new: ['formatted metadata'], old: ['nothing'] })
   expect(await survey(['new', 'old'])).toEqual([])
   rmSync(at('new'), { recursive: true })
   expect(await survey(['new', 'old'])).toEqual([])
 })
 
-test('of two metadata logs one has to be chosen, and the other is told of', async () => {
+test('with two metadata logs one must be chosen, and the other is reported', async () => {
   lay({ new: ['metadata'], old: ['metadata', 'partition'] })
   const [message] = await survey(['new', 'old'])
-  expect(message).toMatch(/one in \S+\/new \(14 bytes, written from .*\) and one in \S+\/old \(14 /)
+  expect(message).toMatch(/in \S+\/new \(14 bytes, written from .*\) and in \S+\/old \(14 /)
   expect(message).toMatch(/metadata.log.dir=\S+\/new or metadata.log.dir=\S+\/old;/)
   expect(await survey(['new', 'old'], 'old')).toEqual([at('new')])
 })
 
-test('a copy of a directory is not another directory', async () => {
+test('a copy of a directory is rejected as a duplicate', async () => {
   lay({ old: ['metadata'], copy: ['metadata'] }, { ids: [IDS[0]!, IDS[0]!] })
   const [message] = await survey(['old', 'copy'], 'old')
   expect(message).toMatch(/old and \S+\/copy have the same directory.id/)
   expect(await survey(['copy'])).toEqual([])
 })
 
-test('a directory that is empty and had data is away, unless it lies elsewhere now', async () => {
+test('an empty directory that had data is unavailable, unless it has moved to another path', async () => {
   lay({ old: ['metadata', 'known'], b: ['known'], c: ['nothing'] })
   rmSync(at('b'), { recursive: true })
   expect(await survey(['old', 'b', 'c', 'new'])).toEqual([`${at('b')} away`])
@@ -163,13 +166,13 @@ test('a directory that is empty and had data is away, unless it lies elsewhere n
   expect(await survey(['old', 'b', 'moved'])).toEqual([])
 })
 
-test('a directory that has its data, and only lost its meta.properties, is not away', async () => {
+test('a directory that lost only its meta.properties does not count as unavailable', async () => {
   lay({ old: ['metadata', 'known'], b: ['partition'] })
   rmSync(at('b/meta.properties'))
   expect(await survey(['old', 'b'])).toEqual([])
 })
 
-test('what is noted of directories is read back, and nonsense is nothing', () => {
+test('the recorded directory paths round-trip, and invalid text is ignored', () => {
   const known = { metadataLogDir: '/x/größe = 1', paths: new Map([[IDS[0]!, '/x/#a']]) }
   expect(parseKnownDirectories(formatKnownDirectories(known))).toEqual(known)
   expect(parseKnownDirectories('no key of ours')).toBeUndefined()

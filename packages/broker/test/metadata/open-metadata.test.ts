@@ -46,7 +46,7 @@ async function create({ metadata }: Opened, ...names: string[]): Promise<CreateT
   return await (response as Completion<CreateTopicsResponse>).toPromise()
 }
 
-/** Records as a decision of their own. */
+/** Commits records as one controller operation. */
 async function write({ metadata }: Opened, records: readonly MetadataRecord[]): Promise<void> {
   const operation = { name: 'write', decide: () => ({ records, response: undefined }) }
   await (
@@ -60,14 +60,14 @@ const outline = ({ metadata }: Opened) =>
     ...partitions.map(({ leader, leaderEpoch }) => `${leader}@${leaderEpoch}`),
   ])
 
-/** What the quorum writes, by name. */
+/** The contents of the quorum's files, by name. */
 function metadataFiles({ directory }: Workshop): Record<string, string> {
   const path = join(directory, '__cluster_metadata-0')
   const names = readdirSync(path).filter((name) => /\.log$|\.checkpoint$|^quorum-state/.test(name))
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(path, name), 'hex')]))
 }
 
-/** The live image is what the files say. */
+/** Checks that the live metadata image equals a replay of the log files. */
 async function expectReplayed(opened: Opened): Promise<void> {
   const image = replayed(await batchesIn(opened.log))
   expect(sameImage(image, opened.metadata.reader.image())).toBe(true)
@@ -78,7 +78,7 @@ const voter = (id: number) => ({ id: nodeId(id), host: 'localhost', port: 9093 }
 const typesOf = (records: readonly MetadataRecord[]): string[] =>
   records.map(({ type }) => metadataRecordSchema(type)!.name)
 
-test('a fresh directory gets what formatting asked for, in one transaction', async () => {
+test('a new directory gets its bootstrap records in one transaction', async () => {
   await using workshop = new Workshop()
   await workshop.format()
   const opened = await workshop.open()
@@ -101,7 +101,7 @@ test('a fresh directory gets what formatting asked for, in one transaction', asy
   await expectReplayed(opened)
 })
 
-test('without bootstrap.checkpoint the newest level is taken', async () => {
+test('without bootstrap.checkpoint the newest metadata.version is used', async () => {
   await using workshop = new Workshop()
   await workshop.format({ initialVoters: null })
   rmSync(join(workshop.directory, 'bootstrap.checkpoint'))
@@ -109,7 +109,7 @@ test('without bootstrap.checkpoint the newest level is taken', async () => {
   expect(opened.metadata.reader.image().features.metadataVersion).toBe(30)
 })
 
-test('an older level is kept, and records are written as it has them', async () => {
+test('an older metadata.version is kept, and records use its versions', async () => {
   await using workshop = new Workshop()
   await workshop.format({ metadataVersion: 7, initialVoters: null })
   const opened = await workshop.start()
@@ -129,7 +129,7 @@ test('an older level is kept, and records are written as it has them', async () 
   await expectReplayed(opened)
 })
 
-test('static voters become the log’s own with kraft.version 1, for good', async () => {
+test('upgrading to kraft.version 1 permanently stores the static voters in the log', async () => {
   await using workshop = new Workshop()
   await workshop.format({ initialVoters: null })
   const first = await workshop.start({ staticVoters: [voter(1)] })
@@ -151,7 +151,7 @@ test('static voters become the log’s own with kraft.version 1, for good', asyn
   expect(second.metadata.reader.image().topics.byName('a')).toBeDefined()
 })
 
-test('topics, ids and counters are there again after a clean stop, led in a later epoch', async () => {
+test('topics, ids and counters survive a clean restart, with a higher leader epoch', async () => {
   await using workshop = new Workshop()
   await workshop.format()
   const first = await workshop.start()
@@ -186,7 +186,7 @@ test('topics, ids and counters are there again after a clean stop, led in a late
   await expectReplayed(second)
 })
 
-test('after a kill everything that was answered is there', async () => {
+test('every acknowledged change survives a kill', async () => {
   await using workshop = new Workshop()
   await workshop.format()
   const answered: string[] = []
@@ -201,7 +201,7 @@ test('after a kill everything that was answered is there', async () => {
   }
 })
 
-test('an answer is not given before the quorum’s sync of its records', async () => {
+test('a response waits until the quorum has synced its records', async () => {
   await using workshop = new Workshop()
   await workshop.format()
   const held = new HeldDisk(workshop.doors.disk)
@@ -218,7 +218,7 @@ test('an answer is not given before the quorum’s sync of its records', async (
   expect(opened.metadata.reader.image().topics.size).toBe(1)
 })
 
-test('a disk that fails fails the node: nobody is answered, and nothing more is taken', async () => {
+test('a disk failure fails the node: no response is sent and no more writes are accepted', async () => {
   await using workshop = new Workshop()
   await workshop.format()
   const held = new HeldDisk(workshop.doors.disk)
@@ -235,10 +235,10 @@ test('a disk that fails fails the node: nobody is answered, and nothing more is 
   expect([isAnswered, opened.metadata.reader.image().topics.size]).toEqual([false, 0])
 })
 
-describe('levels of features', () => {
+describe('feature levels', () => {
   const higher = new Map([['group.version', 1]])
 
-  /** A directory whose log has a level that this release has not finished. */
+  /** Prepares a directory whose log has a feature level that this release does not support. */
   async function withHigherLevel(workshop: Workshop): Promise<void> {
     await workshop.format()
     const opened = await workshop.start()
@@ -250,14 +250,14 @@ describe('levels of features', () => {
     await workshop.stop(opened)
   }
 
-  test('that are not finished refuse the directory, in one sentence, with nothing written', async () => {
+  test('that are unsupported fail the start with a clear error and no writes', async () => {
     await using workshop = new Workshop()
     await withHigherLevel(workshop)
     const before = metadataFiles(workshop)
     const refusal = await workshop.open().catch((error: unknown) => error)
     expect(refusal).toBeInstanceOf(FeatureLevelError)
     expect((refusal as Error).message).toMatchInlineSnapshot(
-      `"The metadata has group.version finalized at level 1, and this release supports level 0 only: start it with a release that has it, or set samsa.features.tolerate=true to keep the level without using it."`,
+      `"The metadata has group.version finalized at level 1, and this release supports level 0 only: run a release that supports this level, or set samsa.features.tolerate=true to keep the level without using it."`,
     )
     expect(metadataFiles(workshop)).toEqual(before)
   })
@@ -271,7 +271,7 @@ describe('levels of features', () => {
     await expectReplayed(opened)
   })
 
-  test('that formatting asked for are looked at before the first write', async () => {
+  test('in the bootstrap records are checked before the first write', async () => {
     await using workshop = new Workshop()
     await workshop.format({ initialVoters: null })
     const records = featureRecords(30, higher)
@@ -282,7 +282,7 @@ describe('levels of features', () => {
     expect(opened.metadata.reader.image().features.levels.get('group.version')).toBe(1)
   })
 
-  test('of metadata.version that nobody can read refuse the directory whatever is set', async () => {
+  test('fail the start for an unknown metadata.version, even if tolerated', async () => {
     await using workshop = new Workshop()
     await workshop.format()
     const opened = await workshop.start()
@@ -295,7 +295,7 @@ describe('levels of features', () => {
 })
 
 describe('a transaction that a killed leader left open', () => {
-  test('is aborted by the next one, and leaves nothing', async () => {
+  test('is aborted by the next leader and has no effect', async () => {
     await using workshop = new Workshop()
     await workshop.format()
     const first = await workshop.start()
@@ -322,7 +322,7 @@ describe('a transaction that a killed leader left open', () => {
   })
 })
 
-test('what stands behind the last whole batch is a torn tail, and is cut off', async () => {
+test('a torn tail after the last complete batch is truncated', async () => {
   await using workshop = new Workshop()
   await workshop.format()
   const first = await workshop.start()

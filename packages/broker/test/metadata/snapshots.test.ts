@@ -25,7 +25,7 @@ import { type Opened, quietSnapshots, tools, Workshop } from './support/workshop
 
 const often = { ...quietSnapshots, recordBytesMax: 4000 }
 
-/** Records as a decision of their own, committed. */
+/** Commits records as one controller operation. */
 async function write({ metadata }: Opened, records: readonly MetadataRecord[]): Promise<void> {
   const operation = { name: 'write', decide: () => ({ records, response: undefined }) }
   await (
@@ -33,7 +33,7 @@ async function write({ metadata }: Opened, records: readonly MetadataRecord[]): 
   ).toPromise()
 }
 
-/** Some 2,500 bytes of records. */
+/** About 2,500 bytes of records. */
 function topicRecords(number: number): MetadataRecord[] {
   const id = testUuid(number)
   const partitions = Array.from({ length: 20 }, (_, index) => partition(id, index))
@@ -58,7 +58,7 @@ function imageOf(snapshot: Snapshot): MetadataImage {
   }
 }
 
-test('after so many bytes there is a snapshot, which says what the image said', async () => {
+test('a snapshot is written after the byte limit and matches the image', async () => {
   await using workshop = new Workshop()
   await workshop.format()
   const opened = await workshop.start({ snapshots: often })
@@ -80,7 +80,7 @@ test('after so many bytes there is a snapshot, which says what the image said', 
   expect(images.has(snapshots.at(-1)!.id.offset - 1)).toBe(true)
 })
 
-test('a node starts from a snapshot and goes on, and a later one from what that wrote', async () => {
+test('a node starts from a snapshot, and restarts from the one it writes next', async () => {
   await using workshop = new Workshop()
   await workshop.format()
   const first = await workshop.start({ snapshots: often })
@@ -99,7 +99,7 @@ test('a node starts from a snapshot and goes on, and a later one from what that 
   }
 })
 
-test('after so long there is a snapshot too, if anything was committed since the last one', async () => {
+test('a snapshot is written after the interval if anything was committed since the last one', async () => {
   await using workshop = new Workshop()
   await workshop.format()
   const opened = await workshop.start({ snapshots: { ...quietSnapshots, intervalMsMax: 50 } })
@@ -116,7 +116,7 @@ test('a snapshot waits for the end of a transaction', async () => {
   await workshop.format()
   const opened = await workshop.open({ snapshots: often })
   const { metadata } = opened
-  // As an earlier leader may have left it: the controller itself never leaves one open.
+  // Simulate an open transaction from an earlier leader. The controller itself never leaves one open.
   const { epoch } = metadata.raft.leaderAndEpoch()
   const append = async (records: readonly MetadataRecord[]): Promise<void> => {
     const last = metadata.raft.append(epoch, records)
@@ -133,7 +133,7 @@ test('a snapshot waits for the end of a transaction', async () => {
   await metadata.close()
 })
 
-test('a node whose disk takes no snapshot goes on without', async () => {
+test('a node keeps running if writing a snapshot fails', async () => {
   await using workshop = new Workshop()
   await workshop.format()
   const { disk } = workshop.doors
@@ -154,7 +154,7 @@ test('a node whose disk takes no snapshot goes on without', async () => {
   expect(opened.metadata.reader.image().topics.size).toBe(4)
 })
 
-test('what came before a snapshot of the leader does not count for the next one', async () => {
+test('bytes before a snapshot from the leader do not count toward the next one', async () => {
   const clock = new StillClock()
   const written: number[] = []
   const generator = new SnapshotGenerator({

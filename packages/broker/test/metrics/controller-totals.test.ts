@@ -18,7 +18,7 @@ function watch(): { readonly cluster: Cluster; readonly totals: ControllerTotals
   return { cluster, totals }
 }
 
-test('totals kept by changes are those of a count over all partitions', () => {
+test('incrementally maintained totals equal a full recount', () => {
   fc.assert(
     fc.property(commands, fc.integer({ min: 1, max: 9 }), (steps, size) => {
       const { cluster, totals } = watch()

@@ -13,7 +13,7 @@ function facts(some: Partial<HealthFacts>): HealthFacts {
   }
 }
 
-describe('a node is ready only while it serves clients, and says what it waits for', () => {
+describe('a node is ready only while it serves clients, and reports what it is waiting for', () => {
   const logs = { found: 400, loaded: 12, checkedBytes: 5_000_000 }
   const reason = 'loading logs: 12 of 400, 5000000 bytes checked'
   const cases: readonly (readonly [Partial<HealthFacts>, object])[] = [
@@ -31,7 +31,7 @@ describe('a node is ready only while it serves clients, and says what it waits f
   })
 })
 
-test('a lost directory is told, and the node stays ready for the others', () => {
+test('an offline directory is reported, and the node stays ready', () => {
   const { isGood, page } = readinessOf(facts({ offlineDirectories: ['/two'] }))
   expect(isGood).toBe(true)
   expect(page).toEqual({ status: 'ready', offlineDirectories: ['/two'] })

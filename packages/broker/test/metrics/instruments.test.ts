@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { formatNode, loneNodeConfig, startNode } from '../../src/index.ts'
 import { shownInstruments } from '../../src/metrics/sections/instruments.ts'
 
-test('what the storage counts with has a name on the page of metrics, each of them', async () => {
+test('every storage instrument is exposed as a metric', async () => {
   const simulation = new Simulation({ seed: 1 })
   const { doors } = simulation.host('node')
   const tools = {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Recent } from '../../src/metrics/recent.ts'
 
-test('growth is told over half a minute at least, however often somebody looks', () => {
+test('the increase covers at least 30 seconds, however often it is sampled', () => {
   const recent = new Recent<'count'>(0, { count: 0 }, 30_000)
   const looks = [10_000, 40_000, 50_000, 75_000, 200_000].map((atMs) => {
     const { by, ms } = recent.look(atMs, { count: atMs / 1000 })
@@ -16,7 +16,7 @@ test('growth is told over half a minute at least, however often somebody looks',
   ])
 })
 
-test('what was not there before has grown from nothing', () => {
+test('a new counter counts from zero', () => {
   const recent = new Recent<string>(0, {})
   expect(recent.look(1000, { late: 7 }).by).toEqual({ late: 7 })
 })

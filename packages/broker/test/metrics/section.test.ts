@@ -24,7 +24,7 @@ function render(...topics: readonly Topic[]): readonly string[] {
   return [...topicSection.render({} as Scrape)].filter((piece) => piece !== '')
 }
 
-test('a family has one head, then its samples', () => {
+test('a family has one header, then its samples', () => {
   const text = render({ name: 'one', bytes: 1 }, { name: 'two', bytes: 0.5 }).join('')
   expect(text).toBe(
     [
@@ -41,7 +41,7 @@ test('a family has one head, then its samples', () => {
   )
 })
 
-test('what is not known is absent, and so is a family of which nothing is', () => {
+test('unknown values are omitted, and so is a family with no values', () => {
   expect(render({ name: 'one', bytes: undefined })).toEqual([])
   expect(render({ name: 'a', bytes: undefined }, { name: 'b', bytes: 2 })[0]).not.toContain('"a"')
 })
@@ -55,13 +55,13 @@ test.each([
   expect(render({ name, bytes: 1 })[0]).toContain(`{topic="${written}",partition="0"} 1\n`)
 })
 
-test('an empty label is left out, and numbers that are none have their own words', () => {
+test('an empty label is omitted, and infinity and NaN use Prometheus spelling', () => {
   expect(render({ name: '', bytes: Infinity })[0]).toContain('topic_bytes{partition="0"} +Inf\n')
   expect(render({ name: '', bytes: -Infinity })[0]).toContain(' -Inf\n')
   expect(render({ name: '', bytes: NaN })[0]).toContain(' NaN\n')
 })
 
-test('thousands of samples come in pieces that end with a line', () => {
+test('thousands of samples are rendered in chunks of whole lines', () => {
   const topics = Array.from({ length: 4000 }, (_, index) => ({ name: `t${index}`, bytes: index }))
   const pieces = render(...topics)
   expect(pieces.length).toBeGreaterThan(5)

@@ -4,7 +4,7 @@ import { Simulation } from '@samsa/testkit'
 import { expect, test } from 'vitest'
 import { VolumeWatch } from '../../src/metrics/volume-watch.ts'
 
-test('a disk that hangs holds up no scrape, and is told of once it answers', async () => {
+test('a hung disk does not block a scrape, and is reported once it responds', async () => {
   const simulation = new Simulation({ seed: 1 })
   const { clock } = simulation.host('node').doors
   const hanging = Promise.withResolvers<VolumeStatus>()
@@ -30,7 +30,7 @@ test('a disk that hangs holds up no scrape, and is told of once it answers', asy
   expect(watch.known.get('/hanging')).toEqual(room)
 })
 
-test('a directory that is lost has no room any more', async () => {
+test('an offline directory has no volume metrics', async () => {
   const simulation = new Simulation({ seed: 1 })
   const watch = new VolumeWatch(simulation.host('node').doors.clock)
   const directory = { path: '/one', isOffline: false }

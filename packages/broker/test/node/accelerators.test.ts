@@ -18,7 +18,7 @@ describe('a default installation', () => {
   const accelerators = loadNodeAccelerators()
   const tools = createBatchTools(accelerators)
 
-  test('compresses lz4 blocks with the module of lz4-wasm', () => {
+  test('compresses lz4 blocks with lz4-wasm', () => {
     expect(accelerators.lz4WasmBytes?.length).toBeGreaterThan(10_000)
     const zeroes = new Uint8Array(60_000)
     const packed = tools.compression.compress(CODEC_LZ4, zeroes)
@@ -26,7 +26,7 @@ describe('a default installation', () => {
     expect(tools.compression.decompress(CODEC_LZ4, packed, zeroes.length)).toEqual(zeroes)
   })
 
-  test('sums short batches with crc-32, with and without the native package', () => {
+  test('computes CRC-32C of short batches, with and without the native package', () => {
     const bytes = Buffer.from('123456789')
     const without = createBatchTools({ ...accelerators, nativeCrc32c: undefined })
     for (const { checksum } of [tools, without]) {
@@ -34,7 +34,7 @@ describe('a default installation', () => {
     }
   })
 
-  test('sums long batches natively where it can', (context) => {
+  test('uses the native CRC-32C for long batches if available', (context) => {
     context.skip(!isInstalled('@node-rs/crc32'), '@node-rs/crc32 has no binary for this platform')
     expect(accelerators.nativeCrc32c).toBeDefined()
     const lengths: number[] = []
@@ -51,7 +51,7 @@ describe('a default installation', () => {
     expect(lengths).toEqual([bytes.length])
   })
 
-  test('keeps native contexts on the Node version it is pinned to', () => {
+  test('reuses native zlib contexts on the pinned Node.js version', () => {
     expect(accelerators.reuseContexts).toBe(true)
     expect(tools.compression.describe()).toEqual({
       reusesGzipContext: true,

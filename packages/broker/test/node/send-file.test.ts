@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { ChunkBuffers, PieceSender } from '@samsa/network'
 import { loadSystemCalls } from '../../src/node/accelerators.ts'
 
-/** More than the system's buffers of a connection hold. */
+/** Larger than a connection's kernel buffers. */
 const FILE_BYTES = 24 * 1024 * 1024
 
 class CountedSpan implements FileSpan {
@@ -37,7 +37,7 @@ class CountedSpan implements FileSpan {
   }
 }
 
-/** What a reader of this machine, which stops now and then, gets of the pieces. */
+/** Sends the pieces to a local reader that pauses now and then, and returns what it received. */
 async function sendAndReceive(
   loads: boolean,
   piecesOf: (held: HeldFile) => readonly Piece[],
@@ -85,7 +85,7 @@ function allFrom(socket: Socket): Promise<Buffer> {
 
 for (const loads of [true, false]) {
   const how = loads ? 'where the system can be asked for it' : 'where it cannot'
-  test(`a file that is sent arrives whole, between the bytes around it, ${how}`, async () => {
+  test(`a file arrives intact between the surrounding bytes, ${how}`, async () => {
     let spans: CountedSpan[] = []
     const { received, contents } = await sendAndReceive(loads, (held) => {
       spans = [new CountedSpan(held, 1000, 20_000_000), new CountedSpan(held, 5, 70_000)]
@@ -103,18 +103,18 @@ for (const loads of [true, false]) {
     const sentBytes = spans.reduce((sum, span) => sum + span.sentBytes, 0)
     const readBytes = spans.reduce((sum, span) => sum + span.readBytes, 0)
     expect(sentBytes + readBytes).toBe(20_070_000)
-    // Most of it, on the platforms that this package is tried on.
+    // On supported platforms, most of the data goes through sendfile.
     if (loads && loadSystemCalls() !== undefined) expect(sentBytes).toBeGreaterThan(readBytes)
     else expect(sentBytes).toBe(0)
   })
 }
 
-test('the call is there where its optional dependency is installed', () => {
+test('sendfile is available if its optional dependency is installed', () => {
   const isTried = process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch)
   expect(loadSystemCalls() !== undefined).toBe(isTried)
 })
 
-/** Bytes of a file that the system takes for a peer that does not read. */
+/** How many bytes of a file the kernel accepts for a peer that does not read. */
 async function takenUnread(sendBufferBytes: number): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-send-buffer-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
@@ -137,7 +137,9 @@ async function takenUnread(sendBufferBytes: number): Promise<number> {
   return taken
 }
 
-test('a connection holds as much of a file as its send buffer was given', async ({ skip }) => {
+test('the send buffer size determines how much of a file a connection buffers', async ({
+  skip,
+}) => {
   skip(loadSystemCalls() === undefined, 'koffi is not there for this platform')
   const small = await takenUnread(20_000)
   const large = await takenUnread(400_000)

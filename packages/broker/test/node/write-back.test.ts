@@ -8,7 +8,7 @@ import { loadSystemCalls } from '../../src/node/accelerators.ts'
 test.each([
   ['through the system', { loadSystemCalls }],
   ['where the system has no call for it', {}],
-])('who has bytes written back is told of it, %s', async (_how, options) => {
+])('writeBack calls back when it is done, %s', async (_how, options) => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-write-back-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   writeFileSync(join(folder, 'log'), new Uint8Array(8_000_000))
@@ -17,7 +17,7 @@ test.each([
   await new Promise<void>((resolve) => {
     disk.writeBack!(file, 0, 4_000_000, resolve)
   })
-  // Its descriptor may be somebody else's as soon as it is closed.
+  // Closing must wait for the write-back, because the descriptor can be reused immediately.
   let isWritten = false
   disk.writeBack!(file, 4_000_000, 4_000_000, () => (isWritten = true))
   await disk.close(file)

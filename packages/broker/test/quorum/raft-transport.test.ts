@@ -16,14 +16,14 @@ import {
   voted,
 } from './support/scene.ts'
 
-/** Answers votes and holds everything else back for ever. */
+/** Responds to votes and never to anything else. */
 const voting: RaftService = {
   handle(request, answer) {
     if (request.api === 'Vote') answer(voted)
   },
 }
 
-/** A scene in which `raft` listens and has been talked to. */
+/** A scene in which `raft` is listening and already connected. */
 async function connected(raft: RaftService, options?: SceneOptions): Promise<Scene> {
   const scene = new Scene(options)
   await scene.listen(raft)
@@ -31,7 +31,7 @@ async function connected(raft: RaftService, options?: SceneOptions): Promise<Sce
   return scene
 }
 
-test('what a replica answers arrives, however the bytes are cut on their way', async () => {
+test("a replica's response arrives intact, however the bytes are split", async () => {
   await fc.assert(
     fc.asyncProperty(fc.nat(), async (seed) => {
       const received: RaftRequest[] = []
@@ -52,7 +52,7 @@ test('what a replica answers arrives, however the bytes are cut on their way', a
   )
 })
 
-test('a fetch that the replica holds back does not hold up a vote', async () => {
+test('a long-polling fetch does not block a vote', async () => {
   const scene = await connected(voting)
   const outcomes: RaftOutcome[] = []
   const { ms, response } = await scene.simulation.complete(async () => {
@@ -67,14 +67,14 @@ test('a fetch that the replica holds back does not hold up a vote', async () => 
 })
 
 describe('a replica that', () => {
-  test('does not run is told as refused, and dialled again by the next request', async () => {
+  test('is not running fails as refused, and the next request reconnects', async () => {
     const scene = new Scene()
     expect(await scene.ask(vote)).toMatchObject({ failure: 'refused' })
     await scene.listen(voting)
     expect(await scene.ask(vote)).toMatchObject({ response: voted })
   })
 
-  test('is stopped while it holds a request back is unreachable, then refused', async () => {
+  test('is stopped during a request fails as unreachable, then as refused', async () => {
     const scene = await connected(voting)
     const waiting = scene.ask(fetch)
     scene.simulation.schedule(100_000, 1, undefined, () => scene.asked.kill())
@@ -85,7 +85,7 @@ describe('a replica that', () => {
   test.each([
     ['cannot be reached', 'asker', 'asked'],
     ['cannot answer', 'asked', 'asker'],
-  ])('%s is unreachable once the request timeout is over', async (_, from, to) => {
+  ])('%s is unreachable after the request timeout', async (_, from, to) => {
     for (const isConnected of [false, true]) {
       const scene = isConnected ? await connected(voting) : new Scene()
       if (!isConnected) await scene.listen(voting)
@@ -99,7 +99,7 @@ describe('a replica that', () => {
     }
   })
 
-  test('lost its power without a word is found out by the timeout, and dialled anew', async () => {
+  test('lost power is detected by the timeout, and reconnected', async () => {
     const scene = await connected(voting)
     scene.asked.kill('dropUnsynced')
     expect(await scene.ask(vote)).toMatchObject({ failure: 'unreachable' })
@@ -109,7 +109,7 @@ describe('a replica that', () => {
     expect(await scene.ask(vote)).toMatchObject({ response: voted })
   })
 
-  test('was heard and then cut off is unreachable: whether it did anything is not known', async () => {
+  test('is disconnected after receiving a request is unreachable, with an unknown outcome', async () => {
     let handled = 0
     const scene = await connected({
       handle(_, answer) {
@@ -122,7 +122,7 @@ describe('a replica that', () => {
     expect(await scene.ask(vote)).toMatchObject({ response: voted })
   })
 
-  test('knows no pre-votes is told as unsupported, and votes are asked of it all the same', async () => {
+  test('does not support pre-votes fails them as unsupported, but still gets votes', async () => {
     const scene = new Scene()
     const { net } = scene.asked.doors
     await scene.simulation.complete(() => listenAsOldReplica(net, 9093, { 18: [0, 4], 52: [0, 1] }))
@@ -132,7 +132,7 @@ describe('a replica that', () => {
     expect(await scene.ask(real)).toMatchObject({ failure: 'unreachable' })
   })
 
-  test('did not say once what it serves is asked again', async () => {
+  test('failed ApiVersions once is sent ApiVersions again', async () => {
     const scene = new Scene()
     const { net } = scene.asked.doors
     let errorCode: number = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
@@ -144,7 +144,7 @@ describe('a replica that', () => {
   })
 })
 
-test('an answer that came while this process stood still is not lost', async () => {
+test('a response that arrives while this process is frozen is not lost', async () => {
   const scene = await connected(voting)
   const outcome = await scene.simulation.complete(() => {
     const answered = scene.send(vote)
@@ -154,7 +154,7 @@ test('an answer that came while this process stood still is not lost', async () 
   expect(outcome).toEqual({ response: voted })
 })
 
-test('closing fails what is under way and leaves nothing behind', async () => {
+test('closing fails the in-flight requests and leaks no sockets', async () => {
   const scene = await connected(voting)
   const outcomes = await scene.simulation.complete(() => {
     const waiting = [scene.send(fetch), scene.send(vote, { ...asked, port: 1 }), scene.send(vote)]
@@ -166,7 +166,7 @@ test('closing fails what is under way and leaves nothing behind', async () => {
   expect(scene.simulation.network.openSockets).toBe(0)
 })
 
-test('an idle transport does nothing: no timer runs', async () => {
+test('an idle transport runs no timer', async () => {
   const scene = await connected(voting, { keepsTrace: true })
   const { simulation } = scene
   await simulation.run({ untilMs: 2 * REQUEST_TIMEOUT_MS })
@@ -176,7 +176,7 @@ test('an idle transport does nothing: no timer runs', async () => {
   expect(later.filter(({ host }) => host === 'asker')).toEqual([])
 })
 
-test('connections are few, however many replicas are silent', async () => {
+test('the number of connections is bounded, however many replicas are unresponsive', async () => {
   const { simulation, ...scene } = new Scene()
   simulation.network.isolate('asked')
   const outcomes: RaftOutcome[] = []

@@ -30,7 +30,7 @@ const partsOf = (entity: Entity): ClientQuotaRecord['entity'] =>
     unknownTaggedFields,
   }))
 
-/** In Kafka's order of precedence; the limit of each is its rank. */
+/** Quota entities in Kafka's order of precedence. Each one's limit is its rank. */
 const levels = (
   [
     { user: 'alice', 'client-id': 'app' },
@@ -51,14 +51,14 @@ function quotaOf(records: readonly ClientQuotaRecord[]): ClientQuota {
 }
 
 describe('the quota of a client', () => {
-  test('the highest of the eight levels holds, whichever of them are set', () => {
+  test('the highest of the eight precedence levels that is set applies', () => {
     for (let chosen = 0; chosen < 256; chosen++) {
       const records = levels.filter((_, index) => (chosen & (1 << index)) !== 0)
       expect(quotaOf(records).limitOf(alice)).toBe(records[0]?.value ?? Infinity)
     }
   })
 
-  test('clients share a quota only across the part that its entity lacks', () => {
+  test('clients share a quota only if they differ in a part that its entity lacks', () => {
     const ranksSharedWith = (other: typeof alice): number[] =>
       levels.flatMap((record) => {
         const quota = quotaOf([record])
@@ -72,7 +72,7 @@ describe('the quota of a client', () => {
     [10, 25_000, 20_000],
     [10_000, 1000, 420],
   ])(
-    'meters of ids of %i characters are bounded and expire, and one in use stays',
+    'meters with ids of %i characters are bounded and expire, and an active one is kept',
     (length, count, keptMax) => {
       const quota = quotaOf(levels.slice(-1))
       const inUse = quota.meterOf(alice, 0)
@@ -131,11 +131,11 @@ describe('altering quotas', () => {
     [{ user: 'u' }, KEY, 1.5, 'cannot be a fractional value'],
     [{ user: 'u' }, KEY, 1e19, 'too large for a LONG'],
     [{ ip: null }, IP_KEY, 2 ** 31, 'too large for an INT'],
-  ])('%j with %s=%d is refused: %s', (entity, key, value, message) => {
+  ])('%j with %s=%d is rejected: %s', (entity, key, value, message) => {
     expect(decide(entity, [[key, value]])).toEqual([0, expect.stringContaining(message)])
   })
 
-  test('the changes of an entity are made together or not at all', () => {
+  test("an entity's changes are applied atomically", () => {
     const good: [string, number][] = [
       [KEY, 1],
       ['request_percentage', 0.5],
@@ -149,7 +149,7 @@ describe('altering quotas', () => {
     ])
   })
 
-  test('an address has one spelling', () => {
+  test('IP addresses are normalized', () => {
     expect(['::1', '[FE80::0a%eth0]', '::ffff:10.0.0.1'].map(canonicalIp)).toEqual([
       '0:0:0:0:0:0:0:1',
       'fe80:0:0:0:0:0:0:a',
@@ -164,7 +164,7 @@ describe('describing quotas', () => {
   const [EXACT, DEFAULT, SPECIFIED] = [0, 1, 2]
   const clientQuotas = new Map(levels.map((record) => [String(record.value), record]))
 
-  /** The ranks that a filter finds, or why it is refused. */
+  /** The ranks that a filter matches, or its error message. */
   function found(strict: boolean, ...parts: [type: string, matchType: number, match?: string][]) {
     const components = parts.map(([entityType, matchType, match]) => ({
       entityType,
@@ -187,7 +187,7 @@ describe('describing quotas', () => {
     expect(found(false, ['user', DEFAULT], ['client-id', SPECIFIED])).toEqual([4, 5])
   })
 
-  test('a filter that makes no sense is refused', () => {
+  test('an invalid filter is rejected', () => {
     expect(found(false, ['group', DEFAULT])).toBe('Unsupported entity type group')
     expect(found(false, ['user', 3])).toBe('Unknown match type 3')
     expect(found(false, ['user', EXACT])).toContain('set match string to null')

@@ -15,7 +15,7 @@ import { ImageConditions } from '../../src/registration/image-conditions.ts'
 
 const SELF = nodeId(1)
 
-/** An active controller as far as a broker sees it; undefined answers stand for none. */
+/** A fake active controller. An undefined response means a timeout. */
 class Controller {
   readonly heartbeats: BrokerHeartbeatRequest[] = []
   brokerEpoch = -1
@@ -82,7 +82,7 @@ const wants = (): readonly string[] =>
     wantShutDown ? 'leave' : wantFence ? 'stay fenced' : 'serve',
   )
 
-test('a broker joins fenced, serves, and leaves once the controller has found others for its partitions', async () => {
+test('a broker registers fenced, is unfenced, and shuts down once the controller allows it', async () => {
   await broker.register()
   broker.tell()
   await broker.open()
@@ -96,7 +96,7 @@ test('a broker joins fenced, serves, and leaves once the controller has found ot
   expect([...new Set(wants())]).toEqual(['stay fenced', 'serve', 'leave'])
 })
 
-test('a broker whose controllers are gone does not wait long to leave', async () => {
+test('a controlled shutdown ends soon if no controller responds', async () => {
   await broker.register()
   await broker.open()
   controller.isThere = false
@@ -109,19 +109,19 @@ test('a broker whose controllers are gone does not wait long to leave', async ()
   expect(hasLeft).toBe(true)
 })
 
-test('a controller of another cluster is told in a sentence that says what to correct', async () => {
+test('a cluster id mismatch fails with advice on what to correct', async () => {
   controller.registrationError = ErrorCode.INCONSISTENT_CLUSTER_ID
   await expect(broker.register()).rejects.toThrow(
-    'Broker 1 cannot join the cluster: the controllers are of another cluster. Correct controller.quorum.voters',
+    'Broker 1 cannot join the cluster: the controllers belong to another cluster. Correct controller.quorum.voters',
   )
 })
 
-test('a broker whose id another process has says so while it waits, and no longer once it has joined', async () => {
+test('a duplicate node id is reported as the wait reason until the broker has joined', async () => {
   controller.registrationError = ErrorCode.DUPLICATE_BROKER_REGISTRATION
   const joining = broker.register()
   await clock.advance(100)
   expect(broker.obstacle).toContain(
-    'another process with node.id=1 is alive. Give each node an id of its own.',
+    'another process with node.id=1 is running. Give each node a unique id.',
   )
   controller.registrationError = ErrorCode.NONE
   await clock.advance(100)
@@ -129,7 +129,7 @@ test('a broker whose id another process has says so while it waits, and no longe
   expect(broker.obstacle).toBeUndefined()
 })
 
-test('a broker that may not register names the missing right while it waits', async () => {
+test('a missing ClusterAction permission is reported as the wait reason', async () => {
   controller.registrationError = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
   const joining = broker.register()
   await clock.advance(100)

@@ -13,7 +13,7 @@ import { ControllerRegistrar } from '../../src/registration/controller-registrar
 
 const SELF = nodeId(1)
 
-test('a controller registers until its life is known, and gives way to another one with its id', async () => {
+test('a controller registers until its incarnation is in the metadata, and stops if another takes its id', async () => {
   const cluster = new Cluster()
   const asked: Uuid[] = []
   const told: string[] = []
@@ -46,5 +46,5 @@ test('a controller registers until its life is known, and gives way to another o
   cluster.createTopic('t')
   await turn()
   expect(asked).toEqual([testUuid(2)])
-  expect(told).toEqual(['another controller runs with node.id=1: stop one of the two'])
+  expect(told).toEqual(['another controller is running with node.id=1: stop one of the two'])
 })

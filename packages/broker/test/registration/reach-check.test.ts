@@ -35,7 +35,7 @@ async function toldWith(
   return told
 }
 
-test('a broker whose own address leads nowhere says so where others depend on it', async () => {
+test('a broker in a cluster warns if its advertised address is unreachable', async () => {
   const [told] = await toldWith(1, 'unknown')
   expect(told).toContain('INSIDE://no-such-host:9092')
   expect(told).toContain('correct advertised.listeners')
@@ -43,7 +43,7 @@ test('a broker whose own address leads nowhere says so where others depend on it
   expect(await toldWith(0, 'refused')).toEqual([])
 })
 
-test('a broker that names localhost to brokers on other machines says so', async () => {
+test('a broker warns if it advertises localhost to brokers on other machines', async () => {
   const [told] = await toldWith(1, 'reached', ['localhost', 'kafka-2'])
   expect(told).toMatch(/INSIDE:\/\/localhost:9092.* is at kafka-2/)
   expect(await toldWith(1, 'reached', ['localhost', '127.0.0.1'])).toEqual([])

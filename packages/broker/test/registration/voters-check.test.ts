@@ -23,12 +23,12 @@ function clusterWith(ports: Readonly<Record<number, number>>): Cluster {
   return cluster
 }
 
-test('other names for the same places, and controllers that have not come yet, are no contradiction', () => {
+test('different host names and unregistered controllers cause no warning', () => {
   expect(votersComplaint(voters, clusterWith({ 1: 9093, 2: 9093 }).image)).toBeUndefined()
 })
 
-test('a controller that is elsewhere than the list says is named', () => {
+test('a controller registered on a different port than listed causes a warning', () => {
   const complaint = votersComplaint(voters, clusterWith({ 1: 9093, 3: 19_093 }).image)
-  expect(complaint).toContain('names 3@node-3:9093')
-  expect(complaint).toContain('is at 10.0.0.1:19093')
+  expect(complaint).toContain('lists 3@node-3:9093')
+  expect(complaint).toContain('registered 10.0.0.1:19093')
 })

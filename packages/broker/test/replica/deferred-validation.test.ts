@@ -7,7 +7,7 @@ import { turn, until } from '@samsa/testkit/by-hand'
 import { fetch, produceAll, seen } from './support/requests.ts'
 import { TestNode } from './support/test-node.ts'
 
-/** Threads that do nothing until the test lets them. */
+/** Worker threads that run a task only when the test releases it. */
 class HeldCompute implements Compute {
   readonly held: (() => void)[] = []
   failure: Error | undefined
@@ -18,7 +18,7 @@ class HeldCompute implements Compute {
   }
 
   run<Input, Output>(task: ComputeTask<Input, Output>, input: Input): Promise<Output> {
-    // As another thread gets it: a copy, made now.
+    // Copy the input now, as sending it to a thread would.
     const copy = structuredClone(input)
     return new Promise((resolve, reject) => {
       this.held.push(() => {
@@ -34,7 +34,7 @@ class HeldCompute implements Compute {
   }
 }
 
-/** More than is looked at where it arrives. */
+/** Too large to be validated on the main thread. */
 const LARGE = 1_500_000
 const largeBatch = (text: string, more: BatchOptions = {}): Uint8Array =>
   batch([text, 'x'.repeat(LARGE)], { codec: CODEC_ZSTD, ...more })
@@ -46,7 +46,7 @@ async function start(): Promise<{ node: TestNode; compute: HeldCompute }> {
   return { node, compute }
 }
 
-test('a batch that is costly to look at is validated elsewhere, and nothing overtakes it', async () => {
+test('an expensive batch is validated in a worker, and no later batch overtakes it', async () => {
   const { node, compute } = await start()
   await using _node = node
   using client = node.client()
@@ -65,7 +65,7 @@ test('a batch that is costly to look at is validated elsewhere, and nothing over
   expect(seen(await fetch(client, [['t', 0, 2]]))).toEqual(['second'])
 })
 
-test('while threads relieve the event loop, smaller ones go there, and keep their place', async () => {
+test('when workers relieve the event loop, smaller batches go there too and keep their order', async () => {
   const { node, compute } = await start()
   await using _node = node
   using client = node.client()
@@ -87,7 +87,7 @@ test('while threads relieve the event loop, smaller ones go there, and keep thei
   expect((await second)[0]).toMatchObject({ errorCode: 0, baseOffset: 1 })
 })
 
-test('internal appends keep their place too', async () => {
+test('internal appends keep their order too', async () => {
   const { node, compute } = await start()
   await using _node = node
   using client = node.client()
@@ -100,7 +100,7 @@ test('internal appends keep their place too', async () => {
   expect(await internal.toPromise()).toMatchObject({ errorCode: 0, baseOffset: 2 })
 })
 
-test('a batch that is refused elsewhere leaves its place to the next', async () => {
+test('a batch rejected by a worker does not block the next one', async () => {
   const { node, compute } = await start()
   await using _node = node
   using client = node.client()
@@ -115,7 +115,7 @@ test('a batch that is refused elsewhere leaves its place to the next', async () 
   expect((await good)[0]).toMatchObject({ errorCode: 0, baseOffset: 0 })
 })
 
-test('a leader that is replaced meanwhile does not append what it had admitted', async () => {
+test('a leader replaced during validation does not append the batch', async () => {
   const { node, compute } = await start()
   await using _node = node
   using client = node.client()
@@ -128,7 +128,7 @@ test('a leader that is replaced meanwhile does not append what it had admitted',
   expect(node.partition('t').log.logEndOffset).toBe(0)
 })
 
-test('when no thread has time the client is told to send again', async () => {
+test('a full worker queue returns REQUEST_TIMED_OUT', async () => {
   const { node, compute } = await start()
   await using _node = node
   using client = node.client()
@@ -139,7 +139,7 @@ test('when no thread has time the client is told to send again', async () => {
   expect((await large)[0]?.errorCode).toBe(7)
 })
 
-test('a client that hangs up meanwhile leaves its batch in the log and no memory behind', async () => {
+test('a client that disconnects during validation still gets its batch appended, and leaks no memory', async () => {
   const { node, compute } = await start()
   await using _node = node
   const client = node.client()

@@ -17,7 +17,10 @@ type Step =
   | { kind: 'full'; asks: AskPlan[]; maxBytes: number }
   | { kind: 'incremental'; asks: AskPlan[]; forget: [string, number][]; maxBytes: number }
 
-/** Where in the log, from before its start to behind its end; limits; whether to name an epoch. */
+/**
+ * One partition of a generated fetch: its position from before the log start to after the end, its limit, and its
+ * leader epoch.
+ */
 interface AskPlan {
   readonly topic: string
   readonly index: number
@@ -29,7 +32,7 @@ interface AskPlan {
 const topic = fc.constantFrom(...TOPICS)
 const index = fc.nat(PARTITIONS)
 const limit = fc.constantFrom(0, 1, 150, 400, 1000, 1 << 20)
-// Mostly the end: that is where consumers are.
+// Mostly the log end, where consumers usually are.
 const part = fc.oneof(
   { weight: 3, arbitrary: fc.constant(1) },
   fc.double({ min: -0.1, max: 1.1, noNaN: true }),
@@ -79,7 +82,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 )
 
-/** The node and the naive one, walked through the same history. */
+/** Runs the real node and the naive model through the same steps. */
 class Pair {
   readonly #node: TestNode
   readonly #client: TestClient
@@ -87,7 +90,7 @@ class Pair {
   #sessionId = 0
   #sessionEpoch = 0
   #written = 0
-  /** What either said, poll by poll. */
+  /** The actual and expected results of each poll. */
   readonly answers: { readonly said: unknown; readonly expected: unknown }[] = []
 
   constructor(node: TestNode, client: TestClient) {
@@ -203,7 +206,7 @@ class Pair {
       maxBytes,
       forget: forget.map(([name, at]) => [name, [at]] as const),
     })
-    // Without a session left the two are not the same kind of fetch.
+    // Once the session has ended, only the session id is comparable.
     const isOver = expected === undefined
     const said = isOver ? response.sessionId : tellOf(response)
     this.answers.push({ said, expected: expected ?? 0 })
@@ -233,7 +236,7 @@ function tellOf(response: FetchResponse): NaiveTold[] {
   )
 }
 
-test('incremental sessions answer as if they looked at every partition in every poll', async () => {
+test('incremental sessions respond as if they read every partition in every poll', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 40 }), async (steps) => {
       await using node = await TestNode.start()

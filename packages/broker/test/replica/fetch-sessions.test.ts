@@ -52,7 +52,7 @@ const produceTo = async (
   await produceAll(client, [['t', partition, batch(texts)]])
 }
 
-test('a full fetch names every partition, an incremental one only those with news', async () => {
+test('a full fetch lists every partition, an incremental one only those that changed', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { partitions: 3 })
   using client = node.client()
@@ -61,14 +61,14 @@ test('a full fetch names every partition, an incremental one only those with new
   const all = [0, 1, 2].map((index) => ['t', index, 0] as const)
   expect(await session.told(all)).toEqual(['t-0: a', 't-1:', 't-2:'])
   expect(session.id).toBeGreaterThan(0)
-  // Not moved on: the same records again.
+  // The fetch offset has not advanced, so the same records are returned.
   expect(await session.told()).toEqual(['t-0: a'])
   expect(await session.told([['t', 0, 1]])).toEqual([])
   await produceTo(client, 2, 'b')
   expect(await session.told()).toEqual(['t-2: b'])
 })
 
-test('a poll looks only at the partitions in which something changed', async () => {
+test('a poll reads only the partitions that changed', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { partitions: 50 })
   using client = node.client()
@@ -90,7 +90,7 @@ test('a poll looks only at the partitions in which something changed', async () 
   expect(cached.dirty).toEqual([])
 })
 
-test('a session that nobody polls costs a partition one wake-up, not one per append', async () => {
+test('an idle session costs a partition one wake-up, not one per append', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -101,7 +101,7 @@ test('a session that nobody polls costs a partition one wake-up, not one per app
   expect(watchers.size).toBe(0)
 })
 
-test('a partition that gave records goes to the end, so that a small answer serves all in turn', async () => {
+test('a partition that returned records moves to the end, so small responses serve all partitions', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { partitions: 3 })
   using client = node.client()
@@ -113,7 +113,7 @@ test('a partition that gave records goes to the end, so that a small answer serv
     partitionsOf(await response)
       .filter(({ records }) => records!.sizeBytes > 0)
       .map(({ partitionIndex }) => partitionIndex)
-  // A new session's order is that of its first answer.
+  // A new session's order is that of its first response.
   expect(await served(session.fetch(all, options))).toEqual([0])
   expect(await served(session.fetch([], options))).toEqual([0])
   expect(await served(session.fetch([], options))).toEqual([1])
@@ -121,7 +121,7 @@ test('a partition that gave records goes to the end, so that a small answer serv
   expect(await served(session.fetch([], options))).toEqual([0])
 })
 
-test('a new log start offset is news, without a record', async () => {
+test('a new log start offset is reported without records', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -134,7 +134,7 @@ test('a new log start offset is news, without a record', async () => {
   expect(await session.told()).toEqual([])
 })
 
-test('an error is told in every poll, and its end once', async () => {
+test('an error is reported in every poll, and its recovery once', async () => {
   await using node = await TestNode.start()
   await node.createTopics({ t: {}, u: {} })
   using client = node.client()
@@ -151,7 +151,7 @@ test('an error is told in every poll, and its end once', async () => {
   expect(await session.told()).toEqual([])
 })
 
-test('a waiting poll ends with the partitions that changed', async () => {
+test('a parked poll completes with the partitions that changed', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { partitions: 3 })
   using client = node.client()
@@ -171,7 +171,7 @@ test('a waiting poll ends with the partitions that changed', async () => {
   }
 })
 
-test('min_bytes counts over polls: what was left lying counts with what comes', async () => {
+test('min_bytes includes records left over from earlier polls', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { partitions: 2 })
   using client = node.client()
@@ -194,7 +194,7 @@ test('min_bytes counts over polls: what was left lying counts with what comes', 
   expect(partitionsOf(answer!)).toHaveLength(2)
 })
 
-test('partitions are added and forgotten as requests say; without any the session ends', async () => {
+test('requests add and forget partitions, and a session without partitions ends', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { partitions: 3 })
   using client = node.client()
@@ -212,7 +212,7 @@ test('partitions are added and forgotten as requests say; without any the sessio
   await produceTo(client, 0, 'a')
   await produceTo(client, 1, 'b')
   expect(await session.told()).toEqual(['t-1: b'])
-  // Added and forgotten at once: not part of it, but asked for in this request.
+  // A partition that is both added and forgotten leaves the session, but is fetched in this request.
   const last = await session.fetch([['t', 1, 0]], { forget: [['t', [1]]] })
   expect(told(last)).toEqual(['t-1: b'])
   expect(last.sessionId).toBe(0)
@@ -221,7 +221,7 @@ test('partitions are added and forgotten as requests say; without any the sessio
   expect(node.partition('t', 0).watchers.size + node.partition('t', 1).watchers.size).toBe(0)
 })
 
-test('an unknown session is error 70, a wrong epoch 71, ids where names were before 106', async () => {
+test('an unknown session, a wrong epoch and a switch from names to ids each return their session error', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -238,12 +238,12 @@ test('an unknown session is error 70, a wrong epoch 71, ids where names were bef
   const { id: sessionId } = session
   expect(await code({ sessionId, sessionEpoch: 2 })).toEqual([71, 0, 0])
   expect(await code({ sessionId, sessionEpoch: 1, version: 13 })).toEqual([106, 0, 0])
-  // None of them has spent the epoch.
+  // None of the failed requests has advanced the session epoch.
   expect(await session.told()).toEqual([])
   expect(await code({ sessionId, sessionEpoch: 1 })).toEqual([71, 0, 0])
 })
 
-test('epoch 0 begins anew and ends the session of that id, epoch -1 only ends it', async () => {
+test('epoch 0 replaces the session with a new one, and epoch -1 only closes it', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -273,7 +273,7 @@ test('a session epoch wraps to 1', async () => {
   expect((await session.fetch([])).errorCode).toBe(0)
 })
 
-test('without a place for a session the fetch is served all the same', async () => {
+test('a fetch succeeds without a session if the cache has no free slot', async () => {
   await using node = await TestNode.start({ slotsMax: 0 })
   await node.createTopic('t')
   using client = node.client()
@@ -283,7 +283,7 @@ test('without a place for a session the fetch is served all the same', async () 
   expect(node.partition('t').watchers.size).toBe(0)
 })
 
-test('a full table gives up what was not polled for two minutes, or is older and smaller', async () => {
+test('a full cache evicts a session that is idle for two minutes, or older and smaller', async () => {
   await using node = await TestNode.start({ slotsMax: 2 })
   await node.createTopic('t', { partitions: 3 })
   using client = node.client()
@@ -296,7 +296,7 @@ test('a full table gives up what was not polled for two minutes, or is older and
   await first.fetch(parts(2))
   const second = new Session(client)
   await second.fetch(parts(1))
-  // Both are young.
+  // Both sessions are too new to evict.
   expect(await open(3)).toBe(0)
   await node.clock.advance(TWO_MINUTES_MS)
   await first.fetch([])
@@ -304,20 +304,20 @@ test('a full table gives up what was not polled for two minutes, or is older and
   await node.clock.advance(1001)
   // Old enough, but not smaller.
   expect(await open(1)).toBe(0)
-  // The smaller of the two goes.
+  // The smaller session is evicted.
   const third = await open(2)
   expect(third).toBeGreaterThan(0)
   expect(node.sessions.get(second.id)).toBeUndefined()
   expect(node.sessions.get(first.id)).toBeDefined()
   await node.clock.advance(TWO_MINUTES_MS + 1)
-  // Nobody has polled either: the one polled longest ago goes, whatever its size.
+  // Both are idle, so the least recently polled is evicted, regardless of size.
   expect(await open(1)).toBeGreaterThan(0)
   expect(node.sessions.get(first.id)).toBeUndefined()
   expect(node.sessions.get(third)).toBeDefined()
   expect(node.sessions.size).toBe(2)
 })
 
-test('in a full table sessions of clients that have hung up go first, and stay until then', async () => {
+test('sessions of disconnected clients are kept, but evicted first when the cache is full', async () => {
   await using node = await TestNode.start({ slotsMax: 2 })
   await node.createTopic('t')
   using client = node.client()
@@ -339,7 +339,7 @@ test('in a full table sessions of clients that have hung up go first, and stay u
   expect(await open()).toBe(0)
 })
 
-test("a follower's session takes the place of any consumer's", async () => {
+test("a follower's session evicts any consumer's", async () => {
   await using node = await TestNode.start({ slotsMax: 1 })
   await node.createTopic('t')
   using client = node.client()
@@ -352,7 +352,7 @@ test("a follower's session takes the place of any consumer's", async () => {
   expect(other.sessionId).toBe(0)
 })
 
-test('a poll on a new connection ends the one that waits on the old, which learns it is out of date', async () => {
+test('a poll on a new connection ends the parked one on the old connection as outdated', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using old = node.client()
@@ -368,7 +368,7 @@ test('a poll on a new connection ends the one that waits on the old, which learn
   expect(told(await next)).toEqual(['t-0: a'])
 })
 
-test('a session that is given up while its poll waits still answers that poll', async () => {
+test('a session closed while its poll is parked still completes that poll', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -385,7 +385,7 @@ test('a session that is given up while its poll waits still answers that poll', 
   expect(node.partition('t').watchers.size).toBe(0)
 })
 
-test('a client that hangs up while its poll waits can go on with its session on another connection', async () => {
+test('a client that disconnects during a poll can resume its session on another connection', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   const old = node.client()
@@ -400,7 +400,7 @@ test('a client that hangs up while its poll waits can go on with its session on 
   expect(told(await fetch(fresh, [], options))).toEqual(['t-0: a'])
 })
 
-test('in a session by id a deleted topic is error 3, and one made anew under its name 103', async () => {
+test('in a session by id, a deleted topic is UNKNOWN_TOPIC_OR_PARTITION and a recreated one INCONSISTENT_TOPIC_ID', async () => {
   await using node = await TestNode.start()
   const id = await node.createTopic('t')
   using client = node.client()
@@ -414,7 +414,7 @@ test('in a session by id a deleted topic is error 3, and one made anew under its
   expect(await session.told([[anew, 0, 0]], { forget: [[id, [0]]] })).toEqual(['-0:'])
 })
 
-test('in a session by name a topic made anew is simply there', async () => {
+test('in a session by name, a recreated topic is served normally', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -427,7 +427,7 @@ test('in a session by name a topic made anew is simply there', async () => {
   expect(await session.told()).toEqual(['t-0: a'])
 })
 
-test('an id that becomes known is served from the next poll on', async () => {
+test('a topic id that becomes known is served from the next poll', async () => {
   await using node = await TestNode.start()
   await node.createTopic('other')
   using client = node.client()
@@ -441,7 +441,7 @@ test('an id that becomes known is served from the next poll on', async () => {
   expect(await session.told()).toEqual(['-0:'])
 })
 
-test('rights that are taken away end what a session gives, from the next poll on', async () => {
+test('a revoked permission applies to a session from the next poll', async () => {
   let isAllowed = true
   await using node = await TestNode.start({
     authorizer: {
@@ -458,7 +458,7 @@ test('rights that are taken away end what a session gives, from the next poll on
   expect(await session.told()).toEqual(['t-0: error 29'])
 })
 
-test('a parked fetch gives no records once its right is withdrawn, and a false replica gets no session', async () => {
+test('a parked fetch returns no records after its permission is revoked, and an unauthorized replica gets no session', async () => {
   const allowed = new Set(['read', 'write'])
   await using node = await TestNode.start({
     authorizer: { ...denyEverything, allows: (_request, operation) => allowed.has(operation) },
@@ -474,7 +474,7 @@ test('a parked fetch gives no records once its right is withdrawn, and a false r
   expect(await parked).toEqual(['t-0: error 29'])
 })
 
-test('every poll counts as a read of all partitions in the session, whatever it looks at', async () => {
+test("every poll counts as a fetch of all the session's partitions, even unchanged ones", async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { partitions: 3 })
   using client = node.client()
@@ -491,7 +491,7 @@ test('every poll counts as a read of all partitions in the session, whatever it 
   expect(counted()).toBe(17)
   await session.fetch([['t', 1, 0]])
   expect(counted()).toBe(20)
-  // Another session takes its place: nothing is lost with it.
+  // Removing the session must not lose its counts.
   await session.fetch([])
   node.sessions.remove(node.sessions.get(session.id)!)
   expect(counted()).toBe(23)

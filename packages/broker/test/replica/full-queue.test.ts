@@ -10,10 +10,10 @@ import { TestNode, type TestNodeOptions } from './support/test-node.ts'
 const VERSION = 12
 const QUEUE_BYTES_MAX = 100_000
 const RECORD_BYTES = 30_000
-/** The first leaves the queue only when it is written, so the fourth is one too many. */
+/** The first batch leaves the queue only once it is written, so the fourth exceeds the limit. */
 const ADMITTED = 4
 
-/** Writes wait until the test lets them, one by one. */
+/** A disk whose writes wait until the test releases them, one by one. */
 class SlowDisk {
   readonly held: (() => void)[] = []
   isHolding = false
@@ -45,7 +45,7 @@ async function start(options: TestNodeOptions = {}): Promise<{ node: TestNode; d
     diskOn: (below) => disk.on(below),
     logLimits: {
       writeNowBytesMax: 0,
-      // One batch each.
+      // One batch per write.
       appendGroupBytesMax: RECORD_BYTES + 1000,
       partitionAppendQueueBytesMax: QUEUE_BYTES_MAX,
     },
@@ -56,7 +56,7 @@ async function start(options: TestNodeOptions = {}): Promise<{ node: TestNode; d
   return { node, disk }
 }
 
-/** Requests in one piece, as a client sends them that waits for no answer. */
+/** Sends several pipelined requests in one write. */
 function sendAll(client: TestClient, count: number, acks: number, topic: string = 't'): void {
   const text = 'x'.repeat(RECORD_BYTES)
   const frames = Array.from({ length: count }, () =>
@@ -77,7 +77,7 @@ for (const acks of [0, 1, -1]) {
     expect(client.socket.isPaused).toBe(true)
     expect(log.appendQueueBytes).toBeLessThan(QUEUE_BYTES_MAX + 2 * RECORD_BYTES)
 
-    // Whoever comes later adds one request, and whoever writes elsewhere is not concerned.
+    // Another client adds only one request, and a client writing to another partition is not affected.
     sendAll(other, 1, acks)
     expect([other.connection.inFlight, other.socket.isPaused]).toEqual([1, true])
     using elsewhere = node.client()
@@ -95,7 +95,7 @@ for (const acks of [0, 1, -1]) {
   })
 }
 
-test('the connection is read again as soon as there is room, not when all is written', async () => {
+test('the connection is read again as soon as the queue has room, not only when it is empty', async () => {
   const { node, disk } = await start()
   await using _node = node
   using client = node.client()
@@ -111,7 +111,7 @@ test('the connection is read again as soon as there is room, not when all is wri
   expect(node.partition('t').log.logEndOffset).toBe(5)
 })
 
-test('what is still being looked at counts as waiting', async () => {
+test('batches still being validated count toward the queue limit', async () => {
   const verdicts: (() => void)[] = []
   const compute: Compute = {
     relievesLoop: () => false,
@@ -137,7 +137,7 @@ test('what is still being looked at counts as waiting', async () => {
   expect(node.partition('t').log.logEndOffset).toBe(22)
 })
 
-test('a partition that goes away while its queue is full holds nobody', async () => {
+test('deleting a partition with a full queue releases its connections', async () => {
   const { node, disk } = await start()
   await using _node = node
   using client = node.client()

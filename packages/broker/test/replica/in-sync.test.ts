@@ -16,7 +16,7 @@ interface Led extends AsyncDisposable {
   readonly three: TestFollower
 }
 
-/** A topic `t` with replicas on 1, 2 and 3 that node 1 leads, with two records in it. */
+/** A topic `t` with two records, led by node 1, with replicas on 1, 2 and 3. */
 async function led(plan: TopicPlan = {}): Promise<Led> {
   const controller = new FakeController()
   const node = await TestNode.start({ controller })
@@ -31,7 +31,7 @@ async function led(plan: TopicPlan = {}): Promise<Led> {
 const isrOf = (node: TestNode): number[] =>
   [1, 2, 3].filter((id) => node.partition('t').isInSync(nodeId(id)))
 
-test('a follower that has everything joins the replicas in sync, one after the other', async () => {
+test('caught-up followers join the ISR one at a time', async () => {
   await using it = await led()
   const { controller, node, three, two } = it
   await two.read('t', 1)
@@ -51,7 +51,7 @@ test('a follower that has everything joins the replicas in sync, one after the o
   expect(node.replicas.inSyncCounts).toEqual({ shrinks: 0, expands: 2, failures: 0 })
 })
 
-test('nothing is committed without a replica that is proposed, even before the controller answers', async () => {
+test('the high watermark waits for a proposed ISR member even before the controller responds', async () => {
   await using it = await led()
   const { controller, node, two } = it
   await two.read('t', 2)
@@ -62,12 +62,12 @@ test('nothing is committed without a replica that is proposed, even before the c
   await until(() => node.partition('t').log.logEndOffset === 3, 'it is written')
   await node.clock.advance(LAG_MS * 3)
   expect(node.partition('t').highWatermark).toBe(2)
-  // It is not proposed any more, and has not caught up for long.
+  // The proposal fails, and the follower has been lagging for too long to count.
   controller.answer({ errorCode: 107 })
   expect((await produced)[0]!.errorCode).toBe(0)
 })
 
-test('who is fenced, shuts down or came back since it fetched does not join', async () => {
+test('a follower that is fenced, shutting down or restarted since its fetch does not join the ISR', async () => {
   await using it = await led()
   const { controller, node, two } = it
   const tries = async (): Promise<number> => {
@@ -85,7 +85,7 @@ test('who is fenced, shuts down or came back since it fetched does not join', as
   expect(await tries()).toBe(1)
 })
 
-test('a follower joins only after it has what the leader had when its epoch began', async () => {
+test("a follower joins the ISR only after reaching the leader's epoch start offset", async () => {
   await using it = await led({ isr: [1, 3] })
   const { controller, node, two } = it
   node.alterTopic('t', () => ({ leaderEpoch: leaderEpoch(1) }))
@@ -98,7 +98,7 @@ test('a follower joins only after it has what the leader had when its epoch bega
   expect(controller.wanted).toEqual(['0 after 1: 1/9 2/20 3/-1'])
 })
 
-test('who has not caught up for long enough leaves, and writes no longer wait for it', async () => {
+test('a lagging follower leaves the ISR, and writes stop waiting for it', async () => {
   await using it = await led({ isr: [1, 2, 3] })
   const { controller, node, three, two } = it
   await two.read('t', 2)
@@ -115,7 +115,7 @@ test('who has not caught up for long enough leaves, and writes no longer wait fo
   expect(node.replicas.inSyncCounts).toEqual({ shrinks: 1, expands: 0, failures: 0 })
 })
 
-test('followers are not blamed for the time in which this node stood still', async () => {
+test('time during which the leader was frozen does not count as follower lag', async () => {
   await using it = await led({ isr: [1, 2, 3] })
   const { controller, node } = it
   node.clock.standStill(LAG_MS * 4)
@@ -129,7 +129,7 @@ test('followers are not blamed for the time in which this node stood still', asy
   expect(controller.wanted).toEqual(['0 after 0: 1/9'])
 })
 
-test('a follower that went on asking for more is in sync when the next record comes', async () => {
+test('a follower that keeps polling an idle partition stays in the ISR', async () => {
   await using it = await led({ isr: [1, 2] })
   const { controller, node, two } = it
   const { sessionId } = await two.fetch({ t: 2 }, { sessionEpoch: 0 })
@@ -143,13 +143,13 @@ test('a follower that went on asking for more is in sync when the next record co
   await node.clock.advance(LAG_MS / 2)
   await turn()
   expect(controller.wanted).toEqual([])
-  // Now it is silent.
+  // Now the follower stops fetching.
   await node.clock.advance(LAG_MS)
   await turn()
   expect(controller.wanted).toEqual(['0 after 0: 1/9'])
 })
 
-test('one request at a time asks for all that is due', async () => {
+test('one AlterPartition request is in flight at a time and carries all pending changes', async () => {
   const controller = new FakeController()
   await using node = await TestNode.start({ controller })
   await node.createTopics({
@@ -170,7 +170,7 @@ test('one request at a time asks for all that is due', async () => {
   expect(controller.wanted.length).toBe(1)
 })
 
-test('what has no answer is asked for again, with the broker epoch of then', async () => {
+test('a failed AlterPartition request is retried with the current broker epoch', async () => {
   await using it = await led()
   const { controller, node, two } = it
   await two.read('t', 2)
@@ -187,7 +187,7 @@ test('what has no answer is asked for again, with the broker epoch of then', asy
   expect(isrOf(node)).toEqual([1, 2])
 })
 
-test('metadata ends a proposal whose outcome is not known, and makes a late answer nobody’s', async () => {
+test('a metadata update resolves a proposal with an unknown outcome, and a late response is ignored', async () => {
   await using it = await led()
   const { controller, node, three, two } = it
   await two.read('t', 2)
@@ -200,7 +200,7 @@ test('metadata ends a proposal whose outcome is not known, and makes a late answ
   controller.answer({ errorCode: 95 })
   await three.read('t', 2)
   await turn()
-  // It may have been committed: nothing else is proposed until the metadata says what is.
+  // The proposal may have been committed, so no other is sent until the metadata shows the result.
   expect(controller.wanted).toEqual([])
   node.alterTopic('t', () => ({ isr: [nodeId(1), nodeId(2)] }))
   await three.read('t', 2)
@@ -208,12 +208,12 @@ test('metadata ends a proposal whose outcome is not known, and makes a late answ
   expect(controller.wanted).toEqual(['0 after 2: 1/9 2/20 3/30'])
 })
 
-test('a repeated proposal names a follower with the broker epoch in which it had caught up', async () => {
+test('a retried proposal keeps the broker epoch with which the follower caught up', async () => {
   await using it = await led()
   const { controller, node, two } = it
   await two.read('t', 2)
   await turn()
-  // It comes back with an empty disk while the controller does not answer.
+  // The follower restarts with an empty disk while the controller is not responding.
   node.setBroker(2, { epoch: 21 })
   two.epoch = 21
   await two.read('t', 0)
@@ -222,7 +222,7 @@ test('a repeated proposal names a follower with the broker epoch in which it had
   expect(controller.wanted).toEqual(['0 after 0: 1/9 2/20'])
 })
 
-test('a follower that hears of a new topic before its leader stays in sync', async () => {
+test('a follower that learns of a new topic before its leader stays in the ISR', async () => {
   await using it = await led({ isr: [1, 2] })
   const { controller, node, two } = it
   const id = uuid('EjRWeJCrze9-3LoJh2VDIQ')

@@ -5,7 +5,7 @@ import { fetch, produceAll, type ProducePart, put, seen } from './support/reques
 import { TestNode } from './support/test-node.ts'
 
 const TOPICS = 'abcdefgh'.split('')
-/** Eight of these are much more than one turn is given to. */
+/** Eight of these far exceed the validation budget of one event loop turn. */
 const largeBatch = (text: string): Uint8Array => batch([text, 'x'.repeat(500_000)])
 
 async function start(): Promise<TestNode> {
@@ -14,7 +14,7 @@ async function start(): Promise<TestNode> {
   return node
 }
 
-test('others are answered while a request with much in it is looked at, and its order is kept', async () => {
+test('other requests complete while a large one is validated, and partition order is kept', async () => {
   await using node = await start()
   using client = node.client()
   using other = node.client()
@@ -26,7 +26,7 @@ test('others are answered while a request with much in it is looked at, and its 
   })
   const [small] = await produceAll(other, [['a', 0, batch(['small'])]])
   answered.push('small')
-  // To a partition that was not looked at yet when this came.
+  // Produce to a partition whose large batch has not been validated yet.
   const [behind] = await produceAll(other, [['h', 0, batch(['behind'])]])
   expect(small).toMatchObject({ errorCode: 0, baseOffset: 2 })
   expect(behind).toMatchObject({ errorCode: 0, baseOffset: 2 })
@@ -35,7 +35,7 @@ test('others are answered while a request with much in it is looked at, and its 
   expect(seen(await fetch(other, [['h', 0, 2]]))).toEqual(['behind'])
 })
 
-test('a batch that is refused later leaves its place, and the others of its request are written', async () => {
+test('a postponed batch that is rejected does not block the next, and the rest of its request is written', async () => {
   await using node = await start()
   using client = node.client()
   const corrupt = largeBatch('h')
@@ -47,7 +47,7 @@ test('a batch that is refused later leaves its place, and the others of its requ
   expect(next).toMatchObject({ errorCode: 0, baseOffset: 0 })
 })
 
-test('one batch of many megabytes is looked at in steps, and what is wrong in it is found', async () => {
+test('a batch of many megabytes is validated in steps, and corruption in it is detected', async () => {
   await using node = await start()
   await node.createTopics({ big: { configs: { 'max.message.bytes': '20000000' } } })
   using client = node.client()
@@ -68,7 +68,7 @@ test('one batch of many megabytes is looked at in steps, and what is wrong in it
   expect((await produceAll(client, [['big', 0, corrupt]]))[0]?.errorCode).toBe(2)
 })
 
-test('a turn takes 256 KiB or some thirty small batches, in order, and a bug in one leaves the others', () => {
+test('a turn validates 256 KiB or about thirty small batches in order, and an exception in one spares the others', () => {
   const turns: (() => void)[] = []
   const clock = { endOfTurn: (callback: () => void) => void turns.push(callback) }
   const postponed = new PostponedBatches(clock)

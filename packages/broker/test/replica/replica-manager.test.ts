@@ -10,7 +10,7 @@ import { fetch, produceAll, put, told } from './support/requests.ts'
 import { TestNode, UNKNOWN_ID } from './support/test-node.ts'
 import { partitionImage } from '@samsa/metadata/test-support'
 
-/** What a coordinator hears of its topic. */
+/** Records the leadership events that a coordinator gets for its topic. */
 function hearing(node: TestNode, topic: string): string[] {
   const heard: string[] = []
   const note =
@@ -22,7 +22,7 @@ function hearing(node: TestNode, topic: string): string[] {
   return heard
 }
 
-test('partitions are there by name and by id once their logs are open', async () => {
+test('partitions can be found by name and id once their logs are open', async () => {
   await using node = await TestNode.start()
   const opening = node.createTopic('t', { partitions: 2 })
   expect(node.replicas.partition('t', 0)).toBeUndefined()
@@ -35,7 +35,7 @@ test('partitions are there by name and by id once their logs are open', async ()
   expect(node.replicas.partition('t', 2)).toBeUndefined()
 })
 
-test('a partition that is led elsewhere is error 6, one that is nowhere error 3', async () => {
+test('a partition led elsewhere returns NOT_LEADER_OR_FOLLOWER, an unknown one UNKNOWN_TOPIC_OR_PARTITION', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   const topic = node.image.topics.byName('t')!
@@ -52,7 +52,7 @@ test('a partition that is led elsewhere is error 6, one that is nowhere error 3'
   expect(answers.map(({ errorCode }) => errorCode)).toEqual([6, 3])
 })
 
-test('a coordinator hears of partitions led already, of new ones, new epochs and the end', async () => {
+test('a coordinator is notified of existing leaderships, new ones, new epochs and resignations', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   const heard = hearing(node, 't')
@@ -86,7 +86,7 @@ function startWithReplacedDisk(): Promise<TestNode> {
   return TestNode.start({ places })
 }
 
-test('a partition whose disk was replaced is replicated anew once another node has what it held', async () => {
+test('a partition on a replaced disk is recreated once another node has its records', async () => {
   await using node = await startWithReplacedDisk()
   await node.createTopics({ alone: { replicas: [1, 2] }, behind: { isr: [2], replicas: [1, 2] } })
   const isOpen = (): boolean[] => ['alone', 'behind'].map((topic) => node.partition(topic).isOpen)
@@ -109,7 +109,7 @@ test('a partition whose disk was replaced is created if other nodes take over wh
   expect(node.partition('t').isOpen).toBe(true)
 })
 
-test('a configuration that changes while a log is being opened is the one it has', async () => {
+test('a config change while a log is opening is applied to it', async () => {
   await using node = await TestNode.start()
   const created = node.createTopic('t')
   node.setConfigs('t', { 'retention.ms': '5' })
@@ -125,7 +125,7 @@ test('a deleted topic is gone at once, its directory is renamed, and the name is
   node.deleteTopic('t')
   expect(node.replicas.topic('t')).toBeUndefined()
   expect(node.replicas.topicById(id)).toBeUndefined()
-  // Made again before the old directory is out of the way.
+  // Recreate the topic before the old directory has been removed.
   const anew = node.createTopic('t')
   expect(await anew).not.toBe(id)
   expect(told(await fetch(client, [['t', 0, 0]]))).toEqual(['t-0:'])
@@ -134,11 +134,11 @@ test('a deleted topic is gone at once, its directory is renamed, and the name is
   expect(names).toContain('t-0')
 })
 
-test('an append that a deletion overtakes is told that the topic is unknown', async () => {
+test('an append overtaken by a deletion returns UNKNOWN_TOPIC_OR_PARTITION', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
-  // Large: it is on its way to the disk when the topic goes.
+  // A large batch, so that its write is still in flight when the topic is deleted.
   const large = produceAll(client, [['t', 0, batch(['x'.repeat(500_000)])]])
   const behind = produceAll(client, [['t', 0, batch(['y'])]])
   node.deleteTopic('t')
@@ -148,7 +148,7 @@ test('an append that a deletion overtakes is told that the topic is unknown', as
   await node.replicas.whenSettled()
 })
 
-test('after a crash everything is there again, committed up to its end', async () => {
+test("after a crash a single replica's log is intact and fully committed", async () => {
   await using first = await TestNode.start()
   await first.createTopic('t')
   const client = first.client()
@@ -157,13 +157,13 @@ test('after a crash everything is there again, committed up to its end', async (
   await first.crash()
   await using node = await TestNode.start({ directory: first.directory })
   node.publish([topic])
-  // The log is there already: no waiting.
+  // The log is already loaded, so there is no wait.
   expect(node.partition('t').highWatermark).toBe(2)
   using again = node.client()
   expect(told(await fetch(again, [['t', 0, 0]]))).toEqual(['t-0: a b'])
 })
 
-test('where other replicas are in sync the high watermark is as it was written down', async () => {
+test('with other replicas in the ISR, the high watermark is restored from its checkpoint', async () => {
   await using first = await TestNode.start()
   await first.createTopic('t')
   const client = first.client()
@@ -183,13 +183,13 @@ test('where other replicas are in sync the high watermark is as it was written d
   expect(node.partition('t').log.logEndOffset).toBe(2)
 })
 
-/** The directories of a partition that were moved aside. */
+/** The stray directories of a partition. */
 function straysOf(node: TestNode, partition: string): string[] {
   const pattern = new RegExp(`^${partition}\\.[0-9a-f]{32}-stray$`)
   return readdirSync(node.directory).filter((name) => pattern.test(name))
 }
 
-test('a directory of an earlier topic of the same name gives way', async () => {
+test('the directory of an earlier topic with the same name is set aside as stray', async () => {
   await using first = await TestNode.start()
   await first.createTopic('t')
   const client = first.client()
@@ -202,7 +202,7 @@ test('a directory of an earlier topic of the same name gives way', async () => {
   expect(straysOf(node, 't-0').length).toBe(1)
 })
 
-test('a partition whose log cannot be opened is error 56, the others are served', async () => {
+test('a partition whose log cannot be opened returns KAFKA_STORAGE_ERROR, and the others are served', async () => {
   const failing = (below: Disk): Disk =>
     new Proxy(below, {
       get(target, key) {
@@ -226,7 +226,7 @@ test('a partition whose log cannot be opened is error 56, the others are served'
   expect(answers.map(({ errorCode }) => errorCode)).toEqual([56, 0])
 })
 
-test('a partition that a full disk had no room for is served once there is some', async () => {
+test('a partition that could not be created on a full disk is served once there is space', async () => {
   let makeRoom = (): void => {}
   const full = (below: Disk): Disk => {
     const failing = new FailingDisk(below)
@@ -252,7 +252,7 @@ test("a topic's config reaches its open logs", async () => {
   expect(node.partition('t').log.config.retentionMs).toBe(1234)
 })
 
-test('a replica that is moved away is forgotten with its log', async () => {
+test('a replica reassigned to another broker is removed with its log', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   node.alterTopic('t', () => ({

@@ -13,7 +13,7 @@ async function errorOf(produced: ReturnType<typeof produceAll>): Promise<number>
   return (await produced)[0]!.errorCode
 }
 
-test('a write with acks=all is answered once every replica in sync has fetched it', async () => {
+test('an acks=all write completes once every ISR member has fetched it', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { isr: [1, 2, 3] })
   using two = new TestFollower(node, 2)
@@ -33,7 +33,7 @@ test('a write with acks=all is answered once every replica in sync has fetched i
   expect([await produced, node.partition('t').highWatermark]).toEqual([0, 1])
 })
 
-test('a consumer that waits is woken by the fetch that commits, not by the append', async () => {
+test('a parked consumer is woken when the high watermark advances, not by the append', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { isr: [1, 2] })
   using two = new TestFollower(node, 2)
@@ -47,7 +47,7 @@ test('a consumer that waits is woken by the fetch that commits, not by the appen
   expect(told(await waiting)).toEqual(['t-0: a'])
 })
 
-test('a follower that waits is answered as soon as there are records, committed or not', async () => {
+test('a parked follower gets records immediately, committed or not', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { isr: [1, 2] })
   using two = new TestFollower(node, 2)
@@ -59,7 +59,7 @@ test('a follower that waits is answered as soon as there are records, committed 
   expect(node.partition('t').highWatermark).toBe(0)
 })
 
-test('a follower is told the high watermark with its next answer, not woken for it', async () => {
+test('a follower gets the high watermark with its next response and is not woken for it', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { isr: [1, 2, 3] })
   using two = new TestFollower(node, 2)
@@ -78,7 +78,7 @@ test('a follower is told the high watermark with its next answer, not woken for 
   expect(node.sessions.get(sessionId)!.dirty).toEqual([])
 })
 
-test('a follower that goes on with the session of a consumer sees what is not committed', async () => {
+test("a follower that continues a consumer's session sees uncommitted records", async () => {
   await using node = await TestNode.start()
   const id = await node.createTopic('t', { isr: [1, 2] })
   using two = new TestFollower(node, 2)
@@ -92,7 +92,7 @@ test('a follower that goes on with the session of a consumer sees what is not co
   expect(seen(await fetch(client, [], ask))).toEqual([])
 })
 
-test('who is no replica, asks in an old epoch or comes from an earlier life is refused', async () => {
+test('a fetch from a non-replica, with an old leader epoch or with an old broker epoch is rejected', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { isr: [1, 2] })
   node.alterTopic('t', () => ({ leaderEpoch: leaderEpoch(4) }))
@@ -109,7 +109,7 @@ test('who is no replica, asks in an old epoch or comes from an earlier life is r
   expect(await two.read('t', 0)).toBe('error 6')
 })
 
-test('the high watermark stays where it is while too few replicas are in sync', async () => {
+test('the high watermark does not advance while the ISR is below min.insync.replicas', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { isr: [1, 2], configs: { 'min.insync.replicas': '2' } })
   using client = node.client()
@@ -129,7 +129,7 @@ test('the high watermark stays where it is while too few replicas are in sync', 
   expect(partition.highWatermark).toBe(1)
 })
 
-test('what waited for more replicas in sync is committed once fewer are asked for', async () => {
+test('lowering min.insync.replicas commits the records that were waiting', async () => {
   await using node = await TestNode.start()
   const plan = { replicas: [1, 2, 3], isr: [1, 2], configs: { 'min.insync.replicas': '3' } }
   await node.createTopic('t', plan)
@@ -142,7 +142,7 @@ test('what waited for more replicas in sync is committed once fewer are asked fo
   expect(node.partition('t').highWatermark).toBe(1)
 })
 
-test('a write that is not committed in time is error 7, one whose leader has gone error 6', async () => {
+test('an uncommitted write returns REQUEST_TIMED_OUT on timeout and NOT_LEADER_OR_FOLLOWER on a leader change', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { isr: [1, 2] })
   using client = node.client()
@@ -155,7 +155,7 @@ test('a write that is not committed in time is error 7, one whose leader has gon
   expect((await left)[0]).toMatchObject({ errorCode: 6, baseOffset: 1 })
 })
 
-test('a repeated batch is error 20 when too few replicas are left that have it', async () => {
+test('a duplicate batch returns NOT_ENOUGH_REPLICAS_AFTER_APPEND if the ISR becomes too small', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { isr: [1, 2], configs: { 'min.insync.replicas': '2' } })
   using two = new TestFollower(node, 2)
@@ -170,7 +170,7 @@ test('a repeated batch is error 20 when too few replicas are left that have it',
   expect(await again).toBe(20)
 })
 
-test('a partition that another node leads is handed to replication, once in each epoch', async () => {
+test('a partition led by another node is handed to replication once per epoch', async () => {
   const followers = new HeldFollowers()
   await using node = await TestNode.start({ followers })
   await node.createTopic('t', { isr: [1, 2] })
@@ -182,7 +182,7 @@ test('a partition that another node leads is handed to replication, once in each
   expect(followers.heard).toEqual(['follow t-0 of 2 in 1', 'follow t-0 of 2 in 2', 'unfollow t-0'])
 })
 
-test('a follower that is to lead is opening until replication has let go of its log', async () => {
+test('a follower that becomes leader is opening until replication has released its log', async () => {
   const followers = new HeldFollowers()
   await using node = await TestNode.start({ followers })
   await node.createTopic('t', { isr: [1, 2] })
@@ -201,11 +201,11 @@ test('a follower that is to lead is opening until replication has let go of its 
   expect(opened?.isSettled).toBe(false)
   followers.letGo()
   expect([opened?.isSettled, partition.isOpening, partition.refusal]).toEqual([true, false, 0])
-  // What it knew as a follower is where it begins.
+  // The new leader starts from the high watermark that it had as a follower.
   expect([partition.highWatermark, partition.epochStartOffset]).toEqual([2, 3])
 })
 
-test('a log that is replicated is deleted only after replication has let go of it', async () => {
+test('a followed log is deleted only after replication has released it', async () => {
   const followers = new HeldFollowers()
   await using node = await TestNode.start({ followers })
   await node.createTopic('t', { isr: [1, 2] })
@@ -219,7 +219,7 @@ test('a log that is replicated is deleted only after replication has let go of i
   expect(node.logs.get('t', 0)).toBeUndefined()
 })
 
-test('what this node wrote as the leader is in the log before replication gets it', async () => {
+test("a former leader's pending appends are in the log before replication takes over", async () => {
   const followers = new HeldFollowers()
   await using node = await TestNode.start({ followers })
   await node.createTopic('t', { isr: [1, 2] })
@@ -233,7 +233,7 @@ test('what this node wrote as the leader is in the log before replication gets i
   expect(node.partition('t').log.logEndOffset).toBe(1)
 })
 
-test('what is on its way to the log when a new epoch begins belongs to the one before', async () => {
+test('an append in flight when a new epoch starts belongs to the previous epoch', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()
@@ -245,7 +245,7 @@ test('what is on its way to the log when a new epoch begins belongs to the one b
   expect([log.epochForOffset(0 as never), log.latestLeaderEpoch]).toEqual([0, 1])
 })
 
-test('metadata that is older than what a partition knows changes nothing', async () => {
+test("metadata older than the partition's state is ignored", async () => {
   await using node = await TestNode.start()
   await node.createTopic('t', { isr: [1, 2] })
   const old = node.image.topics.byName('t')!

@@ -9,13 +9,13 @@ import type { TestClient } from './support/test-client.ts'
 import { TestNode } from './support/test-node.ts'
 
 const PLENTY_MS = 60_000
-/** Too large to be read where it is asked for. */
+/** Too large to be read synchronously. */
 const LARGE = 400_000
 const readNowBytesMax = 10_000
-/** Nothing stays in its file: the fetch waits for its bytes. */
+/** Disables file spans, so the fetch must wait for its bytes to be read. */
 const spanBytesMin = Number.POSITIVE_INFINITY
 
-/** A disk whose reads end when the test says so. */
+/** A disk whose reads complete when the test releases them. */
 class HeldReads {
   readonly held: (() => void)[] = []
   isHolding = true
@@ -38,7 +38,7 @@ class HeldReads {
   }
 }
 
-/** `small` has records or none, `large` more than is read at once. */
+/** Starts a node with an empty topic `small` and a topic `large` that needs an asynchronous read. */
 async function start(): Promise<{ node: TestNode; reads: HeldReads; writer: TestClient }> {
   const reads = new HeldReads()
   const node = await TestNode.start({
@@ -51,7 +51,7 @@ async function start(): Promise<{ node: TestNode; reads: HeldReads; writer: Test
   return { node, reads, writer }
 }
 
-test('what comes to one partition while another is still being read counts for min_bytes', async () => {
+test('records that arrive in one partition while another is being read count toward min_bytes', async () => {
   const { node, reads, writer } = await start()
   await using _node = node
   using client = node.client()
@@ -70,7 +70,7 @@ test('what comes to one partition while another is still being read counts for m
   expect(partitionsOf(answer!).map(({ records }) => records!.sizeBytes > 0)).toEqual([true, true])
 })
 
-test('what changes in one partition while another is still being read is told in the next poll', async () => {
+test('a change in one partition while another is being read is reported in the next poll', async () => {
   const { node, reads, writer } = await start()
   await using _node = node
   using client = node.client()
@@ -91,7 +91,7 @@ test('what changes in one partition while another is still being read is told in
   expect(partitionsOf(next)[0]).toMatchObject({ logStartOffset: 1 })
 })
 
-test('a fetch whose deadline passes during its read is answered when the read is there', async () => {
+test('a fetch whose deadline passes during a read completes when the read does', async () => {
   const { node, reads } = await start()
   await using _node = node
   using client = node.client()
@@ -110,7 +110,7 @@ test('a fetch whose deadline passes during its read is answered when the read is
   expect(partitionsOf(answer!)[0]?.records?.sizeBytes).toBeGreaterThan(LARGE)
 })
 
-test('a client that hangs up during a read leaves no memory behind', async () => {
+test('a client that disconnects during a read leaks no memory', async () => {
   const { node, reads } = await start()
   await using _node = node
   const client = node.client()
@@ -145,7 +145,7 @@ test('a poll on a new connection does not wait for a read of the old one', async
   expect(partitionsOf(await next)).toHaveLength(1)
 })
 
-test('a fetch of thousands of partitions lets others have turns, and is answered for all of them', async () => {
+test('a fetch of thousands of partitions yields to other work and returns all of them', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   using client = node.client()

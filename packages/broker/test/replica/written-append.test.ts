@@ -6,7 +6,7 @@ import { TestNode } from './support/test-node.ts'
 
 const REFUSED = { baseOffset: -1, lastOffset: -1 }
 
-test('a written append answers with its offsets, and is committed once all in sync have it', async () => {
+test('a local append returns its offsets, and is committed once the ISR has it', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   const partition = node.partition('t')
@@ -27,7 +27,7 @@ test('a written append answers with its offsets, and is committed once all in sy
   expect(told).toEqual(['committed'])
 })
 
-test('an append that could not be committed here is refused before it is written', async () => {
+test('a local append that could not be committed is rejected before it is written', async () => {
   await using node = await TestNode.start()
   await node.createTopic('t')
   const partition = node.partition('t')

@@ -54,7 +54,7 @@ async function mounted(overrides: readonly string[] = [], dynamic: Record<string
     overrides: [...listeners, ...stores, ...overrides],
   })
   const clock = new ManualClock()
-  // OpenSSL goes by the machine's clock.
+  // OpenSSL uses the machine's clock.
   clock.standStill(nowMs - clock.wallMs())
   const lines: string[] = []
   const logger = entryLogger('warn', ({ fields, message }) =>
@@ -91,7 +91,7 @@ async function mounted(overrides: readonly string[] = [], dynamic: Record<string
   return { certificates, lines, look, serves, swap }
 }
 
-test('a swapped keystore is taken up; a half-written one leaves the old certificate and one warning', async () => {
+test('a swapped keystore is reloaded; a half-written one keeps the old certificate and logs one warning', async () => {
   const { lines, look, serves, swap } = await mounted()
   const [second, third] = [issued(), issued()]
   swap('keystore', pemOf(second))
@@ -100,13 +100,13 @@ test('a swapped keystore is taken up; a half-written one leaves the old certific
   await look()
   await look()
   expect(serves(second)).toBe(true)
-  expect(lines).toEqual([expect.stringMatching(/the old ones stay.*ssl.keystore.location/)])
+  expect(lines).toEqual([expect.stringMatching(/keeping the previous ones.*ssl.keystore.location/)])
   swap('keystore', pemOf(third))
   await look()
   expect(serves(third)).toBe(true)
 })
 
-test('names may change where that is allowed', async () => {
+test('certificate names may change if that is allowed', async () => {
   const { look, serves, swap } = await mounted([
     'ssl.allow.dn.changes=true',
     'ssl.allow.san.changes=true',
@@ -117,7 +117,7 @@ test('names may change where that is allowed', async () => {
   expect(serves(renamed)).toBe(true)
 })
 
-test('the authority between brokers is replaced in three steps, not in one', async () => {
+test('the inter-broker CA can be replaced in three steps, but not in one', async () => {
   const { lines, look, serves, swap } = await mounted()
   const next = createAuthority({ subject: { CN: 'next' }, nowMs })
   const renewed = issued('node', next)
@@ -132,10 +132,10 @@ test('the authority between brokers is replaced in three steps, not in one', asy
   await step(renewed, authority, next)
   await step(renewed, next)
   expect(serves(renewed)).toBe(true)
-  expect(lines).toEqual([expect.stringContaining('add a new authority to all truststores first')])
+  expect(lines).toEqual([expect.stringContaining('add a new CA to all truststores first')])
 })
 
-test('the log warns before a certificate expires, and says when it has', async () => {
+test('the node warns before a certificate expires, and logs an error after', async () => {
   const { lines, look } = await mounted()
   for (const days of [185, 2, 0.5, 13]) await look(days * DAY_MS)
   expect(lines).toEqual([
@@ -145,7 +145,7 @@ test('the log warns before a certificate expires, and says when it has', async (
 })
 
 test.for(['keystore', 'truststore'])(
-  'if a dynamic %s is gone at the start, the static one is used and other dynamic configs stay',
+  'if a dynamic %s is missing at startup, the static one is used and other dynamic configs are kept',
   async (store) => {
     const dynamic = { [`ssl.${store}.location`]: 'FOLDER/gone', 'ssl.client.auth': 'required' }
     const { certificates, lines } = await mounted([], dynamic)
@@ -154,7 +154,7 @@ test.for(['keystore', 'truststore'])(
   },
 )
 
-test('a dynamic keystore that returns is used again', async () => {
+test('a dynamic keystore that reappears is used again', async () => {
   const { look, serves, swap } = await mounted([], { 'ssl.keystore.location': 'FOLDER/late' })
   const late = issued()
   swap('late', pemOf(late))
@@ -162,7 +162,7 @@ test('a dynamic keystore that returns is used again', async () => {
   expect(serves(late)).toBe(true)
 })
 
-test('the public CAs do not replace a dynamic truststore that is gone', async () => {
+test('the public CAs do not replace a missing dynamic truststore', async () => {
   await expect(
     mounted(['ssl.truststore.location='], { 'ssl.truststore.location': 'FOLDER/gone' }),
   ).rejects.toThrow(/^dynamic config listener.name.inner.ssl.truststore.location: .*gone/)
@@ -196,7 +196,7 @@ test('a running node does not change to a chain whose direct issuer has expired'
   expect(lines).toEqual([expect.stringContaining('expired')])
 })
 
-test('the share of time for handshakes reaches the listener', async () => {
+test('the handshake time share reaches the listener', async () => {
   const { certificates } = await mounted(['samsa.ssl.handshake.time.percent=50'])
   expect(certificates.ofListener('INNER')!.handshakeShare).toBe(0.5)
 })

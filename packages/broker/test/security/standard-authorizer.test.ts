@@ -44,7 +44,7 @@ function from(name: string, host = '127.0.0.1', listener = 'CONTROLLER'): Author
   }
 }
 
-/** An authorizer that follows an image, and the same ACLs as a plain list. */
+/** An authorizer fed from a metadata image, and the same ACLs as a plain list. */
 class Store {
   readonly authorizer: StandardAuthorizer
   acls: Acl[] = []
@@ -60,7 +60,7 @@ class Store {
     this.snapshot()
   }
 
-  /** Where nothing else is given: bob may read the topic. */
+  /** Adds ACLs. By default each allows bob to read a topic. */
   add(...changes: Partial<Acl>[]): void {
     const plain = {
       resourceType: aclResourceTypes.topic,
@@ -152,7 +152,7 @@ test.for([
   { seed: 4, letters: '\0\ufffe\uffff', lengthMax: 4, size: 30, cases: 100_000, isOpen: true },
   { seed: 5, letters: 'abcdefgh', lengthMax: 12, size: 5000, cases: 500, isOpen: false },
 ])(
-  '$cases decisions among about $size changing ACLs are those of a naive matcher (CVE-2024-27309)',
+  '$cases decisions among about $size changing ACLs match a naive matcher (CVE-2024-27309)',
   ({ cases, isOpen, lengthMax, letters, seed, size }) => {
     const random = new Prng(seed)
     const nameOf = (length: number): string =>
@@ -179,7 +179,7 @@ test.for([
       if (at % 50 === 0) {
         if (random.integer(2 * size) < store.acls.length) store.remove(random.pick(store.acls))
         else store.add(newAcl())
-        // No ACL has a "?", so these names stand for all that an ACL can allow.
+        // No ACL contains "?", so these names represent everything that an ACL can allow.
         const names = [
           '?',
           ...store.acls.flatMap(({ resourceName }) => [resourceName, `${resourceName}?`]),
@@ -233,7 +233,7 @@ test('a denial does not restrict a super user', () => {
   expect(store.reads('t', from('root'))).toBe(true)
 })
 
-test('an Envelope carries a token login, and cannot carry the trust in the node itself', () => {
+test('an Envelope carries a token login, but not the trust in THIS_NODE', () => {
   const byToken = { type: 'User', name: 'bob', isTokenAuthenticated: true }
   expect(principalOf(principalBytes(byToken))).toEqual(byToken)
   const reads = [THIS_NODE, principalOf(principalBytes(THIS_NODE))!].map((principal) =>
@@ -272,7 +272,7 @@ test('denials are audited at info, grants at debug, and checks that only filter 
   ])
 })
 
-test('many clients together get a thousand denials logged in a second', () => {
+test('at most a thousand denials per second are logged across all clients', () => {
   let lines = 0
   const store = new Store(false, {
     ...silentLogger,

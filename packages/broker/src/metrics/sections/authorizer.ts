@@ -6,19 +6,19 @@ export const authorizerSection: Section = single(
     {
       name: 'samsa_authorizer_acls',
       type: 'gauge',
-      help: 'ACLs in force on this node.',
+      help: 'ACLs loaded on this node.',
       read: ({ aclCount }) => aclCount,
     },
     {
       name: 'samsa_authorizer_allowed_total',
       type: 'counter',
-      help: 'Checks that allowed an operation.',
+      help: 'Authorization checks that allowed an operation.',
       read: ({ allowedCount }) => allowedCount,
     },
     {
       name: 'samsa_authorizer_denied_total',
       type: 'counter',
-      help: 'Checks that denied an operation, also those that only filter an answer.',
+      help: 'Authorization checks that denied an operation, including checks that only filter a response.',
       read: ({ deniedCount }) => deniedCount,
     },
   ],

@@ -9,7 +9,7 @@ export const certificatesSection: Section = section<ListenerCertificates>({
     {
       name: 'samsa_tls_certificate_expiry_timestamp_seconds',
       type: 'gauge',
-      help: "When the first certificate of the node's chain for a listener expires.",
+      help: "Expiry time of the listener's certificate chain, in seconds since the Unix epoch.",
       read: ({ ends }) => ends.expiresMs / 1000,
     },
   ],

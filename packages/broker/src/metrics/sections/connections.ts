@@ -2,9 +2,9 @@ import type { ConnectionInfo, ConnectionTally, Server } from '@samsa/network'
 import { type Family, section, type Section, single } from '../section.ts'
 
 const NAME = 'kafka_server_socket_server_metrics_'
-/** One event loop serves them all. */
+/** Samsa has one event loop, so the networkProcessor label is always 0. */
 const PROCESSOR = '0'
-/** Clients name themselves; whoever invents names must not fill a database. */
+/** Limit on distinct client software labels. Clients choose these names, so their cardinality must be bounded. */
 const SOFTWARE_MAX = 100
 
 function ofListener(
@@ -30,20 +30,20 @@ export const connectionsSection: Section = section<ConnectionTally>({
     ofListener(
       'connection_creation_total',
       'counter',
-      'Connections that were let in.',
+      'Connections accepted.',
       ({ openedCount }) => openedCount,
     ),
     ofListener(
       'connection_creation_rate',
       'gauge',
-      'Connections let in a second, of late.',
+      'Connections accepted per second, averaged over recent scrapes.',
       ({ listenerName }, { recentConnections: { by, ms } }) =>
         ((by[listenerName] ?? 0) * 1000) / ms,
     ),
     ofListener(
       'connection_close_total',
       'counter',
-      'Connections that have ended.',
+      'Connections closed.',
       ({ closedCount }) => closedCount,
     ),
   ],
@@ -78,7 +78,7 @@ export const softwareSection: Section = section<Software>({
     {
       name: `${NAME}connections_software`,
       type: 'gauge',
-      help: `Open connections by what clients say that they are; beyond ${SOFTWARE_MAX} kinds, other.`,
+      help: `Open connections by client software name and version. Beyond ${SOFTWARE_MAX} combinations, the labels are "other".`,
       read: ({ count }) => count,
     },
   ],
@@ -90,7 +90,7 @@ export const requestQueueSection: Section = single<readonly Server[]>(
     {
       name: 'kafka_network_requestchannel_requestqueuesize',
       type: 'gauge',
-      help: 'Connections whose next request waits for its turn.',
+      help: 'Connections with a request waiting to be processed.',
       read: (servers) => servers.reduce((sum, { waitingCount }) => sum + waitingCount, 0),
     },
   ],

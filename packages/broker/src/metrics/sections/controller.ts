@@ -23,26 +23,26 @@ function countBrokers(
 
 const clusterOf = ({ metadata }: Part): ClusterImage => metadata.reader.image().cluster
 
-/** The cluster as this controller knows it; absent on nodes that are none. */
+/** Cluster metrics from this controller's metadata. Broker-only nodes do not expose them. */
 export const controllerSection: Section = single<Part>(
   ({ node: { config, metadata, totals } }) =>
     metadata === undefined || !config.isController ? undefined : { metadata, totals },
   [
-    gauge('activecontrollercount', '1 where this node is the active controller.', ({ metadata }) =>
+    gauge('activecontrollercount', '1 if this node is the active controller.', ({ metadata }) =>
       Number(metadata.raft.standing().role === 'leader'),
     ),
-    gauge('activebrokercount', 'Brokers that clients may use.', (part) =>
+    gauge('activebrokercount', 'Registered brokers that are not fenced.', (part) =>
       countBrokers(clusterOf(part), ({ isFenced }) => !isFenced),
     ),
-    gauge('fencedbrokercount', 'Brokers that clients are kept from.', (part) =>
+    gauge('fencedbrokercount', 'Registered brokers that are fenced.', (part) =>
       countBrokers(clusterOf(part), ({ isFenced }) => isFenced),
     ),
     gauge(
       'globaltopiccount',
-      'Topics of the cluster.',
+      'Topics in the cluster.',
       ({ metadata }) => metadata.reader.image().topics.size,
     ),
-    gauge('globalpartitioncount', 'Partitions of the cluster.', ({ totals }) => totals.partitions),
+    gauge('globalpartitioncount', 'Partitions in the cluster.', ({ totals }) => totals.partitions),
     gauge(
       'offlinepartitionscount',
       'Partitions without a leader.',
@@ -50,24 +50,24 @@ export const controllerSection: Section = single<Part>(
     ),
     gauge(
       'preferredreplicaimbalancecount',
-      'Partitions that another replica leads than the first one.',
+      'Partitions not led by their preferred replica.',
       ({ totals }) => totals.imbalancedPartitions,
     ),
     gauge(
       'lastappliedrecordoffset',
-      'Offset of the last metadata record that this node knows.',
+      'Offset of the last metadata record applied on this node.',
       ({ metadata }) => metadata.reader.image().offset,
     ),
     {
       name: 'kafka_controller_controllerstats_uncleanleaderelections_total',
       type: 'counter',
-      help: 'Leaders elected that were not in sync, so that records may be lost.',
+      help: 'Unclean leader elections, which may have lost records.',
       read: ({ totals }) => totals.uncleanElections,
     },
     {
       name: 'kafka_controller_controllerstats_electionfromeligibleleaderreplicas_total',
       type: 'counter',
-      help: 'Leaders elected that were not in sync, yet have all committed records.',
+      help: 'Leaders elected from the eligible leader replicas, which are outside the ISR but have all committed records.',
       read: ({ totals }) => totals.eligibleElections,
     },
   ],

@@ -7,13 +7,13 @@ export const replicationInSection: Section = single(
     {
       name: 'kafka_server_brokertopicmetrics_replicationbytesin_total',
       type: 'counter',
-      help: 'Bytes of batches fetched from leaders on other nodes and appended.',
+      help: 'Bytes that followers on this broker fetched from leaders and appended.',
       read: ({ bytesIn }) => bytesIn,
     },
   ],
 )
 
-/** Apache Kafka's fetchers of replicas all have the client id `Replica`. */
+/** Replica fetcher metrics. The client id is `Replica`, as in Apache Kafka. */
 export const fetchersSection: Section = section<RunningFollowers>({
   labels: ['clientId'],
   labelsOf: () => ['Replica'],
@@ -22,7 +22,7 @@ export const fetchersSection: Section = section<RunningFollowers>({
     {
       name: 'kafka_server_replicafetchermanager_maxlag',
       type: 'gauge',
-      help: "Most records that a follower here is behind its leader's high watermark, as of its last fetch.",
+      help: "Largest lag in records of a follower on this broker behind its leader's high watermark, as of its last fetch.",
       read: (followers) => followers.maxLag(),
     },
   ],

@@ -10,24 +10,24 @@ function gauge(
   return { name: full, type: 'gauge', help, read }
 }
 
-/** Groups that this node coordinates. */
+/** Metrics of the consumer groups that this node coordinates. */
 export const groupsSection: Section = single(
   ({ node }) => node.serving?.groups.counts(),
   [
-    gauge('numgroups', 'Groups.', ({ groups }) => groups),
-    gauge('numgroupsempty', 'Groups without members.', ({ byState }) => byState.Empty),
+    gauge('numgroups', 'Consumer groups on this coordinator.', ({ groups }) => groups),
+    gauge('numgroupsempty', 'Groups in state Empty.', ({ byState }) => byState.Empty),
     gauge(
       'numgroupspreparingrebalance',
-      'Groups that wait for their members to join.',
+      'Groups in state PreparingRebalance.',
       ({ byState }) => byState.PreparingRebalance,
     ),
     gauge(
       'numgroupscompletingrebalance',
-      'Groups that wait for the assignment of their leader.',
+      'Groups in state CompletingRebalance.',
       ({ byState }) => byState.CompletingRebalance,
     ),
-    gauge('numgroupsstable', 'Groups whose members read.', ({ byState }) => byState.Stable),
-    gauge('numgroupsdead', 'Groups that are being removed.', ({ byState }) => byState.Dead),
-    gauge('numoffsets', 'Offsets that are committed.', ({ offsets }) => offsets),
+    gauge('numgroupsstable', 'Groups in state Stable.', ({ byState }) => byState.Stable),
+    gauge('numgroupsdead', 'Groups in state Dead.', ({ byState }) => byState.Dead),
+    gauge('numoffsets', 'Committed offsets stored by this coordinator.', ({ offsets }) => offsets),
   ],
 )

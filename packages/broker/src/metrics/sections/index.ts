@@ -36,9 +36,9 @@ import {
 import { trafficSection } from './traffic.ts'
 import { fetchSessionsSection, waitingSection } from './waiting.ts'
 
-/** Sections of the page, by what they are about; docs/metrics.md has them in this order. */
+/** Metric sections by title, in the order of docs/metrics.md. */
 export const metricsSections: Readonly<Record<string, readonly Section[]>> = {
-  'The node': [nodeSection, idleSection, processorSection],
+  Node: [nodeSection, idleSection, processorSection],
   'Traffic by topic': [trafficSection],
   Requests: [
     requestCountsSection,
@@ -75,9 +75,9 @@ export const metricsSections: Readonly<Record<string, readonly Section[]>> = {
   ],
   'Consumer groups': [groupsSection],
   ACLs: [authorizerSection],
-  'The controller': [controllerSection],
-  'The metadata quorum': [quorumSection, quorumStateSection],
-  'The process': [
+  Controller: [controllerSection],
+  'Metadata quorum': [quorumSection, quorumStateSection],
+  Process: [
     processSection,
     versionSection,
     heapSpacesSection,

@@ -2,7 +2,7 @@ import type { Counter, Gauge, Histogram } from '@samsa/base'
 import { type Family, section, type Section } from '../section.ts'
 import { quantiles, toMicroseconds } from './requests.ts'
 
-/** An instrument that the storage counts with, under the name that it has there. */
+/** A counter, gauge or histogram of the storage layer, with its internal name. */
 interface Instrument {
   readonly name: string
   readonly logDirectory: string
@@ -26,50 +26,63 @@ const gauge = (source: string, name: string, help: string): Shown => {
 const CLEANER = 'kafka_log_logcleaner_'
 const MANAGER = 'kafka_log_logcleanermanager_'
 
-/** Which instrument stands behind which name; docs/metrics.md has them all. */
+/** Maps the storage layer's internal instrument names to the exposed metric names. */
 const shown: readonly Shown[] = [
-  gauge('samsa_logs_found', 'samsa_logs_found', 'Logs that were found when the node started.'),
-  gauge('samsa_logs_to_load', 'samsa_logs_to_load', 'Those of them that are not loaded yet.'),
-  counter('samsa_log_recovered_bytes', 'Bytes checked since the node before did not stop cleanly.'),
-  counter('samsa_log_recovery_truncated_bytes', 'Bytes cut off the ends of logs by such checks.'),
-  counter('samsa_log_checked_bytes', 'Bytes of old segments read to see whether disks keep them.'),
-  counter('samsa_log_corrupt_batches', 'Batches that were found to be corrupt.'),
-  counter('samsa_log_appended_bytes', 'Bytes written to logs.'),
-  counter('samsa_log_appended_batches', 'Batches written to logs.'),
-  counter('samsa_log_append_groups', 'Writes to logs; one takes what has gathered.'),
+  gauge('samsa_logs_found', 'samsa_logs_found', 'Partition logs found at startup.'),
+  gauge(
+    'samsa_logs_to_load',
+    'samsa_logs_to_load',
+    'Partition logs still to be loaded at startup.',
+  ),
+  counter('samsa_log_recovered_bytes', 'Bytes read by log recovery after an unclean shutdown.'),
+  counter(
+    'samsa_log_recovery_truncated_bytes',
+    'Bytes truncated from logs by recovery after an unclean shutdown.',
+  ),
+  counter(
+    'samsa_log_checked_bytes',
+    'Bytes of old segments read by the background corruption check.',
+  ),
+  counter('samsa_log_corrupt_batches', 'Corrupt record batches detected.'),
+  counter('samsa_log_appended_bytes', 'Bytes appended to logs.'),
+  counter('samsa_log_appended_batches', 'Record batches appended to logs.'),
+  counter(
+    'samsa_log_append_groups',
+    'Writes to log files. One write can contain several queued batches.',
+  ),
   counter('samsa_log_read_bytes', 'Bytes read from logs.'),
-  counter('samsa_log_tail_cache_read_bytes', 'Those of them that were in memory already.'),
-  counter('samsa_log_cleaner_read_bytes', 'Bytes that compaction has read.'),
-  counter('samsa_log_cleaner_written_bytes', 'Bytes that compaction has written.'),
+  counter('samsa_log_tail_cache_read_bytes', 'Log bytes read from the in-memory tail cache.'),
+  counter('samsa_log_cleaner_read_bytes', 'Bytes read by log compaction.'),
+  counter('samsa_log_cleaner_written_bytes', 'Bytes written by log compaction.'),
   gauge(
     'samsa_log_cleaner_max_buffer_utilization_percent',
     `${CLEANER}max_buffer_utilization_percent`,
-    'How full the table of keys got in the last cleanings: the most.',
+    'Highest utilization of the deduplication buffer in the latest compactions, in percent.',
   ),
   gauge(
     'samsa_log_cleaner_recopy_percent',
     `${CLEANER}cleaner_recopy_percent`,
-    'What the last cleanings have written of what they read.',
+    'Bytes written by the latest compactions, as a percentage of bytes read.',
   ),
   gauge(
     'samsa_log_cleaner_max_clean_time_secs',
     `${CLEANER}max_clean_time_secs`,
-    'Seconds that the last cleanings took: the most.',
+    'Longest duration of the latest compactions, in seconds.',
   ),
   gauge(
     'samsa_log_cleaner_max_compaction_delay_secs',
     `${CLEANER}max_compaction_delay_secs`,
-    'Seconds by which the last cleanings came later than max.compaction.lag.ms: the most.',
+    'Longest delay of the latest compactions beyond max.compaction.lag.ms, in seconds.',
   ),
   gauge(
     'samsa_log_cleaner_max_dirty_percent',
     `${MANAGER}max_dirty_percent`,
-    'How much of the dirtiest log is not compacted.',
+    'Uncompacted share of the dirtiest log, in percent.',
   ),
   gauge(
     'samsa_log_cleaner_time_since_last_run_ms',
     `${MANAGER}time_since_last_run_ms`,
-    'Milliseconds since logs to clean were looked for.',
+    'Milliseconds since the log cleaner last searched for logs to compact.',
   ),
 ]
 
@@ -77,19 +90,19 @@ const byDirectory: readonly Shown[] = [
   gauge(
     'samsa_log_cleaner_uncleanable_partitions_count',
     `${MANAGER}uncleanable_partitions_count`,
-    'Logs that cannot be compacted until a restart; the log of the node says why.',
+    "Partitions that cannot be compacted until the broker restarts. The broker's log has the reason.",
   ),
   gauge(
     'samsa_log_cleaner_uncleanable_bytes',
     `${MANAGER}uncleanable_bytes`,
-    'Bytes of these logs that are not compacted.',
+    'Uncompacted bytes in partitions that cannot be compacted.',
   ),
 ]
 
 const FLUSH = 'samsa_log_flush_ms'
 const FLUSH_NAME = 'kafka_log_logflushstats_logflushrateandtimems'
 
-/** Every instrument that has a place here. */
+/** Internal names of all instruments that `/metrics` exposes. */
 export const shownInstruments: readonly string[] = [
   ...[...shown, ...byDirectory].map(({ source }) => source),
   FLUSH,
@@ -132,7 +145,7 @@ export const flushTimesSection: Section = section<readonly [quantile: string, of
     {
       name: FLUSH_NAME,
       type: 'gauge',
-      help: 'Milliseconds that a sync of a log took; those of the last minutes.',
+      help: 'Recent log flush (fsync) time, in milliseconds.',
       read: ([quantile, of]) => toMicroseconds(of.quantile(Number(quantile))),
     },
   ],
@@ -145,13 +158,13 @@ export const flushSumsSection: Section = section<Histogram>({
     {
       name: `${FLUSH_NAME}_count`,
       type: 'counter',
-      help: 'Syncs of logs.',
+      help: 'Log flushes (fsync).',
       read: ({ count }) => count,
     },
     {
       name: `${FLUSH_NAME}_sum`,
       type: 'counter',
-      help: 'Milliseconds of all syncs of logs.',
+      help: 'Total log flush time, in milliseconds.',
       read: ({ sum }) => toMicroseconds(sum),
     },
   ],

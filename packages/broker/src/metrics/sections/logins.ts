@@ -23,12 +23,12 @@ export const authenticationsSection: Section = section<Authentications>({
   families: [
     family(
       'successful_authentication_total',
-      'SASL logins; on an SSL listener, TLS handshakes.',
+      'Successful SASL logins or, on an SSL listener, TLS handshakes.',
       (row) => row.successCount,
     ),
     family(
       'failed_authentication_total',
-      'TLS handshakes and SASL logins that failed.',
+      'Failed TLS handshakes and SASL logins.',
       (row) => row.failureCount,
     ),
   ],
@@ -41,32 +41,32 @@ export const loginsSection: Section = section<LoginTally>({
   families: [
     family(
       'successful_authentication_no_reauth_total',
-      'Logins of clients too old to renew their sessions.',
+      'SASL logins of clients that do not support re-authentication.',
       (tally) => tally.withoutLifetimeCount,
     ),
     family(
       'successful_reauthentication_total',
-      'SASL sessions that were renewed.',
+      'Successful SASL re-authentications.',
       (tally) => tally.renewalCount,
     ),
     family(
       'failed_reauthentication_total',
-      'Renewals of SASL sessions that failed.',
+      'Failed SASL re-authentications.',
       (tally) => tally.renewalFailureCount,
     ),
     family(
       'reauthentication_latency_avg',
-      'Milliseconds that a renewal took, on average since the start.',
+      'Average SASL re-authentication time since startup, in milliseconds.',
       ({ renewalCount, renewalMsTotal }) => renewalMsTotal / Math.max(1, renewalCount),
     ),
     family(
       'reauthentication_latency_max',
-      'Milliseconds that the slowest renewal since the start took.',
+      'Longest SASL re-authentication time since startup, in milliseconds.',
       (tally) => tally.renewalMsMax,
     ),
     family(
       'expired_connections_killed_count',
-      'Connections closed for a request after the end of their SASL session.',
+      'Connections closed for sending a request after their SASL session expired.',
       (tally) => tally.expiredCount,
     ),
   ],

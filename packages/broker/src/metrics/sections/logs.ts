@@ -9,7 +9,7 @@ function gauge(
   return { name: `kafka_log_log_${name}`, type: 'gauge', help, read }
 }
 
-/** Logs on the disks of this node, that of the metadata among them. */
+/** Metrics of each log on this node, including the metadata log. */
 export const logsSection: Section = section<PartitionLog>({
   labels: ['topic', 'partition'],
   labelsOf: ({ partition, topic }) => [topic, String(partition)],
@@ -18,10 +18,18 @@ export const logsSection: Section = section<PartitionLog>({
     if (metadataLog !== undefined) yield metadataLog
   },
   families: [
-    gauge('size', 'Bytes of its segments, without indexes.', ({ sizeBytes }) => sizeBytes),
-    gauge('logstartoffset', 'First offset.', ({ logStartOffset }) => logStartOffset),
-    gauge('logendoffset', 'Offset that the next record gets.', ({ logEndOffset }) => logEndOffset),
-    gauge('numlogsegments', 'Segments.', ({ segmentCount }) => segmentCount),
+    gauge(
+      'size',
+      "Size of the log's segments in bytes, excluding indexes.",
+      ({ sizeBytes }) => sizeBytes,
+    ),
+    gauge('logstartoffset', 'Log start offset.', ({ logStartOffset }) => logStartOffset),
+    gauge(
+      'logendoffset',
+      'Log end offset: the offset of the next record.',
+      ({ logEndOffset }) => logEndOffset,
+    ),
+    gauge('numlogsegments', 'Segments in the log.', ({ segmentCount }) => segmentCount),
   ],
 })
 
@@ -33,25 +41,25 @@ export const logDirectoriesSection: Section = section<LogDirectory>({
     {
       name: 'kafka_log_logmanager_logdirectoryoffline',
       type: 'gauge',
-      help: '1 where the disk does not give the directory any more.',
+      help: '1 if the log directory is offline.',
       read: ({ isOffline }) => Number(isOffline),
     },
     {
       name: 'kafka_log_logmanager_logdirectorycordoned',
       type: 'gauge',
-      help: '1 where `cordoned.log.dirs` keeps new partitions out of the directory.',
+      help: '1 if `cordoned.log.dirs` excludes the log directory from new partitions.',
       read: ({ path }, { node }) => Number(node.logs?.cordoned.has(path) === true),
     },
     {
       name: 'samsa_log_directory_free_bytes',
       type: 'gauge',
-      help: 'What may still be written to the volume that the directory lies on.',
+      help: "Usable free bytes on the log directory's volume.",
       read: ({ path }, { volumes }) => volumes.get(path)?.usableBytes,
     },
     {
       name: 'samsa_log_directory_size_bytes',
       type: 'gauge',
-      help: 'Size of that volume.',
+      help: "Total bytes of the log directory's volume.",
       read: ({ path }, { volumes }) => volumes.get(path)?.totalBytes,
     },
   ],
@@ -63,13 +71,13 @@ export const logManagerSection: Section = single<LogManager>(
     {
       name: 'kafka_log_logmanager_offlinelogdirectorycount',
       type: 'gauge',
-      help: 'Log directories that cannot be used.',
+      help: 'Offline log directories.',
       read: ({ directories }) => directories.filter(({ isOffline }) => isOffline).length,
     },
     {
       name: 'kafka_log_logmanager_cordonedlogdirectorycount',
       type: 'gauge',
-      help: 'Log directories that get no new partitions.',
+      help: 'Cordoned log directories, which get no new partitions.',
       read: ({ cordoned }) => cordoned.size,
     },
   ],

@@ -2,7 +2,7 @@ import type { Scrape } from '../scrape.ts'
 import { type Family, section, type Section, single } from '../section.ts'
 import type { NodeStage, WatchedNode } from '../watched-node.ts'
 
-/** Of Apache Kafka's broker states. */
+/** Maps each stage of a node to Apache Kafka's BrokerState number. */
 const brokerStates: Readonly<Record<NodeStage, number>> = {
   'opening directories': 1,
   'reading metadata': 1,
@@ -20,18 +20,21 @@ export const nodeSection: Section = single<WatchedNode>(
     {
       name: 'kafka_server_kafkaserver_brokerstate',
       type: 'gauge',
-      help: '1 starting, 2 recovering, 3 running, 6 stopping.',
+      help: 'Broker state: 1 starting, 2 recovering, 3 running, 6 stopping.',
       read: ({ stage }) => brokerStates[stage],
     },
   ],
 )
 
-/** One event loop does what Apache Kafka has network threads and request handlers for. */
+/**
+ * One event loop does the work of Apache Kafka's network and request handler threads, so their idle metrics are
+ * equal.
+ */
 function idleShare(name: string): Family<Scrape> {
   return {
     name,
     type: 'gauge',
-    help: 'Share of time, 0 to 1, that the event loop had nothing to do, of late.',
+    help: 'Recent fraction of time, from 0 to 1, that the event loop was idle.',
     read({ process, recent: { by } }) {
       const totalMs = by.loopIdleMs + by.loopActiveMs
       return process === undefined || totalMs <= 0 ? undefined : by.loopIdleMs / totalMs

@@ -14,44 +14,44 @@ function gauge(
   }
 }
 
-/** Led here, with fewer replicas in sync than it has. */
+/** Whether this broker leads the partition and its ISR is smaller than the replication factor. */
 export function isUnderReplicated({ role }: LocalPartition): boolean {
   return role.name === 'leading' && role.inSync.length < role.replicationFactor
 }
 
-/** Led here, and one replica less would be too few. */
+/** Whether this broker leads the partition and its ISR size equals the minimum. */
 export function isAtMinInSync({ hosted, role }: LocalPartition): boolean {
   if (role.name !== 'leading') return false
   return role.inSync.length === minInSyncOf(role, hosted.config.minInsyncReplicas)
 }
 
-/** Led here, and on its way to other nodes. */
+/** Whether this broker leads the partition and it is being reassigned. */
 export function isReassigning({ role }: LocalPartition): boolean {
   return role.name === 'leading' && role.isReassigning
 }
 
-/** Replicas of the partitions here; 0 where another node leads, which tells. */
+/** Per-partition replica metrics. Followers report 0 for the replica and ISR counts. */
 export const partitionsSection: Section = section<LocalPartition>({
   labels: ['topic', 'partition'],
   labelsOf: ({ partition, topic }) => [topic, String(partition)],
   rows: ({ node }) => node.serving?.replicas.all() ?? [],
   families: [
-    gauge('replicascount', 'Replicas that the partition has.', ({ role }) =>
+    gauge('replicascount', 'Replicas of the partition; 0 on a follower.', ({ role }) =>
       role.name === 'leading' ? role.replicationFactor : 0,
     ),
-    gauge('insyncreplicascount', 'Replicas in sync.', ({ role }) =>
+    gauge('insyncreplicascount', 'Size of the ISR; 0 on a follower.', ({ role }) =>
       role.name === 'leading' ? role.inSync.length : 0,
     ),
-    gauge('underreplicated', '1 where fewer are in sync than there are.', isUnderReplicated),
+    gauge('underreplicated', '1 if the partition is under-replicated.', isUnderReplicated),
     gauge(
       'underminisr',
-      '1 where fewer are in sync than acks=all asks for.',
+      '1 if the ISR is smaller than min.insync.replicas.',
       ({ isUnderMinInSync }) => isUnderMinInSync,
     ),
-    gauge('atminisr', '1 where just so many are in sync as acks=all asks for.', isAtMinInSync),
+    gauge('atminisr', '1 if the ISR size equals min.insync.replicas.', isAtMinInSync),
     gauge(
       'laststableoffsetlag',
-      'Committed records that readers of committed ones wait for: a transaction is open.',
+      'Records between the last stable offset and the high watermark. Above 0 while a transaction is open.',
       ({ highWatermark, lastStableOffset }) => highWatermark - lastStableOffset,
     ),
   ],

@@ -17,88 +17,88 @@ export const processSection: Section = single<ProcessFacts>(
     fact(
       'process_cpu_user_seconds_total',
       'counter',
-      'Seconds of processor time outside the system.',
+      'User CPU time, in seconds.',
       ({ cpuUserSeconds }) => cpuUserSeconds,
     ),
     fact(
       'process_cpu_system_seconds_total',
       'counter',
-      'Seconds of processor time in the system.',
+      'System CPU time, in seconds.',
       ({ cpuSystemSeconds }) => cpuSystemSeconds,
     ),
     fact(
       'process_cpu_seconds_total',
       'counter',
-      'Seconds of processor time.',
+      'User and system CPU time, in seconds.',
       ({ cpuSystemSeconds, cpuUserSeconds }) => cpuSystemSeconds + cpuUserSeconds,
     ),
     fact(
       'process_start_time_seconds',
       'gauge',
-      'Start of the process, in seconds since 1970.',
+      'Start time of the process, in seconds since the Unix epoch.',
       ({ startSeconds }) => startSeconds,
     ),
     fact(
       'process_resident_memory_bytes',
       'gauge',
-      'Memory that the process has, in bytes.',
+      'Resident memory, in bytes.',
       ({ residentBytes }) => residentBytes,
     ),
     fact(
       'process_virtual_memory_bytes',
       'gauge',
-      'Address space of the process, in bytes.',
+      'Virtual memory, in bytes.',
       ({ virtualBytes }) => virtualBytes,
     ),
-    fact('process_open_fds', 'gauge', 'Open files and connections.', ({ openFiles }) => openFiles),
+    fact('process_open_fds', 'gauge', 'Open file descriptors.', ({ openFiles }) => openFiles),
     fact(
       'process_max_fds',
       'gauge',
-      'Files and connections that may be open.',
+      'Limit on open file descriptors.',
       ({ openFilesMax }) => openFilesMax,
     ),
     fact(
       'kafka_server_kafkaserver_linux_disk_read_bytes',
       'gauge',
-      'Bytes that the process has had read from disks.',
+      'Bytes that the process has read from disk.',
       ({ diskReadBytes }) => diskReadBytes,
     ),
     fact(
       'kafka_server_kafkaserver_linux_disk_write_bytes',
       'gauge',
-      'Bytes that the process has had written to disks.',
+      'Bytes that the process has written to disk.',
       ({ diskWrittenBytes }) => diskWrittenBytes,
     ),
     fact(
       'nodejs_heap_size_total_bytes',
       'gauge',
-      "Size of V8's heap.",
+      'Size of the V8 heap, in bytes.',
       ({ heapTotalBytes }) => heapTotalBytes,
     ),
     fact(
       'nodejs_heap_size_used_bytes',
       'gauge',
-      "What is used of V8's heap.",
+      'Used V8 heap, in bytes.',
       ({ heapUsedBytes }) => heapUsedBytes,
     ),
     fact(
       'nodejs_external_memory_bytes',
       'gauge',
-      'Memory of buffers, outside the heap.',
+      'Memory outside the V8 heap, such as buffers, in bytes.',
       ({ externalBytes }) => externalBytes,
     ),
     fact('jvm_threads_current', 'gauge', 'Threads of the process.', ({ threads }) => threads),
     fact(
       'nodejs_eventloop_lag_seconds',
       'gauge',
-      'How late the event loop was at this scrape.',
+      'Event loop delay at this scrape, in seconds.',
       ({ loopLagSeconds }) => loopLagSeconds,
     ),
     ...(['min', 'max', 'mean', 'p50', 'p90', 'p99'] as const).map((name) =>
       fact(
         `nodejs_eventloop_lag_${name}_seconds`,
         'gauge',
-        `How late the event loop was since the last scrape: ${name}.`,
+        `Event loop delay since the last scrape (${name}), in seconds.`,
         ({ loopLag }) => loopLag?.[name],
       ),
     ),
@@ -117,7 +117,7 @@ export const memorySection: Section = section<readonly [area: string, bytes: num
     {
       name: 'jvm_memory_used_bytes',
       type: 'gauge',
-      help: "What is used of V8's heap, and of buffers outside it, for boards of the JVM.",
+      help: 'Used V8 heap (heap) and buffer memory (nonheap) in bytes, for JVM dashboards.',
       read: ([, bytes]) => bytes,
     },
   ],
@@ -127,7 +127,7 @@ function* collectionsOf({ process }: Scrape): Generator<Collections> {
   yield* process?.collections ?? []
 }
 
-const SINCE = 'since the first scrape, for boards of the JVM'
+const SINCE = 'since the first scrape, for JVM dashboards'
 
 export const collectionsSection: Section = section<Collections>({
   labels: ['gc'],
@@ -143,7 +143,7 @@ export const collectionsSection: Section = section<Collections>({
     {
       name: 'jvm_gc_collection_seconds_sum',
       type: 'counter',
-      help: `Seconds of garbage collections ${SINCE}.`,
+      help: `Seconds spent in garbage collection ${SINCE}.`,
       read: ({ seconds }) => seconds,
     },
   ],
@@ -163,7 +163,7 @@ export const nodeCollectionsSection: Section = section<Collections>({
     {
       name: 'nodejs_gc_duration_seconds_sum',
       type: 'counter',
-      help: 'Seconds of garbage collections since the first scrape.',
+      help: 'Seconds spent in garbage collection since the first scrape.',
       read: ({ seconds }) => seconds,
     },
   ],
@@ -177,19 +177,19 @@ export const heapSpacesSection: Section = section<HeapSpace>({
     {
       name: 'nodejs_heap_space_size_total_bytes',
       type: 'gauge',
-      help: 'Size of a part of the heap.',
+      help: 'Size of a V8 heap space, in bytes.',
       read: ({ totalBytes }) => totalBytes,
     },
     {
       name: 'nodejs_heap_space_size_used_bytes',
       type: 'gauge',
-      help: 'What is used of a part of the heap.',
+      help: 'Used bytes in a V8 heap space.',
       read: ({ usedBytes }) => usedBytes,
     },
     {
       name: 'nodejs_heap_space_size_available_bytes',
       type: 'gauge',
-      help: 'What is free in a part of the heap.',
+      help: 'Available bytes in a V8 heap space.',
       read: ({ availableBytes }) => availableBytes,
     },
   ],
@@ -203,7 +203,7 @@ export const versionSection: Section = section<string>({
     {
       name: 'nodejs_version_info',
       type: 'gauge',
-      help: 'Always 1; the labels say which Node runs.',
+      help: 'Always 1. The labels give the Node.js version.',
       read: () => 1,
     },
   ],

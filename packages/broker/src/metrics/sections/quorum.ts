@@ -9,7 +9,7 @@ function gauge(
   return { name: `kafka_server_raftmetrics_${name}`, type: 'gauge', help, read }
 }
 
-/** The one member exchanges nothing with others. More of them will have to be counted. */
+/** Raft network traffic is not counted yet. These metrics are 0 for a single voter and absent otherwise. */
 function ofLoneMember(name: string, help: string): Family<NodeMetadata> {
   return {
     name: `kafka_server_raftchannelmetrics_${name}_total`,
@@ -19,52 +19,66 @@ function ofLoneMember(name: string, help: string): Family<NodeMetadata> {
   }
 }
 
-/** This node's part in the metadata quorum. */
+/** Raft metrics of this node's replica of the metadata log. */
 export const quorumSection: Section = single(
   ({ node }) => node.metadata,
   [
     gauge(
       'current_leader',
-      'Node id of the leader, -1 while it is not known.',
+      'Node id of the quorum leader, or -1 if unknown.',
       ({ raft }) => raft.leaderAndEpoch().leaderId,
     ),
-    gauge('current_epoch', 'Epoch of the quorum.', ({ raft }) => raft.leaderAndEpoch().epoch),
+    gauge('current_epoch', 'Current quorum epoch.', ({ raft }) => raft.leaderAndEpoch().epoch),
     gauge(
       'current_vote',
-      'Node that this one voted for in the epoch, -1 for none.',
+      'Node id that this node voted for in the current epoch, or -1.',
       ({ raft }) => raft.standing().votedId,
     ),
-    gauge('high_watermark', 'Metadata records that are committed.', ({ raft }) =>
+    gauge('high_watermark', 'High watermark of the metadata log.', ({ raft }) =>
       raft.highWatermark(),
     ),
     gauge(
       'log_end_offset',
-      'Offset that the next metadata record gets.',
+      'End offset of the metadata log.',
       (_, { node }) => node.metadataLog?.logEndOffset,
     ),
-    gauge('number_of_voters', 'Members of the quorum.', ({ raft }) => raft.voters().length),
+    gauge('number_of_voters', 'Voters in the quorum.', ({ raft }) => raft.voters().length),
     gauge(
       'number_of_observers',
-      'Others that follow the metadata log; known to the leader.',
+      'Observers of the metadata log. Reported only by the leader.',
       ({ raft }) => (raft.standing().role === 'leader' ? raft.observerStates().length : undefined),
     ),
     gauge(
       'append_records_rate',
-      'Metadata records appended a second, of late.',
+      'Metadata records appended per second, averaged over recent scrapes.',
       (_, { recent }) => (recent.by.records * 1000) / recent.ms,
     ),
-    gauge('fetch_records_rate', 'Metadata records fetched from a leader a second.', ({ raft }) =>
-      raft.voters().length === 1 ? 0 : undefined,
+    gauge(
+      'fetch_records_rate',
+      'Metadata records fetched per second. Not measured: 0 with one voter, otherwise absent.',
+      ({ raft }) => (raft.voters().length === 1 ? 0 : undefined),
     ),
     gauge(
       'commit_latency_avg',
-      'Milliseconds from the decision of the controller until its records are committed, of late.',
+      "Recent average time to commit the controller's metadata records, in milliseconds.",
       (_, { recent }) => recent.by.commitMs / Math.max(1, recent.by.commits),
     ),
-    ofLoneMember('incoming_byte', 'Bytes from other members of the quorum.'),
-    ofLoneMember('outgoing_byte', 'Bytes to other members of the quorum.'),
-    ofLoneMember('request', 'Requests to other members of the quorum.'),
-    ofLoneMember('response', 'Answers of other members of the quorum.'),
+    ofLoneMember(
+      'incoming_byte',
+      'Raft bytes received. Not measured: 0 with one voter, otherwise absent.',
+    ),
+    ofLoneMember(
+      'outgoing_byte',
+      'Raft bytes sent. Not measured: 0 with one voter, otherwise absent.',
+    ),
+    ofLoneMember(
+      'request',
+      'Raft requests sent. Not measured: 0 with one voter, otherwise absent.',
+    ),
+    ofLoneMember(
+      'response',
+      'Raft responses received. Not measured: 0 with one voter, otherwise absent.',
+    ),
   ],
 )
 
@@ -76,7 +90,7 @@ export const quorumStateSection: Section = section<string>({
     {
       name: 'kafka_server_raftmetrics_current_state',
       type: 'gauge',
-      help: 'Always 1; the label says how this node stands: leader, follower, candidate, ….',
+      help: "Always 1. The label gives this node's Raft state, such as leader, follower or candidate.",
       read: () => 1,
     },
   ],

@@ -2,7 +2,10 @@ import type { Meter } from '../../quotas/meter.ts'
 import type { NodeQuotas } from '../../quotas/node-quotas.ts'
 import { type Family, section, type Section, single } from '../section.ts'
 
-/** Clients choose their ids: for each quota the page shows so many groups, the most recently active. */
+/**
+ * Clients choose their own ids, so each quota exposes only this many user/client-id groups, the most recently
+ * active.
+ */
 const GROUPS_MAX = 200
 const LABEL_CHARACTERS_MAX = 256
 
@@ -12,7 +15,7 @@ interface Row {
   readonly nowMs: number
 }
 
-/** `type` and `rate` are Apache Kafka's names. */
+/** The quota types. `type` and `rate` are parts of Apache Kafka's metric names. */
 const kinds = [
   { quota: 'produce', type: 'produce', rate: 'byte_rate', about: 'Bytes produced per second' },
   { quota: 'fetch', type: 'fetch', rate: 'byte_rate', about: 'Bytes fetched per second' },
@@ -20,7 +23,7 @@ const kinds = [
     quota: 'request',
     type: 'request',
     rate: 'request_time',
-    about: "Percent of the event loop's time",
+    about: 'Percentage of event loop time used',
   },
   {
     quota: 'mutation',
@@ -38,13 +41,13 @@ function gauge<Of>(name: string, help: string, read: (row: Of) => number): Famil
 
 const tokens = gauge<Row>(
   'controllermutation_tokens',
-  'Partitions that may be created or deleted now; negative while the quota is overdrawn.',
+  'Partitions that may still be created or deleted. Negative while the quota is exceeded.',
   ({ meter, nowMs }) => meter.bucket.tokens(meter.limit, nowMs),
 )
 
 function rowsOf(quotas: NodeQuotas, kind: Kind): Iterable<Row> {
   const nowMs = quotas.nowMs()
-  // Shortened labels may be equal, and a page must not have a series twice.
+  // Shortened labels can collide, and Prometheus rejects duplicate series.
   const rows = new Map<string, Row>()
   for (const meter of quotas[kind.quota].meters(nowMs).slice(-GROUPS_MAX)) {
     const { clientId = '', user = '' } = meter.group
@@ -64,12 +67,12 @@ function groupsSection(kind: Kind): Section {
     families: [
       gauge(
         `${kind.type}_${kind.rate}`,
-        `${kind.about}, of clients that share a quota.`,
+        `${kind.about} by the clients that share a quota.`,
         ({ meter, nowMs }) => meter.rate.perSecond(nowMs),
       ),
       gauge(
         `${kind.type}_throttle_time`,
-        'Average throttle time of their throttled requests, in milliseconds.',
+        'Average throttle time of throttled requests, in milliseconds.',
         ({ meter, nowMs }) => meter.averageThrottleMs(nowMs),
       ),
       ...(kind.quota === 'mutation' ? [tokens] : []),
@@ -83,14 +86,14 @@ const totalsSection = single<NodeQuotas>(
     ...kinds.map(({ quota, type }) =>
       gauge<NodeQuotas>(
         `${type}_queue_size`,
-        `Connections that wait for their ${quota} quota.`,
+        `Connections currently throttled by the ${quota} quota.`,
         (quotas) => quotas.throttled.countOf(quotas[quota]),
       ),
     ),
     {
       name: 'samsa_quota_connections_rejected_total',
       type: 'counter',
-      help: 'Connections that were closed because their address exceeded its connection rate.',
+      help: 'Connections closed because their IP address exceeded its connection rate quota.',
       read: ({ addresses }) => addresses.rejectedCount,
     },
   ],

@@ -3,7 +3,7 @@ import type { LocalReplicaManager } from '@samsa/replica'
 import { type Family, type Section, single } from '../section.ts'
 import { isAtMinInSync, isReassigning, isUnderReplicated } from './partitions.ts'
 
-/** Partitions with a replica here, by what is to be said of them. */
+/** Counts of this broker's replicas by state. */
 interface ReplicaCounts {
   readonly manager: LocalReplicaManager
   partitions: number
@@ -51,52 +51,52 @@ function family(
 export const replicasSection: Section = single(
   ({ node }) => node.serving && countReplicas(node.serving.replicas),
   [
-    family('partitioncount', 'Partitions with a replica here.', ({ partitions }) => partitions),
-    family('leadercount', 'Partitions led here.', ({ led }) => led),
     family(
-      'offlinereplicacount',
-      'Replicas here whose log cannot be used.',
-      ({ offline }) => offline,
+      'partitioncount',
+      'Partitions with a replica on this broker.',
+      ({ partitions }) => partitions,
     ),
+    family('leadercount', 'Partitions led by this broker.', ({ led }) => led),
+    family('offlinereplicacount', 'Offline replicas on this broker.', ({ offline }) => offline),
     family(
       'underreplicatedpartitions',
-      'Partitions led here with fewer replicas in sync than they have.',
+      'Under-replicated partitions led by this broker.',
       ({ underReplicated }) => underReplicated,
     ),
     family(
       'underminisrpartitioncount',
-      'Partitions led here with fewer replicas in sync than acks=all asks for.',
+      'Partitions led by this broker whose ISR is smaller than min.insync.replicas.',
       ({ underMinInSync }) => underMinInSync,
     ),
     family(
       'atminisrpartitioncount',
-      'Partitions led here with just so many replicas in sync as acks=all asks for.',
+      'Partitions led by this broker whose ISR size equals min.insync.replicas.',
       ({ atMinInSync }) => atMinInSync,
     ),
     family(
       'reassigningpartitions',
-      'Partitions led here that move to other nodes.',
+      'Partitions led by this broker that are being reassigned.',
       ({ reassigning }) => reassigning,
     ),
     family(
       'isrshrinks_total',
-      'Times that a replica of a partition led here fell out of sync.',
+      'ISR shrinks of partitions led by this broker.',
       ({ manager }) => manager.inSyncCounts.shrinks,
     ),
     family(
       'isrexpands_total',
-      'Times that a replica of a partition led here came back in sync.',
+      'ISR expansions of partitions led by this broker.',
       ({ manager }) => manager.inSyncCounts.expands,
     ),
     family(
       'failedisrupdates_total',
-      'Times that the controller did not change the replicas in sync as this leader asked.',
+      'ISR changes requested by this broker that failed.',
       ({ manager }) => manager.inSyncCounts.failures,
     ),
     {
       name: 'kafka_server_brokertopicmetrics_replicationbytesout_total',
       type: 'counter',
-      help: 'Bytes of batches that replicas on other nodes got.',
+      help: 'Bytes sent to followers on other brokers.',
       read: ({ manager }) => manager.totalTraffic().replicationBytesOut,
     },
   ],

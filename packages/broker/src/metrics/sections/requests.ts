@@ -5,10 +5,10 @@ import { type Family, section, type Section } from '../section.ts'
 
 const NAME = 'kafka_network_requestmetrics_'
 
-/** As jmx_exporter writes the percentiles of Apache Kafka. */
+/** Quantile labels, formatted as jmx_exporter formats Apache Kafka's percentiles. */
 export const quantiles: readonly string[] = ['0.50', '0.75', '0.95', '0.98', '0.99', '0.999']
 
-/** Further digits of a time in ms say nothing. */
+/** Rounds a time in milliseconds to microsecond precision. */
 export const toMicroseconds = (ms: number): number => Math.round(ms * 1000) / 1000
 
 interface Api {
@@ -16,7 +16,7 @@ interface Api {
   readonly metrics: ApiMetrics
 }
 
-/** Fetch counts for consumers too, as in Apache Kafka: no other broker follows this one yet. */
+/** Fetch is also reported as FetchConsumer, as in Apache Kafka. Follower fetches are not counted separately. */
 function* apisOf({ node }: Scrape): Generator<Api> {
   for (const metrics of node.requests?.all() ?? []) {
     yield { request: metrics.name, metrics }
@@ -42,13 +42,13 @@ function waited(name: string, about: string, wait: RequestWait): Time {
 }
 
 const times: readonly Time[] = [
-  spent('totaltimems', 'From the last byte of a request to the last byte of its answer', 'total'),
-  waited('requestqueuetimems', 'Until it was its turn', 'requestQueue'),
-  spent('localtimems', 'Until it had taken effect here', 'local'),
-  waited('remotetimems', 'Waiting for others (replicas, members) or for records to come', 'remote'),
-  waited('responsequeuetimems', 'Until the answers before it had left', 'responseQueue'),
-  spent('responsesendtimems', 'Sending the answer', 'send'),
-  waited('throttletimems', 'The pause that a quota asked of its client', 'throttle'),
+  spent('totaltimems', 'Total time from receiving a request to sending its response', 'total'),
+  waited('requestqueuetimems', 'Time waiting in the request queue', 'requestQueue'),
+  spent('localtimems', 'Local processing time', 'local'),
+  waited('remotetimems', 'Time waiting for replicas, group members or new records', 'remote'),
+  waited('responsequeuetimems', 'Time waiting for earlier responses to be sent', 'responseQueue'),
+  spent('responsesendtimems', 'Time sending the response', 'send'),
+  waited('throttletimems', 'Throttle time imposed by quotas', 'throttle'),
 ]
 
 interface Quantile extends Api {
@@ -66,7 +66,7 @@ export const requestTimesSection: Section = section<Quantile>({
   families: times.map(({ about, name, quantile: quantileOf }) => ({
     name: `${NAME}${name}`,
     type: 'gauge',
-    help: `${about}: milliseconds, of the last minutes.`,
+    help: `${about}: recent quantiles, in milliseconds.`,
     read: ({ metrics, quantile }) => toMicroseconds(quantileOf(metrics, Number(quantile))),
   })),
 })
@@ -79,13 +79,13 @@ export const requestSumsSection: Section = section<Api>({
     {
       name: `${NAME}${name}_count`,
       type: 'counter',
-      help: `${about}: requests counted.`,
+      help: `${about}: number of requests.`,
       read: ({ metrics }) => metrics.total.count,
     },
     {
       name: `${NAME}${name}_sum`,
       type: 'counter',
-      help: `${about}: milliseconds of them all.`,
+      help: `${about}: sum, in milliseconds.`,
       read: ({ metrics }) => toMicroseconds(sum(metrics)),
     },
   ]),
@@ -111,7 +111,7 @@ export const requestCountsSection: Section = section<Counted>({
     {
       name: `${NAME}requests_total`,
       type: 'counter',
-      help: 'Requests that are over.',
+      help: 'Completed requests.',
       read: ({ count }) => count,
     },
   ],
@@ -131,7 +131,7 @@ export const requestErrorsSection: Section = section<Counted>({
     {
       name: `${NAME}errors_total`,
       type: 'counter',
-      help: 'Errors in answers, NONE among them; one answer may have several.',
+      help: 'Error codes in responses, including NONE. One response can contain several.',
       read: ({ count }) => count,
     },
   ],

@@ -2,7 +2,7 @@ import type { TopicTraffic } from '@samsa/replica'
 import { type Family, section, type Section } from '../section.ts'
 
 interface Row {
-  /** '' for all of them together. */
+  /** Topic name, or '' for the total of all topics. */
   readonly topic: string
   readonly traffic: TopicTraffic
 }
@@ -16,7 +16,7 @@ function counter(name: string, help: string, read: (traffic: TopicTraffic) => nu
   }
 }
 
-/** What went in and out; without a topic, of all topics together since the node began. */
+/** Traffic per topic. The sample without a topic label is the total since the node started. */
 export const trafficSection: Section = section<Row>({
   labels: ['topic'],
   labelsOf: ({ topic }) => [topic],
@@ -29,31 +29,31 @@ export const trafficSection: Section = section<Row>({
   },
   families: [
     counter('messagesin', 'Records appended.', ({ messagesIn }) => messagesIn),
-    counter('bytesin', 'Bytes of batches appended.', ({ bytesIn }) => bytesIn),
-    counter('bytesout', 'Bytes of batches that consumers got.', ({ bytesOut }) => bytesOut),
+    counter('bytesin', 'Bytes of record batches appended.', ({ bytesIn }) => bytesIn),
+    counter('bytesout', 'Bytes of record batches sent to consumers.', ({ bytesOut }) => bytesOut),
     counter(
       'bytesrejected',
-      'Bytes of batches that were larger than max.message.bytes.',
+      'Bytes of record batches rejected for exceeding max.message.bytes.',
       ({ bytesRejected }) => bytesRejected,
     ),
     counter(
       'totalproducerequests',
-      'Appends asked for, each partition of a request counted.',
+      'Produce requests, counted once per partition.',
       ({ produceRequests }) => produceRequests,
     ),
     counter(
       'totalfetchrequests',
-      'Reads asked for, each partition of a request or of its session counted.',
+      'Fetch requests, counted once per partition in the request or its session.',
       ({ fetchRequests }) => fetchRequests,
     ),
     counter(
       'failedproducerequests',
-      'Appends refused for a reason that a working cluster does not give.',
+      'Produce requests that failed with an unexpected error, counted per partition.',
       ({ failedProduceRequests }) => failedProduceRequests,
     ),
     counter(
       'failedfetchrequests',
-      'Reads refused for a reason that a working cluster does not give.',
+      'Fetch requests that failed with an unexpected error, counted per partition.',
       ({ failedFetchRequests }) => failedFetchRequests,
     ),
   ],

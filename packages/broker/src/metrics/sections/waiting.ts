@@ -6,7 +6,7 @@ interface Waiting {
   readonly count: number
 }
 
-/** Requests that are answered later. */
+/** Metrics of parked requests, which Apache Kafka calls the purgatory. */
 export const waitingSection: Section = section<Waiting>({
   labels: ['delayedOperation'],
   labelsOf: ({ operation }) => [operation],
@@ -18,7 +18,7 @@ export const waitingSection: Section = section<Waiting>({
   families: ['purgatorysize', 'numdelayedoperations'].map((name) => ({
     name: `kafka_server_delayedoperationpurgatory_${name}`,
     type: 'gauge',
-    help: 'Requests that wait: Fetch for records, Produce for other replicas.',
+    help: 'Delayed requests: Fetch waiting for records, Produce waiting for replicas.',
     read: ({ count }) => count,
   })),
 })
@@ -35,13 +35,13 @@ export const fetchSessionsSection: Section = single<ServedParts['sessions']>(
     {
       name: 'kafka_server_fetchsessioncache_numincrementalfetchpartitionscached',
       type: 'gauge',
-      help: 'Partitions in these sessions.',
+      help: 'Partitions cached in incremental fetch sessions.',
       read: ({ partitionCount }) => partitionCount,
     },
     {
       name: 'kafka_server_fetchsessioncache_incrementalfetchsessionevictions_total',
       type: 'counter',
-      help: 'Sessions that made room for others.',
+      help: 'Fetch sessions evicted from the cache.',
       read: ({ evictionCount }) => evictionCount,
     },
   ],

@@ -5,17 +5,17 @@ import { AclPatterns } from './acl-patterns.ts'
 
 const ANY_PRINCIPAL = 'User:*'
 
-/** The ACLs of the image, grouped so that a decision looks only at those of its client. */
+/** The ACLs in the metadata image, indexed so that an authorization check reads only the client's own. */
 export class AclIndex {
   #acls: MetadataImage['acls'] = new Map()
-  /** By `clientKey`; and by the resource type alone, for all clients together. */
+  /** ACL groups by `clientKey`, plus one group per resource type that holds all clients' ACLs. */
   readonly #groups: Map<string | number, AclPatterns> = new Map()
 
   get size(): number {
     return this.#acls.size
   }
 
-  /** Adds and removes what differs from the last call. False where the map is the same. */
+  /** Applies the differences from the previous call. Returns false if `acls` is the same map. */
   follow(acls: MetadataImage['acls']): boolean {
     const before = this.#acls
     if (acls === before) return false
@@ -25,7 +25,7 @@ export class AclIndex {
     return true
   }
 
-  /** The up to four groups that apply to a client; valid until the ACLs change. */
+  /** The ACL groups that apply to a client, at most four. Valid until the ACLs change. */
   ofClient(resourceType: number, principal: string, host: string): AclPatterns[] {
     return [
       clientKey(resourceType, principal, host),
@@ -59,11 +59,11 @@ export class AclIndex {
   }
 }
 
-/** With a length, since both texts may contain any separator. */
+/** The key includes the host's length, because host and principal can contain any separator. */
 const clientKey = (resourceType: number, principal: string, host: string): string =>
   `${resourceType} ${host.length} ${host}${principal}`
 
-/** The group of all clients first: the other one refers to it. */
+/** The all-clients group comes first, because the per-client group refers to it. */
 const keysOf = ({ host, principal, resourceType }: Acl): (string | number)[] => [
   resourceType,
   clientKey(resourceType, principal, host),

@@ -2,7 +2,7 @@ import { aclOperations } from '@samsa/protocol'
 import { type Acl, coversOperation, prefixOf, stronger } from './acl.ts'
 import { PrefixTable } from './prefix-table.ts'
 
-/** The deciding ACL by the code of the operation. */
+/** The deciding ACL for each operation code. */
 type ByOperation = readonly (Acl | undefined)[]
 
 const NO_ACLS: ByOperation = Array.from(
@@ -10,20 +10,20 @@ const NO_ACLS: ByOperation = Array.from(
   () => undefined,
 )
 
-/** Up to here a search of its own is faster than the shared one. */
+/** With up to this many prefixes, searching the group's own table is faster than the shared search. */
 const FEW_PREFIXES = 3
 
-/** ACLs of one resource type, by the names that they apply to. */
+/** ACLs of one resource type, indexed by literal name and by prefix. */
 export class AclPatterns {
   readonly #literal: Map<string, Set<Acl>> = new Map()
   readonly #prefixed: Map<string, Set<Acl>> = new Map()
-  /** Built from `#prefixed` at the first lookup after that has changed. */
+  /** Lookup table for `#prefixed`, rebuilt lazily after a change. */
   #table: PrefixTable<Set<Acl>, ByOperation> | undefined = undefined
-  /** Likewise, without the ACLs. */
+  /** Lookup table that records only which names have a prefixed ACL. Rebuilt lazily after a change. */
   #ranges: PrefixTable<Set<Acl>, true> | undefined = undefined
   readonly #whole: AclPatterns
 
-  /** `whole` always has every ACL that this has. */
+  /** `whole` must be a superset of this group's ACLs. */
   constructor(whole?: AclPatterns) {
     this.#whole = whole ?? this
   }
@@ -61,7 +61,7 @@ export class AclPatterns {
     return literal === undefined ? prefixed : strongest(literal, operation, prefixed)
   }
 
-  /** The same among prefixes and the wildcard. */
+  /** The deciding ACL among the prefixed and wildcard patterns only. */
   findPrefixed(name: string, operation: number): Acl | undefined {
     if (this.#prefixed.size === 0) return undefined
     this.#table ??= new PrefixTable(this.#prefixed, merged)

@@ -3,9 +3,9 @@ import type { MetadataPublisher } from '@samsa/metadata'
 import type { StandardAuthorizer } from './standard-authorizer.ts'
 
 const NOT_ENFORCED =
-  'the cluster has ACLs, but this node allows everything: set authorizer.class.name on all nodes'
+  'the cluster has ACLs, but this node does not enforce them: set authorizer.class.name on all nodes'
 
-/** Hands the ACLs to the authorizer. A node without one warns once if there are any. */
+/** Passes ACL changes to the authorizer. A node without an authorizer warns once if the cluster has ACLs. */
 export function aclPublisher(
   authorizer: StandardAuthorizer | undefined,
   logger: Logger,

@@ -21,11 +21,11 @@ const {
 
 export const isAllow = (acl: Acl): boolean => acl.permissionType === aclPermissions.allow
 
-/** Whether the ACL is for this very operation, or for all. */
+/** Whether the ACL is for exactly this operation, or for All. */
 export const namesOperation = (acl: Acl, operation: number): boolean =>
   acl.operation === operation || acl.operation === all
 
-/** The same, or it allows an operation that implies this one. A denial implies nothing. */
+/** Whether the ACL names this operation, or allows one that implies it. A deny ACL implies nothing. */
 export function coversOperation(acl: Acl, operation: number): boolean {
   if (namesOperation(acl, operation)) return true
   if (!isAllow(acl)) return false
@@ -37,12 +37,12 @@ export function coversOperation(acl: Acl, operation: number): boolean {
   )
 }
 
-/** Of two ACLs that apply, the one that decides: a denial wins. */
+/** Returns the deciding one of two matching ACLs. Deny wins. */
 export function stronger(one: Acl | undefined, other: Acl | undefined): Acl | undefined {
   return one === undefined || (other !== undefined && !isAllow(other)) ? other : one
 }
 
-/** The empty prefix for the wildcard; undefined where the ACL is for one name. */
+/** The ACL's resource name prefix: '' for the wildcard, undefined for a literal name. */
 export function prefixOf({ patternType, resourceName }: Acl): string | undefined {
   if (patternType === aclPatternTypes.prefixed) return resourceName
   return resourceName === ACL_WILDCARD ? '' : undefined

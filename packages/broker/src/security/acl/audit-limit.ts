@@ -19,7 +19,10 @@ export class AuditLimit {
     this.#clock = clock
   }
 
-  /** The number of denials omitted since the last line; undefined where this one is omitted too. */
+  /**
+   * Returns the number of denials omitted since the last logged one, or undefined if this denial must be omitted
+   * too.
+   */
   take(client: string): number | undefined {
     const nowMs = this.#clock.monotonicMs()
     if (nowMs >= this.#windowEndMs) {

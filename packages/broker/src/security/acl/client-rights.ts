@@ -8,7 +8,7 @@ import type { AclPatterns } from './acl-patterns.ts'
 /** The ACLs of one principal at one address; valid until the ACLs change. */
 export class ClientRights {
   readonly principal: Principal
-  /** As ACLs spell them. */
+  /** The principal in ACL form, such as `User:alice`. */
   readonly principalText: string
   readonly host: string
   readonly isSuperUser: boolean
@@ -36,7 +36,7 @@ export class ClientRights {
     return found
   }
 
-  /** An ACL that allows the operation on some resource, and that no denial covers as a whole. */
+  /** Finds an ACL that allows the operation on some resource and is not completely overridden by a deny ACL. */
   findAny(resourceType: number, operation: number): Acl | undefined {
     const groups = this.#groupsOf(resourceType)
     const isDeniedIn = (group: AclPatterns, acl: Acl): boolean => {

@@ -1,14 +1,14 @@
 /**
- * For any name, the merged values of all prefixes that it begins with. The names with one prefix are a range
- * in string order, and such ranges nest, so one binary search finds the answer however deep they nest.
+ * Maps any name to the merged values of all its prefixes. The names with a given prefix form a range in string
+ * order, and these ranges nest, so one binary search suffices at any nesting depth.
  */
 export class PrefixTable<Given, Merged> {
-  /** Ascending: `#values[i]` holds from `#starts[i]` to the next start. */
+  /** Sorted range starts. `#values[i]` applies from `#starts[i]` up to the next start. */
   readonly #starts: string[]
   readonly #values: (Merged | undefined)[]
-  /** For tables of some of these prefixes: the positions of their starts among `#starts`. */
+  /** For each table with a subset of these prefixes, the positions of its range starts in `#starts`. */
   readonly #positions: WeakMap<object, readonly number[]> = new WeakMap()
-  /** The latest search. */
+  /** Cache of the latest search. */
   #name = ''
   #position = 0
 
@@ -37,8 +37,8 @@ export class PrefixTable<Given, Merged> {
   }
 
   /**
-   * The same through a table that has all of these prefixes, and others. Several tables then share one search
-   * among strings, which costs much more than one among numbers.
+   * Like `get`, but searches `whole`, a table with a superset of these prefixes. Several tables can then share one
+   * string search, which costs much more than a numeric one.
    */
   getThrough(whole: PrefixTable<Given, unknown>, name: string): Merged | undefined {
     let positions = whole.#positions.get(this)
@@ -48,7 +48,7 @@ export class PrefixTable<Given, Merged> {
     }
     const position = whole.#positionOf(name)
     let low = 0
-    // Not shared with the search below: V8 compiles a comparison for one type.
+    // This binary search is duplicated on purpose: V8 optimizes a comparison for one operand type.
     for (let high = positions.length; high - low > 1;) {
       const middle = (low + high) >>> 1
       if (positions[middle]! <= position) low = middle
@@ -79,7 +79,7 @@ export class PrefixTable<Given, Merged> {
 
 const CODE_UNIT_MAX = 0xffff
 
-/** The least string above all that begin with `prefix`; undefined where there is none. */
+/** The smallest string above all strings that start with `prefix`; undefined if there is none. */
 function firstAfter(prefix: string): string | undefined {
   for (let at = prefix.length - 1; at >= 0; at--) {
     const unit = prefix.charCodeAt(at)

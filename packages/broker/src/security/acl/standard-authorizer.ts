@@ -23,20 +23,20 @@ import { AclIndex } from './acl-index.ts'
 import { AuditLimit } from './audit-limit.ts'
 import { ClientRights } from './client-rights.ts'
 
-/** What has decided. */
+/** The ACL or built-in rule that decided an authorization check. */
 type Rule = Acl | 'super user' | 'no ACL on the resource' | 'no matching ACL' | 'ACLs not loaded'
 
-/** Apache Kafka tries this name first for `allowsAny`, which is how `allow.everyone.if.no.acl.found` counts. */
+/** Apache Kafka checks this resource name first in `allowsAny`, which makes `allow.everyone.if.no.acl.found` apply. */
 const PROBE_NAME = 'hardcode'
 
 /**
- * Decides as Kafka's StandardAuthorizer does (KIP-801). Until `follow` is first called it allows only super
- * users, on the early listeners.
+ * Authorizes requests like Kafka's StandardAuthorizer (KIP-801). Until the ACLs are loaded by `follow`, it allows
+ * only super users on the early start listeners.
  */
 export class StandardAuthorizer implements Authorizer {
   readonly isEnabled = true
   isReady = false
-  /** Decisions since the node started. */
+  /** Counts of authorization decisions since the node started. */
   allowedCount = 0
   deniedCount = 0
   readonly #settings: AuthorizerSettings
@@ -55,7 +55,10 @@ export class StandardAuthorizer implements Authorizer {
     return this.#index.size
   }
 
-  /** Call it only once the node has caught up with the quorum: an older image may lack a denial. */
+  /**
+   * Loads the ACLs. Call only after the node has caught up with the quorum, because an older image may lack a deny
+   * ACL.
+   */
   follow(acls: MetadataImage['acls']): void {
     if (this.#index.follow(acls)) this.#rights = new WeakMap()
     this.isReady = true
@@ -105,7 +108,7 @@ export class StandardAuthorizer implements Authorizer {
       : 'no matching ACL'
   }
 
-  /** Counts and audits a decision; returns whether it allows. */
+  /** Counts a decision and writes it to the audit log. Returns whether access is allowed. */
   #record(
     request: AuthorizedRequest,
     operation: AclOperation,

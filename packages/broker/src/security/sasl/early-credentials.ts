@@ -16,16 +16,17 @@ import { type MetadataRecord, readCommitted } from '@samsa/raft'
 export interface EarlySources {
   readonly doors: Pick<Doors, 'clock' | 'disk'>
   readonly tools: BatchTools
-  /** What the node knows to be committed. */
+  /** The metadata known to be committed. */
   readonly image: MetadataImage
   readonly log: PartitionLog
-  /** Where `bootstrap.checkpoint` lies. */
+  /** The directory that holds `bootstrap.checkpoint`. */
   readonly directory: string
 }
 
 /**
- * The SCRAM users of a controller that has not joined its quorum. Controllers have to log in at each other before
- * they can learn what is committed, so each goes by all of its own log, or in a new cluster by its formatting.
+ * Reads the SCRAM credentials for a controller that has not joined its quorum. Controllers must authenticate to
+ * each other before they learn what is committed, so each uses its whole local log or, in a new cluster, its
+ * bootstrap records.
  */
 export async function readEarlyCredentials(
   sources: EarlySources,

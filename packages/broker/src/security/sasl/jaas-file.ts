@@ -4,7 +4,7 @@ import { JAAS_FILE_PROPERTY, type JaasFile, loadJaasFile } from '@samsa/security
 
 const FILE_BYTES_MAX = 1_048_576
 
-/** Without sections where the node names no file. Rejects with `SecurityConfigError`. */
+/** Reads the configured JAAS file; the result is empty if none is set. Rejects with `SecurityConfigError`. */
 export async function readJaasFile(
   { given }: StaticConfig,
   disk: Pick<Disk, 'readFile'>,

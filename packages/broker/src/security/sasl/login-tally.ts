@@ -3,7 +3,7 @@ import type { LoginObserver } from '@samsa/network'
 
 const LOG_INTERVAL_MS = 60_000
 
-/** Counts the logins of one listener, and logs each reason for a failure once a minute for a host. */
+/** Counts the SASL logins on one listener. Logs each failure reason at most once a minute per client host. */
 export class LoginTally implements LoginObserver {
   readonly listenerName: string
   successCount = 0
@@ -38,7 +38,7 @@ export class LoginTally implements LoginObserver {
     if (isReauthentication) this.renewalFailureCount++
     else this.failureCount++
     if (!this.#throttle.take(`${client} ${reason}`)) return
-    this.#logger.log('info', 'a client failed to log in', {
+    this.#logger.log('info', 'client authentication failed', {
       listener: this.listenerName,
       client,
       reason,

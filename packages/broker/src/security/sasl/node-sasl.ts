@@ -27,25 +27,28 @@ export interface NodeSaslOptions extends SaslEnvironment {
   readonly stored: () => StoredCredentials
 }
 
-/** By the names of listeners. */
+/** The SASL mechanisms offered to clients and used toward other nodes, by listener name. */
 interface Mechanisms {
   readonly offers: ReadonlyMap<string, ReadonlyMap<string, SaslOffer>>
   readonly logins: ReadonlyMap<string, SaslLogin>
 }
 
-/** A login with credentials that may be out of date has to be repeated after this time. */
+/** Session lifetime of a login made before the controller joined its quorum, when the credentials may be stale. */
 const EARLY_SESSION_MS = 30_000
 
-/** SASL of a node: what its listeners offer, and how it logs in at others. Each login goes by the latest configs. */
+/**
+ * A node's SASL setup: the mechanisms its listeners offer, and its logins to other nodes. Each login uses the
+ * latest configs.
+ */
 export class NodeSasl {
-  /** By the names of the listeners with SASL. */
+  /** Login counters by SASL listener name. */
   readonly tallies: ReadonlyMap<string, LoginTally>
   readonly #options: NodeSaslOptions
   readonly #environment: SaslServerEnvironment
   readonly #dynamicValues: () => string
   #builtFrom: string
   #built: Mechanisms
-  /** Until a controller has joined its quorum. */
+  /** SCRAM credentials used until a controller has joined its quorum. */
   #early: StoredCredentials['scramCredentials'] | undefined
 
   /** Throws `SecurityConfigError`. */
@@ -85,7 +88,7 @@ export class NodeSasl {
     }
   }
 
-  /** For the listener of that name on other nodes; undefined where it has no SASL. */
+  /** The login for connecting to the named listener on other nodes; undefined if it does not use SASL. */
   loginAt(name: string): SaslLogin | undefined {
     if (!this.#built.logins.has(name)) return undefined
     const current = (): SaslLogin => this.#current().logins.get(name)!
@@ -97,10 +100,10 @@ export class NodeSasl {
     }
   }
 
-  /** Why the node could not go by these configs; undefined where it could. */
+  /** Returns why the node cannot use these SASL configs, or undefined if they are valid. */
   complaintOf(layers: ConfigLayers): string | undefined {
     try {
-      // A trial fetches no keys.
+      // The aborted signal prevents validation from fetching OAuth keys.
       this.#build(layers, { ...this.#environment, signal: AbortSignal.abort() })
       return undefined
     } catch (error) {
@@ -109,7 +112,7 @@ export class NodeSasl {
     }
   }
 
-  /** Before a controller listens. */
+  /** Loads the early SCRAM credentials. Call before a controller starts listening. */
   async beforeQuorum(sources: EarlySources): Promise<void> {
     const {
       config: { startup },
@@ -123,11 +126,11 @@ export class NodeSasl {
     if (this.#early.size > 0) return
     logger.log(
       'warn',
-      'this controller knows no SCRAM user: where nodes log in with SCRAM, format each controller with --add-scram',
+      'this controller has no SCRAM credentials: if nodes authenticate with SCRAM, format each controller with --add-scram',
     )
   }
 
-  /** The image is up to date from now on. */
+  /** Switches from the early credentials to those in the metadata image, which is now up to date. */
   joinedQuorum(): void {
     this.#early = undefined
   }
@@ -146,7 +149,7 @@ export class NodeSasl {
       this.#built = this.#build(this.#options.config.layers)
     } catch (error) {
       if (!(error instanceof SecurityConfigError)) throw error
-      this.#options.logger.log('error', `SASL keeps its former settings: ${error.message}`)
+      this.#options.logger.log('error', `keeping the previous SASL settings: ${error.message}`)
     }
     return this.#built
   }
@@ -168,7 +171,10 @@ export class NodeSasl {
     }
   }
 
-  /** A node that stays alone never dials, and Apache Kafka too starts it without credentials of its own. */
+  /**
+   * Builds the node's own login. A single node never connects to others, so, as in Apache Kafka, it can start
+   * without credentials.
+   */
   #loginOf(config: MechanismConfig): SaslLogin {
     try {
       return saslLoginOf(config, this.#environment)
@@ -179,7 +185,7 @@ export class NodeSasl {
       } = this.#options
       const mayStayAlone = startup.isController && startup.quorumVoters.length <= 1
       if (!(error instanceof SecurityConfigError) || !mayStayAlone) throw error
-      logger.log('warn', `this node cannot log in at other nodes: ${error.message}`)
+      logger.log('warn', `this node cannot authenticate to other nodes: ${error.message}`)
       return {
         mechanism: config.mechanism,
         begin: () => ({ respond: () => Promise.reject(error) }),

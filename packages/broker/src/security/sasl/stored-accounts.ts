@@ -14,7 +14,7 @@ import {
 } from '@samsa/security'
 
 export type StoredCredentials = Pick<MetadataImage, 'scramCredentials' | 'delegationTokens'> & {
-  /** Wall time at which logins with them end, where they may be out of date. */
+  /** Set if the credentials may be stale: the wall-clock time at which sessions based on them expire. */
   readonly trustedUntilMs?: number
 }
 
@@ -23,16 +23,16 @@ const SALT_BYTES = 24
 /** Kafka's tools write a random number in base 36 as the salt. */
 const BASE_36 = /^[0-9a-z]+$/
 
-/** SCRAM users and delegation tokens as the cluster's metadata has them. */
+/** Looks up SCRAM users and delegation tokens in the cluster metadata. */
 export class StoredAccounts implements ScramAccounts {
   readonly #stored: () => StoredCredentials
   readonly #tokenSecret: string | null
-  /** Keeps the salts of decoys from being computed outside. */
+  /** Random secret that prevents an attacker from computing the salts of decoy accounts. */
   readonly #secret: Uint8Array
-  /** A token's password is salted at its first login, and forgotten with its record. */
+  /** SCRAM keys of each token, derived at its first login and dropped with its record. */
   readonly #tokenKeys: WeakMap<DelegationTokenRecord, Partial<Record<string, ScramCredential>>>
 
-  /** `tokenSecret`: `delegation.token.secret.key`. */
+  /** `tokenSecret` is the value of `delegation.token.secret.key`. */
   constructor(stored: () => StoredCredentials, tokenSecret: string | null, random: Random) {
     this.#stored = stored
     this.#tokenSecret = tokenSecret
@@ -43,7 +43,7 @@ export class StoredAccounts implements ScramAccounts {
   user(mechanism: ScramMechanism, name: string): ScramAccount {
     const { scramCredentials, trustedUntilMs: expiresAtMs } = this.#stored()
     const model = scramCredentials.values().find((other) => other.mechanism === mechanism.code)
-    // Made for known users too, so that both take the same time.
+    // Build the decoy for known users too, so that timing does not reveal whether a user exists.
     const decoy = this.#decoy(mechanism, `user ${name}`, model)
     const credential = scramCredentials.get(scramKey(mechanism.code, name))
     if (credential === undefined) return decoy
@@ -76,7 +76,10 @@ export class StoredAccounts implements ScramAccounts {
     return { salt, iterations, identity, keys: () => (derived[mechanism.name] ??= derive()) }
   }
 
-  /** The same for a name each time, with the iterations and the kind of salt that `model` has. */
+  /**
+   * Builds a fake account for an unknown name. Its salt is stable per name, and its iterations and salt format
+   * match `model`.
+   */
   #decoy(
     mechanism: ScramMechanism,
     name: string,

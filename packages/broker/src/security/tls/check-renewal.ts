@@ -4,8 +4,8 @@ import { SecurityConfigError, subjectName } from '@samsa/security'
 import { storeKey, type TlsEnds, whyApart } from './tls-ends.ts'
 
 /**
- * Rejects with `SecurityConfigError` where a running node must not go from `old` to `next`: its principal would
- * change, clients would miss a name, or nodes that have renewed could not reach those that have not.
+ * Rejects with `SecurityConfigError` if a running node must not switch from `old` to `next`: its principal would
+ * change, a subject alternative name would be lost, or updated nodes could not connect to the others.
  */
 export async function checkRenewal(
   old: TlsEnds,
@@ -30,18 +30,21 @@ function namesComplaint(
   { certificate, inputs }: TlsEnds,
 ): string | undefined {
   if (old === undefined) return undefined
-  if (certificate === undefined) return 'a keystore cannot be removed while the node runs'
+  if (certificate === undefined) return 'a keystore cannot be removed while the node is running'
   const allows = (key: string): boolean => inputs.get(key)?.trim().toLowerCase() === 'true'
   const [before, after] = [subjectOf(old), subjectOf(certificate)]
   if (before.toLowerCase() !== after.toLowerCase() && !allows('ssl.allow.dn.changes')) {
-    return `the subject would change from ${before} to ${after}, which needs ssl.allow.dn.changes=true or a restart`
+    return `the certificate subject would change from ${before} to ${after}, which requires ssl.allow.dn.changes=true or a restart`
   }
   const lost = [...alternativeNames(old).difference(alternativeNames(certificate))]
   if (lost.length === 0 || allows('ssl.allow.san.changes')) return undefined
-  return `the new certificate lacks ${lost.join(', ')}, which needs ssl.allow.san.changes=true or a restart`
+  return `the new certificate lacks ${lost.join(', ')}, which requires ssl.allow.san.changes=true or a restart`
 }
 
-/** Most peers need the certificate of the node's direct issuer, so a working chain is not given up for this one. */
+/**
+ * Rejects a chain whose direct issuer is expired or not yet valid, unless the old chain had the same problem. Most
+ * peers need that certificate.
+ */
 function issuerError(old: TlsEnds, next: TlsEnds): string | undefined {
   const [before, after] = [old, next].map(({ outOfDateIssuers }) =>
     outOfDateIssuers.find(({ index }) => index === 1),
@@ -56,15 +59,15 @@ async function trustComplaint(
   door: TlsServing,
   nowMs: number,
 ): Promise<string | undefined> {
-  // Settings that do not work among themselves, such as expired ones, must not stand in the way of new ones.
+  // If the old settings are already broken, for example expired, they must not block the new ones.
   if ((await whyApart(door, old.server, old.client, nowMs)) !== undefined) return undefined
   const reason =
     (await whyApart(door, next.server, old.client, nowMs)) ??
     (await whyApart(door, old.server, next.client, nowMs))
   return (
     reason &&
-    `nodes with the old and the new settings could not connect to each other, because ${reason} ` +
-      '(add a new authority to all truststores first, and remove the old one last)'
+    `nodes with the old and the new settings could not connect to each other, because ${reason} (add a new ` +
+      'CA to all truststores first, and remove the old one last)'
   )
 }
 
@@ -72,7 +75,7 @@ function subjectOf(certificate: X509Certificate): string {
   return JSON.stringify(subjectName(certificate.raw) ?? certificate.subject)
 }
 
-/** Node escapes commas within a name. */
+/** Splitting on commas is safe, because Node.js escapes commas within a name. */
 function alternativeNames({ subjectAltName }: X509Certificate): ReadonlySet<string> {
   return new Set(subjectAltName?.split(', '))
 }

@@ -7,10 +7,13 @@ import { TlsInputs } from './tls-inputs.ts'
 import { staticStoreFallbacks, tlsPropertiesOf, type TlsUse } from './tls-uses.ts'
 
 const DAY_MS = 86_400_000
-/** Expiry is near within this time, or for short-lived certificates within this part of their life. */
+/** Warn this long before a certificate expires or, for a short-lived one, within this fraction of its lifetime. */
 const NEAR_MS = 14 * DAY_MS
 const NEAR_SHARE = 0.1
-/** What was refused is tried again unchanged: a certificate may not have been valid yet. */
+/**
+ * Rejected TLS settings are retried after this delay even if unchanged, because a certificate may have become
+ * valid.
+ */
 const RETRY_MS = 60_000
 
 export interface ListenerCertificatesOptions extends Pick<Doors, 'clock' | 'disk'> {
@@ -18,7 +21,7 @@ export interface ListenerCertificatesOptions extends Pick<Doors, 'clock' | 'disk
   readonly logger: Pick<Logger, 'log'>
 }
 
-/** The TLS settings in force for one listener. Open connections keep those that they began with. */
+/** The current TLS settings of one listener. Open connections keep the settings they started with. */
 export class ListenerCertificates {
   readonly use: TlsUse
   readonly #options: ListenerCertificatesOptions
@@ -35,13 +38,16 @@ export class ListenerCertificates {
   }
 
   get ends(): TlsEnds {
-    assert(this.#ends !== undefined, 'certificates are loaded before a node listens or dials')
+    assert(
+      this.#ends !== undefined,
+      'certificates must be loaded before the node listens or connects',
+    )
     return this.#ends
   }
 
   /**
-   * While the node starts, whatever it had before. If a store of the dynamic configs cannot be used, that of the
-   * static configuration is: only a running node can have its dynamic configs corrected. Rejects with
+   * Loads the settings at startup, without renewal checks. If a dynamically configured store is unusable, falls
+   * back to the static one, because dynamic configs can only be corrected on a running node. Rejects with
    * `SecurityConfigError`.
    */
   async load(layers: ConfigLayers): Promise<void> {
@@ -78,19 +84,19 @@ export class ListenerCertificates {
     if (!layers.perBroker.has(error.key)) throw error
     throw new SecurityConfigError(
       `dynamic config ${error.key}`,
-      `${error.message.slice(error.key.length + 2)}. It was set with kafka-configs.sh or samsa config alter; ` +
-        'restore the file, or name a usable store in the static configuration',
+      `${error.message.slice(error.key.length + 2)}. It was set with kafka-configs.sh or samsa config ` +
+        'alter; restore the file, or set a usable store in the static configuration',
       { cause: error },
     )
   }
 
-  /** Rejects with `SecurityConfigError` where `renew` would keep the old settings. */
+  /** Rejects with `SecurityConfigError` if `renew` would reject these settings. */
   async validate(layers: ConfigLayers): Promise<void> {
     const inputs = await this.#changedInputs(layers)
     if (inputs !== undefined) await this.#readRenewed(inputs)
   }
 
-  /** Takes up changed properties and files, or warns why not. One call at a time. */
+  /** Applies changed properties and files, or logs why it cannot. Calls must not overlap. */
   async renew(layers: ConfigLayers): Promise<void> {
     const inputs = await this.#changedInputs(layers)
     if (inputs !== undefined && !(await this.#wasJustRefused(layers))) await this.#renewFrom(inputs)
@@ -109,7 +115,7 @@ export class ListenerCertificates {
     } catch (error) {
       this.#refused = { inputs, untilMs: clock.monotonicMs() + RETRY_MS }
       const reason = (error as Error).message
-      logger.log('warn', 'changed TLS settings cannot be used; the old ones stay', {
+      logger.log('warn', 'cannot use the changed TLS settings; keeping the previous ones', {
         listener,
         reason,
       })
@@ -151,6 +157,6 @@ export class ListenerCertificates {
       leftMs < 0 ? (['error', 'has expired'] as const) : (['warn', 'expires soon'] as const)
     if (!this.#expiryWarnings.take(`${state} ${expiresMs}`)) return
     const fields = { listener: this.use.listenerName, expires: isoTime(expiresMs) }
-    logger.log(level, `a certificate of the keystore ${state}: renew it`, fields)
+    logger.log(level, `a certificate in the keystore ${state}: renew it`, fields)
   }
 }

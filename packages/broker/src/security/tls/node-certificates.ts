@@ -17,7 +17,7 @@ import { principalMapping, SecurityConfigError } from '@samsa/security'
 import { ListenerCertificates } from './listener-certificates.ts'
 import { CLIENT_AUTH, tlsUsesOf } from './tls-uses.ts'
 
-/** Between two looks at keystores and truststores. */
+/** Interval at which keystore and truststore files are checked for changes. */
 const LOOK_INTERVAL_MS = 5000
 
 export interface NodeCertificatesOptions extends Pick<Doors, 'clock' | 'disk' | 'net'> {
@@ -25,7 +25,10 @@ export interface NodeCertificatesOptions extends Pick<Doors, 'clock' | 'disk' | 
   readonly logger: Pick<Logger, 'log'>
 }
 
-/** The TLS settings of all listeners that a node has or dials. They follow dynamic configs and files. */
+/**
+ * The TLS settings of all listeners that a node serves or connects to. They are reloaded when dynamic configs or
+ * files change.
+ */
 export class NodeCertificates implements MetadataPublisher {
   readonly name = 'certificates'
   readonly listeners: readonly ListenerCertificates[]
@@ -43,7 +46,7 @@ export class NodeCertificates implements MetadataPublisher {
     if (door === undefined) {
       throw new SecurityConfigError(
         'listener.security.protocol.map',
-        'a simulated network has no TLS',
+        'the simulated network does not support TLS',
       )
     }
     this.listeners = tlsUsesOf(startup).map(
@@ -62,15 +65,18 @@ export class NodeCertificates implements MetadataPublisher {
   }
 
   /**
-   * Before the node listens or dials, with the metadata that it has on disk: dynamic configs may have replaced
-   * a keystore long ago. Rejects with `SecurityConfigError`.
+   * Loads the certificates before the node listens or connects. It uses the metadata on disk, because a dynamic
+   * config may have replaced the static keystore. Rejects with `SecurityConfigError`.
    */
   async load({ configs }: Pick<MetadataImage, 'configs'>): Promise<void> {
     this.#layers = layersOf(this.#options.config.startup, configs)
     for (const listener of this.listeners) await listener.load(this.#layers)
   }
 
-  /** Once the metadata has caught up, and before clients are served. Rejects as `load` does. */
+  /**
+   * Reloads the certificates and starts watching for changes. Call after the metadata has caught up and before
+   * serving clients. Rejects like `load`.
+   */
   async follow(reader: Pick<MetadataReader, 'image' | 'subscribe'>): Promise<void> {
     await this.load(reader.image())
     for (const listener of this.listeners) this.#warnOfClientAuth(listener)
@@ -88,13 +94,16 @@ export class NodeCertificates implements MetadataPublisher {
     return this.#served.get(name)
   }
 
-  /** For connections to the listener of that name on other nodes. */
+  /** Client TLS settings for connecting to the named listener on other nodes. */
   toListener(name: string): (() => TlsSettings) | undefined {
     const listener = this.listeners.find(({ use }) => use.listenerName === name && use.isDialled)
     return listener && (() => listener.ends.client!)
   }
 
-  /** Why the node could not go on with `layers`, in which `keys` are set anew; undefined where it could. */
+  /**
+   * Returns why the node cannot use `layers`, in which `keys` have changed, or undefined if the TLS settings are
+   * valid.
+   */
   async complaintOf(layers: ConfigLayers, keys: readonly string[]): Promise<string | undefined> {
     try {
       for (const listener of this.listeners) {
@@ -120,7 +129,7 @@ export class NodeCertificates implements MetadataPublisher {
       settings: () => listener.ends.server!,
       handshakeShare: this.#options.config.number('samsa.ssl.handshake.time.percent') / 100,
       principalOf(certificate) {
-        // There the login alone says who the client is.
+        // On a SASL_SSL listener the principal comes from the SASL login, not the certificate.
         if (hasSasl) return ANONYMOUS
         const name = nameOf(certificate)
         return name === undefined ? undefined : { type: 'User', name }
@@ -137,12 +146,12 @@ export class NodeCertificates implements MetadataPublisher {
     const given = listenerProperties(this.#layers, listener).get(CLIENT_AUTH) ?? 'none'
     if (server.clientAuth === 'none' && /^\s*requ/i.test(given)) {
       const key = `listener.name.${listener.toLowerCase()}.${CLIENT_AUTH}`
-      logger.log('warn', `${CLIENT_AUTH} does not hold for a SASL_SSL listener: set ${key}`, {
+      logger.log('warn', `${CLIENT_AUTH} does not apply to a SASL_SSL listener: set ${key}`, {
         listener,
       })
     } else if (server.clientAuth !== 'none' && server.trusted === undefined) {
       const message =
-        'certificates of all public authorities are accepted: set ssl.truststore.location'
+        'client certificates from any public CA are accepted: set ssl.truststore.location'
       logger.log('warn', message, { listener })
     }
   }

@@ -5,19 +5,19 @@ import { type OutOfDateIssuer, outOfDateIssuers, whyUntrusted } from '@samsa/sec
 import type { TlsInputs } from './tls-inputs.ts'
 import type { TlsUse } from './tls-uses.ts'
 
-/** The node's two ends of a listener's connections, each where the node has that end. */
+/** A listener's server and client TLS settings. Each is undefined if the node does not act in that role. */
 export interface TlsEnds {
   readonly server: TlsSettings | undefined
   readonly client: TlsSettings | undefined
-  /** The node's own; one that only dials may have none. */
+  /** The node's own certificate. A node that only connects to the listener may have none. */
   readonly certificate: X509Certificate | undefined
-  /** When the first certificate of its chain that peers may need expires; infinite without one. */
+  /** Earliest expiry among the certificates in the chain that peers may need; Infinity without a certificate. */
   readonly expiresMs: number
   readonly outOfDateIssuers: readonly OutOfDateIssuer[]
   readonly inputs: TlsInputs
 }
 
-/** Reads and checks them. Rejects with `SecurityConfigError`. */
+/** Reads and validates a listener's TLS settings. Rejects with `SecurityConfigError`. */
 export async function readTlsEnds(
   use: TlsUse,
   inputs: TlsInputs,
@@ -47,13 +47,13 @@ export async function readTlsEnds(
   const outOfDate = identity === undefined ? [] : outOfDateIssuers(identity, nowMs)
   // An expired cross-certificate must not hide the expiry of the certificates below it.
   const needed = chain.slice(0, outOfDate.find(({ index }) => index > 1)?.index)
-  // Peers go by their own copy of a root.
+  // Skip root certificates, because peers use their own copy.
   const checked = needed.filter(({ issuer, subject }, index) => index === 0 || issuer !== subject)
   const expiresMs = Math.min(...checked.map(({ validToDate }) => validToDate.getTime()))
   return { server, client, certificate: chain[0], expiresMs, outOfDateIssuers: outOfDate, inputs }
 }
 
-/** Why the client fails a handshake with the server; undefined where it does not, or one is absent. */
+/** Returns why a handshake between these settings fails, or undefined if it succeeds or one side is absent. */
 export async function whyApart(
   door: TlsServing,
   server: TlsSettings | undefined,
@@ -63,11 +63,11 @@ export async function whyApart(
   if (server?.identity === undefined || client === undefined) return undefined
   const reason = await whyFails(door, server, client)
   if (reason === undefined || client.trusted === undefined) return reason
-  // This one names the certificate.
+  // Prefer the trust error, because it names the certificate.
   return whyUntrusted(server.identity, client.trusted, 'server', nowMs) ?? reason
 }
 
-/** The key that gives the store, as the user wrote it or should. */
+/** The config key of a keystore or truststore, as the user wrote it or should write it, for error messages. */
 export function storeKey(properties: SecurityProperties, kind: 'keystore' | 'truststore'): string {
   const inline =
     kind === 'keystore' ? 'ssl.keystore.certificate.chain' : 'ssl.truststore.certificates'

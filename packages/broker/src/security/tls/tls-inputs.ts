@@ -2,8 +2,8 @@ import type { Disk } from '@samsa/base'
 import { type SecurityProperties, STORE_BYTES_MAX } from '@samsa/security'
 
 /**
- * The properties and files that settings were read from, remembered to notice a change. Files are compared by
- * content: times and inodes miss swapped symbolic links and quick rewrites.
+ * Records the properties and files that TLS settings were read from, to detect changes. Files are compared by
+ * content, because timestamps and inodes miss swapped symbolic links and quick rewrites.
  */
 export class TlsInputs implements SecurityProperties {
   readonly #properties: SecurityProperties
@@ -34,7 +34,7 @@ export class TlsInputs implements SecurityProperties {
     return content
   }
 
-  /** Whether `properties` and the files are as they were. */
+  /** Whether the properties and files are unchanged since they were read. */
   async areCurrent(properties: SecurityProperties): Promise<boolean> {
     if ([...this.#keys].some((key) => properties.get(key) !== this.get(key))) return false
     for (const [path, content] of this.#files) {

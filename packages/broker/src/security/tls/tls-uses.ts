@@ -1,11 +1,11 @@
 import { type ConfigLayers, listenerProperties, type StaticConfig } from '@samsa/config'
 import type { SecurityProperties } from '@samsa/security'
 
-/** What a node does with a listener that has TLS. */
+/** How a node uses a TLS listener: as a server, as a client, or both. */
 export interface TlsUse {
   readonly listenerName: string
   readonly isServed: boolean
-  /** On other nodes. */
+  /** Whether this node connects to this listener on other nodes. */
   readonly isDialled: boolean
   readonly isInterBroker: boolean
   readonly hasSasl: boolean
@@ -24,14 +24,17 @@ export function tlsUsesOf(config: StaticConfig): TlsUse[] {
   })
 }
 
-/** As in Apache Kafka (KIP-684), `ssl.client.auth` holds for a SASL_SSL listener only with its prefix. */
+/**
+ * A listener's TLS properties. As in Apache Kafka (KIP-684), `ssl.client.auth` applies to a SASL_SSL listener only
+ * with the listener prefix.
+ */
 export function tlsPropertiesOf(layers: ConfigLayers, use: TlsUse): SecurityProperties {
   const properties = listenerProperties(layers, use.listenerName)
   if (!use.hasSasl || properties.nameOf(CLIENT_AUTH) !== CLIENT_AUTH) return properties
   return { ...properties, get: (key) => (key === CLIENT_AUTH ? 'none' : properties.get(key)) }
 }
 
-/** Layers in which the static configuration alone gives some stores. */
+/** Config layers with some dynamic store settings removed, so that the static ones apply. */
 export interface StoreFallback {
   readonly stores: string
   readonly layers: ConfigLayers
@@ -43,8 +46,8 @@ const storeKeys = {
 } as const
 
 /**
- * What to try if the dynamic stores cannot be used, the smallest change first. Other dynamic configs stay, so
- * that `ssl.client.auth` is not weakened. Nor do the public CAs ever replace a truststore.
+ * The fallbacks to try if the dynamic stores are unusable, smallest change first. Other dynamic configs are kept so
+ * that `ssl.client.auth` is not weakened, and a truststore is never replaced by the public CAs.
  */
 export function staticStoreFallbacks(layers: ConfigLayers, use: TlsUse): StoreFallback[] {
   const choices = [['keystore'], ['truststore'], ['keystore', 'truststore']] as const

@@ -25,7 +25,7 @@ const outcomesOf = (
   responses: readonly { readonly errorCode: number; readonly errorMessage: string | null }[],
 ): Outcomes => responses.map(({ errorCode, errorMessage }) => [errorCode, errorMessage])
 
-/** What a node of ours answers to a step. */
+/** Samsa's results for a recorded step. */
 export function alter(client: ConfigClient, step: AlterStep): Outcomes {
   return outcomesOf(client.alter(alterRequest(step.alter, step.validateOnly), 1).responses)
 }

@@ -8,7 +8,7 @@ import {
 
 type Change = readonly [name: string, operation: number, value: string | null]
 
-/** Changes of resources as sent, and the code and sentence that each was answered. */
+/** A recorded request's changes, and the error code and message returned for each resource. */
 export interface AlterStep {
   readonly alter: readonly (readonly [type: number, name: string, changes: readonly Change[]])[]
   readonly validateOnly: boolean
@@ -42,7 +42,7 @@ export interface CreateStep {
     configs: readonly (readonly [string, string | null])[],
   ])[]
   readonly validateOnly: boolean
-  /** Of the configs: name, value, source, read-only, sensitive. */
+  /** Each config is: name, value, source, read-only, sensitive. */
   readonly result: readonly (readonly [
     code: number,
     message: string | null,
@@ -50,7 +50,7 @@ export interface CreateStep {
   ])[]
 }
 
-/** AlterConfigs: all that each resource sets from now on. */
+/** An AlterConfigs step, with the complete new configs of each resource. */
 export interface ReplaceStep {
   readonly replace: readonly (readonly [
     type: number,
@@ -75,7 +75,7 @@ export interface TopicsStep {
 }
 
 interface Session<Step> {
-  /** What the node was started with. */
+  /** The node's static configuration. */
   readonly properties: string
   readonly steps: readonly Step[]
 }
@@ -88,13 +88,13 @@ function read<Step>(file: string): Session<Step> {
 }
 
 /**
- * A session with Apache Kafka 4.3.1 (one node, eligible leader replicas off): the properties it was
- * started with, then every request and what came back, in order.
+ * A recorded session with Apache Kafka 4.3.1 (one node, eligible leader replicas off): its properties, then every
+ * request and response in order.
  */
 export const apacheSession = (): Session<AlterStep | DescribeStep | CreateStep> =>
   read('apache-configs.jsonl')
 
-/** Another one, about AlterConfigs, ListConfigResources, groups, client metrics and loggers. */
+/** A recorded session covering AlterConfigs, ListConfigResources, groups, client metrics and loggers. */
 export const resourcesSession = (): Session<
   AlterStep | DescribeStep | ReplaceStep | ListStep | TopicsStep
 > => read('apache-resources.jsonl')

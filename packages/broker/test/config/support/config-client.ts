@@ -49,13 +49,13 @@ export interface ConfigClientOptions {
   readonly cluster?: Cluster
 }
 
-/** Sends requests to handlers of configs by way of their bytes; decisions are committed at once. */
+/** Sends encoded requests to the config handlers. Controller decisions commit immediately. */
 export class ConfigClient {
   readonly cluster: Cluster
   readonly config: LayeredNodeConfig
   readonly loggers: NamedLoggers = new NamedLoggers(silentLogger, loggerNames)
   isActiveController = true
-  /** What the last request wrote. */
+  /** The records that the last request wrote. */
   records: readonly MetadataRecord[] = []
   #authorizer: Authorizer
 
@@ -98,7 +98,7 @@ export class ConfigClient {
         throw error
       },
     )
-    if (answer === undefined) throw new Error('no answer')
+    if (answer === undefined) throw new Error('no response')
     return answer
   }
 

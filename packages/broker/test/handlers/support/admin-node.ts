@@ -21,20 +21,19 @@ const nothingHosted: Partial<ReplicaManager> = {
 }
 
 export interface AdminNodeOptions {
-  /** Brokers that are registered and open; this node is number 1. */
+  /** Number of registered, unfenced brokers. This node is broker 1. */
   readonly brokers?: number
   readonly properties?: Readonly<Record<string, string>>
   readonly authorizer?: Authorizer
-  /** What its listener serves: what brokers do where absent. */
+  /** The listener's handlers. Defaults to the broker handlers. */
   readonly handlers?: readonly AnyHandler<AnyServices>[]
-  /** Hosts the partitions of this node and has its time; without it there are no logs. */
+  /** Provides this node's partitions and clock. Without it there are no logs. */
   readonly data?: TestNode
 }
 
 /**
- * A node as far as admin requests care: its controller on a log in memory, its image, its
- * configuration, and a client on a real connection. Every answered request is checked to leave an
- * image that a replay of the log arrives at as well.
+ * A node for admin request tests: a controller on an in-memory log, its metadata image and configuration, and a
+ * client on a real connection. After each request it checks that replaying the log gives the same image.
  */
 export class AdminNode implements Disposable {
   readonly bench: ControllerBench
@@ -47,7 +46,7 @@ export class AdminNode implements Disposable {
     const config = new LayeredNodeConfig(startupWith(options.properties), silentLogger)
     this.bench.loader.subscribe(config)
     const { data } = options
-    // Not the bench's: that one runs whatever waits.
+    // Not the bench's clock, which runs every pending timer.
     const clock = data?.clock ?? new StillClock()
     if (data !== undefined) this.bench.loader.subscribe(data.replicas)
     const self = new InnerConnection('CONTROLLER', THIS_NODE)
@@ -69,13 +68,13 @@ export class AdminNode implements Disposable {
       replicas: data?.replicas ?? (nothingHosted as ReplicaManager),
       refusedTopics: new RefusedTopics(clock, silentLogger),
     }
-    // Admin handlers reach nothing else.
+    // Admin handlers use no other services.
     this.services = services as AnyServices
     const inner = new InnerRequests(new HandlerTable(controllerHandlers), services as AnyServices)
     this.client = new TestClient(this.services, options.handlers ?? brokerHandlers)
   }
 
-  /** The answer, once what it waits for is committed. */
+  /** Sends a request, commits its records and returns the response. */
   async ask<Request, Response>(
     api: Api<Request, Response>,
     version: number,
@@ -84,7 +83,7 @@ export class AdminNode implements Disposable {
     const answer = this.client.tryCall(api, version, request)
     this.bench.commit()
     const response = await answer
-    if (response === CLOSED) throw new Error('the node hung up')
+    if (response === CLOSED) throw new Error('the node closed the connection')
     this.bench.expectReplayed()
     return response
   }
@@ -94,7 +93,7 @@ export class AdminNode implements Disposable {
   }
 }
 
-/** Nobody may do anything but what is listed, as `operation type name`. */
+/** An authorizer that allows only the listed rights, each as `operation type name`. */
 export function allowing(...rights: readonly string[]): Authorizer {
   return {
     ...denyEverything,

@@ -1,6 +1,6 @@
 import type { Authorizer } from '@samsa/network'
 
-/** Tests spread it and give their own `allows`, whose answers may change at any time. */
+/** Tests spread this and override `allows`, whose results may change at any time. */
 export const denyEverything: Authorizer = {
   isEnabled: true,
   isReady: true,

@@ -21,7 +21,7 @@ const tools: BatchTools = { checksum: createChecksum(), compression: createCompr
 const STEP_MS = 50
 const STEP_TURNS = 4
 
-/** An admin node that coordinates groups too, on partitions in memory, in time that the test moves. */
+/** An admin node with a group coordinator, on in-memory partitions and a manual clock. */
 export class GroupNode implements SessionWorld, Disposable {
   readonly clock: ManualClock
   readonly groups: RunningGroupCoordinator
@@ -59,7 +59,7 @@ export class GroupNode implements SessionWorld, Disposable {
     })
   }
 
-  /** What its requests write to the metadata log is committed at once. */
+  /** A client whose metadata changes commit immediately. */
   client(clientId: string = 'probe'): SessionClient {
     const services = { ...this.admin.services, groups: this.groups }
     const client = new TestClient(services, brokerHandlers, clientId)
@@ -76,18 +76,18 @@ export class GroupNode implements SessionWorld, Disposable {
   async wait(ms: number): Promise<void> {
     await until(() => this.groups.listGroups(listGroupsRequest()).errorCode === 0, 'loaded')
     for (let leftMs = ms; leftMs > 0; leftMs -= STEP_MS) {
-      // What was answered meanwhile lets clients ask again.
+      // Let clients react to the responses so far.
       for (let turns = 0; turns < STEP_TURNS; turns++) await turn()
       await this.clock.advance(Math.min(leftMs, STEP_MS))
     }
   }
 
-  /** As on a slow disk: what is appended to `__consumer_offsets` waits until `release`. */
+  /** Simulates a slow disk: appends to `__consumer_offsets` wait until `release`. */
   hold(): void {
     for (const partition of this.#partitions.values()) partition.isHolding = true
   }
 
-  /** Appends that wait. */
+  /** Number of appends being held. */
   get heldCount(): number {
     let count = 0
     for (const partition of this.#partitions.values()) count += partition.heldCount

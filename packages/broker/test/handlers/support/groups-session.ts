@@ -44,10 +44,10 @@ import {
   type OffsetCommitRequest,
 } from '@samsa/protocol'
 
-/*
- * Requests about groups, and the answers as lines of text that are the same for Apache Kafka and for
- * us: ids and addresses are masked, groups in order of their names. `apache/groups.txt` has the answers
- * of Apache Kafka 4.3.1 with `group.initial.rebalance.delay.ms` 300.
+/**
+ * A scripted session of group requests, with the responses as text that is identical for Apache Kafka and Samsa:
+ * ids and addresses are masked, and groups are sorted. `apache/groups.txt` has the responses of Apache Kafka 4.3.1
+ * with `group.initial.rebalance.delay.ms=300`.
  */
 
 export interface SessionClient {
@@ -59,15 +59,15 @@ export interface SessionClient {
 }
 
 export interface SessionWorld {
-  /** A connection whose requests bear this client id. */
+  /** Opens a connection with this client id. */
   client(clientId: string): SessionClient
-  /** Lets so much time pass. */
+  /** Advances time by `ms`. */
   wait(ms: number): Promise<void>
 }
 
 const JOIN_MS = 400
 const UUIDS = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
-/** Of no topic. */
+/** A topic id that does not exist. */
 const UNKNOWN_ID = 'MAAAAAAAQ_-AAAAAAAAAAA' as Uuid
 
 export class GroupsSession {
@@ -125,7 +125,7 @@ export class GroupsSession {
       await this.#world.wait(200)
       if ((await find(0, 0, 'g')).errorCode === 0) break
     }
-    // Its partitions may still be loading.
+    // The partitions of `__consumer_offsets` may still be loading.
     await this.#world.wait(1000)
     for (const version of [0, 1, 2, 3]) this.#say(`v${version}`, await find(version, 0, 'g'))
     for (const version of [4, 5, 6]) this.#say(`v${version}`, await find(version, 0, 'g', ''))
@@ -287,7 +287,7 @@ export class GroupsSession {
       )
     this.#say('sync', await sync(first.memberId, assignmentsOf(first.memberId)))
     const second = await this.#join(9, instance)
-    this.#say('begins anew, v9', second)
+    this.#say('restarts, v9', second)
     for (const [what, memberId, groupInstanceId] of [
       ['old id', first.memberId, 'i1'],
       ['new id', second.memberId, 'i1'],
@@ -303,8 +303,8 @@ export class GroupsSession {
     this.#say('join old id', await this.#join(9, { ...instance, memberId: first.memberId }))
     const stranger = { groupId, groupInstanceId: 'i3', memberId: 'abc' }
     this.#say('join other instance', await this.#join(9, stranger))
-    this.#say('begins anew, v5', await this.#join(5, instance))
-    this.#say('begins anew, v7', await this.#join(7, instance))
+    this.#say('restarts, v5', await this.#join(5, instance))
+    this.#say('restarts, v7', await this.#join(7, instance))
     await this.#describe(5, [groupId])
     const old = leaveGroupRequestMember({ memberId: first.memberId, groupInstanceId: 'i1' })
     this.#say('old id leaves', await this.#leaveAs(5, groupId, [old]))
@@ -446,7 +446,7 @@ export class GroupsSession {
     return this.#client.call(joinGroupApi, version, joinOf(version, fields))
   }
 
-  /** With the id that it is given, where it needs one. */
+  /** Joins, and retries with the assigned member id after MEMBER_ID_REQUIRED. */
   async #joinWith(
     client: SessionClient,
     version: number,
@@ -588,11 +588,11 @@ function byGroupId<Group extends { readonly groupId: string }>(groups: readonly 
   return [...groups].sort((one, other) => (one.groupId < other.groupId ? -1 : 1))
 }
 
-/** How many partitions each topic has, without an order. */
+/** The partition count of each topic, sorted. */
 const counts = (topics: readonly { readonly name: string; readonly partitions: unknown[] }[]) =>
   topics.map(({ name, partitions }) => `${name} ${partitions.length}`).sort()
 
-/** Without what differs from broker to broker: addresses, ids of topics, the wording of errors. */
+/** Masks what differs between brokers: addresses, topic ids and error messages. */
 function masked(key: string, value: unknown): unknown {
   if (key === 'unknownTaggedFields' || key === 'errorMessage') return undefined
   if (key === 'host' && value !== '') return 'HOST'
@@ -605,7 +605,7 @@ function masked(key: string, value: unknown): unknown {
 
 function bytesOf(value: unknown): Uint8Array | undefined {
   if (value instanceof Uint8Array) return value
-  // A Buffer comes as what its toJSON made of it.
+  // A Buffer arrives in its toJSON form.
   const { type, data } = (value ?? {}) as { readonly type?: unknown; readonly data?: unknown }
   return type === 'Buffer' ? Uint8Array.from(data as number[]) : undefined
 }

@@ -23,7 +23,7 @@ export async function batchesIn(log: PartitionLog): Promise<CommittedBatch[]> {
   return batches
 }
 
-/** What a node that begins with nothing makes of these batches. */
+/** The metadata image that results from replaying these batches. */
 export function replayed(batches: readonly CommittedBatch[]): MetadataImage {
   const replay = new MetadataReplay(emptyImage, new ListInterner())
   for (const { baseOffset, leaderEpoch, records, controlRecords } of batches) {

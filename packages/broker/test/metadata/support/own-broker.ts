@@ -14,7 +14,7 @@ import {
 import type { NodeMetadata } from '../../../src/node/node-metadata.ts'
 import { SELF } from './ids.ts'
 
-/** The broker that a node's own controller knows, without a node around it. */
+/** A stand-in broker that registers with a node's own controller. */
 export class OwnBroker {
   brokerEpoch: number
   readonly #metadata: NodeMetadata
@@ -24,7 +24,7 @@ export class OwnBroker {
     this.#metadata = metadata
   }
 
-  /** As controller, and as a fenced broker. */
+  /** Registers as a controller and as a fenced broker. */
   async register(
     directoryId: Uuid,
     incarnationId: Uuid,
@@ -63,11 +63,11 @@ export class OwnBroker {
     return this.#run(allocateProducerIds(SELF, this.brokerEpoch), noProducerIds)
   }
 
-  /** Rejects when the metadata fails first. */
+  /** Runs a controller operation. Rejects if the metadata log fails first. */
   #run<Response>(
     operation: ControllerOperation<Response>,
     refuse: (errorCode: number) => Response = (errorCode) => {
-      throw new Error(`${operation.name} was refused with ${errorCode}`)
+      throw new Error(`${operation.name} failed with error code ${errorCode}`)
     },
   ): Promise<Response> {
     const { response } = this.#metadata.controller.submit(operation, refuse)

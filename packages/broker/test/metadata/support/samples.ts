@@ -25,10 +25,10 @@ export interface ExpectedTopic {
   readonly partitions: readonly ExpectedPartition[]
 }
 
-/** What the Admin client of Apache Kafka was told while the cluster ran. */
+/** The cluster state that Apache Kafka's Admin client reported while the cluster ran. */
 export interface Expected {
   readonly topics: Readonly<Record<string, ExpectedTopic>>
-  /** A text when the cluster has no authorizer. */
+  /** A string instead of a list if the cluster has no authorizer. */
   readonly acls: readonly string[] | string
   readonly quotas: Readonly<Record<string, Readonly<Record<string, number>>>>
   readonly scram: Readonly<Record<string, readonly string[]>>
@@ -38,7 +38,7 @@ export interface Expected {
 export interface Sample {
   readonly sample: string
   readonly node: string
-  /** The log directory as Apache left it, read-only. */
+  /** The read-only log directory that Apache Kafka left. */
   readonly directory: string
   readonly expected: Expected
 }
@@ -59,7 +59,7 @@ export function samples(): Sample[] {
   return found
 }
 
-/** A copy that can be written. */
+/** Makes a writable copy of a sample. */
 export function copySample({ directory }: Sample, to: string): void {
   cpSync(directory, to, { recursive: true })
   const names = readdirSync(to, { recursive: true, encoding: 'utf8' })

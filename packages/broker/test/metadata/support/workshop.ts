@@ -29,7 +29,7 @@ export const tools: BatchTools = {
   compression: createCompression(),
 }
 
-/** Limits that no test comes near unless it wants to. */
+/** Snapshot limits that tests do not reach by accident. */
 export const quietSnapshots: OpenMetadataOptions['snapshots'] = {
   recordBytesMax: 20_971_520,
   intervalMsMax: 0,
@@ -144,14 +144,14 @@ export class Workshop implements AsyncDisposable {
     return { logs, log, metadata, broker: new OwnBroker(metadata), failures }
   }
 
-  /** As a fenced broker; answers its epoch. */
+  /** Registers as a fenced broker and returns the broker epoch. */
   async register({ broker, log, logs }: Opened): Promise<number> {
     const previousBrokerEpoch = logs.directories[0]?.cleanShutdown?.brokerEpoch ?? -1
     await broker.register(log.directoryId, this.doors.random.uuid(), previousBrokerEpoch)
     return broker.brokerEpoch
   }
 
-  /** Registered and open to clients. */
+  /** Opens the metadata, then registers and unfences the broker. */
   async start(options: Partial<OpenMetadataOptions> = {}): Promise<Opened> {
     const opened = await this.open(options)
     await this.register(opened)
@@ -159,14 +159,14 @@ export class Workshop implements AsyncDisposable {
     return opened
   }
 
-  /** A clean stop, as far as the metadata goes. */
+  /** Stops the metadata components cleanly. */
   async stop({ broker, metadata, logs }: Opened): Promise<void> {
     await broker.fence()
     await metadata.close()
     await this.release(logs)
   }
 
-  /** SIGKILL, as far as a living process can: nothing more is written. */
+  /** Simulates SIGKILL: nothing more is written. */
   async kill({ logs }: Pick<Opened, 'logs'>): Promise<void> {
     this.#open.delete(logs)
     await logs.abandon()
@@ -182,6 +182,6 @@ export class Workshop implements AsyncDisposable {
     this.#wheel.close()
     await this.doors.compute.close()
     rmSync(this.directory, { recursive: true, force: true })
-    assert(this.memory.leasedBytes === 0, 'all leases are given back')
+    assert(this.memory.leasedBytes === 0, 'all leases must be released')
   }
 }

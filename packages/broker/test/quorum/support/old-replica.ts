@@ -9,7 +9,7 @@ import {
   Writer,
 } from '@samsa/protocol'
 
-/** Answers ApiVersions with these ranges, by API key, or an error; and nothing else ever. */
+/** A replica that responds only to ApiVersions, with these version ranges by API key or with an error. */
 export async function listenAsOldReplica(
   net: Net,
   port: number,

@@ -72,7 +72,7 @@ export interface SceneOptions {
   readonly keepsTrace?: boolean
 }
 
-/** A replica that asks, and one that answers as `raft` says. */
+/** Two simulated replicas: one sends requests, and the other handles them with `raft`. */
 export class Scene {
   readonly simulation: Simulation
   readonly asker: SimHost
@@ -86,12 +86,12 @@ export class Scene {
     this.transport = transportOn(this.asker.doors)
   }
 
-  /** Answers on port 9093 of the host that is asked. */
+  /** Starts the responding replica on port 9093. */
   listen(raft: RaftService): Promise<QuorumListener> {
     return this.simulation.complete(() => listenOn(this.asked.doors, raft))
   }
 
-  /** What comes of a request, and when: milliseconds of virtual time. */
+  /** Sends a request and returns its outcome and duration in virtual milliseconds. */
   async ask(
     request: RaftRequest,
     to: Peer = asked,
@@ -101,7 +101,7 @@ export class Scene {
     return { ...outcome, ms: this.simulation.nowMs - startMs }
   }
 
-  /** Only within an event of the simulation. */
+  /** Must be called within a simulation event. */
   send(request: RaftRequest, to: Peer = asked): Promise<RaftOutcome> {
     return new Promise((resolve) => this.transport.send(to, request, resolve))
   }

@@ -16,7 +16,7 @@ export interface BatchOptions extends BatchFields {
   readonly key?: string | null
 }
 
-/** A batch of these values as a producer sends it. */
+/** Builds a producer batch with these values. */
 export function batch(values: readonly string[], options: BatchOptions = {}): Uint8Array {
   const { timestamp = 1_750_000_000_000, key = 'k', ...fields } = options
   return buildBatch(

@@ -13,7 +13,7 @@ interface Asked {
   readonly completion: Completion<AlterPartitionResponse | undefined>
 }
 
-/** An active controller that answers when the test says so, and what it says. */
+/** A fake active controller whose responses the test controls. */
 export class FakeController implements BrokersController {
   readonly channel: BrokersController['channel']
   readonly asked: Asked[] = []
@@ -35,7 +35,7 @@ export class FakeController implements BrokersController {
     return this.epoch
   }
 
-  /** Of the request without an answer: the replicas in sync that each partition is to have, by broker epoch. */
+  /** The ISR, with broker epochs, that the pending request proposes for each partition. */
   get wanted(): string[] {
     const last = this.asked.at(-1)
     if (last === undefined || last.completion.isSettled) return []
@@ -49,7 +49,7 @@ export class FakeController implements BrokersController {
     )
   }
 
-  /** Commits what is asked for, unless `other` says what each partition is told instead. */
+  /** Accepts the pending request. `other` overrides fields of each partition's result. */
   answer(other: Partial<AlterPartitionResponseTopicPartition> = {}): void {
     const { request, completion } = this.#last()
     const topics = request.topics.map(({ topicId, partitions }) => ({
@@ -69,7 +69,7 @@ export class FakeController implements BrokersController {
     completion.resolve(alterPartitionResponse({ topics }))
   }
 
-  /** The whole request is refused, or nobody answers. */
+  /** Fails the whole pending request with an error code, or with a timeout if undefined. */
   refuse(errorCode: number | undefined): void {
     const { completion } = this.#last()
     completion.resolve(errorCode === undefined ? undefined : alterPartitionResponse({ errorCode }))
@@ -77,7 +77,7 @@ export class FakeController implements BrokersController {
 
   #last(): Asked {
     const last = this.asked.at(-1)
-    assert(last?.completion.isSettled === false, 'the controller was not asked')
+    assert(last?.completion.isSettled === false, 'the controller has no pending request')
     return last
   }
 }

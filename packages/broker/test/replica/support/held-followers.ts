@@ -1,8 +1,8 @@
 import type { FollowedPartition, Followers } from '@samsa/replica'
 
-/** Replication that only says what it is asked for, and lets go of logs when the test says so. */
+/** A fake replication that records its calls, and releases logs when the test allows. */
 export class HeldFollowers implements Followers {
-  /** `follow t-0 of 2 in 5`, `unfollow t-0`. */
+  /** The recorded calls, such as `follow t-0 of 2 in 5` and `unfollow t-0`. */
   readonly heard: string[] = []
   isHolding = false
   readonly #held: (() => void)[] = []

@@ -5,7 +5,7 @@ interface Held {
   readonly go: (error: DiskError | null) => void
 }
 
-/** A disk on which files are opened when the test says so: logs are open later than they are asked for. */
+/** A disk whose file opens wait until the test releases them, which delays opening logs. */
 export class HeldOpens {
   isHolding = false
   #held: Held[] = []
@@ -23,13 +23,13 @@ export class HeldOpens {
     return this.#held.length
   }
 
-  /** Lets everything go, from now on too. */
+  /** Releases all held opens and stops holding new ones. */
   release(): void {
     this.isHolding = false
     for (const { go } of this.#take('')) go(null)
   }
 
-  /** Fails what is held of a partition. */
+  /** Fails the held opens of a partition. */
   fail(partition: string): void {
     for (const { path, go } of this.#take(partition)) {
       go(new DiskError('DISK_IO', 'open', path, 'made to fail'))

@@ -1,6 +1,6 @@
 /**
- * Fetch as simply as can be: every partition is looked at in every poll, in the order of a list. What
- * the real sessions must be equal to, whatever they leave out.
+ * A naive model of Fetch, which reads every partition in every poll, in list order. The real sessions must return
+ * the same results despite their optimizations.
  */
 
 interface NaiveBatch {
@@ -14,7 +14,7 @@ class NaiveLog {
   logStartOffset = 0
   logEndOffset = 0
   isLed = true
-  /** Here or elsewhere. */
+  /** Whether any broker leads the partition. */
   hasLeader = true
   leaderEpoch = 0
 }
@@ -29,7 +29,7 @@ interface NaivePartition {
   toldLogStart: number
 }
 
-/** What a client asks of one partition. */
+/** One partition of a fetch request. */
 export interface NaiveAsk {
   readonly topic: string
   readonly index: number

@@ -64,7 +64,7 @@ export function produce(
   return client.tryCall(produceApi, version, produceOf(version, parts, fields))
 }
 
-/** Answers of all partitions, in order. */
+/** Produces and returns the results of all partitions, in order. */
 export async function produceAll(
   ...args: Parameters<typeof produce>
 ): Promise<ProduceResponseTopicPartition[]> {
@@ -133,7 +133,7 @@ export function fetch(
 export const partitionsOf = (response: FetchResponse): FetchResponseTopicPartition[] =>
   response.responses.flatMap(({ partitions }) => partitions)
 
-/** `topic-partition: values` or `topic-partition: error n`, in the order of the answer. */
+/** Summarizes a fetch response as `topic-partition: values` or `topic-partition: error n`, in order. */
 export function told(response: FetchResponse): string[] {
   return response.responses.flatMap(({ topic, partitions }) =>
     partitions.map(({ partitionIndex, errorCode, records }) => {
@@ -154,7 +154,7 @@ export interface ListedOffset {
   readonly leaderEpoch: number
 }
 
-/** One partition, one timestamp. */
+/** Runs ListOffsets for one partition and timestamp. */
 export async function listOffset(
   client: TestClient,
   topic: string,

@@ -16,7 +16,7 @@ import type { ControllerServices, NodeServices } from '../../../src/handlers/ser
 import { FakeSocket } from '@samsa/testkit/by-hand'
 import { memoryOf } from '@samsa/network/test-support'
 
-/** Of listeners of either kind. */
+/** The services of both broker and controller listeners. */
 export type AnyServices = ControllerServices & NodeServices
 
 interface Waiting {
@@ -24,12 +24,12 @@ interface Waiting {
   readonly closed: () => void
 }
 
-/** What stands for an answer when the node hung up. */
+/** Returned instead of a response if the node closed the connection. */
 export const CLOSED = 'closed' as const
 
 /**
- * A client of the node under test: real connection, real dispatcher, bytes on a socket without a
- * network. `dispose` checks that no frame is left.
+ * A client of the node under test, with a real connection and dispatcher on a fake socket. `dispose` checks that no
+ * frame memory is leaked.
  */
 export class TestClient implements Disposable {
   readonly socket: FakeSocket
@@ -72,7 +72,7 @@ export class TestClient implements Disposable {
     this.connection.start()
   }
 
-  /** Bytes of one request, to be sent with others in one piece. */
+  /** Encodes one request, so that it can be sent together with others. */
   frame<Request>(api: Api<Request, unknown>, version: number, request: Request): Uint8Array {
     const writer = new Writer()
     writer.beginFrame()
@@ -85,7 +85,7 @@ export class TestClient implements Disposable {
     return writer.finishBytes()
   }
 
-  /** The answer to the request that was framed last. */
+  /** Waits for the response to the most recently encoded request. */
   answer<Response>(
     api: Api<unknown, Response> | Api<never, Response>,
     version: number,
@@ -121,7 +121,7 @@ export class TestClient implements Disposable {
     return answer
   }
 
-  /** The same, where the node may hang up. */
+  /** Like `call`, but returns CLOSED if the node closes the connection. */
   tryCall<Request, Response>(
     api: Api<Request, Response>,
     version: number,
@@ -138,12 +138,12 @@ export class TestClient implements Disposable {
     this.socket.receiveClose()
   }
 
-  /** Frames that this client wrote and that the node still holds. */
+  /** Bytes of this client's request frames that the node still holds. */
   get heldBytes(): number {
     return this.memory.usedBytes
   }
 
-  /** Responses come in whenever; the fake socket says nothing. */
+  /** Polls for responses, because the fake socket has no write notification. */
   #pollLater(): void {
     if (this.#waiting.size === 0) return
     setImmediate(() => {

@@ -9,20 +9,20 @@ const VERSION = 17
 
 export interface FollowerAsk {
   readonly maxWaitMs?: number
-  /** Of an incremental session, with `sessionEpoch`. */
+  /** The id of an incremental session; use with `sessionEpoch`. */
   readonly sessionId?: number
   readonly sessionEpoch?: number
   readonly more?: Partial<FetchRequestTopicPartition>
 }
 
-/** Another broker that replicates from the node under test, as far as the node can see it. */
+/** A fake follower broker that fetches from the node under test. */
 export class TestFollower implements Disposable {
   readonly id: number
   epoch: number
   readonly #node: TestNode
   readonly #client: TestClient
 
-  /** Registered with that broker epoch, and not fenced. */
+  /** Registers the follower, unfenced, with this broker epoch. */
   constructor(node: TestNode, id: number, epoch: number = 1) {
     this.id = id
     this.epoch = epoch
@@ -31,7 +31,7 @@ export class TestFollower implements Disposable {
     node.setBroker(id, { epoch })
   }
 
-  /** Asks for partition 0 of each topic from an offset on: it has everything below. */
+  /** Fetches partition 0 of each topic from an offset, which acknowledges all earlier records. */
   fetch(offsets: Readonly<Record<string, number>>, ask: FollowerAsk = {}): Promise<FetchResponse> {
     const { more = {}, ...fields } = ask
     const { id, epoch } = this
@@ -43,7 +43,7 @@ export class TestFollower implements Disposable {
     return this.#client.call(fetchApi, VERSION, { ...request, replicaId: -1, replicaState })
   }
 
-  /** One partition: the values it is given, or the error. */
+  /** Fetches one partition and returns its values or the error. */
   async read(topic: string, at: number, ask: FollowerAsk = {}): Promise<string> {
     const [partition] = partitionsOf(await this.fetch({ [topic]: at }, ask))
     if (partition === undefined) return 'nothing'
@@ -51,7 +51,7 @@ export class TestFollower implements Disposable {
     return errorCode === 0 ? values(records).join(' ') : `error ${errorCode}`
   }
 
-  /** A topic that the node does not know is given by its id. */
+  /** For a topic that the node does not know, `topic` is its id. */
   #idOf(topic: string): Uuid {
     return this.#node.image.topics.byName(topic)?.id ?? uuid(topic)
   }

@@ -61,7 +61,7 @@ import { TestClient } from './test-client.ts'
 export const NODE_ID: NodeId = nodeId(1)
 const CLUSTER_ID = '29QOjU-O7zyIhi_lXehRmg'
 
-/** As the table takes them: without their message types. */
+/** The data path handlers, with their message types erased. */
 const dataHandlers: readonly AnyHandler<NodeServices>[] = [
   produceHandler,
   fetchHandler,
@@ -78,29 +78,29 @@ export interface TestNodeOptions {
   readonly fetchLimits?: Partial<FetchLimits>
   readonly logLimits?: Partial<LogLimits>
   readonly slotsMax?: number
-  /** Nobody follows without them. */
+  /** The replication implementation. If absent, no partition is followed. */
   readonly followers?: Followers
-  /** Replicas in sync are what the metadata says without it. */
+  /** The controller for ISR changes. If absent, the ISR changes only through the metadata. */
   readonly controller?: BrokersController
-  /** An earlier node's directory: it starts on it. */
+  /** The directory of an earlier node to restart on. */
   readonly directory?: string
-  /** What the metadata knew of its partitions when it started. */
+  /** The partitions' directory assignments in the metadata at startup. */
   readonly places?: PartitionPlaces
 }
 
-/** A topic to be made. */
+/** A topic to create. */
 export interface TopicPlan {
   readonly partitions?: number
   readonly configs?: Readonly<Record<string, string>>
   /** In-sync replicas; this node alone by default. */
   readonly isr?: readonly number[]
-  /** Those in sync by default. */
+  /** Defaults to the ISR. */
   readonly replicas?: readonly number[]
 }
 
 /**
- * The data path of a node: real logs in a temporary directory, time that the test moves, metadata
- * that the test publishes. `dispose` checks that no lease is left.
+ * The data path of a node: real logs in a temporary directory, a manual clock, and metadata that the test
+ * publishes. `dispose` checks that no lease is leaked.
  */
 export class TestNode implements AsyncDisposable {
   readonly clock: ManualClock
@@ -215,7 +215,7 @@ export class TestNode implements AsyncDisposable {
       fetchSessions: this.sessions,
       producerIds,
     }
-    // Handlers of the data path reach nothing else.
+    // The data path handlers use no other services.
     this.services = data as unknown as NodeServices
   }
 
@@ -229,7 +229,7 @@ export class TestNode implements AsyncDisposable {
     return client
   }
 
-  /** Makes topics and waits until their logs are open; answers their ids by name. */
+  /** Creates topics, waits until their logs are open, and returns their ids by name. */
   async createTopics(plans: Readonly<Record<string, TopicPlan>>): Promise<Record<string, Uuid>> {
     const topics = Object.entries(plans).map(([name, plan]) => this.#topicOf(name, plan))
     this.publish(topics)
@@ -247,10 +247,7 @@ export class TestNode implements AsyncDisposable {
     this.publish([], [topic])
   }
 
-  /**
-   * What the metadata says of a topic changes; partitions keep what `change` leaves. Who is in sync is a
-   * replica.
-   */
+  /** Applies `change` to each partition of a topic in the metadata. ISR members are added to the replicas. */
   alterTopic(name: string, change: (partition: PartitionImage) => Partial<PartitionImage>): void {
     const topic = this.#image.topics.byName(name)
     assert(topic !== undefined, `there is no topic ${name}`)
@@ -264,7 +261,7 @@ export class TestNode implements AsyncDisposable {
     this.publish([{ ...topic, partitions }])
   }
 
-  /** What the metadata says of another broker; it is registered and not fenced unless `state` says so. */
+  /** Sets another broker's registration in the metadata. It is unfenced unless `state` says otherwise. */
   setBroker(id: number, state: Partial<BrokerRegistrationImage> = {}): void {
     const before = this.#image
     const { cluster } = before
@@ -326,7 +323,7 @@ export class TestNode implements AsyncDisposable {
     }
   }
 
-  /** Stops without a trace of an orderly end, as a crash does; the directory stays. */
+  /** Stops like a crash, without a clean shutdown. The directory is kept. */
   async crash(): Promise<void> {
     for (const client of this.#clients) client[Symbol.dispose]()
     this.#clients.length = 0
