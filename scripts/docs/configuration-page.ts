@@ -4,10 +4,18 @@ export const CONFIGURATION_PAGE = 'docs/configuration.md'
 
 const head = `# Configuration
 
-Keys, defaults and checks are Kafka's. \`samsa broker start\` reads a properties file, then environment variables
-(\`KAFKA_LOG_RETENTION_MS\` is \`log.retention.ms\`), then \`-o key=value\`; what comes later counts more. \`samsa dev\`
-reads \`-o\` alone. Over all of that go the values that clients set while a node runs: for all brokers, and over those
-for one. Topics and groups have configs of their own, and what they do not set is the broker's.
+Samsa uses Kafka's config keys, defaults and validation. A broker reads these sources, and later ones override earlier ones:
+
+1. The properties file.
+2. Environment variables: \`KAFKA_LOG_RETENTION_MS\` sets \`log.retention.ms\`.
+3. \`-o key=value\` on the command line.
+4. Dynamic configs for all brokers.
+5. Dynamic configs for this broker.
+
+\`samsa broker start\` uses all five; \`samsa dev\` skips the file and the environment. Topics and groups have their own
+configs, and inherit the broker's value for any that they do not set.
+
+## Changing configs at runtime
 
 \`\`\`sh
 samsa config alter --topic greetings retention.ms=3600000
@@ -15,41 +23,41 @@ samsa config alter --broker-defaults message.max.bytes=2000000
 samsa config alter --broker-logger 1 kafka.request.logger=DEBUG
 \`\`\`
 
-These take effect at once, and last: only the levels of loggers go with the process. Keys that say *start* below are
-read once. \`samsa config explain KEY\` tells the same as this page, and of every key that there is.
+Dynamic changes take effect immediately and survive a restart, except for logger levels. In the tables below, *dynamic*
+keys can be changed this way, and *restart* keys are read only at startup. A default that is a key name refers to that
+broker config. \`samsa config explain KEY\` describes any key, including those not listed here.
 `
 
 const foot = (count: number): string => `
-## Accepted, without effect
+## Keys that have no effect
 
-Kafka has ${count} more keys and configs. They are checked, stored and described as Kafka does, and do nothing here:
-\`samsa config explain\` lists them, and a node names those that it was started with. A name that Kafka does not have
-either is warned of.
+Samsa validates, stores and describes ${count} more Kafka keys, but does not use them. \`samsa config explain\` lists them,
+and a node logs those that are set when it starts. A key that Kafka does not have either is ignored with a warning.
 
-This page is made from the tables in \`packages/config/src/keys/\` by \`pnpm generate\`.
+This page is generated from \`packages/config/src/keys/\` by \`pnpm generate\`.
 `
 
-/** Bounds of an int and of a long say nothing. */
+/** Defaults equal to the largest int or long mean "unlimited". */
 const unbounded: readonly string[] = ['2147483647', '9223372036854775807']
 
 function defaultOf({ defaultText, isRequired, behind }: KeyDescription): string {
   if (behind.length > 0) return `\`${behind[0]}\``
-  if (isRequired) return 'to be set'
+  if (isRequired) return 'required'
   if (defaultText === null || defaultText === '') return ''
-  return unbounded.includes(defaultText) ? 'no bound' : defaultText.replaceAll(',', ', ')
+  return unbounded.includes(defaultText) ? 'unlimited' : defaultText.replaceAll(',', ', ')
 }
 
 function table(title: string, keys: readonly KeyDescription[]): string {
   const rows = keys.map((key) => {
-    const changes = key.update === 'read-only' ? 'start' : 'at once'
-    // What stands in for a topic's config is explained there.
-    const meaning = key.meaning.replace(/(?<= do not set \S+ themselves\.) .*/, '')
+    const changes = key.update === 'read-only' ? 'restart' : 'dynamic'
+    // For the broker default of a topic config, keep only the sentence that points to the topic config.
+    const meaning = key.meaning.replace(/(?<=^Default for the topic config \S+\.) .*/, '')
     return `| \`${key.name}\` | ${defaultOf(key)} | ${changes} | ${meaning} |\n`
   })
-  return `\n## ${title}\n\n| key | default | changes | |\n| --- | --- | --- | --- |\n${rows.join('')}`
+  return `\n## ${title}\n\n| Key | Default | Update | Description |\n| --- | --- | --- | --- |\n${rows.join('')}`
 }
 
-/** Every key in use, by what it is set for. */
+/** Renders all used keys, grouped by scope. */
 export function configurationPage(keys: readonly KeyDescription[]): string {
   // Kafka's internal keys are for tests.
   const used = keys.filter(({ isUsed, name }) => isUsed && !name.startsWith('internal.'))
@@ -58,14 +66,14 @@ export function configurationPage(keys: readonly KeyDescription[]): string {
   return [
     head,
     table(
-      'Topics',
+      'Topic configs',
       used.filter(({ scope }) => scope === 'topic'),
     ),
     table(
-      'Brokers',
+      'Broker configs',
       brokers.filter((key) => !isOurs(key)),
     ),
-    table("Brokers, Samsa's own", brokers.filter(isOurs)),
+    table('Samsa-specific broker configs', brokers.filter(isOurs)),
     foot(keys.filter(({ isUsed }) => !isUsed).length),
   ].join('')
 }

@@ -1,6 +1,6 @@
 export const COVERAGE_PAGE = 'docs/coverage.md'
 
-/** An API as the protocol's schemas know it. */
+/** An API as defined by the protocol schemas. */
 export interface KnownApi {
   readonly key: number
   readonly name: string
@@ -9,52 +9,55 @@ export interface KnownApi {
   readonly listeners: readonly string[]
 }
 
-/** An API as the handler table serves it. */
+/** The versions of an API that a handler supports. */
 export interface ServedApi {
   readonly versions: readonly [min: number, max: number]
   readonly advertised?: readonly [min: number, max: number]
 }
 
-const head = `# Coverage
+const head = `# Kafka feature and API coverage
 
-Every API of Kafka 4.3.1, and which versions a node serves: on the listeners for clients, and on those of controllers.
-**Planned** is what Kafka serves there and Samsa does not yet; **–** is what Kafka refuses there as well. This page is
-made from the handler tables by \`pnpm generate\`; ApiVersions advertises from the same tables, so what is not served
-is neither advertised nor answered: the connection closes, as Kafka's does.
+This page compares Samsa with Apache Kafka 4.3.1.
 
-| key | API | Kafka 4.3.1 | broker | controller |
+## Supported
+
+| Area | Features |
+| --- | --- |
+| Producing | All acks settings, idempotence, gzip, snappy, lz4 and zstd, headers, both timestamp types |
+| Consuming | Fetch sessions, long polling, offset lookup by time |
+| Consumer groups | The classic protocol, with static membership, cooperative rebalancing and committed offsets |
+| Administration | Topics, partitions, records, groups and offsets; configs of topics, brokers, groups and loggers; log directories, producers, feature levels, the metadata quorum, leader elections |
+| Storage | Kafka's formats for segments, indexes, leader epochs, producer snapshots and checkpoints; retention by time and size; log compaction; crash recovery |
+| Metadata | KRaft: a \`__cluster_metadata\` log with Kafka's records and snapshots |
+| [Clusters](clusters.md) | Replication with acks=all, \`min.insync.replicas\` and eligible leader replicas (KIP-966); failover of partitions, groups and the active controller; rack-aware placement |
+| [Dynamic quorum](operations/voters.md) | Adding, removing and replacing voters at runtime (KIP-853) |
+| [Reassignment](operations/moves.md) | Reassigning partitions between brokers, and changing the replication factor |
+| [Security](security.md) | TLS; SASL with PLAIN, SCRAM, OAUTHBEARER and delegation tokens; ACLs; client quotas |
+
+## Not supported
+
+| Feature | Behavior |
+| --- | --- |
+| Transactions | Planned. A transactional id gets an error that clients do not retry. Transactions in existing data are respected: \`read_committed\` stops at open ones and skips aborted ones. |
+| KIP-848 consumer groups, share groups, streams groups | Planned. Their feature levels stay 0. |
+| Client metrics | Subscriptions are stored and described, but no metrics are collected from clients. |
+| Kerberos, tiered storage, custom Java classes (login modules, authorizers, principal builders) | The node does not start if they are configured. |
+| Message formats 0 and 1 (before Kafka 0.11) | Producers cannot write them. In existing segments they can be read but are not replicated, and [log recovery](formats/segment.md#recovery-after-an-unclean-shutdown) fails with \`LOG_OLD_FORMAT\` if it finds one. |
+
+Metadata records of every type are replayed and kept, including those of planned features.
+
+## APIs
+
+The table shows the versions that Samsa supports on broker and controller listeners. **Planned** means that Kafka
+supports the API on that listener and Samsa does not yet; **–** means that Kafka does not either. An unsupported API is
+not advertised in ApiVersions, and a request for it closes the connection, as in Kafka.
+
+| Key | API | Kafka 4.3.1 | Broker | Controller |
 | --- | --- | --- | --- | --- |
 `
 
 const tail = `
-## What works
-
-- Producing: all acks settings, idempotence, gzip, snappy, lz4 and zstd, headers, timestamps of either kind.
-- Consuming: fetch sessions, long polls, look-ups by offset and time, classic consumer groups with static members and
-  cooperative rebalancing, committed offsets.
-- Administration: topics, partitions, records, groups and their offsets; configurations of topics, brokers, groups,
-  client metrics and loggers; log directories, producers, feature levels, the metadata quorum, elections and
-  reassignments.
-- Storage: segments, indexes, leader epochs, producer snapshots and checkpoints in Kafka's formats; retention by time and
-  size, compaction; recovery after a crash.
-- Metadata: a real \`__cluster_metadata\` log with Kafka's records and snapshots, read back at start.
-- [Clusters](clusters.md): a quorum of controllers; replication with acks=all, \`min.insync.replicas\` and eligible leader
-  replicas (KIP-966); fail-over of partitions, groups and the active controller; placement by racks.
-- [Voters](operations/voters.md) are added, removed and replaced while the cluster runs (KIP-853).
-- [Moves of partitions](operations/moves.md) between brokers, and changes of the replication factor.
-- [Security](security.md): TLS; SASL with PLAIN, SCRAM, OAUTHBEARER and delegation tokens; ACLs; client quotas.
-
-## What does not, or not yet
-
-- Kerberos and Java classes of your own (login modules, authorizers, principal builders) are refused at start.
-- Records of the message formats 0 and 1, which old data directories bring along, are read, and not copied to other nodes.
-- Transactions are planned: a transactional id gets an error that clients do not retry. Those that a data directory
-  brings along are respected: \`read_committed\` ends before open ones and leaves out aborted ones.
-- Consumer groups of the classic protocol (static members and cooperative rebalancing included). Groups of
-  KIP-848, share groups and streams groups are planned; their feature levels stay 0.
-- Topics may be created with \`cleanup.policy=compact\`; records without a key are refused there.
-- Configurations of client metrics are kept and described; clients are not asked for their metrics yet.
-- Records of every metadata type are replayed and kept, also where their APIs are planned.
+This page is generated from the handler tables by \`pnpm generate\`.
 `
 
 function range([min, max]: readonly [number, number]): string {
@@ -65,14 +68,14 @@ function status(api: KnownApi, listener: string, served: ServedApi | undefined):
   if (!api.listeners.includes(listener)) return '–'
   if (served === undefined) return 'planned'
   const { advertised } = served
-  const told = advertised === undefined ? '' : ` (advertised ${range(advertised)}, as Kafka does)`
-  return `${range(served.versions)}${told}`
+  const note = advertised === undefined ? '' : ` (advertised ${range(advertised)}, as Kafka does)`
+  return `${range(served.versions)}${note}`
 }
 
-/** What the listeners of one kind serve, by key. */
+/** The APIs that one kind of listener supports, by API key. */
 export type ServedApis = ReadonlyMap<number, ServedApi>
 
-/** Rows by API key. */
+/** Renders the page, with one row per API in key order. */
 export function coveragePage(
   apis: readonly KnownApi[],
   broker: ServedApis,

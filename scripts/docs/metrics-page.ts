@@ -2,36 +2,44 @@ import type { MetricsDescription } from '@samsa/broker'
 
 export const METRICS_PAGE = 'docs/metrics.md'
 
-const head = `# Watching a node
+const head = `# Metrics and health checks
 
-A node has an HTTP port for monitors where \`samsa.http.address\` gives it one: in the container image it is 9404, in
-\`samsa dev\` 9404 on localhost (with \`--port 0\` a free one, which the greeting tells). It answers from before the logs
-are loaded until the node has stopped.
+Set \`samsa.http.address\` to serve Prometheus metrics and health probes over HTTP. The container image uses port 9404.
+\`samsa dev\` uses 9404 on localhost or, with \`--port 0\`, a free port that it prints at startup. The port is open from
+before the logs are loaded until the node has stopped.
 
-| | |
+| Path | Response |
 | --- | --- |
-| \`/metrics\` | what is below, in Prometheus' text format |
-| \`/livez\` | 200; 503 once the node has failed and has to be started again |
-| \`/readyz\` | 200 while clients are served; else 503 and the reason |
+| \`/metrics\` | The metrics below, in the Prometheus text format |
+| \`/livez\` | 200, or 503 if the node has failed and must be restarted |
+| \`/readyz\` | 200 while the node serves clients, otherwise 503 with the reason |
+
+## Readiness
 
 \`\`\`sh
 curl localhost:9404/readyz
 \`\`\`
 
-says, while logs are checked after a crash:
+During log recovery after a crash, the response shows the progress:
 
 \`\`\`text
 {"status":"starting","reason":"loading logs: 12 of 400, 73400320 bytes checked","logs":{"found":400,"loaded":12,"checkedBytes":73400320}}
 \`\`\`
 
-A log directory that is lost is named there as well; the node stays ready for the partitions in the others.
-
-A node that serves adds its view of the quorum and of all partitions of the cluster. Neither makes it unready. Without a
-majority of the voters \`leader\` is null, and the counts are the last that the node knew:
+A ready node also reports the quorum, cluster-wide partition counts and any offline log directories. None of these makes
+it unready. Without a majority of the voters, \`leader\` is null and the counts are the last known values.
 
 \`\`\`text
 {"status":"ready","quorum":{"state":"follower","leader":1,"epoch":3},"offlinePartitions":0,"underReplicatedPartitions":52}
 \`\`\`
+
+## Grafana dashboards
+
+Samsa ships no dashboards of its own. Its metric names, labels and units are those of Apache Kafka with the Prometheus JMX
+exporter and its usual rules, so you can reuse existing Kafka dashboards and alerts. Samsa's tests check the series that
+Strimzi's Kafka and KRaft dashboards query. Panels that need one of the [missing metrics](#missing-metrics) stay empty.
+
+Strimzi's dashboards select series by labels that its Kubernetes setup adds. Elsewhere, add them in the scrape config:
 
 \`\`\`yaml
 # prometheus.yml
@@ -39,7 +47,7 @@ scrape_configs:
   - job_name: kafka
     static_configs:
       - targets: ['localhost:9404']
-        labels: # Strimzi's boards select by these; in its Kubernetes clusters the scrape adds them
+        labels:
           namespace: kafka
           strimzi_io_cluster: my-cluster
           strimzi_io_name: my-cluster-kafka
@@ -47,30 +55,32 @@ scrape_configs:
           container: kafka
 \`\`\`
 
-Names, labels and units are those that Apache Kafka has behind Prometheus' JMX exporter with the usual rules, so boards
-and alerts made for it find their series; those of Strimzi have been tried. What begins with \`samsa_\` is our own.
-Counters hold for the life of the process, those of a topic for as long as it is there. Rates, means and shares are of
-the last half minute at least, quantiles of the last one or two minutes, or of the time between two scrapes where that is
-longer. Garbage collections and the lag of the event loop are watched from the first scrape on.
+## How metrics are measured
 
-A scrape of 4,000 partitions has 40,000 series in 3.1 MB. It takes 30 ms of the event loop, never more than one at a
-time (\`pnpm bench micro scrape\`, 2 cores, AMD).
+- Metrics that start with \`samsa_\` are specific to Samsa.
+- Counters reset when the process restarts. A topic's counters are removed with the topic.
+- Rates, averages and ratios cover at least the last 30 seconds.
+- Quantiles cover the last one to two minutes, or the time between two scrapes if that is longer.
+- Garbage collection and event loop delay are measured from the first scrape.
+
+With 4,000 partitions, a scrape has 40,000 series (3.1 MB) and uses 30 ms of event loop time, in slices of at most 1 ms
+(\`pnpm bench micro scrape\`, 2 AMD cores).
 `
 
-/** Series that people look for, and what they wait for. */
+/** Series that Kafka dashboards query but Samsa does not expose. */
 const absent = `
-## What is not there
+## Missing metrics
 
-| series | comes from, or waits for |
+| Metric | Source or status |
 | --- | --- |
-| \`container_memory_usage_bytes\`, \`container_cpu_usage_seconds_total\`, \`container_last_seen\` | Kubernetes (cAdvisor) |
-| \`kubelet_volume_stats_available_bytes\`, \`kubelet_volume_stats_capacity_bytes\` | Kubernetes (kubelet); elsewhere \`samsa_log_directory_free_bytes\` says the same |
-| \`kafka_topic_…\`, \`kafka_consumergroup_…\`, \`kafka_broker_info\`: offsets and lag by group | kafka_exporter, a program of its own |
-| \`kafka_server_replicafetchermanager_…\` other than \`maxlag\` | not counted yet |
-| \`kafka_server_raftmetrics_election_latency_avg\` | not measured yet |
-| \`kafka_server_raftchannelmetrics_…\`, \`kafka_server_raftmetrics_fetch_records_rate\` with several voters | not counted yet |
-| \`kafka_coordinator_transaction_…\` | transactions |
-| \`…_count_total\` | the JMX exporter from 1.0 on, for what earlier ones call \`…_count\`, as Samsa does |
+| \`container_memory_usage_bytes\`, \`container_cpu_usage_seconds_total\`, \`container_last_seen\` | From Kubernetes (cAdvisor) |
+| \`kubelet_volume_stats_available_bytes\`, \`kubelet_volume_stats_capacity_bytes\` | From Kubernetes (kubelet); elsewhere use \`samsa_log_directory_free_bytes\` |
+| \`kafka_topic_…\`, \`kafka_consumergroup_…\`, \`kafka_broker_info\`: offsets and consumer lag | From kafka_exporter, a separate program |
+| \`kafka_server_replicafetchermanager_…\` other than \`maxlag\` | Not measured yet |
+| \`kafka_server_raftmetrics_election_latency_avg\` | Not measured yet |
+| \`kafka_server_raftchannelmetrics_…\`, \`kafka_server_raftmetrics_fetch_records_rate\` with several voters | Not measured yet |
+| \`kafka_coordinator_transaction_…\` | Transactions are not supported yet |
+| \`…_count_total\` | The name since JMX exporter 1.0. Samsa uses \`…_count\`, like earlier exporters |
 `
 
 function table(described: readonly MetricsDescription[]): string {
@@ -78,14 +88,14 @@ function table(described: readonly MetricsDescription[]): string {
     const by = labels.map((label) => `\`${label}\``).join(', ')
     return families.map(({ help, name, type }) => `| \`${name}\` | ${type} | ${by} | ${help} |\n`)
   })
-  return `\n| series | type | labels | |\n| --- | --- | --- | --- |\n${rows.join('')}`
+  return `\n| Metric | Type | Labels | Description |\n| --- | --- | --- | --- |\n${rows.join('')}`
 }
 
-/** Every series of `/metrics`, by what it is about. */
+/** Renders every metric of `/metrics`, grouped by section. */
 export function metricsPage(described: readonly MetricsDescription[]): string {
   const sections = Map.groupBy(described, ({ title }) => title)
   const text = [...sections].map(([title, families]) => `\n## ${title}\n${table(families)}`)
   const foot =
-    '\nThis page is made from `packages/broker/src/metrics/sections/` by `pnpm generate`.\n'
+    '\nThis page is generated from `packages/broker/src/metrics/sections/` by `pnpm generate`.\n'
   return [head, ...text, absent, foot].join('')
 }
