@@ -3,14 +3,14 @@ import { BrokerError } from '@samsa/base'
 /**
  * | code | meaning |
  * | --- | --- |
- * | `CLIENT_AUTHENTICATION_FAILED` | the SASL login or the TLS handshake failed; it is not tried again |
- * | `CLIENT_DISCONNECTED` | the connection ended before the answer came; whether the request was carried out is not known |
- * | `CLIENT_TIMED_OUT` | no answer within the time allowed; likewise not known |
- * | `CLIENT_UNSUPPORTED` | broker and client have no version of the API in common |
- * | `CLIENT_BAD_RESPONSE` | what came is not an answer to what was asked |
- * | `CLIENT_CLOSED` | this client was closed before it was done |
+ * | `CLIENT_AUTHENTICATION_FAILED` | SASL authentication or the TLS handshake failed; not retried |
+ * | `CLIENT_DISCONNECTED` | the connection closed before the response; the request may have taken effect |
+ * | `CLIENT_TIMED_OUT` | no response within the timeout; the request may have taken effect |
+ * | `CLIENT_UNSUPPORTED` | the broker and the client have no API version in common |
+ * | `CLIENT_BAD_RESPONSE` | the response is malformed or does not match the request |
+ * | `CLIENT_CLOSED` | the client was closed before the operation finished |
  * | `CLIENT_NO_OFFSET` | a partition has no committed offset, and `offsetReset` is `none` |
- * | `CLIENT_REFUSED` | the broker answered with an error that will not go away by asking again |
+ * | `CLIENT_REFUSED` | the broker returned an error that a retry will not fix |
  */
 export type ClientFailure =
   | 'CLIENT_AUTHENTICATION_FAILED'
@@ -22,11 +22,11 @@ export type ClientFailure =
   | 'CLIENT_NO_OFFSET'
   | 'CLIENT_REFUSED'
 
-/** Why a request of the client came to nothing. */
+/** A failed client operation. */
 export class ClientError extends BrokerError {
   override readonly name = 'ClientError'
   readonly code: ClientFailure
-  /** Kafka's error code where the broker gave one; 0 otherwise. */
+  /** Kafka's error code if the broker returned one, otherwise 0. */
   readonly errorCode: number
 
   constructor(code: ClientFailure, message: string, errorCode: number = 0, options?: ErrorOptions) {

@@ -11,7 +11,7 @@ import { AbortedBatches } from '../src/consumer/aborted-batches.ts'
 const tools = { checksum: createChecksum(), compression: createCompression() }
 const record = { key: null, value: null, timestamp: 0 }
 
-/** One record at an offset: `+7` in a transaction of producer 7, `7` outside, `c7` and `a7` its end. */
+/** A one-record batch: `+7` is in a transaction of producer 7, `7` is outside one, `c7` commits and `a7` aborts. */
 function batchAt(baseOffset: number, what: string): BatchView {
   const producerId = Number(what.slice(-1))
   const fields = { baseOffset, producerId, producerEpoch: 0 }
@@ -22,7 +22,7 @@ function batchAt(baseOffset: number, what: string): BatchView {
   return new BatchView(buildBatch(tools, { ...fields, isTransactional: what[0] === '+' }, [record]))
 }
 
-test('from an aborted transaction on its producer is left out, up to its marker', () => {
+test("a producer's transactional batches are skipped from the aborted transaction's start to its marker", () => {
   const log = ['+7', 'c7', '+7', '+8', '7', '+7', 'a7', '+7', 'c8', 'c7', '+8', 'a8']
   const told = [
     { producerId: 8, firstOffset: 10, unknownTaggedFields: null },
@@ -33,6 +33,6 @@ test('from an aborted transaction on its producer is left out, up to its marker'
   expect(leftOut.filter((offset) => log[offset]!.startsWith('+'))).toEqual([2, 5, 10])
 })
 
-test('an answer that says nothing of transactions leaves nothing out', () => {
+test('a response without aborted transactions skips nothing', () => {
   expect(new AbortedBatches(null).has(batchAt(0, '+7'))).toBe(false)
 })

@@ -15,7 +15,7 @@ function told(topicId: Uuid, leaderEpoch: number, leaderId: number): MetadataRes
   return metadataResponse({ topics: [metadataResponseTopic({ name: 't', topicId, partitions })] })
 }
 
-test('a broker that knows only an older leader of a partition is not believed', () => {
+test('metadata with an older leader epoch is ignored', () => {
   const metadata = new ClusterMetadata()
   metadata.apply(told(first!, 4, 1))
   metadata.apply(told(first!, 3, 2))
@@ -24,7 +24,7 @@ test('a broker that knows only an older leader of a partition is not believed', 
   expect(metadata.leaderOf('t', 0)).toBe(-1)
 })
 
-test('a topic that was made anew begins with its first leader epoch', () => {
+test('a recreated topic restarts at its first leader epoch', () => {
   const metadata = new ClusterMetadata()
   metadata.apply(told(first!, 4, 1))
   metadata.apply(told(second!, 0, 2))

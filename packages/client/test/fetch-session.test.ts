@@ -22,7 +22,7 @@ const named = ({ topics }: SessionRequest): string[] =>
 const forgotten = ({ forgottenTopicsData }: SessionRequest): string[] =>
   forgottenTopicsData.flatMap(({ topic, partitions }) => partitions.map((one) => `${topic}-${one}`))
 
-/** What a broker makes of the requests: the partitions it would answer for. */
+/** Models the broker's side of the session: the partitions that it would fetch. */
 class BrokerSession {
   readonly offsets: Map<string, number> = new Map()
 
@@ -40,7 +40,7 @@ class BrokerSession {
 }
 
 describe('fetch session', () => {
-  test('the first request names everything, the next ones only what has changed', () => {
+  test('the first request lists all partitions, and later ones only changes', () => {
     const session = new FetchSession(1000)
     const first = session.next([at('t', 0, 5), at('t', 1, 7)])
     expect([first.sessionId, first.sessionEpoch]).toEqual([0, 0])
@@ -52,7 +52,7 @@ describe('fetch session', () => {
     expect(forgotten(second)).toEqual([])
   })
 
-  test('a new leader epoch is told, so that a leader that was deposed refuses', () => {
+  test('a new leader epoch is sent, so that a deposed leader rejects the fetch', () => {
     const session = new FetchSession(1000)
     session.next([at('t', 0, 5, 3), at('t', 1, 7, 3)])
     session.onResponse(ErrorCode.NONE, 42)
@@ -71,7 +71,7 @@ describe('fetch session', () => {
     expect(forgotten(request)).toEqual(['u-1'])
   })
 
-  test('a broker that opens no session is told everything each time', () => {
+  test('if the broker opens no session, every request lists all partitions', () => {
     const session = new FetchSession(1000)
     for (let round = 0; round < 3; round++) {
       const request = session.next([at('t', 0, 5)])
@@ -82,20 +82,20 @@ describe('fetch session', () => {
   })
 
   test.each([
-    [ErrorCode.FETCH_SESSION_ID_NOT_FOUND, 0],
-    [ErrorCode.INVALID_FETCH_SESSION_EPOCH, 42],
-  ])('after error %i it begins anew', (errorCode, sessionId) => {
+    ['FETCH_SESSION_ID_NOT_FOUND', 0],
+    ['INVALID_FETCH_SESSION_EPOCH', 42],
+  ] as const)('%s restarts the session', (errorName, sessionId) => {
     const session = new FetchSession(1000)
     session.next([at('t', 0, 5)])
     session.onResponse(ErrorCode.NONE, 42)
     session.next([at('t', 0, 5)])
-    expect(session.onResponse(errorCode, 0)).toBe(false)
+    expect(session.onResponse(ErrorCode[errorName], 0)).toBe(false)
     const request = session.next([at('t', 0, 5)])
     expect([request.sessionId, request.sessionEpoch]).toEqual([sessionId, 0])
     expect(named(request)).toEqual(['t-0@5'])
   })
 
-  test('after any sequence of requests, answers and losses the broker knows what is wanted', () => {
+  test("after any sequence of requests, responses and losses, the broker's session has the wanted partitions", () => {
     const position = fc.record({
       topic: fc.constantFrom('t', 'u'),
       partition: fc.nat(3),

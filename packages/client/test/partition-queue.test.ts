@@ -31,7 +31,7 @@ const sequencesOf = (batch: ProducerBatch): [number, number, number] => {
 }
 
 describe('partition queue', () => {
-  test('sequences go on after a batch that was delivered', () => {
+  test('sequence numbers continue after a delivered batch', () => {
     const queue = newQueue()
     append(queue, 3)
     const first = queue.take(identity)!
@@ -41,7 +41,7 @@ describe('partition queue', () => {
     expect(sequencesOf(queue.take(identity)!)).toEqual([7, 3, 2])
   })
 
-  test('only one batch is under way, and one that is tried again comes first, unchanged', () => {
+  test('only one batch is in flight, and a retried batch is sent first and unchanged', () => {
     const queue = newQueue(300)
     append(queue, 6)
     const first = queue.take(identity)!
@@ -55,7 +55,7 @@ describe('partition queue', () => {
     expect(Buffer.from(again.bytes)).toEqual(bytes)
   })
 
-  test('a batch that was refused leaves its sequences to the next one', () => {
+  test('the next batch reuses the sequence numbers of a rejected batch', () => {
     const queue = newQueue(300)
     append(queue, 4)
     const first = queue.take(identity)!
@@ -63,7 +63,7 @@ describe('partition queue', () => {
     expect(sequencesOf(queue.take(identity)!)[1]).toBe(sequencesOf(first)[1])
   })
 
-  test('with another producer id sequences begin at 0', () => {
+  test('sequence numbers restart at 0 for a new producer ID', () => {
     const queue = newQueue()
     append(queue, 3)
     queue.onDelivered(queue.take(identity)!)
@@ -71,7 +71,7 @@ describe('partition queue', () => {
     expect(sequencesOf(queue.take({ producerId: 8, producerEpoch: 0 })!)).toEqual([8, 0, 1])
   })
 
-  test('no batch is larger than allowed, unless one record is', () => {
+  test('no batch exceeds the size limit, unless a single record does', () => {
     const queue = newQueue(500)
     append(queue, 20)
     let records = 0

@@ -11,7 +11,7 @@ const partitionsLedBy = (...leaders: readonly number[]) =>
     inSyncReplicas: [1],
   }))
 
-test('records without a key go where a leader is, and on from a partition that loses its own', () => {
+test('records without a key go to partitions with a leader, and switch when theirs loses its leader', () => {
   let drawnCount = 0
   const partitioner = new Partitioner({ integer: (below) => drawnCount++ % below } as Random, 100)
   const drawn = (...leaders: readonly number[]): number[] => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { type Assignment, type Placement, planMoves } from '../src/index.ts'
 
-/** As a controller places them: round robin, from another broker for each topic. */
+/** Assigns replicas as a controller does: round robin, starting at a different broker for each topic. */
 function striped(ids: readonly number[], topics: number, partitions: number, factor: number) {
   return Array.from({ length: topics * partitions }, (_, at): Assignment => ({
     topic: `topic-${Math.floor(at / partitions)}`,
@@ -27,11 +27,11 @@ const led = (all: readonly Assignment[], ids: readonly number[]) =>
   ids.map((id) => all.filter(({ replicas }) => replicas[0] === id).length)
 const spread = (counts: readonly number[]) => Math.max(...counts) - Math.min(...counts)
 
-describe('a plan for brokers that leave', () => {
+describe('a plan for leaving brokers', () => {
   const ids = [0, 1, 2, 3, 4, 5]
   const assignments = striped(ids, 5, 12, 3)
 
-  test('empties them, keeps the replication factor, and evens out replicas and leaders', () => {
+  test('empties them, keeps the replication factor, and balances replicas and leaders', () => {
     const end = after({ assignments, brokers: plain(...ids), leaving: [4, 5] })
     expect(held(end, [4, 5])).toEqual([0, 0])
     expect(end.every(({ replicas }) => new Set(replicas).size === 3)).toBe(true)
@@ -39,7 +39,7 @@ describe('a plan for brokers that leave', () => {
     expect(spread(led(end, [0, 1, 2, 3]))).toBeLessThanOrEqual(2)
   })
 
-  test('copies no replica but theirs', () => {
+  test('copies only their replicas', () => {
     const { moves } = planMoves({ assignments, brokers: plain(...ids), leaving: [5] })
     expect(moves).toHaveLength(30)
     for (const { from, replicas } of moves) {
@@ -47,18 +47,18 @@ describe('a plan for brokers that leave', () => {
     }
   })
 
-  test('keeps every partition in three racks, though one broker then holds more', () => {
+  test('keeps every partition in three racks, even though one broker then holds more', () => {
     const end = after({ assignments, brokers: inThreeRacks(...ids), leaving: [5] })
     expect(held(end, ids)).toEqual([30, 30, 60, 30, 30, 0])
   })
 
-  test('does with fewer racks where a whole rack leaves', () => {
+  test('uses fewer racks if a whole rack leaves', () => {
     const end = after({ assignments, brokers: inThreeRacks(...ids), leaving: [2, 5] })
     expect(held(end, [2, 5])).toEqual([0, 0])
     expect(end.every(({ replicas }) => new Set(replicas.map((id) => id % 3)).size === 2)).toBe(true)
   })
 
-  test('names the partitions for which too few brokers would be left, and moves the others', () => {
+  test('reports partitions for which too few brokers would remain, and reassigns the others', () => {
     const wide = { topic: 'wide', partition: 0, replicas: [0, 1, 2] }
     const narrow = { topic: 'narrow', partition: 0, replicas: [2, 0] }
     expect(
@@ -66,16 +66,16 @@ describe('a plan for brokers that leave', () => {
     ).toEqual({ moves: [{ ...narrow, replicas: [1, 0], from: [2, 0] }], stranded: [wide] })
   })
 
-  test('gives nothing to a broker that is not named, and takes nothing from it', () => {
+  test('leaves an unlisted broker unchanged', () => {
     const end = after({ assignments, brokers: plain(1, 2, 3, 4, 5), leaving: [5] })
     expect(held(end, [0, 5])).toEqual([30, 0])
   })
 })
 
-describe('a plan for brokers that join', () => {
+describe('a plan for joining brokers', () => {
   const assignments = striped([0, 1, 2], 5, 12, 3)
 
-  test('gives them their share of every topic and of the leaders, and then has no more to do', () => {
+  test('gives them a fair share of every topic and of the leaders, after which a new plan is empty', () => {
     const placement = { assignments, brokers: plain(0, 1, 2, 3), joining: [3] }
     const end = after(placement)
     expect(held(end, [0, 1, 2, 3])).toEqual([45, 45, 45, 45])
@@ -86,12 +86,12 @@ describe('a plan for brokers that join', () => {
     expect(planMoves({ ...placement, assignments: end }).moves).toEqual([])
   })
 
-  test('takes from their own rack where any other would cost a partition a rack', () => {
+  test("takes replicas from their own rack if any other move would reduce a partition's racks", () => {
     const end = after({ assignments, brokers: inThreeRacks(0, 1, 2, 3), joining: [3] })
     expect(held(end, [0, 1, 2, 3])).toEqual([30, 60, 60, 30])
   })
 
-  test('hands them all of a broker that leaves at the same time', () => {
+  test('gives them all replicas of a broker that leaves at the same time', () => {
     const end = after({ assignments, brokers: plain(0, 1, 2, 3), leaving: [0], joining: [3] })
     expect(held(end, [0, 1, 2, 3])).toEqual([0, 60, 60, 60])
   })

@@ -17,23 +17,23 @@ const textOf = (assigned: ReturnType<typeof assignRanges>): Record<string, strin
   )
 
 describe('range assignor', () => {
-  test('partitions are given in ranges, and the first members get one more', () => {
+  test('partitions are assigned in ranges, and the first members get one more', () => {
     const members = [member('b', ['t', 'u']), member('a', ['t', 'u'])]
     const assigned = assignRanges(members, new Map(Object.entries({ t: 3, u: 1 })))
     expect(textOf(assigned)).toEqual({ a: 't0 t1 u0', b: 't2' })
   })
 
-  test('static members come first, by their own names', () => {
+  test('static members come first, sorted by instance ID', () => {
     const members = [member('a', ['t']), member('z', ['t'], 'i1'), member('y', ['t'], 'i2')]
     const assigned = assignRanges(members, new Map([['t', 3]]))
     expect(textOf(assigned)).toEqual({ z: 't0', y: 't1', a: 't2' })
   })
 
-  test('a topic that does not exist gives nothing, and its members keep an entry', () => {
+  test('an unknown topic assigns nothing, and its members still have an entry', () => {
     expect(textOf(assignRanges([member('a', ['gone'])], new Map()))).toEqual({ a: '' })
   })
 
-  test('every partition of a wanted topic has one owner that wants it, shares differ by one at most', () => {
+  test('every partition of a subscribed topic has one subscribed owner, and shares differ by at most one', () => {
     const topic = fc.constantFrom('t', 'u', 'v')
     const subscriptions = fc.array(fc.uniqueArray(topic), { minLength: 1, maxLength: 8 })
     const counts = fc.record({ t: fc.nat(20), u: fc.nat(20), v: fc.nat(20) })

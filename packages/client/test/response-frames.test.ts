@@ -18,7 +18,7 @@ function reading(): {
   return { frames, receive }
 }
 
-test('the memory of a frame takes another one only after it was recycled, and only one', () => {
+test("a frame's buffer is reused only after it was recycled, and only once", () => {
   const { frames, receive } = reading()
   const first = receive(50_000, 1)
   expect(receive(50_000, 2).buffer).not.toBe(first.buffer)
@@ -28,13 +28,13 @@ test('the memory of a frame takes another one only after it was recycled, and on
   expect(receive(30_000, 5).buffer).not.toBe(first.buffer)
 })
 
-test('a frame that is larger than the recycled one arrives whole', () => {
+test('a frame that is larger than the recycled buffer arrives intact', () => {
   const { frames, receive } = reading()
   frames.recycle(receive(50_000, 1))
   expect(receive(3_000_000, 2)).toHaveLength(3_000_000)
 })
 
-test('the memory of a burst is given up when only small frames follow', () => {
+test('a large recycled buffer is dropped if only small frames follow', () => {
   const { frames, receive } = reading()
   const burst = receive(500_000, 1)
   frames.recycle(burst)

@@ -27,20 +27,20 @@ import { anywhere, atController } from './places.ts'
 /** Allows or denies one operation to one principal. */
 export interface Acl {
   readonly resourceType: keyof typeof aclResourceTypes
-  /** A literal `*` stands for all; the cluster is `kafka-cluster`. */
+  /** A literal `*` matches all resources. The cluster's name is `kafka-cluster`. */
   readonly resourceName: string
   readonly patternType: keyof typeof aclPatternTypes
-  /** `User:alice`, or `User:*`. */
+  /** The principal, such as `User:alice` or `User:*`. */
   readonly principal: string
-  /** An IP address, or `*`. */
+  /** The client's IP address, or `*` for any. */
   readonly host: string
   readonly operation: keyof typeof aclOperations
   readonly permission: keyof typeof aclPermissions
 }
 
-/** An absent field matches all. An `Acl` is the filter for itself. */
+/** An ACL filter, in which an omitted field matches everything. An `Acl` is a filter that matches itself. */
 export interface AclFilter extends Partial<Omit<Acl, 'patternType'>> {
-  /** `match` finds all that apply to `resourceName`: literal, wildcard and prefixed. */
+  /** `match` finds all ACLs that apply to `resourceName`: literal, wildcard and prefixed. */
   readonly patternType?: Acl['patternType'] | 'match'
 }
 
@@ -104,7 +104,7 @@ export function deleteAcls(
       const request = deleteAclsRequest({ filters: asked.map(wireFilter) })
       const version = connection.versionOf(deleteAclsApi)
       const { filterResults } = await connection.send(deleteAclsApi, version, request)
-      // A filter has failed where one of its ACLs could not be deleted.
+      // A filter counts as failed if any of its matching ACLs could not be deleted.
       const results = filterResults.map((result) => ({
         ...result,
         ...result.matchingAcls.find(({ errorCode }) => errorCode !== ErrorCode.NONE),
@@ -156,6 +156,6 @@ function nameOf<Name extends string>(codes: Readonly<Record<Name, number>>, code
   const known = Object.keys(codes).join(', ')
   throw new ClientError(
     'CLIENT_UNSUPPORTED',
-    `An ACL has the code ${code}, which is none of ${known}.`,
+    `An ACL has the unknown code ${code}; the known values are ${known}.`,
   )
 }

@@ -92,8 +92,8 @@ import { describeTopics, listTopics, type TopicDescription } from './topics.ts'
 import { addRaftVoter, type NewVoter, removeRaftVoter, type VoterKey } from './voters.ts'
 
 /**
- * Administration of a cluster. What is asked for several items has an outcome for each: one that is wrong
- * spoils no other. `allOf` and `valueOf` give values or throw.
+ * The admin client. Methods that take several items return one outcome per item, so that one failure does not
+ * affect the others. `allOf` and `valueOf` unwrap outcomes or throw.
  */
 export class Admin {
   readonly #cluster: Cluster
@@ -102,12 +102,15 @@ export class Admin {
     this.#cluster = new Cluster({ ...options, allowsTopicCreation: false })
   }
 
-  /** Connects to any broker. Rejects where none answers, instead of trying again as requests do. */
+  /** Connects to any broker. Unlike requests, this rejects without retrying if no broker responds. */
   async connect(): Promise<void> {
     await this.#cluster.anyBroker()
   }
 
-  /** For a client without a login: the SASL mechanisms of a listener that insists on one, else none. */
+  /**
+   * For a client without SASL credentials: the mechanisms that the listener requires; empty if it needs no
+   * authentication.
+   */
   requiredMechanisms(): Promise<readonly string[]> {
     return requiredMechanisms(this.#cluster)
   }
@@ -120,25 +123,28 @@ export class Admin {
     return describeTopics(this.#cluster, names)
   }
 
-  /** Fresh from a broker; waits while the topic is not there, or a partition has no leader. */
+  /** Fetches fresh metadata for a topic. Waits until the topic exists and all its partitions have a leader. */
   async describeTopic(name: string): Promise<KnownTopic> {
     await this.#cluster.topic(name)
-    return withRetries(`metadata of ${name}`, this.#cluster.settings, async () => {
+    return withRetries(`Metadata for ${name}`, this.#cluster.settings, async () => {
       await this.#cluster.refresh()
       const topic = await this.#cluster.topic(name)
       if (topic.partitions.every(({ leaderId }) => leaderId >= 0)) return topic
-      throw new ClientError('CLIENT_TIMED_OUT', `${name} has a partition without a leader.`)
+      throw new ClientError('CLIENT_TIMED_OUT', `topic ${name} has a partition without a leader.`)
     })
   }
 
-  /** Resolves when every partition has a leader. Rejects with CLIENT_REFUSED (TOPIC_ALREADY_EXISTS, …). */
+  /**
+   * Creates a topic and waits until every partition has a leader. Rejects with CLIENT_REFUSED
+   * (TOPIC_ALREADY_EXISTS, …).
+   */
   async createTopic(topic: NewTopic): Promise<KnownTopic> {
     const created = await this.createTopics([topic])
     valueOf(created.get(topic.name)!)
     return this.describeTopic(topic.name)
   }
 
-  /** Does not wait for leaders. */
+  /** Creates topics without waiting for their leaders. */
   createTopics(
     topics: readonly NewTopic[],
     options?: ChangeOptions,
@@ -162,12 +168,12 @@ export class Admin {
     return deleteTopics(this.#cluster, names)
   }
 
-  /** The offsets at which the partitions begin from now on, in the order asked for. */
+  /** Deletes records and returns the partitions' new log start offsets, in input order. */
   deleteRecords(partitions: readonly RecordsToDelete[]): Promise<readonly Outcome<number>[]> {
     return deleteRecords(this.#cluster, partitions)
   }
 
-  /** In the order asked for; one request for each leader. */
+  /** Looks up offsets with one request per leader. Outcomes are in input order. */
   listOffsets(
     queries: readonly OffsetQuery[],
     isolationLevel?: IsolationLevel,
@@ -175,19 +181,19 @@ export class Admin {
     return listOffsets(this.#cluster, queries, isolationLevel)
   }
 
-  /** Offset after the last record that is committed. */
+  /** The offset after the partition's last committed record. */
   endOffset(partition: TopicPartition): Promise<number> {
     return offsetFor(this.#cluster, partition, LATEST)
   }
 
-  /** In the order asked for. */
+  /** Outcomes are in input order. */
   describeConfigs(
     queries: readonly ConfigQuery[],
   ): Promise<readonly Outcome<readonly ConfigEntry[]>[]> {
     return describeConfigs(this.#cluster, queries)
   }
 
-  /** In the order given. What is not named stays as it is. */
+  /** Changes only the named configs. Outcomes are in input order. */
   alterConfigs(
     changes: readonly ConfigChange[],
     options?: ChangeOptions,
@@ -199,7 +205,7 @@ export class Admin {
     return describeClientQuotas(this.#cluster, filter)
   }
 
-  /** In the order given. Quotas that are not named stay as they are. */
+  /** Changes only the named quotas. Outcomes are in input order. */
   alterClientQuotas(
     changes: readonly QuotaChange[],
     options?: ChangeOptions,
@@ -207,17 +213,17 @@ export class Admin {
     return alterClientQuotas(this.#cluster, changes, options)
   }
 
-  /** As one broker has them; a change reaches all brokers a moment after it was made. */
+  /** Returns one broker's view of the ACLs. A change takes a moment to reach all brokers. */
   describeAcls(filter: AclFilter = {}): Promise<readonly Acl[]> {
     return describeAcls(this.#cluster, filter)
   }
 
-  /** In the order given. An ACL that exists already is a success. */
+  /** Creating an ACL that already exists succeeds. Outcomes are in input order. */
   createAcls(acls: readonly Acl[]): Promise<readonly Outcome<void>[]> {
     return createAcls(this.#cluster, acls)
   }
 
-  /** For each filter the ACLs that it deleted. The empty filter deletes all. */
+  /** Returns the deleted ACLs for each filter. An empty filter deletes all ACLs. */
   deleteAcls(filters: readonly AclFilter[]): Promise<readonly Outcome<readonly Acl[]>[]> {
     return deleteAcls(this.#cluster, filters)
   }
@@ -230,7 +236,7 @@ export class Admin {
     return describeGroups(this.#cluster, groupIds)
   }
 
-  /** With their offsets; only groups without members. */
+  /** Deletes groups and their offsets. Fails for a group that has members. */
   deleteGroups(groupIds: readonly string[]): Promise<Outcomes<void>> {
     return deleteGroups(this.#cluster, groupIds)
   }
@@ -239,12 +245,12 @@ export class Admin {
     return listGroupOffsets(this.#cluster, groupIds)
   }
 
-  /** Committed offsets beside the ends of their partitions. */
+  /** Returns each group's committed offsets, with the partitions' end offsets and the lag. */
   groupLag(groupIds: readonly string[]): Promise<Outcomes<readonly PartitionLag[]>> {
     return groupLag(this.#cluster, groupIds)
   }
 
-  /** Commits in the place of a group's members, of which there must be none. */
+  /** Commits offsets on behalf of a group, which must have no members. */
   alterGroupOffsets(
     groupId: string,
     offsets: readonly OffsetToCommit[],
@@ -268,12 +274,12 @@ export class Admin {
     return deleteGroupOffsets(this.#cluster, groupId, partitions)
   }
 
-  /** Of all users. */
+  /** Lists the SCRAM credentials of all users. */
   describeScramCredentials(): Promise<readonly ScramCredentialInfo[]> {
     return describeScramCredentials(this.#cluster)
   }
 
-  /** By user; Kafka takes one change for each. */
+  /** Outcomes are keyed by user. Kafka accepts only one change per user in a request. */
   alterScramCredentials(changes: readonly ScramChange[]): Promise<Outcomes<void>> {
     return alterScramCredentials(this.#cluster, changes)
   }
@@ -282,27 +288,27 @@ export class Admin {
     return describeCluster(this.#cluster, query)
   }
 
-  /** For a broker that is gone for good. One that is not registered is a success. */
+  /** Unregisters a decommissioned broker. Succeeds if the broker is not registered. */
   unregisterBroker(brokerId: number): Promise<void> {
     return unregisterBroker(this.#cluster, brokerId)
   }
 
-  /** In the order given. A partition that its first replica leads already is a success. */
+  /** Succeeds for a partition that its preferred replica already leads. Outcomes are in input order. */
   electPreferredLeaders(partitions: readonly TopicPartition[]): Promise<readonly Outcome<void>[]> {
     return electLeaders(this.#cluster, 'preferred', partitions)
   }
 
-  /** In the order given. Can lose records. A partition that has a leader already is a success. */
+  /** Can lose records. Succeeds for a partition that already has a leader. Outcomes are in input order. */
   electUncleanLeaders(partitions: readonly TopicPartition[]): Promise<readonly Outcome<void>[]> {
     return electLeaders(this.#cluster, 'unclean', partitions)
   }
 
-  /** In the order given, from followers too. */
+  /** Returns where the log of each replica ends, leader or follower. Outcomes are in input order. */
   describeReplicaLogs(replicas: readonly Replica[]): Promise<readonly Outcome<ReplicaLogEnd>[]> {
     return describeReplicaLogs(this.#cluster, replicas)
   }
 
-  /** Begins or cancels moves, and does not wait for their end. In the order given. */
+  /** Starts or cancels reassignments without waiting for them to finish. Outcomes are in input order. */
   alterPartitionReassignments(
     moves: readonly NewReassignment[],
     options?: ReassignmentOptions,
@@ -310,14 +316,14 @@ export class Admin {
     return alterPartitionReassignments(this.#cluster, moves, options)
   }
 
-  /** The moves under way, of all partitions or of these; by topic and partition. */
+  /** Lists the reassignments in progress for the given partitions or for all, sorted by topic and partition. */
   listPartitionReassignments(
     partitions?: readonly TopicPartition[],
   ): Promise<readonly Reassignment[]> {
     return listPartitionReassignments(this.#cluster, partitions)
   }
 
-  /** All change, or none. Rejects with `RefusedError`, which has the controller's reason. */
+  /** Applies all updates or none. Rejects with a `RejectedError` that carries the controller's reason. */
   updateFeatures(updates: readonly FeatureUpdate[], options?: ChangeOptions): Promise<void> {
     return updateFeatures(this.#cluster, updates, options)
   }
@@ -326,12 +332,12 @@ export class Admin {
     return describeQuorum(this.#cluster)
   }
 
-  /** Gives a vote to a controller that has caught up. Resolves once that is committed. */
+  /** Adds a caught-up controller to the KRaft voters. Resolves once the change is committed. */
   addRaftVoter(voter: NewVoter): Promise<void> {
     return addRaftVoter(this.#cluster, voter)
   }
 
-  /** Resolves once that is committed. */
+  /** Removes a KRaft voter. Resolves once the change is committed. */
   removeRaftVoter(voter: VoterKey): Promise<void> {
     return removeRaftVoter(this.#cluster, voter)
   }
@@ -340,14 +346,14 @@ export class Admin {
     return describeFeatures(this.#cluster)
   }
 
-  /** By the brokers' ids. */
+  /** Outcomes are keyed by broker ID. */
   describeLogDirs(
     query?: LogDirsQuery,
   ): Promise<ReadonlyMap<number, Outcome<readonly LogDirectory[]>>> {
     return describeLogDirs(this.#cluster, query)
   }
 
-  /** Begins copies between the log directories of brokers, and does not wait for their end. In the order given. */
+  /** Starts moving replicas between a broker's log directories, without waiting. Outcomes are in input order. */
   alterReplicaLogDirs(moves: readonly ReplicaMove[]): Promise<readonly Outcome<void>[]> {
     return alterReplicaLogDirs(this.#cluster, moves)
   }

@@ -3,7 +3,7 @@ import { ErrorCode } from '@samsa/protocol'
 import type { Outcome, Outcomes } from './outcome.ts'
 import { RefusedError } from './refused-error.ts'
 
-/** What every part of an answer has. */
+/** The error fields that every part of a response has. */
 interface Told {
   readonly errorCode: number
   readonly errorMessage?: string | null
@@ -11,7 +11,7 @@ interface Told {
 
 const unanswered: Told = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR }
 
-/** One part, with what the broker says where it says more than the code. */
+/** Converts one part of a response to an outcome, with the broker's error message if it has one. */
 export function answered<Value>(
   what: string,
   { errorCode, errorMessage }: Told,
@@ -21,7 +21,7 @@ export function answered<Value>(
   return failure(new RefusedError(what, errorCode, errorMessage))
 }
 
-/** The part for each of `names`, in their order; one that is missing is an error of the broker's. */
+/** Returns the outcome for each of `names`, in order. A name missing from the response gets UNKNOWN_SERVER_ERROR. */
 export function answersByName<Part extends Told, Value>(
   api: string,
   names: readonly string[],
@@ -32,11 +32,11 @@ export function answersByName<Part extends Told, Value>(
   const parts = new Map(told.map((part) => [nameOf(part), part]))
   return names.map((name) => {
     const part = parts.get(name)
-    return answered(`${api} of ${name}`, part ?? unanswered, () => valueOf(part!))
+    return answered(`${api} for ${name}`, part ?? unanswered, () => valueOf(part!))
   })
 }
 
-/** The same for `count` items that are answered by position. */
+/** Returns the outcomes for `count` items, which the response lists in request order. */
 export function answersInOrder<Part extends Told, Value>(
   api: string,
   count: number,
@@ -53,7 +53,7 @@ interface ToldTopic<Part> {
   readonly partitions: readonly Part[]
 }
 
-/** The same for partitions. */
+/** Returns the outcome for each requested partition, in order. */
 export function answersByPartition<Part extends Told & { readonly partitionIndex: number }, Value>(
   api: string,
   asked: readonly TopicPartition[],
@@ -80,7 +80,7 @@ function errorOf({ errorCode, errorMessage = null }: Told): Told {
   return { errorCode, errorMessage }
 }
 
-/** A request's topics, each with its items. */
+/** Groups items by topic, to build a request's topic list. */
 export function byTopic<Item extends TopicPartition, Topic>(
   items: readonly Item[],
   topicOf: (name: string, items: readonly Item[]) => Topic,
@@ -97,7 +97,7 @@ export function outcomesByName<Value>(
   return new Map(names.map((name, index) => [name, outcomes[index]!]))
 }
 
-/** Topics by name, their partitions by number. */
+/** Compares by topic name, then by partition number. */
 export function byPartition(one: TopicPartition, other: TopicPartition): number {
   if (one.topic !== other.topic) return one.topic < other.topic ? -1 : 1
   return one.partition - other.partition

@@ -7,33 +7,32 @@ import { ClientError } from '../errors.ts'
 import type { Outcome } from './outcome.ts'
 import { RefusedError } from './refused-error.ts'
 
-/** Items that one broker is asked for, or that none can be asked for now. */
+/** Items to send to one broker, or items that currently have no broker, with the reason as an error code. */
 export type Place<Item> =
   | { readonly items: readonly Item[]; readonly connect: () => Promise<ClientConnection> }
   | { readonly items: readonly Item[]; readonly errorCode: number }
 
-/** Finds out where items belong; anew, past all that is known, where `isRetry`. */
+/** Finds the broker for each item. If `isRetry` is set, it must not rely on cached metadata. */
 export type Locate<Item> = (
   items: readonly Item[],
   isRetry: boolean,
 ) => Promise<readonly Place<Item>[]>
 
 export interface Question<Item, Value> {
-  /** What is asked, for errors: `ListOffsets`. */
+  /** The operation's name in errors, such as `ListOffsets`. */
   readonly what: string
-  /** What an item is called, for errors of those that no broker can be asked for now. */
+  /** An item's name, for the error when no broker is available for it. */
   readonly nameOf?: (item: Item) => string
   readonly locate: Locate<Item>
-  /** One request for several items, answered in their order. Rejects with `ClientError`. */
+  /** Sends one request for several items and returns their outcomes in order. Rejects with `ClientError`. */
   ask(connection: ClientConnection, items: readonly Item[]): Promise<readonly Outcome<Value>[]>
-  /** Codes after which it is not asked again, although that would be allowed. */
+  /** Retriable error codes that this operation does not retry. */
   readonly finalCodes?: readonly number[]
 }
 
 /**
- * Asks for many items, each at the broker it belongs to, those of one broker together. What may be tried again
- * is, without the others; what fails for good, or not before the time is over, spoils no other item. Resolves
- * with the outcomes in the order of `items`.
+ * Sends each item to its broker, with one request per broker. Only items with retriable errors are retried, and an
+ * item that fails or times out does not affect the others. Resolves with the outcomes in the order of `items`.
  */
 export async function askEach<Item, Value>(
   cluster: Cluster,
@@ -69,7 +68,7 @@ export async function askEach<Item, Value>(
 interface Answer<Item, Value> {
   readonly item: Item
   readonly outcome: Outcome<Value>
-  /** Not to be asked again, although that would be allowed. */
+  /** Whether to skip retries even though the error is retriable. */
   readonly isFinal: boolean
 }
 
@@ -81,9 +80,10 @@ async function answersOf<Item, Value>(
   if ('errorCode' in place) {
     const [first] = place.items
     const others = place.items.length === 1 ? '' : ` and ${place.items.length - 1} more`
-    const where = nameOf === undefined || first === undefined ? '' : ` of ${nameOf(first)}${others}`
+    const where =
+      nameOf === undefined || first === undefined ? '' : ` for ${nameOf(first)}${others}`
     const outcome = failure(new RefusedError(`${what}${where}`, place.errorCode))
-    // The metadata of the whole cluster does not have it: nobody will.
+    // The cluster metadata does not have this partition, so a retry would not find it either.
     const isFinal = place.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     return place.items.map((item) => ({ item, outcome, isFinal }))
   }
@@ -100,7 +100,7 @@ async function answersOf<Item, Value>(
   }
 }
 
-/** Why this item is late, where another one's error ended the attempts. */
+/** The timeout error for one item. Keeps the item's own last error if a different item's error ended the retries. */
 function lateError(error: ClientError, outcome: Outcome<unknown> | undefined): ClientError {
   if (outcome === undefined || outcome.ok || error.cause === outcome.failure) return error
   const { errorCode, message } = outcome.failure

@@ -1,6 +1,6 @@
 export interface PlacedBroker {
   readonly nodeId: number
-  /** A broker without one shares a rack with no other. */
+  /** A broker without a rack is treated as being alone in its rack. */
   readonly rack?: string
 }
 
@@ -9,7 +9,7 @@ interface Counted {
   readonly replicas: readonly number[]
 }
 
-/** How many replicas and preferred leaders each broker has, while a plan of moves is made. */
+/** Counts each broker's replicas and preferred leaders while reassignments are planned. */
 export class BrokerLoads {
   readonly #racks: ReadonlyMap<number, string | undefined>
   readonly #replicas = new Map<number, number>()
@@ -49,7 +49,10 @@ export class BrokerLoads {
     return rack === undefined ? 0 : others.filter((one) => this.#racks.get(one) === rack).length
   }
 
-  /** Among those of `others` in its rack, or like it in none: racks may hold different shares for good. */
+  /**
+   * Whether `id` has the most replicas among `others` in its rack (or, if it has none, without a rack). Racks are
+   * not compared with each other, because they may hold unequal shares permanently.
+   */
   isFullest(id: number, others: readonly number[]): boolean {
     const rack = this.#racks.get(id)
     return others.every(

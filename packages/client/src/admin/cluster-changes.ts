@@ -15,10 +15,10 @@ import { type Outcome, valueOf } from './outcome.ts'
 import type { ChangeOptions } from './topic-changes.ts'
 
 export interface FeatureUpdate {
-  /** `metadata.version`, for one. */
+  /** The feature's name, such as `metadata.version`. */
   readonly name: string
   readonly level: number
-  /** Needed for a lower level. One that would lose metadata is refused all the same. */
+  /** Must be set to lower the level. A downgrade that would lose metadata is still rejected. */
   readonly isDowngrade?: boolean
 }
 
@@ -58,7 +58,7 @@ export function unregisterBroker(cluster: Cluster, brokerId: number): Promise<vo
     const request = unregisterBrokerRequest({ brokerId })
     const response = await connection.send(unregisterBrokerApi, version, request)
     if (response.errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED) return
-    valueOf(answered(`UnregisterBroker of ${brokerId}`, response, () => undefined))
+    valueOf(answered(`UnregisterBroker for broker ${brokerId}`, response, () => undefined))
   })
 }
 

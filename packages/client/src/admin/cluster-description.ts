@@ -23,14 +23,14 @@ export interface BrokerDescription {
   readonly nodeId: number
   readonly host: string
   readonly port: number
-  /** Absent where it has none. */
+  /** Absent if the broker has no rack. */
   readonly rack?: string
-  /** Registered, but serving no clients. Absent for all others. */
+  /** Set if the broker is registered but fenced; otherwise absent. */
   readonly isFenced?: true
 }
 
 export interface ClusterQuery {
-  /** Needs Kafka 4.0 or later (KIP-1073); older brokers leave them out. */
+  /** Also list fenced brokers. Requires Kafka 4.0 or later (KIP-1073); older brokers omit them. */
   readonly includesFenced?: boolean
 }
 
@@ -60,13 +60,13 @@ export function describeCluster(
   })
 }
 
-/** A member of the metadata quorum, and how far it has got. */
+/** A voter or observer of the KRaft quorum, with its replication progress. */
 export interface QuorumReplica {
   readonly replicaId: number
-  /** Of the directory that holds its metadata log; zero for a static voter. */
+  /** ID of the directory that holds the replica's metadata log; the zero UUID for a static voter. */
   readonly directoryId: Uuid
   readonly logEndOffset: number
-  /** When it last asked the leader, and last had all that the leader had, in ms since 1970; −1: not known. */
+  /** Times of the last fetch and of the last fetch that was caught up, in ms since 1970; -1 if unknown. */
   readonly lastFetchTimestamp: number
   readonly lastCaughtUpTimestamp: number
 }
@@ -112,9 +112,9 @@ function replicaOf(
 
 export interface FeatureDescription {
   readonly name: string
-  /** In effect in the cluster; 0: off. */
+  /** The finalized level in the cluster; 0 means disabled. */
   readonly level: number
-  /** What the broker that was asked could do. */
+  /** The range of levels that the responding broker supports. */
   readonly levelMin: number
   readonly levelMax: number
 }

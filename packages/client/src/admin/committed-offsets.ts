@@ -23,13 +23,13 @@ import type { Outcome, Outcomes } from './outcome.ts'
 import { atCoordinators } from './places.ts'
 
 export interface CommittedOffset extends TopicPartition {
-  /** Of the next record to be read. */
+  /** Offset of the next record to read. */
   readonly offset: number
-  /** What the client wrote beside it. */
+  /** The metadata that the client committed with the offset. */
   readonly metadata: string
 }
 
-/** All offsets that each group has committed, by topic and partition; none for one that does not exist. */
+/** Fetches each group's committed offsets, sorted by topic and partition. A group that does not exist has none. */
 export async function listGroupOffsets(
   cluster: Cluster,
   groupIds: readonly string[],
@@ -44,7 +44,9 @@ export async function listGroupOffsets(
         return asked.map((groupId) => {
           const group = groups.find((it) => it.groupId === groupId)
           const errorCode = group === undefined ? ErrorCode.UNKNOWN_SERVER_ERROR : errorOf(group)
-          return answered(`OffsetFetch of ${groupId}`, { errorCode }, () => committedIn(group!))
+          return answered(`OffsetFetch for group ${groupId}`, { errorCode }, () =>
+            committedIn(group!),
+          )
         })
       },
     },
@@ -59,7 +61,7 @@ async function fetchOffsets(
   connection: ClientConnection,
   groupIds: readonly string[],
 ): Promise<readonly ToldGroup[]> {
-  // From version 10 on topics are told by their ids.
+  // Version 10 and later identify topics by ID instead of by name.
   const version = connection.versionOf(offsetFetchApi, 9)
   if (version >= 8) {
     const groups = groupIds.map((groupId) => offsetFetchRequestGroup({ groupId, topics: null }))
@@ -94,7 +96,7 @@ function committedIn({ topics }: ToldGroup): readonly CommittedOffset[] {
     .sort(byPartition)
 }
 
-/** How brokers refuse commits from outside while a group has members. */
+/** Errors with which brokers reject a commit from a non-member while the group has members. */
 const memberErrors: readonly number[] = [
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.ILLEGAL_GENERATION,
@@ -103,8 +105,8 @@ const memberErrors: readonly number[] = [
 ]
 
 /**
- * Commits in the place of a group's members, in the order given. While it has any, every partition is
- * NON_EMPTY_GROUP.
+ * Commits offsets on behalf of a group. Outcomes are in input order; all are NON_EMPTY_GROUP if the group has
+ * members.
  */
 export function alterGroupOffsets(
   cluster: Cluster,
@@ -114,7 +116,7 @@ export function alterGroupOffsets(
   return askEach<OffsetToCommit, void>(
     cluster,
     {
-      what: `OffsetCommit of ${groupId}`,
+      what: `OffsetCommit for group ${groupId}`,
       locate: atCoordinators(cluster, () => groupId),
       ask: async (connection, asked) => {
         const topics = byTopic(asked, (name, ofTopic) =>
@@ -139,20 +141,20 @@ export function alterGroupOffsets(
             errorCode: memberErrors.includes(errorCode) ? ErrorCode.NON_EMPTY_GROUP : errorCode,
           })),
         }))
-        return answersByPartition(`OffsetCommit of ${groupId}`, asked, told, () => undefined)
+        return answersByPartition(`OffsetCommit (group ${groupId})`, asked, told, () => undefined)
       },
     },
     offsets,
   )
 }
 
-/** In the order given. Topics that a member subscribes to are GROUP_SUBSCRIBED_TO_TOPIC. */
+/** Outcomes are in input order. A topic that a member subscribes to fails with GROUP_SUBSCRIBED_TO_TOPIC. */
 export function deleteGroupOffsets(
   cluster: Cluster,
   groupId: string,
   partitions: readonly TopicPartition[],
 ): Promise<readonly Outcome<void>[]> {
-  const what = `OffsetDelete of ${groupId}`
+  const what = `OffsetDelete (group ${groupId})`
   return askEach<TopicPartition, void>(
     cluster,
     {

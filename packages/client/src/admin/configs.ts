@@ -24,13 +24,13 @@ const resourceTypes = {
   group: 32,
 } as const
 
-/** Something with configs of its own. A broker without a name stands for all brokers. */
+/** A resource that has configs. A broker with an empty name means the cluster-wide defaults. */
 export interface ConfigResource {
   readonly type: keyof typeof resourceTypes
   readonly name: string
 }
 
-/** Kafka's names of where a value comes from, by their codes. */
+/** Kafka's config source names, indexed by their protocol code. */
 const sources = [
   'UNKNOWN',
   'DYNAMIC_TOPIC_CONFIG',
@@ -47,12 +47,12 @@ export type ConfigSource = (typeof sources)[number]
 
 export interface ConfigEntry {
   readonly name: string
-  /** Null for what is secret, and for what has no value. */
+  /** Null for secrets and for keys without a value. */
   readonly value: string | null
   readonly source: ConfigSource
   readonly isReadOnly: boolean
   readonly isSensitive: boolean
-  /** Every level that sets it, the one that counts first. */
+  /** The value at every level that sets the key, in order of precedence. */
   readonly synonyms: readonly {
     readonly name: string
     readonly value: string | null
@@ -61,11 +61,11 @@ export interface ConfigEntry {
 }
 
 export interface ConfigQuery extends ConfigResource {
-  /** All where absent. */
+  /** The keys to describe; all keys if omitted. */
   readonly keys?: readonly string[]
 }
 
-/** In the order asked for, each by name. */
+/** Outcomes are in input order. Each resource's configs are sorted by name. */
 export function describeConfigs(
   cluster: Cluster,
   queries: readonly ConfigQuery[],
@@ -96,12 +96,12 @@ export function describeConfigs(
   )
 }
 
-/** What is to change of one resource; everything else stays. */
+/** Changes to one resource's configs. Its other configs are left unchanged. */
 export interface ConfigChange extends ConfigResource {
   readonly set?: Readonly<Record<string, string>>
-  /** Back to what counts without them. */
+  /** Keys to delete, which reverts them to their defaults. */
   readonly remove?: readonly string[]
-  /** Values of lists, added and taken out. */
+  /** Values to add to or remove from list configs. */
   readonly append?: Readonly<Record<string, string>>
   readonly subtract?: Readonly<Record<string, string>>
 }
@@ -111,7 +111,7 @@ const DELETE = 1
 const APPEND = 2
 const SUBTRACT = 3
 
-/** In the order asked for. A resource's changes are made together or not at all. */
+/** Outcomes are in input order. The changes to one resource are atomic. */
 export function alterConfigs(
   cluster: Cluster,
   changes: readonly ConfigChange[],
@@ -156,7 +156,7 @@ function operationsOf(
   ]
 }
 
-/** A broker itself knows its configs and the levels of its loggers. */
+/** Routes broker and broker-logger resources to that broker, and all other resources with `others`. */
 function atOwners<Item extends ConfigResource>(
   cluster: Cluster,
   others: Locate<Item>,

@@ -20,18 +20,18 @@ import { atCoordinators } from './places.ts'
 
 export interface GroupMember {
   readonly memberId: string
-  /** Of a static member. */
+  /** Set for static members. */
   readonly groupInstanceId: string | null
   readonly clientId: string
   readonly host: string
-  /** Empty for members that are no consumers. */
+  /** Empty if the member is not a consumer. */
   readonly assignment: readonly TopicPartition[]
 }
 
 export interface GroupDescription {
   readonly groupId: string
   readonly type: 'classic' | 'consumer'
-  /** `Stable`, `Empty`, `PreparingRebalance`, `CompletingRebalance`. */
+  /** The group's state, such as `Stable`, `Empty`, `PreparingRebalance` or `CompletingRebalance`. */
   readonly state: string
   readonly protocolType: string
   /** The assignor that the members agreed on. */
@@ -40,8 +40,8 @@ export interface GroupDescription {
 }
 
 /**
- * Classic groups, and those of the newer protocol for consumers (KIP-848) where a broker has them, each from its
- * coordinator. One that does not exist, or is of another type, is GROUP_ID_NOT_FOUND.
+ * Describes classic groups and, if the broker supports them, KIP-848 consumer groups, each at its coordinator. A
+ * group that does not exist or has another type fails with GROUP_ID_NOT_FOUND.
  */
 export async function describeGroups(
   cluster: Cluster,
@@ -66,7 +66,7 @@ export async function describeGroups(
   return outcomesByName(groupIds, outcomes)
 }
 
-/** Before version 6 a group that does not exist was described as a dead one. */
+/** Before version 6, DescribeGroups reports a group that does not exist as `Dead`. */
 function withErrorOfMissing(group: DescribeGroupsResponseGroup): DescribeGroupsResponseGroup {
   const isMissing = group.errorCode === ErrorCode.NONE && group.groupState === 'Dead'
   return isMissing ? { ...group, errorCode: ErrorCode.GROUP_ID_NOT_FOUND } : group
@@ -95,7 +95,7 @@ function descriptionOf(group: DescribeGroupsResponseGroup): GroupDescription {
   }
 }
 
-/** What a member's assignor wrote is that client's business: bytes that are no assignment count as none. */
+/** Assignment bytes are opaque and written by a client. If they cannot be decoded, the assignment counts as empty. */
 function assignmentOf(member: DescribeGroupsResponseGroupMember): readonly TopicPartition[] {
   try {
     return decodeAssignment(member.memberAssignment)
@@ -105,7 +105,7 @@ function assignmentOf(member: DescribeGroupsResponseGroupMember): readonly Topic
   }
 }
 
-/** Looks for groups that are no classic ones among those of the newer protocol. */
+/** Retries the groups that DescribeGroups did not find with ConsumerGroupDescribe (KIP-848). */
 async function withNewer(
   connection: ClientConnection,
   asked: readonly string[],

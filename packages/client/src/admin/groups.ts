@@ -15,11 +15,11 @@ import { atBrokers, atCoordinators } from './places.ts'
 
 export interface GroupListing {
   readonly groupId: string
-  /** `classic`, `consumer`, `share` or `streams`; empty from brokers that know classic groups alone. */
+  /** `classic`, `consumer`, `share` or `streams`; empty if the broker supports only classic groups. */
   readonly type: string
-  /** `Stable`, `Empty`, …; empty from brokers before Kafka 2.6. */
+  /** The group's state, such as `Stable` or `Empty`; empty from brokers before Kafka 2.6. */
   readonly state: string
-  /** `consumer` for consumers, `connect` and others for what else forms classic groups. */
+  /** `consumer` for consumers; other users of classic groups have their own, such as `connect`. */
   readonly protocolType: string
 }
 
@@ -30,7 +30,7 @@ export interface GroupFilter {
 
 const ROUNDS_MAX = 3
 
-/** Every broker's groups, by id. Rejects where one of the brokers does not answer: its groups would miss. */
+/** Lists the groups of all brokers, sorted by ID. Rejects if any broker fails, because its groups would be missing. */
 export async function listGroups(
   cluster: Cluster,
   filter: GroupFilter = {},
@@ -42,7 +42,7 @@ export async function listGroups(
     const hasGone = outcomes.some(
       (it) => !it.ok && it.failure.errorCode === ErrorCode.BROKER_NOT_AVAILABLE,
     )
-    // Others look after the groups of a broker that has gone, who may have been asked before.
+    // A broker has left. Its groups may have moved to a broker that already responded, so list all of them again.
     if (hasGone && round < ROUNDS_MAX) continue
     const listings = outcomes.flatMap((outcome) => valueOf(outcome))
     return listings.sort((one, other) => (one.groupId < other.groupId ? -1 : 1))
@@ -75,7 +75,7 @@ function listingOf(
   }
 }
 
-/** With their offsets. Groups with members are NON_EMPTY_GROUP. */
+/** Deletes groups and their offsets. A group with members fails with NON_EMPTY_GROUP. */
 export async function deleteGroups(
   cluster: Cluster,
   groupIds: readonly string[],

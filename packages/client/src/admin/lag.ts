@@ -4,17 +4,17 @@ import { listGroupOffsets } from './committed-offsets.ts'
 import { listOffsets } from './offsets.ts'
 import type { Outcome, Outcomes } from './outcome.ts'
 
-/** How far a group has read a partition. */
+/** A group's progress in one partition. */
 export interface PartitionLag extends TopicPartition {
   readonly committedOffset: number
-  /** Null for a partition that is gone, or has no leader to ask. */
+  /** Null if the partition was deleted or has no leader. */
   readonly logEndOffset: number | null
-  /** Records to be read still; null where the end is not known. */
+  /** Records not consumed yet; null if the end offset is unknown. */
   readonly lag: number | null
   readonly metadata: string
 }
 
-/** Of every partition that each group has committed an offset for. */
+/** Computes each group's lag in every partition for which it has a committed offset. */
 export async function groupLag(
   cluster: Cluster,
   groupIds: readonly string[],
@@ -35,7 +35,7 @@ export async function groupLag(
       const lags = outcome.value.map(({ topic, partition, offset, metadata }) => {
         const end = ends.get(partitionName(topic, partition))
         const logEndOffset = end?.ok === true ? end.value.offset : null
-        // A commit beyond the end, of a topic that was made anew, leaves nothing to read.
+        // A committed offset can be past the end if the topic was recreated. That counts as no lag.
         const lag = logEndOffset === null ? null : Math.max(0, logEndOffset - offset)
         return { topic, partition, committedOffset: offset, logEndOffset, lag, metadata }
       })

@@ -20,33 +20,36 @@ import { atBrokers } from './places.ts'
 
 export interface ReplicaSize extends TopicPartition {
   readonly sizeBytes: number
-  /** How far it is behind: the high watermark, or for a copy that moves in the one that it replaces. */
+  /** The replica's lag behind the high watermark or, for a future replica, behind the replica that it will replace. */
   readonly offsetLag: number
-  /** A copy that is being made to replace the one in another directory. */
+  /** Whether this is a future replica: a copy in progress that will replace the one in another directory. */
   readonly isFuture: boolean
 }
 
 export interface LogDirectory {
   readonly path: string
-  /** Kafka's error code; KAFKA_STORAGE_ERROR for one that failed. 0 for one that works. */
+  /** Kafka's error code: 0 for a healthy directory, KAFKA_STORAGE_ERROR for a failed one. */
   readonly errorCode: number
-  /** Of its file system; −1 where the broker does not say. */
+  /** Size of the directory's file system; -1 if the broker does not report it. */
   readonly totalBytes: number
   readonly usableBytes: number
   readonly replicas: readonly ReplicaSize[]
-  /** Truncations that may have removed acknowledged records; only with `includesTruncations`, and from Samsa. */
+  /**
+   * Truncations that may have removed acknowledged records. Only Samsa brokers report them, with
+   * `includesTruncations`.
+   */
   readonly truncations?: readonly KeptTruncation[]
 }
 
 export interface LogDirsQuery {
-  /** All where absent. */
+  /** The brokers to query; all brokers if omitted. */
   readonly brokerIds?: readonly number[]
-  /** The replicas that are told; all where absent. */
+  /** The partitions to report; all partitions if omitted. */
   readonly partitions?: readonly TopicPartition[]
   readonly includesTruncations?: boolean
 }
 
-/** By the brokers' ids. */
+/** Outcomes are keyed by broker ID. */
 export async function describeLogDirs(
   cluster: Cluster,
   { brokerIds, partitions, includesTruncations = false }: LogDirsQuery = {},
@@ -97,10 +100,10 @@ function directoryOf(result: DescribeLogDirsResponseResult): LogDirectory {
   return { path, errorCode, totalBytes, usableBytes, replicas, ...(truncations && { truncations }) }
 }
 
-/** Where on its broker a replica is to lie (KIP-113). */
+/** The log directory to which a replica should move on its broker (KIP-113). */
 export interface ReplicaMove extends TopicPartition {
   readonly brokerId: number
-  /** Of a log directory, as `describeLogDirs` tells it. */
+  /** The log directory's path, as `describeLogDirs` reports it. */
   readonly path: string
 }
 

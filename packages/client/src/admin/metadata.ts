@@ -6,7 +6,7 @@ import {
 } from '@samsa/protocol'
 import type { Cluster } from '../cluster/cluster.ts'
 
-/** Asks for these topics, or for all, and for all brokers; what is told counts for the cluster from then on. */
+/** Fetches metadata for the brokers and the named topics (or all topics), and updates the cached metadata. */
 export async function fetchMetadata(
   cluster: Cluster,
   names: readonly string[] | 'all',

@@ -25,9 +25,9 @@ import type { Outcome } from './outcome.ts'
 import { atBrokers, atLeaders } from './places.ts'
 
 /**
- * `earliest` is where the partition begins, `latest` where the next record goes, `newest` the record with the
- * largest timestamp. A number is a time in ms since 1970, or in what the producers count: the first record that is
- * not older.
+ * The offset to look up: `earliest` is the log start offset, `latest` is the offset of the next record, and
+ * `newest` is the record with the largest timestamp. A number selects the first record at or after that timestamp,
+ * normally in ms since 1970.
  */
 export type OffsetAt = 'earliest' | 'latest' | 'newest' | Int64
 
@@ -38,14 +38,14 @@ export interface OffsetQuery extends TopicPartition {
 }
 
 export interface FoundOffset {
-  /** −1 where no record is that new. */
+  /** -1 if no record is at or after the timestamp. */
   readonly offset: number
-  /** Of the record, in ms since 1970; −1 where none is there or none was asked for. */
+  /** The record's timestamp in ms since 1970; -1 if there is no record or the query was not by timestamp. */
   readonly timestamp: number
   readonly leaderEpoch: number
 }
 
-/** In the order asked for; one request for each leader, and more only for partitions that are named again. */
+/** Sends one request per leader, plus more for partitions that are queried repeatedly. Outcomes are in input order. */
 export async function listOffsets(
   cluster: Cluster,
   queries: readonly OffsetQuery[],
@@ -78,7 +78,7 @@ export async function listOffsets(
   return queries.map((query) => outcomes.get(query)!)
 }
 
-/** A partition on one broker. */
+/** One replica of a partition. */
 export interface Replica extends TopicPartition {
   readonly brokerId: number
 }
@@ -86,7 +86,10 @@ export interface Replica extends TopicPartition {
 /** The replica id with which ListOffsets returns the log end offset of any replica, leader or not. */
 const DEBUGGING_REPLICA_ID = -2
 
-/** Apache Kafka returns only the offset: its replicas have last epoch −1 and count as intact. */
+/**
+ * Fetches where each replica's log ends. Apache Kafka returns only the offset, so its replicas have last epoch -1
+ * and count as intact.
+ */
 export function describeReplicaLogs(
   cluster: Cluster,
   replicas: readonly Replica[],
@@ -132,7 +135,7 @@ function wideOf(time: Int64): bigint {
   return BigInt(typeof time === 'number' ? Math.trunc(time) : time)
 }
 
-/** A broker refuses partitions that one request names twice. */
+/** Splits queries into rounds, because a broker rejects a partition that appears twice in one request. */
 function withoutRepeats(queries: readonly OffsetQuery[]): readonly (readonly OffsetQuery[])[] {
   const rounds: OffsetQuery[][] = []
   for (const ofPartition of Map.groupBy(queries, ({ topic, partition }) =>

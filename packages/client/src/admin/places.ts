@@ -5,14 +5,14 @@ import type { ClientConnection } from '../connection/client-connection.ts'
 import type { Locate, Place } from './ask-each.ts'
 import { fetchMetadata } from './metadata.ts'
 
-/** Any broker knows. */
+/** Routes all items to any broker. */
 export function anywhere<Item>(cluster: Cluster): Locate<Item> {
   return (items) => Promise.resolve([{ items, connect: () => cluster.anyBroker() }])
 }
 
 /**
- * The controller where clients can reach one; else any broker, which passes the request on. Which one it is
- * is asked for only once a broker has said that it is not.
+ * Routes items to the controller if clients can reach it, otherwise to any broker, which forwards the request.
+ * Metadata is refreshed to find the controller only on a retry.
  */
 export function atController<Item>(cluster: Cluster): Locate<Item> {
   return async (items, isRetry) => {
@@ -25,7 +25,7 @@ export function atController<Item>(cluster: Cluster): Locate<Item> {
   }
 }
 
-/** The brokers of these ids. */
+/** Routes each item to the broker that `brokerOf` returns. */
 export function atBrokers<Item>(cluster: Cluster, brokerOf: (item: Item) => number): Locate<Item> {
   return async (items, isRetry) => {
     const isKnown = items.every((item) => cluster.metadata.brokers.has(brokerOf(item)))
@@ -38,7 +38,7 @@ export function atBrokers<Item>(cluster: Cluster, brokerOf: (item: Item) => numb
   }
 }
 
-/** The leaders of partitions. */
+/** Routes each item to its partition's leader. */
 export function atLeaders<Item extends TopicPartition>(cluster: Cluster): Locate<Item> {
   const leaderOf = ({ topic, partition }: Item): number =>
     cluster.metadata.leaderOf(topic, partition)
@@ -63,7 +63,7 @@ export function atLeaders<Item extends TopicPartition>(cluster: Cluster): Locate
 
 const KEY_TYPE_GROUP = 0
 
-/** The coordinators of groups. */
+/** Routes each item to its group's coordinator. */
 export function atCoordinators<Item>(
   cluster: Cluster,
   groupOf: (item: Item) => string,
@@ -123,7 +123,7 @@ async function coordinatorsOf(
   return found
 }
 
-/** Items by where they belong. */
+/** Groups items by key and creates one route per group. */
 function placesOf<Item, Key>(
   items: readonly Item[],
   keyOf: (item: Item) => Key,

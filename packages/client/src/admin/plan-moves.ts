@@ -1,39 +1,43 @@
-/** Which partitions move where when brokers leave or join. No I/O, and the same plan for the same placement. */
+/** Plans reassignments for brokers that leave or join. The planner is deterministic and does no I/O. */
 import type { TopicPartition } from '@samsa/base'
 import { byPartition } from './answers.ts'
 import { BrokerLoads, type PlacedBroker } from './broker-loads.ts'
 
 export interface Assignment extends TopicPartition {
-  /** Ids of brokers, the preferred leader first. */
+  /** Broker IDs, with the preferred leader first. */
   readonly replicas: readonly number[]
 }
 
 export interface Placement {
-  /** Of all topics, since they are the brokers' load. For a partition that moves already: where it will be. */
+  /** The assignments of all topics, which make up the brokers' load. For a reassignment in progress, its target. */
   readonly assignments: readonly Assignment[]
-  /** With those that leave, for their racks. A broker that is not named keeps its replicas, and gets none. */
+  /**
+   * Includes the leaving brokers, whose racks are needed. An unlisted broker keeps its replicas and gets no new
+   * ones.
+   */
   readonly brokers: readonly PlacedBroker[]
-  /** Ids of the brokers that are to hold nothing. */
+  /** IDs of the brokers to empty. */
   readonly leaving?: readonly number[]
-  /** Ids of those among `brokers` that are to get their share. */
+  /** IDs of the brokers in `brokers` that should receive a fair share of the replicas. */
   readonly joining?: readonly number[]
 }
 
 export interface PlannedMove extends Assignment {
-  /** The replicas before the move. */
+  /** The replicas before the reassignment. */
   readonly from: readonly number[]
 }
 
 export interface MovePlan {
-  /** By topic and partition, as `alterPartitionReassignments` takes them. */
+  /** The reassignments, sorted by topic and partition, in the form that `alterPartitionReassignments` takes. */
   readonly moves: readonly PlannedMove[]
-  /** Partitions with more replicas than brokers would be left. They have no move. */
+  /** Partitions that are not reassigned because they have more replicas than there would be brokers. */
   readonly stranded: readonly Assignment[]
 }
 
 /**
- * Every partition keeps its replication factor, and its number of racks where the brokers that stay allow it. Within
- * that, replicas go to the brokers with the fewest. Only replicas of leaving brokers, or for joining ones, are copied.
+ * Plans the reassignments. Each partition keeps its replication factor and, if the remaining brokers allow, its
+ * number of racks. Within those limits, replicas go to the least loaded brokers. Only replicas on leaving brokers
+ * or for joining brokers are copied.
  */
 export function planMoves(placement: Placement): MovePlan {
   const { brokers, leaving = [], joining = [] } = placement
@@ -98,7 +102,7 @@ function assign(draft: Draft, replicas: readonly number[], loads: BrokerLoads): 
   loads.count(draft, 1)
 }
 
-/** First each topic's own share, or the new brokers would get the whole of the first topics. */
+/** Moves replicas to the joining brokers. Balances each topic first, or they would get all of the first few topics. */
 function fill(
   drafts: readonly Draft[],
   takers: readonly number[],
@@ -121,7 +125,10 @@ function fill(
   }
 }
 
-/** The replica of `draft` whose move evens out most. Every step lessens a difference, so `fill` ends. */
+/**
+ * Picks the replica of `draft` whose move improves the balance most. Every step narrows a gap, so `fill`
+ * terminates.
+ */
 function stepOf(
   draft: Draft,
   givers: readonly number[],
@@ -147,7 +154,7 @@ function stepOf(
   return steps.toSorted((one, other) => other.gap - one.gap)[0]
 }
 
-/** The order of replicas costs no copying: the one whose broker leads least comes first. */
+/** Balances preferred leaders by putting first the replica whose broker leads the fewest. Reordering copies no data. */
 function settleLeader(move: Draft, staying: readonly number[], loads: BrokerLoads): void {
   const [first, ...others] = move.replicas as [number, ...number[]]
   const [least] = others

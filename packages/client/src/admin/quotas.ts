@@ -16,26 +16,26 @@ import type { ChangeOptions } from './topic-changes.ts'
 type EntityType = 'user' | 'client-id' | 'ip'
 type Entry = AlterClientQuotasRequest['entries'][number]
 
-/** A user, a client id, both, or an address. Null stands for the default. */
+/** A quota entity: a user, a client ID, both, or an IP address. A null name means the default entity. */
 export type QuotaEntity = Readonly<Partial<Record<EntityType, string | null>>>
 
 export interface EntityQuotas {
   readonly entity: QuotaEntity
-  /** By key: `producer_byte_rate`. */
+  /** Quota values by key, such as `producer_byte_rate`. */
   readonly quotas: Readonly<Record<string, number>>
 }
 
-/** An empty filter finds every entity. */
+/** An empty filter matches every entity. */
 export interface QuotaFilter {
-  /** Parts that an entity must have, with these names. */
+  /** Components that an entity must have, with exactly these names. */
   readonly entity?: QuotaEntity
-  /** Parts that it must have, with any name. */
+  /** Components that an entity must have, with any name. */
   readonly types?: readonly EntityType[]
-  /** Leaves out entities with further parts. */
+  /** Excludes entities that have additional components. */
   readonly isStrict?: boolean
 }
 
-/** What is to change of one entity; its other quotas stay. */
+/** Changes to one entity's quotas. Its other quotas are left unchanged. */
 export interface QuotaChange {
   readonly entity: QuotaEntity
   readonly set?: Readonly<Record<string, number>>
@@ -76,7 +76,7 @@ export function describeClientQuotas(
   })
 }
 
-/** In the order given. An entity's changes are made together or not at all. */
+/** Outcomes are in input order. The changes to one entity are atomic. */
 export function alterClientQuotas(
   cluster: Cluster,
   changes: readonly QuotaChange[],

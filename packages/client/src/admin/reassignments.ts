@@ -10,20 +10,23 @@ import { withRetries } from '../cluster/retry.ts'
 import { answered, answersByPartition, byPartition, byTopic } from './answers.ts'
 import { type Outcome, valueOf } from './outcome.ts'
 
-/** Where a partition is to be (KIP-455). */
+/** A partition's target replicas (KIP-455). */
 export interface NewReassignment extends TopicPartition {
-  /** Ids of brokers, the preferred leader first; null cancels the move that is under way. */
+  /** Broker IDs, with the preferred leader first. Null cancels the reassignment in progress. */
   readonly replicas: readonly number[] | null
 }
 
 export interface ReassignmentOptions {
-  /** False refuses a move to more or fewer replicas (KIP-860), which needs Kafka 4.1. True by default. */
+  /**
+   * If false, a reassignment that changes the replication factor is rejected (KIP-860, Kafka 4.1 or later).
+   * Defaults to true.
+   */
   readonly allowsReplicationFactorChange?: boolean
 }
 
-/** A move that is under way. */
+/** A reassignment in progress. */
 export interface Reassignment extends TopicPartition {
-  /** Those that come and those that go among them. */
+  /** All current replicas, including those being added and removed. */
   readonly replicas: readonly number[]
   readonly addingReplicas: readonly number[]
   readonly removingReplicas: readonly number[]

@@ -1,11 +1,11 @@
 import { errorMeaning, errorName } from '@samsa/protocol'
 import { ClientError } from '../errors.ts'
 
-/** One item that a broker refused, with what it says of it. */
+/** The error that a broker returned for one item of a request. */
 export class RefusedError extends ClientError {
-  /** A sentence of the broker's, or what the code means where it says none; without its full stop. */
+  /** The broker's error message, or the meaning of the error code if it sent none. Has no final full stop. */
   readonly reason: string
-  /** Kafka's: `TOPIC_ALREADY_EXISTS`. */
+  /** Kafka's name for the error, such as `TOPIC_ALREADY_EXISTS`. */
   readonly errorName: string
 
   constructor(what: string, errorCode: number, errorMessage: string | null = null) {

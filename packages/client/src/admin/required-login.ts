@@ -9,12 +9,12 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { ClientConnection } from '../connection/client-connection.ts'
 import { ClientError } from '../errors.ts'
 
-/** A listener hangs up at once, or after `connection.failed.authentication.delay.ms`. */
+/** A SASL listener closes the connection immediately, or after `connection.failed.authentication.delay.ms`. */
 const ANSWER_MS_MAX = 2000
 
 /**
- * A SASL listener answers ApiVersions and hangs up on any other request, which looks like a passing fault. Only a
- * handshake shows the difference.
+ * Detects whether the listener requires SASL. Such a listener responds to ApiVersions but closes the connection on
+ * any other request, which looks like a transient failure. Only a SaslHandshake distinguishes the two.
  */
 export async function requiredMechanisms(cluster: Cluster): Promise<readonly string[]> {
   let probe: ClientConnection | undefined
@@ -33,7 +33,7 @@ export async function requiredMechanisms(cluster: Cluster): Promise<readonly str
     )
     return errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM ? mechanisms : []
   } catch (error) {
-    // The requests that follow report other faults, or outlast them.
+    // Ignore other failures: later requests either report them or succeed on retry.
     if (error instanceof ClientError) return []
     throw error
   } finally {

@@ -10,17 +10,17 @@ import { RefusedError } from './refused-error.ts'
 import type { ChangeOptions } from './topic-changes.ts'
 
 /**
- * Where a group is to go on reading. `current` keeps the committed offset; a partition without one, and a time
- * that no record is as new as, go to the end. An offset is moved into what the partition holds.
+ * The target of an offset reset. `current` keeps the committed offset. `current` without a committed offset, and a
+ * time after the last record, resolve to the end. The result is clamped to the partition's offset range.
  */
 export type ResetTarget =
   | 'earliest'
   | 'latest'
   | 'current'
   | { readonly offset: number }
-  /** In ms since 1970. */
+  /** The first record at or after this time, in ms since 1970. */
   | { readonly time: Int64 }
-  /** From the committed offset, back where negative. */
+  /** Relative to the committed offset; a negative value moves back. */
   | { readonly shiftBy: number }
 
 export interface OffsetMove extends TopicPartition {
@@ -28,14 +28,14 @@ export interface OffsetMove extends TopicPartition {
 }
 
 export interface MovedOffset {
-  /** −1 where none was committed. */
+  /** The previous offset; -1 if none was committed. */
   readonly before: number
   readonly after: number
 }
 
 /**
- * In the order of `resets`. Rejects with NON_EMPTY_GROUP while the group has members, since they would commit
- * over it; a group that does not exist is made.
+ * Resets a group's offsets, creating the group if it does not exist. Outcomes are in input order. Rejects with
+ * NON_EMPTY_GROUP if the group has members, because their commits would overwrite the reset.
  */
 export async function resetGroupOffsets(
   cluster: Cluster,
@@ -63,12 +63,13 @@ async function ensureEmpty(cluster: Cluster, groupId: string): Promise<void> {
   const outcome = (await describeGroups(cluster, [groupId])).get(groupId)!
   if (!outcome.ok && outcome.failure.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return
   const { members } = valueOf(outcome)
-  if (members.length > 0) throw new RefusedError(`Reset of ${groupId}`, ErrorCode.NON_EMPTY_GROUP)
+  if (members.length > 0)
+    throw new RefusedError(`Offset reset for group ${groupId}`, ErrorCode.NON_EMPTY_GROUP)
 }
 
 type Found = Outcome<FoundOffset>
 
-/** What each partition's offset would be. */
+/** Computes each partition's new offset without committing it. */
 async function planMoves(
   cluster: Cluster,
   groupId: string,
@@ -91,14 +92,14 @@ async function planMoves(
     const [first, last] = [start.value.offset, end.value.offset]
     const wanted = wantedOffset(to, before, first, last, target.value.offset)
     if (wanted === undefined) {
-      const what = `${groupId} has no offset of ${topic}-${partition} to shift from.`
+      const what = `group ${groupId} has no committed offset for ${topic}-${partition} to shift from.`
       return failure(new ClientError('CLIENT_REFUSED', what))
     }
     return success({ before, after: Math.min(Math.max(wanted, first), last) })
   })
 }
 
-/** Undefined for a shift from nowhere. */
+/** Returns undefined for a shift if there is no committed offset. */
 function wantedOffset(
   to: ResetTarget,
   before: number,

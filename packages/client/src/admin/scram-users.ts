@@ -23,7 +23,7 @@ export interface ScramCredentialInfo {
 export interface ScramChange {
   readonly user: string
   readonly mechanism: ScramMechanism['name']
-  /** Null removes the credential. It is salted here, and does not travel. */
+  /** The new password, which is salted here and never sent. Null deletes the credential. */
   readonly password: string | null
   readonly iterations?: number
 }

@@ -25,33 +25,33 @@ import { askEach } from './ask-each.ts'
 import type { Outcome, Outcomes } from './outcome.ts'
 import { atController, atLeaders } from './places.ts'
 
-/** Replicas of each partition, by its index: brokers, the preferred leader first. */
+/** Broker IDs for each partition index, with the preferred leader first. */
 export type ReplicaAssignment = readonly (readonly number[])[]
 
 export interface NewTopic {
   readonly name: string
-  /** The broker's default where absent. */
+  /** If omitted, the broker's default applies. */
   readonly partitions?: number
   readonly replicationFactor?: number
-  /** In place of both. */
+  /** Replaces `partitions` and `replicationFactor`. */
   readonly assignment?: ReplicaAssignment
   readonly configs?: Readonly<Record<string, string>>
 }
 
-/** A topic as it was made, or would be. */
+/** A topic that was created, or would be with `validateOnly`. */
 export interface CreatedTopic {
   readonly topicId: Uuid
-  /** −1 where the broker is too old to say. */
+  /** -1 if the broker is too old to report it. */
   readonly partitions: number
   readonly replicationFactor: number
 }
 
 export interface ChangeOptions {
-  /** Says what would happen, and changes nothing. */
+  /** Validates the request without changing anything. */
   readonly validateOnly?: boolean
 }
 
-/** Does not wait for leaders. */
+/** Creates topics without waiting for their leaders. */
 export async function createTopics(
   cluster: Cluster,
   topics: readonly NewTopic[],
@@ -115,9 +115,9 @@ function newTopicOf(topic: NewTopic): ReturnType<typeof createTopicsRequestTopic
 
 export interface MorePartitions {
   readonly name: string
-  /** How many there are to be in all. */
+  /** The new total number of partitions. */
   readonly partitions: number
-  /** Of the new ones alone. */
+  /** The assignment of only the new partitions. */
   readonly assignment?: ReplicaAssignment
 }
 
@@ -168,7 +168,7 @@ export async function deleteTopics(
     {
       what: 'DeleteTopics',
       locate: atController(cluster),
-      // A topic that is not there will not be there later: whoever deletes does not wait for it.
+      // Do not wait for an unknown topic to appear just to delete it.
       finalCodes: [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
       ask: async (connection, asked) => {
         const version = connection.versionOf(deleteTopicsApi)
@@ -191,12 +191,12 @@ export async function deleteTopics(
   return outcomesByName(names, outcomes)
 }
 
-/** Everything of a partition before an offset; −1 stands for all that is committed. */
+/** A partition's records before `beforeOffset`; -1 means up to the high watermark. */
 export interface RecordsToDelete extends TopicPartition {
   readonly beforeOffset: number
 }
 
-/** The offset at which each partition begins from now on, in the order asked for. */
+/** Deletes records and returns the partitions' new log start offsets, in input order. */
 export function deleteRecords(
   cluster: Cluster,
   partitions: readonly RecordsToDelete[],

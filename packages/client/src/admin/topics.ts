@@ -7,25 +7,25 @@ import { answered } from './answers.ts'
 import type { Outcomes } from './outcome.ts'
 
 export interface PartitionDescription extends KnownPartition {
-  /** Replicas whose broker or disk is away. */
+  /** Replicas whose broker or log directory is offline. */
   readonly offlineReplicas: readonly number[]
 }
 
 export interface TopicDescription extends KnownTopic {
-  /** Kafka's own: `__consumer_offsets` and the like. */
+  /** True for internal topics such as `__consumer_offsets`. */
   readonly isInternal: boolean
   readonly partitions: readonly PartitionDescription[]
 }
 
-/** All topics that this client may see, by name. */
+/** Lists all topics that this client may describe, sorted by name. */
 export function listTopics(cluster: Cluster): Promise<readonly TopicDescription[]> {
-  return withRetries('Metadata of all topics', cluster.settings, async () => {
+  return withRetries('Metadata for all topics', cluster.settings, async () => {
     const { topics } = await fetchMetadata(cluster, 'all')
     return topics.map(descriptionOf).sort((one, other) => (one.name < other.name ? -1 : 1))
   })
 }
 
-/** Those of these names. A topic that the broker does not know is not waited for. */
+/** Describes the named topics. An unknown topic fails immediately, without retries. */
 export function describeTopics(
   cluster: Cluster,
   names: readonly string[],
@@ -35,7 +35,7 @@ export function describeTopics(
     return new Map(
       topics.map((topic) => {
         const name = topic.name ?? ''
-        return [name, answered(`Metadata of ${name}`, topic, () => descriptionOf(topic))]
+        return [name, answered(`Metadata for ${name}`, topic, () => descriptionOf(topic))]
       }),
     )
   })

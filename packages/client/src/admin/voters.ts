@@ -1,4 +1,4 @@
-/** Changes of the metadata quorum's voters (KIP-853), which need `kraft.version` 1. */
+/** Changes to the KRaft voter set (KIP-853), which require `kraft.version` 1. */
 import type { Address, Uuid } from '@samsa/base'
 import {
   addRaftVoterApi,
@@ -12,19 +12,19 @@ import { withRetries } from '../cluster/retry.ts'
 import { answered } from './answers.ts'
 import { valueOf } from './outcome.ts'
 
-/** As `describeQuorum` tells them of voters and observers. */
+/** Identifies a voter or observer, as `describeQuorum` reports it. */
 export interface VoterKey {
   readonly replicaId: number
   readonly directoryId: Uuid
 }
 
 export interface NewVoter extends VoterKey {
-  /** Its controller listeners, by their names. */
+  /** The new voter's controller listeners. */
   readonly listeners: readonly (Address & { readonly name: string })[]
 }
 
 export function addRaftVoter(cluster: Cluster, voter: NewVoter): Promise<void> {
-  const what = `AddRaftVoter of ${voter.replicaId}`
+  const what = `AddRaftVoter for node ${voter.replicaId}`
   const request = addRaftVoterRequest({
     clusterId: null,
     timeoutMs: cluster.settings.requestMsMax,
@@ -41,7 +41,7 @@ export function addRaftVoter(cluster: Cluster, voter: NewVoter): Promise<void> {
 }
 
 export function removeRaftVoter(cluster: Cluster, voter: VoterKey): Promise<void> {
-  const what = `RemoveRaftVoter of ${voter.replicaId}`
+  const what = `RemoveRaftVoter for node ${voter.replicaId}`
   const request = removeRaftVoterRequest({
     clusterId: null,
     voterId: voter.replicaId,

@@ -1,9 +1,9 @@
 import type { Random } from '@samsa/base'
 
-/** A fifth up or down: clients that failed together do not come back together (KIP-580). */
+/** ±20%, so that clients that failed together do not retry together (KIP-580). */
 const JITTER = 0.2
 
-/** How long to wait after so many failures in a row: `firstMs`, doubled each time, at most `mostMs`. */
+/** The backoff after `failures` consecutive failures: `firstMs`, doubled each time up to `mostMs`, with jitter. */
 export function backOffMs(
   failures: number,
   firstMs: number,

@@ -5,25 +5,25 @@ import { backOffMs } from './back-off.ts'
 import type { ClusterSettings } from './options.ts'
 
 /**
- * Requests that wait at the broker must not hold up others, since a connection is answered in order:
- * fetches have a connection of their own, and so have JoinGroup and SyncGroup (`group`).
+ * What a connection is used for. A broker responds in order, so requests that wait at the broker get their own
+ * connections: Fetch, and JoinGroup and SyncGroup (`group`).
  */
 export type Purpose = 'requests' | 'produce' | 'fetch' | 'group'
 
-/** A broker that could not be reached when it was last tried. */
+/** The backoff state of a broker whose last connection attempt failed. */
 interface Failing {
   failures: number
-  /** Not dialled before, monotonic. */
+  /** The earliest time for the next attempt, on the monotonic clock. */
   retryAtMs: number
 }
 
 interface Kept {
   readonly connection: Promise<ClientConnection>
-  /** Undefined while the back-off lasts. */
+  /** Undefined until the backoff has passed. */
   dialled: ClientConnection | undefined
 }
 
-/** At most one connection to each broker for each purpose, opened when it is first asked for. */
+/** Keeps at most one connection per broker and purpose, opened on first use. */
 export class BrokerConnections {
   readonly #settings: ClusterSettings
   readonly #kept: Map<string, Kept>
@@ -38,8 +38,8 @@ export class BrokerConnections {
   }
 
   /**
-   * Rejects with `ClientError`; the next call tries again, once the back-off after the last failure is
-   * over.
+   * Returns the connection, opening it if needed. Rejects with `ClientError`; the next call reconnects after the
+   * backoff.
    */
   to(address: Address, purpose: Purpose): Promise<ClientConnection> {
     if (this.#isClosed) return Promise.reject(closed())
@@ -61,7 +61,7 @@ export class BrokerConnections {
     return kept.connection
   }
 
-  /** Whether the last try to connect failed. */
+  /** Whether the last connection attempt failed. */
   isFailing(address: Address): boolean {
     return this.#failing.has(addressText(address))
   }
@@ -112,20 +112,23 @@ export class BrokerConnections {
     const { clock, random, reconnectBackoffMs, reconnectBackoffMsMax } = this.#settings
     const known = this.#failing.get(addressText(address))
     const nowMs = clock.monotonicMs()
-    // Connections for several purposes that fail together are one failure.
+    // Connections for several purposes that fail together count as one failure.
     if (known !== undefined && nowMs < known.retryAtMs) return
     const failures = (known?.failures ?? 0) + 1
     const waitMs = backOffMs(failures, reconnectBackoffMs, reconnectBackoffMsMax, random)
     this.#failing.set(addressText(address), { failures, retryAtMs: nowMs + waitMs })
   }
 
-  /** What is lost on the way is not refused: without a limit the system tries for two minutes. */
+  /**
+   * Applies the connect timeout. If packets are dropped rather than refused, the OS would keep trying for two
+   * minutes.
+   */
   async #inTime(connection: ClientConnection): Promise<void> {
     const { clock, connectMsMax } = this.#settings
     let timer: Timer | undefined
     const late = new Promise<never>((_, reject) => {
       timer = clock.setTimer(connectMsMax, () => {
-        const what = `${addressText(connection.address)}: no connection within ${connectMsMax} ms.`
+        const what = `${addressText(connection.address)}: connection timed out after ${connectMsMax} ms.`
         reject(new ClientError('CLIENT_TIMED_OUT', what))
         connection.close()
       })

@@ -2,11 +2,11 @@ import type { Clock, Timer } from '@samsa/base'
 
 interface Pending {
   readonly timer: Timer
-  /** Of a pause: it ends early when the client is closed. */
+  /** Resolves a `pause` early when the client is closed. */
   readonly end: (() => void) | undefined
 }
 
-/** Timers of one client. They hold the process, so none outlives it. */
+/** The timers of one client. They keep the process alive, so closing the client cancels them all. */
 export class ClientTimers {
   readonly #clock: Clock
   readonly #pending: Set<Pending>
@@ -18,7 +18,7 @@ export class ClientTimers {
     this.#isClosed = false
   }
 
-  /** Runs `callback` after `delayMs`, unless the client is closed before. */
+  /** Runs `callback` after `delayMs`, unless the client is closed first. */
   after(delayMs: number, callback: () => void): Timer {
     const pending = this.#add(delayMs, callback, undefined)
     return { cancel: () => this.#cancel(pending) }

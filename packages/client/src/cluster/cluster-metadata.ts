@@ -3,7 +3,7 @@ import { ErrorCode, type MetadataResponse, type MetadataResponseTopic } from '@s
 
 export interface KnownPartition {
   readonly partition: number
-  /** −1 while there is none. */
+  /** The leader's broker ID; -1 if there is no leader. */
   readonly leaderId: number
   readonly leaderEpoch: number
   readonly replicas: readonly number[]
@@ -13,15 +13,15 @@ export interface KnownPartition {
 export interface KnownTopic {
   readonly name: string
   readonly topicId: Uuid
-  /** By index. */
+  /** Indexed by partition number. */
   readonly partitions: readonly KnownPartition[]
 }
 
-/** What brokers last told of the cluster. */
+/** The client's cache of the cluster metadata. */
 export class ClusterMetadata {
   readonly brokers: Map<number, Address>
   readonly #topics: Map<string, KnownTopic>
-  /** Last errors of topics that could not be described. */
+  /** The last error code of each topic that could not be described. */
   readonly #errors: Map<string, number>
   clusterId: string | null
   controllerId: number
@@ -47,17 +47,20 @@ export class ClusterMetadata {
     return this.#errors.get(name) ?? ErrorCode.NONE
   }
 
-  /** −1 while none is known. */
+  /** The leader's broker ID; -1 if unknown. */
   leaderOf(topic: string, partition: number): number {
     return this.#topics.get(topic)?.partitions[partition]?.leaderId ?? -1
   }
 
-  /** −1 while none is known. */
+  /** The leader epoch; -1 if unknown. */
   leaderEpochOf(topic: string, partition: number): number {
     return this.#topics.get(topic)?.partitions[partition]?.leaderEpoch ?? -1
   }
 
-  /** A broker that has been out of touch may answer, too: what it says of older epochs does not count. */
+  /**
+   * Updates the cache. The response may come from a stale broker, so partitions with an older leader epoch are
+   * ignored.
+   */
   apply(response: MetadataResponse): void {
     this.clusterId = response.clusterId
     this.controllerId = response.controllerId

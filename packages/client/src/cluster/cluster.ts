@@ -8,20 +8,20 @@ import { firstToSucceed } from './first-to-succeed.ts'
 import { clusterSettings, type ClusterOptions, type ClusterSettings } from './options.ts'
 import { isRetriable, refusal, retryWaitMs, withRetries } from './retry.ts'
 
-/** A broker that has not answered by then is not the only one that is asked. */
+/** If a broker has not responded after this long, the next one is tried in parallel. */
 const PATIENCE_MS = 1000
 
-/** A cluster as its clients see it: who leads what, and connections to the brokers. */
+/** A client's view of a cluster: its metadata and the connections to its brokers. */
 export class Cluster {
   readonly settings: ClusterSettings
   readonly metadata: ClusterMetadata
   readonly #connections: BrokerConnections
-  /** Topics whose metadata is kept fresh: all that were ever asked for. */
+  /** Topics whose metadata is refreshed: all that the client has used. */
   readonly #wanted: Set<string>
   #refreshing: Promise<void> | undefined
-  /** Until then what is known may be relied on, monotonic. */
+  /** When the cached metadata expires, on the monotonic clock. */
   #freshUntilMs: number
-  /** Tries in a row without an answer, or without a topic that is wanted. */
+  /** Consecutive refreshes that failed or lacked one of the tracked topics. */
   #incomplete: number
 
   constructor(options: ClusterOptions) {
@@ -34,22 +34,22 @@ export class Cluster {
     this.#incomplete = 0
   }
 
-  /** Asks one broker for what is wanted. Calls that come meanwhile share the answer. */
+  /** Fetches metadata for the tracked topics from one broker. Concurrent calls share one request. */
   refresh(): Promise<void> {
     this.#refreshing ??= this.#fetchMetadata().finally(() => (this.#refreshing = undefined))
     return this.#refreshing
   }
 
-  /** How long what is known may still be relied on; 0: it is to be asked for anew. */
+  /** Time until the cached metadata expires; 0 means that it needs a refresh. */
   get freshForMs(): number {
     return Math.max(0, this.#freshUntilMs - this.settings.clock.monotonicMs())
   }
 
-  /** The topic, from memory where it is known; made by the broker where that is its way. */
+  /** Returns the topic's metadata, from the cache if possible. The request may auto-create the topic. */
   async topic(name: string): Promise<KnownTopic> {
     const known = this.metadata.topic(name)
     if (known !== undefined) return known
-    const what = `metadata of ${name}`
+    const what = `Metadata for ${name}`
     try {
       return await withRetries(what, this.settings, async () => {
         await this.want([name])
@@ -63,18 +63,18 @@ export class Cluster {
     }
   }
 
-  /** Resolves once a broker has answered about these topics, whether they are there or not. */
+  /** Fetches metadata for the topics that are not cached. Resolves whether or not they exist. */
   async lookFor(names: readonly string[]): Promise<void> {
     const unknown = names.filter((name) => this.metadata.topic(name) === undefined)
     if (unknown.length === 0) return
-    await withRetries(`metadata of ${unknown.join(', ')}`, this.settings, () => this.want(unknown))
+    await withRetries(`Metadata for ${unknown.join(', ')}`, this.settings, () => this.want(unknown))
   }
 
-  /** Asks for these topics, too, from now on; resolves with an answer about them. Tries once. */
+  /** Adds topics to the tracked set and fetches their metadata, without retries. */
   async want(names: readonly string[]): Promise<void> {
     const isAsked = names.every((name) => this.#wanted.has(name))
     for (const name of names) this.#wanted.add(name)
-    // An answer that is on its way says nothing of them.
+    // A refresh that is already in flight does not cover the new topics.
     if (!isAsked && this.#refreshing !== undefined) await this.#refreshing.catch(() => {})
     await this.refresh()
   }
@@ -84,7 +84,7 @@ export class Cluster {
     this.metadata.forget(name)
   }
 
-  /** Any broker that can be reached: known ones first, then the bootstrap list. */
+  /** Connects to any reachable broker, trying known brokers before the bootstrap list. */
   async anyBroker(purpose: Purpose = 'requests'): Promise<ClientConnection> {
     const addresses = this.#addresses()
     try {
@@ -98,14 +98,14 @@ export class Cluster {
     }
   }
 
-  /** Rejects with LEADER_NOT_AVAILABLE for a broker that nobody told of. */
+  /** Connects to a broker by ID. Rejects with LEADER_NOT_AVAILABLE if the broker is not in the metadata. */
   broker(nodeId: number, purpose: Purpose = 'requests'): Promise<ClientConnection> {
     const address = this.metadata.brokers.get(nodeId)
     if (address !== undefined) return this.#connections.to(address, purpose)
     return Promise.reject(refusal(`broker ${nodeId}`, ErrorCode.LEADER_NOT_AVAILABLE))
   }
 
-  /** A broker that was named by an answer: a group's coordinator. */
+  /** Connects to an address from a response, such as a group's coordinator. */
   brokerAt(address: Address, purpose: Purpose): Promise<ClientConnection> {
     return this.#connections.to(address, purpose)
   }
@@ -115,7 +115,7 @@ export class Cluster {
     this.settings.timers.close()
   }
 
-  /** Each once; those that could not be reached lately come last. */
+  /** All distinct broker addresses, with recently unreachable ones last. */
   #addresses(): readonly Address[] {
     const known = [...this.metadata.brokers.values(), ...this.settings.bootstrap]
     const byText = new Map(known.map((address) => [addressText(address), address]))
@@ -149,12 +149,15 @@ export class Cluster {
   }
 }
 
-/** One error for all brokers; it may be tried again where one of them may, unless one refuses the credentials. */
+/**
+ * Combines the connection errors of all brokers. The result is retriable if any of them is, unless authentication
+ * failed.
+ */
 function unreached(errors: readonly ClientError[]): ClientError {
   const refused = errors.find(({ code }) => code === 'CLIENT_AUTHENTICATION_FAILED')
   if (refused !== undefined) return refused
   const first = errors.find(isRetriable) ?? errors[0]!
   if (errors.length === 1) return first
   const reasons = errors.map(({ message }) => message).join(' ')
-  return new ClientError(first.code, `no broker can be reached. ${reasons}`, 0, { cause: first })
+  return new ClientError(first.code, `no broker is reachable. ${reasons}`, 0, { cause: first })
 }

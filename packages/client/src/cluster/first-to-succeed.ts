@@ -1,8 +1,8 @@
 import type { ClientTimers } from './client-timers.ts'
 
 /**
- * Begins the attempts one after another: the next one when one has failed, or when nothing has come of it
- * in `patienceMs`. Resolves with the first that succeeds; rejects with all errors, in order, when none does.
+ * Starts the attempts in order. The next one starts when the previous one fails or has run for `staggerMs`.
+ * Resolves with the first success; if all fail, rejects with their errors in order.
  */
 export function firstToSucceed<Value>(
   attempts: readonly (() => Promise<Value>)[],

@@ -5,45 +5,45 @@ import { ClientError } from '../errors.ts'
 import { ClientTimers } from './client-timers.ts'
 import { type Trouble, Watch } from './watch.ts'
 
-/** What every client of a cluster is given; defaults are those of Kafka's own clients. */
+/** Options common to all clients. The defaults are those of Kafka's own clients. */
 export interface ClusterOptions {
   readonly net: Net
   readonly clock: Clock
   readonly random: Random
-  /** Brokers to ask first: the next one is tried, too, when one fails or is slow to answer. */
+  /** The brokers to connect to first. If one fails or is slow to respond, the next one is tried too. */
   readonly bootstrap: readonly Address[]
   readonly clientId: string
   /** TLS and SASL; absent for PLAINTEXT. */
   readonly security?: ClientSecurity | undefined
-  /** A connection that does not stand by then is given up. */
+  /** The timeout for establishing a connection. */
   readonly connectMsMax?: number
-  /** An answer that takes longer ends its connection. */
+  /** The request timeout. A request that times out closes its connection. */
   readonly requestMsMax?: number
-  /** The same where an answer waits for the members of a group. */
+  /** The request timeout for JoinGroup and SyncGroup, which wait for the other members. */
   readonly groupRequestMsMax?: number
   readonly responseBytesMax?: number
-  /** Before something is tried again; doubled with each failure that follows. */
+  /** The delay before a retry, doubled after each consecutive failure. */
   readonly retryBackoffMs?: number
   readonly retryBackoffMsMax?: number
-  /** The same for connecting to a broker. */
+  /** The delay before reconnecting to a broker, doubled after each consecutive failure. */
   readonly reconnectBackoffMs?: number
   readonly reconnectBackoffMsMax?: number
-  /** How long an operation is tried again before it fails. */
+  /** How long an operation is retried before it fails. */
   readonly operationMsMax?: number
-  /** What is known of topics and leaders is asked for anew when it is older. */
+  /** The maximum age of cached metadata. */
   readonly metadataMsMax?: number
-  /** Whether asking for a topic may make it, where brokers do so. */
+  /** Whether a metadata request may auto-create a topic, if the broker allows it. */
   readonly allowsTopicCreation?: boolean
   /**
-   * Called when something has got nowhere for a second, and each second while that lasts: a broker is
-   * gone or does not answer, a topic is missing. What is tried goes on being tried.
+   * Called once a second while an operation has made no progress for a second or more, for example because a broker
+   * is down or a topic is missing. The operation keeps retrying.
    */
-  readonly onTrouble?: (trouble: Trouble) => void
+  readonly onStall?: (trouble: Trouble) => void
 }
 
-/** The same with nothing left open. */
-export type ClusterSettings = Readonly<Required<Omit<ClusterOptions, 'onTrouble'>>> & {
-  /** Of all connections. */
+/** `ClusterOptions` with all defaults applied. */
+export type ClusterSettings = Readonly<Required<Omit<ClusterOptions, 'onStall'>>> & {
+  /** The throttle time across all connections. */
   readonly throttle: ThrottleTime
   readonly watch: Watch
   readonly timers: ClientTimers
@@ -51,7 +51,7 @@ export type ClusterSettings = Readonly<Required<Omit<ClusterOptions, 'onTrouble'
 
 export function clusterSettings(options: ClusterOptions): ClusterSettings {
   if (options.bootstrap.length === 0) {
-    throw new ClientError('CLIENT_UNSUPPORTED', 'bootstrap names no broker.')
+    throw new ClientError('CLIENT_UNSUPPORTED', 'bootstrap must list at least one broker.')
   }
   const throttle = new ThrottleTime(options.clock)
   return {
@@ -73,7 +73,7 @@ export function clusterSettings(options: ClusterOptions): ClusterSettings {
     metadataMsMax: options.metadataMsMax ?? 300_000,
     allowsTopicCreation: options.allowsTopicCreation ?? true,
     throttle,
-    watch: new Watch(options.clock, throttle, options.onTrouble),
+    watch: new Watch(options.clock, throttle, options.onStall),
     timers: new ClientTimers(options.clock),
   }
 }

@@ -4,19 +4,19 @@ import { ClientError } from '../errors.ts'
 import { backOffMs } from './back-off.ts'
 import type { ClusterSettings } from './options.ts'
 
-/** A broker's error code as an error; whether it may be tried again is the code's own business. */
+/** Converts a broker's error code to a `ClientError`. The code determines whether it is retriable. */
 export function refusal(what: string, errorCode: number): ClientError {
   const { meaning } = errorMeaning(errorCode)
-  const message = `${what}: the broker answered ${errorName(errorCode)}. ${meaning}`
+  const message = `${what}: the broker returned ${errorName(errorCode)}. ${meaning}`
   return new ClientError('CLIENT_REFUSED', message, errorCode)
 }
 
-/** Throws `refusal` for anything but NONE. */
+/** Throws a `ClientError` for any error code but NONE. */
 export function ensureAccepted(what: string, errorCode: number): void {
   if (errorCode !== 0) throw refusal(what, errorCode)
 }
 
-/** Whether the same request may succeed later, at the same broker or at another. */
+/** Whether the same request may succeed later, on the same broker or another. */
 export function isRetriable(error: unknown): error is ClientError {
   if (!(error instanceof ClientError)) return false
   switch (error.code) {
@@ -35,8 +35,8 @@ export function isRetriable(error: unknown): error is ClientError {
 }
 
 /**
- * Tries until it succeeds, fails for good, or the time is over: then CLIENT_TIMED_OUT with the cause.
- * `patienceMs`: how long an answer may take although nothing is wrong.
+ * Retries `attempt` until it succeeds, fails with a non-retriable error, or times out (CLIENT_TIMED_OUT, with the
+ * last error as its cause). `expectedWaitMs` is how long a response may normally take before it counts as a stall.
  */
 export async function withRetries<Value>(
   what: string,
@@ -57,7 +57,7 @@ export async function withRetries<Value>(
         effort.failed(error)
         const waitMs = retryWaitMs(failures, settings)
         if (clock.monotonicMs() + waitMs >= deadline) {
-          const message = `${what}: not within ${operationMsMax} ms; ${error.message}`
+          const message = `${what}: timed out after ${operationMsMax} ms; ${error.message}`
           throw new ClientError('CLIENT_TIMED_OUT', message, error.errorCode, { cause: error })
         }
         await settings.timers.pause(waitMs)
@@ -68,7 +68,7 @@ export async function withRetries<Value>(
   }
 }
 
-/** Before the next try, after so many failures in a row. */
+/** The backoff before the next retry, after `failures` consecutive failures. */
 export function retryWaitMs(
   failures: number,
   { retryBackoffMs, retryBackoffMsMax, random }: ClusterSettings,

@@ -2,25 +2,25 @@ import type { Clock, Timer } from '@samsa/base'
 import type { ThrottleTime } from '../connection/throttle-time.ts'
 import type { ClientError } from '../errors.ts'
 
-/** What has got nowhere for a while, and is still being tried. */
+/** An operation that has made no progress for a while and is still being retried. */
 export interface Trouble {
-  /** What is to be done: `Produce to orders-0`. */
+  /** The operation's name, such as `Produce to orders-0`. */
   readonly operation: string
-  /** Why the last try failed, with the broker's address; undefined where none has ended yet. */
+  /** The last attempt's error, which includes the broker's address; undefined if no attempt has failed. */
   readonly error: ClientError | undefined
-  /** Brokers that are being tried, `host:port`. */
+  /** The brokers being tried, as `host:port`. */
   readonly brokers: readonly string[]
-  /** Since it was begun, or last got on. */
+  /** Time since the operation started or last made progress. */
   readonly forMs: number
 }
 
-/** Something that is to get on; from `Watch.begin` to `end`. */
+/** Tracks one operation's progress, from `StallMonitor.begin` to `end`. */
 export interface Effort {
-  /** A try begins. Where waiting is a part of it, earlier errors count no more. */
+  /** Records that an attempt has started. For an operation that is expected to wait, this clears the previous error. */
   begun(): void
-  /** A try failed. */
+  /** Records that an attempt has failed. */
   failed(error: ClientError): void
-  /** It got on. */
+  /** Records progress, which restarts the stall timer. */
   succeeded(): void
   end(): void
 }
@@ -31,34 +31,34 @@ const ignore = (): void => {}
 const unwatched: Effort = { begun: ignore, failed: ignore, succeeded: ignore, end: ignore }
 
 /**
- * Tells whoever asked for it what a client tries in vain. One timer, and only while something is under
- * way; nothing at all where nobody listens.
+ * Reports stalled operations to `onStall`. Uses one timer, only while operations are pending, and does nothing
+ * without a callback.
  */
 export class Watch {
   readonly #clock: Clock
   readonly #throttle: ThrottleTime
-  readonly #onTrouble: ((trouble: Trouble) => void) | undefined
+  readonly #onStall: ((trouble: Trouble) => void) | undefined
   readonly #efforts: Set<WatchedEffort>
   #timer: Timer | undefined
 
   constructor(
     clock: Clock,
     throttle: ThrottleTime,
-    onTrouble: ((trouble: Trouble) => void) | undefined,
+    onStall: ((trouble: Trouble) => void) | undefined,
   ) {
     this.#clock = clock
     this.#throttle = throttle
-    this.#onTrouble = onTrouble
+    this.#onStall = onStall
     this.#efforts = new Set()
     this.#timer = undefined
   }
 
   /**
-   * `brokers`: asked when there is something to tell. `patienceMs`: how long an answer may take although
-   * nothing is wrong.
+   * Starts tracking an operation. `brokers` is called only to report a stall. `expectedWaitMs` is how long a
+   * response may normally take.
    */
   begin(operation: string, brokers: () => readonly string[], patienceMs: number = 0): Effort {
-    if (this.#onTrouble === undefined) return unwatched
+    if (this.#onStall === undefined) return unwatched
     const effort = new WatchedEffort(operation, brokers, patienceMs, this.#clock, (ended) => {
       this.#efforts.delete(ended)
       if (this.#efforts.size === 0) this.#stop()
@@ -73,7 +73,7 @@ export class Watch {
     this.#timer = undefined
   }
 
-  /** One thing is told at a time: what has waited longest, errors first. Others mostly wait for the same. */
+  /** Reports only the worst stall: errors first, then the longest wait. The others usually have the same cause. */
   #look(): void {
     this.#timer = this.#clock.setTimer(PATIENCE_MS, () => this.#look())
     let worst: Trouble | undefined
@@ -81,7 +81,7 @@ export class Watch {
       const trouble = effort.trouble(this.#throttle.sinceMs())
       if (trouble !== undefined && isWorse(trouble, worst)) worst = trouble
     }
-    if (worst !== undefined) this.#onTrouble?.(worst)
+    if (worst !== undefined) this.#onStall?.(worst)
   }
 }
 
@@ -133,7 +133,7 @@ class WatchedEffort implements Effort {
     this.#onEnd(this)
   }
 
-  /** Undefined while there is none. Waiting out a throttle time is none. */
+  /** Returns the operation's stall, or undefined if it has none. Waiting for a throttle time is not a stall. */
   trouble(sinceThrottleMs: number): Trouble | undefined {
     const waitedMs = this.#clock.monotonicMs() - this.#sinceMs
     const forMs = this.#error === undefined ? Math.min(waitedMs, sinceThrottleMs) : waitedMs

@@ -24,12 +24,12 @@ export interface ClientConnectionOptions {
   /** Absent for PLAINTEXT. */
   readonly security?: ClientSecurity | undefined
   /**
-   * An answer that takes longer fails its request, and the connection with it. Infinite where whoever
-   * asks sees to that.
+   * The request timeout. A timeout fails the request and closes the connection. Infinity if the caller has its own
+   * timeout.
    */
   readonly requestMsMax: number
   readonly responseBytesMax: number
-  /** Called when an answer asks for a pause. Pauses do not count toward `requestMsMax`. */
+  /** Called when a response has a throttle time. Throttle times do not count toward `requestMsMax`. */
   readonly onThrottle?: (throttleMs: number) => void
 }
 
@@ -43,32 +43,32 @@ interface InFlight extends Pending {
   answer(reader: Reader): void
 }
 
-/** A request that gets no answer. */
+/** A request that has no response. */
 interface OneWay extends Pending {
   written(): void
 }
 
-/** A request that waits for a login to end. */
+/** A request that is held back until authentication completes. */
 interface Held {
   readonly frame: readonly Uint8Array[]
   readonly request: InFlight | OneWay
 }
 
-/** Share of a session's lifetime after which the next request renews it (KIP-368). */
+/** The fraction of a SASL session's lifetime after which the next request re-authenticates (KIP-368). */
 const SESSION_SHARE = 0.85
 const SOFTWARE_NAME = 'samsa-client'
 const SOFTWARE_VERSION = '0.1.0'
 
 /**
- * One connection to a broker: any API, any number of requests in flight, answers in order. Once one
- * answer fails to come the connection is of no more use and ends.
+ * One connection to a broker, for any API and any number of in-flight requests. Responses arrive in order, so one
+ * missing response makes the connection unusable and closes it.
  */
 export class ClientConnection {
   readonly address: Address
   /**
-   * Resolves once it stands, knows the broker's versions and has logged in: only then may be sent.
-   * Rejects with `ClientError`, whose cause is the door's `NetError` where there was one; the connection
-   * has ended then.
+   * Resolves once the connection is established, has the broker's API versions and is authenticated; do not send
+   * before that. On failure the connection is closed, and this rejects with a `ClientError` whose cause is the
+   * `NetError`, if there was one.
    */
   readonly ready: Promise<void>
   readonly #options: ClientConnectionOptions
@@ -79,14 +79,14 @@ export class ClientConnection {
   readonly #inFlight: InFlight[]
   readonly #unwritten: Set<OneWay>
   readonly #ranges: Map<number, readonly [min: number, max: number]>
-  /** Undefined unless a login is under way. */
+  /** Requests held back during authentication; undefined at other times. */
   #held: Held[] | undefined
-  /** Monotonic; infinite where the session does not end. */
+  /** When to re-authenticate, on the monotonic clock; Infinity if the session does not expire. */
   #renewAtMs: number
   #lastCorrelationId: number
   #closed: ClientError | undefined
   #onClosed: (() => void) | undefined
-  /** Of no consequence once it is connected. */
+  /** Rejects the pending connect. Has no effect once the socket is connected. */
   #onUnconnected: (error: ClientError) => void
 
   private constructor(address: Address, socket: Socket, options: ClientConnectionOptions) {
@@ -108,7 +108,7 @@ export class ClientConnection {
     this.ready = this.#start()
   }
 
-  /** Begins to connect; it can be closed at any time. */
+  /** Starts connecting without waiting. The connection can be closed at any time. */
   static dial(address: Address, options: ClientConnectionOptions): ClientConnection {
     return new ClientConnection(
       address,
@@ -117,7 +117,7 @@ export class ClientConnection {
     )
   }
 
-  /** Connects and asks for the versions that the broker serves. Rejects with `ClientError`. */
+  /** Connects and fetches the broker's API versions. Rejects with `ClientError`. */
   static async open(address: Address, options: ClientConnectionOptions): Promise<ClientConnection> {
     const connection = ClientConnection.dial(address, options)
     await connection.ready
@@ -132,15 +132,15 @@ export class ClientConnection {
     return this.#inFlight.length + (this.#held?.length ?? 0)
   }
 
-  /** Called once when the connection ends, for whatever reason. */
+  /** Called once when the connection closes, for any reason. */
   set onClosed(callback: () => void) {
     this.#onClosed = callback
   }
 
   /**
-   * Gives back the memory of the answer that `records` came in, which the next answer overwrites: all records
-   * of that answer must be done with. New memory for each has the garbage collector mark the whole heap
-   * several times a second.
+   * Releases the buffer of the response that contained `records`, for the next response to overwrite. No record of
+   * that response may be used afterwards. A new buffer per response would trigger several full garbage collections
+   * a second.
    */
   recycle(records: Uint8Array): void {
     this.#frames.recycle(records)
@@ -150,7 +150,10 @@ export class ClientConnection {
     return this.#ranges.has(key)
   }
 
-  /** Newest version of the API that both sides know, up to `versionMax`; throws CLIENT_UNSUPPORTED. */
+  /**
+   * The highest API version that both sides support, up to `versionMax`. Throws CLIENT_UNSUPPORTED if there is
+   * none.
+   */
   versionOf(
     api: Pick<Api<unknown, unknown>, 'key' | 'name' | 'versionMin' | 'versionMaxStable'>,
     versionMax: number = api.versionMaxStable,
@@ -158,15 +161,15 @@ export class ClientConnection {
     const [min, max] = this.#ranges.get(api.key) ?? [0, -1]
     const version = Math.min(max, versionMax, api.versionMaxStable)
     if (version < Math.max(min, api.versionMin)) {
-      const served = max < 0 ? 'does not serve it' : `serves v${min} to v${max}`
+      const served = max < 0 ? 'does not support this API' : `supports only v${min} to v${max}`
       throw new ClientError('CLIENT_UNSUPPORTED', `${api.name}: ${this.#name} ${served}.`)
     }
     return version
   }
 
   /**
-   * Sends a request of that version and resolves with its answer. Rejects with `ClientError`. `answerMsMax`:
-   * where this answer is of no use after less than `requestMsMax`.
+   * Sends a request and resolves with its response. Rejects with `ClientError`. `responseMsMax` sets a timeout
+   * shorter than `requestMsMax`.
    */
   send<Request, Response>(
     api: Api<Request, Response>,
@@ -192,9 +195,9 @@ export class ClientConnection {
   }
 
   /**
-   * Sends a request that has no answer: Produce with acks=0. Resolves once the system has it, since `close` drops
-   * what still waits for TLS, a login or room in the socket. It has no deadline: a broker throttles such
-   * requests without notice. Rejects with `ClientError`.
+   * Sends a request that has no response: Produce with acks=0. Resolves once the OS has the bytes, because `close`
+   * drops anything still waiting for TLS, authentication or socket buffer space. There is no timeout, as a broker
+   * throttles such requests without notice. Rejects with `ClientError`.
    */
   sendOnly<Request>(api: Api<Request, unknown>, version: number, request: Request): Promise<void> {
     return new Promise((resolve, reject) => {
@@ -231,7 +234,7 @@ export class ClientConnection {
     if (login !== undefined) await this.#logIn(login)
   }
 
-  /** Other requests wait meanwhile. Where it rejects, the connection has ended. */
+  /** Authenticates while holding back other requests. If this rejects, the connection is closed. */
   async #logIn(login: SaslLogin): Promise<void> {
     const { clock } = this.#options
     const isReauthentication = this.#renewAtMs !== Infinity
@@ -264,7 +267,7 @@ export class ClientConnection {
       response = await this.send(apiVersionsApi, 0, apiVersionsRequest())
     }
     if (response.errorCode !== ErrorCode.NONE) {
-      const what = `${this.#name} refuses ApiVersions with error ${response.errorCode}.`
+      const what = `${this.#name} rejected ApiVersions with error ${response.errorCode}.`
       const refused = new ClientError('CLIENT_REFUSED', what, response.errorCode)
       this.#end(refused)
       throw refused
@@ -280,7 +283,7 @@ export class ClientConnection {
     if (limitMs === Infinity) return undefined
     const time = answerMsMax === Infinity ? this.#writes.time : clock
     return time.setTimer(limitMs, () => {
-      const what = `${apiName} to ${this.#name}: no answer within ${limitMs} ms.`
+      const what = `${apiName} to ${this.#name}: no response within ${limitMs} ms.`
       this.#end(new ClientError('CLIENT_TIMED_OUT', what))
     })
   }
@@ -301,7 +304,7 @@ export class ClientConnection {
   }
 
   #write(frame: readonly Uint8Array[], request: InFlight | OneWay): void {
-    if ('answer' in request) {
+    if ('correlationId' in request) {
       this.#inFlight.push(request)
       return this.#writes.write(frame)
     }
@@ -321,7 +324,7 @@ export class ClientConnection {
     this.#options.onThrottle?.(throttleTimeMs)
   }
 
-  /** Under the next correlation id. */
+  /** Encodes a request with the next correlation ID. */
   #encode<Request>(
     api: Api<Request, unknown>,
     version: number,
@@ -352,7 +355,7 @@ export class ClientConnection {
     if (first === undefined || first.correlationId !== correlationId) {
       throw new ClientError(
         'CLIENT_BAD_RESPONSE',
-        `${this.#name} answered ${correlationId}, expected was ${first?.correlationId ?? 'nothing'}.`,
+        `${this.#name} responded with correlation ID ${correlationId}, expected ${first?.correlationId ?? 'no response'}.`,
       )
     }
     first.answer(reader)
@@ -360,7 +363,7 @@ export class ClientConnection {
     this.#inFlight.shift()
   }
 
-  /** Whatever is wrong with an answer ends the connection, not the process. */
+  /** An invalid response closes the connection instead of crashing the process. */
   #guarded(run: () => void): void {
     if (this.#closed !== undefined) return
     try {
@@ -376,7 +379,8 @@ export class ClientConnection {
 
   #lost(reason: string, cause: NetError | null): ClientError {
     const options = cause === null ? {} : { cause }
-    // After the first answer both ends have accepted each other: a damaged record is worth another try.
+    // A TLS error after the first response is not a failed handshake but a corrupt TLS record, which is worth a
+    // retry.
     const isRefused = cause?.code === 'NET_TLS' && this.#ranges.size === 0
     const code = isRefused ? 'CLIENT_AUTHENTICATION_FAILED' : 'CLIENT_DISCONNECTED'
     return new ClientError(code, `${this.#name}: ${reason}.`, 0, options)
@@ -401,7 +405,7 @@ export class ClientConnection {
 
 const ignore = (): void => {}
 
-/** The door says which connection it was, and so does whoever tells of it. */
+/** Strips the address from a `NetError` message, because the caller adds it. */
 function reasonOf(error: NetError | null): string {
-  return error?.message.replace(/^connection to \S+: /, '') ?? 'the connection ended'
+  return error?.message.replace(/^connection to \S+: /, '') ?? 'the connection was closed'
 }

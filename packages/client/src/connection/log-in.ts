@@ -11,22 +11,22 @@ import {
 import type { SaslLogin, SaslLoginError } from '@samsa/security'
 import { ClientError } from '../errors.ts'
 
-/** What a login needs of its connection. */
+/** The part of a connection that SASL authentication needs. */
 export interface LoginChannel {
-  /** `host:port`. */
+  /** The broker's `host:port`, for error messages. */
   readonly name: string
   readonly isReauthentication: boolean
   ask<Request, Response>(api: Api<Request, Response>, request: Request): Promise<Response>
 }
 
-/** One SASL exchange. Resolves with the session's lifetime in ms, 0 for no end; rejects with `ClientError`. */
+/** Runs one SASL exchange. Resolves with the session lifetime in ms, or 0 if unlimited. Rejects with `ClientError`. */
 export async function logIn(login: SaslLogin, channel: LoginChannel): Promise<number> {
   const { mechanism } = login
   const client = login.begin()
   const failure = (reason: string, errorCode: number, isRetriable = false): ClientError =>
     new ClientError(
       isRetriable ? 'CLIENT_DISCONNECTED' : 'CLIENT_AUTHENTICATION_FAILED',
-      `${channel.name}: cannot log in with ${mechanism}: ${escapeUnprintable(reason).replace(/\.$/, '')}.`,
+      `${channel.name}: ${mechanism} authentication failed: ${escapeUnprintable(reason).replace(/\.$/, '')}.`,
       errorCode,
     )
   const respond = (challenge: Uint8Array): Promise<Uint8Array | undefined> =>
@@ -40,11 +40,11 @@ export async function logIn(login: SaslLogin, channel: LoginChannel): Promise<nu
   )
   if (errorCode === ErrorCode.ILLEGAL_SASL_STATE) {
     throw channel.isReauthentication
-      ? failure('the broker does not renew the session', errorCode, true)
-      : failure('the listener has no SASL; check security.protocol', errorCode)
+      ? failure('the broker rejected re-authentication', errorCode, true)
+      : failure('the listener does not use SASL; check security.protocol', errorCode)
   }
   if (errorCode !== ErrorCode.NONE) {
-    throw failure(`the listener offers ${mechanisms.join(', ')}`, errorCode)
+    throw failure(`the listener supports only ${mechanisms.join(', ')}`, errorCode)
   }
   let lifetimeMs = 0
   let authBytes = await respond(new Uint8Array())

@@ -1,17 +1,16 @@
 import { ClientError } from '../errors.ts'
 
 const PREFIX_BYTES = 4
-/** What grows first; a claimed size alone allocates no more. */
+/** A frame's initial buffer size. A declared size alone never allocates more than this. */
 const STEP_BYTES = 1024 * 1024
-/** Recycled memory is given up when so many frames in a row needed less than a quarter of it. */
+/** The recycled buffer is dropped after this many consecutive frames that needed less than a quarter of it. */
 const SMALL_FRAMES_MAX = 64
-/** Smaller frames mostly hold no records, so their memory would not come back. */
+/** Smaller frames usually hold no records, so their buffers would never be recycled. */
 const RECYCLED_BYTES_MIN = 4096
 
 /**
- * Cuts what a broker sends into frames. Each frame gets memory of its own, since decoded records are
- * views of it, unless an earlier one was recycled. Throws `ClientError` (CLIENT_BAD_RESPONSE) for a
- * size that cannot be.
+ * Splits a broker's byte stream into frames. Decoded records are views of their frame, so each frame gets its own
+ * buffer unless an earlier one was recycled. Throws `ClientError` (CLIENT_BAD_RESPONSE) for an invalid size.
  */
 export class ResponseFrames {
   readonly #frameBytesMax: number
@@ -21,7 +20,7 @@ export class ResponseFrames {
   #frame: Buffer | undefined
   #sizeBytes: number
   #filledBytes: number
-  /** Free for the next frame. */
+  /** A recycled buffer for the next frame. */
   #spare: Buffer | undefined
   #smallFrames: number
 
@@ -37,12 +36,15 @@ export class ResponseFrames {
     this.#smallFrames = 0
   }
 
-  /** Nothing reads the frame that `view` is a part of any more: its memory takes the next one that fits. */
+  /**
+   * Reuses the buffer that contains `view` for the next frame that fits. The caller must no longer read that
+   * buffer.
+   */
   recycle(view: Uint8Array): void {
     if (view.buffer.byteLength >= RECYCLED_BYTES_MIN) this.#spare = Buffer.from(view.buffer)
   }
 
-  /** Copies what it needs: the bytes may be reused after the call. */
+  /** Copies what it needs, so the caller may reuse `bytes`. */
   push(bytes: Uint8Array): void {
     let at = 0
     while (at < bytes.length) {
@@ -66,7 +68,7 @@ export class ResponseFrames {
     if (sizeBytes <= 0 || sizeBytes > this.#frameBytesMax) {
       throw new ClientError(
         'CLIENT_BAD_RESPONSE',
-        `a response of ${sizeBytes} bytes, allowed are 1 to ${this.#frameBytesMax}.`,
+        `invalid frame: a response of ${sizeBytes} bytes; the size must be 1 to ${this.#frameBytesMax}.`,
       )
     }
     this.#sizeBytes = sizeBytes
@@ -75,7 +77,7 @@ export class ResponseFrames {
       this.#takeSpare(sizeBytes) ?? Buffer.allocUnsafeSlow(Math.min(sizeBytes, STEP_BYTES))
   }
 
-  /** A small frame leaves it for the large ones around it. */
+  /** Takes the recycled buffer if it fits. A small frame leaves it for the next large one. */
   #takeSpare(sizeBytes: number): Buffer | undefined {
     const spare = this.#spare
     if (spare === undefined) return undefined

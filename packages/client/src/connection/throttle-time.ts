@@ -2,12 +2,15 @@ import type { Clock, Timer } from '@samsa/base'
 
 const TIMER_MS_MAX = 0x7fffffff
 
-/** The pauses that brokers have asked for (KIP-219), and a time for deadlines that stands still during them. */
+/**
+ * Tracks the throttle times that brokers have requested (KIP-219), and provides a clock for deadlines that stops
+ * during them.
+ */
 export class ThrottleTime {
   readonly #clock: Clock
-  /** Monotonic. */
+  /** The end of the latest pause, on the monotonic clock. */
   #untilMs: number
-  /** Of all pauses up to `#untilMs`; overlaps count once. */
+  /** Total length of all pauses up to `#untilMs`; overlaps count once. */
   #totalMs: number
 
   constructor(clock: Clock) {
@@ -16,12 +19,12 @@ export class ThrottleTime {
     this.#totalMs = 0
   }
 
-  /** Of the current pause; 0 without one. */
+  /** Time left in the current pause; 0 if there is none. */
   leftMs(): number {
     return this.#totalMs === 0 ? 0 : Math.max(0, this.#untilMs - this.#clock.monotonicMs())
   }
 
-  /** Since the last pause has ended; negative while it lasts. */
+  /** Time since the last pause ended; negative during a pause. */
   sinceMs(): number {
     return this.#clock.monotonicMs() - this.#untilMs
   }
@@ -33,12 +36,12 @@ export class ThrottleTime {
     this.#totalMs += addedMs
   }
 
-  /** Monotonic time without the pauses. */
+  /** Monotonic time, excluding pauses. */
   unthrottledMs(): number {
     return Math.max(this.#clock.monotonicMs(), this.#untilMs) - this.#totalMs
   }
 
-  /** Runs `callback` after `delayMs` outside pauses. */
+  /** Runs `callback` after `delayMs`, not counting pauses. */
   setTimer(delayMs: number, callback: () => void): Timer {
     let totalMs = this.#totalMs
     const onTime = (): void => {

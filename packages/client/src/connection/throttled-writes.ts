@@ -1,17 +1,17 @@
 import type { Clock, Socket, Timer } from '@samsa/base'
 import { ThrottleTime } from './throttle-time.ts'
 
-/** Called once the system has a frame, or the socket has failed. */
+/** Called once the OS has accepted a frame or the socket has failed. */
 type OnWritten = Parameters<Socket['write']>[1]
 
 const ignore = (): void => {}
 
-/** Writes a connection's requests in order, and holds them back during the pause that an answer has asked for. */
+/** Writes a connection's requests in order, and holds them back during a response's throttle time. */
 export class ThrottledWrites {
   readonly time: ThrottleTime
   readonly #socket: Socket
   readonly #frames: Parameters<Socket['write']>[]
-  /** Runs while frames are held. */
+  /** Set while frames are held back. */
   #timer: Timer | undefined
 
   constructor(socket: Socket, clock: Clock) {

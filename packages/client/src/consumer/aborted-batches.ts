@@ -3,11 +3,11 @@ import type { BatchView, FetchResponseTopicPartition } from '@samsa/protocol'
 type Told = FetchResponseTopicPartition['abortedTransactions']
 
 /**
- * Tells which batches of one answer belong to aborted transactions. From a transaction's first offset on
- * all that its producer wrote in transactions does, up to its next marker.
+ * Identifies the batches of aborted transactions in one Fetch response. From an aborted transaction's first offset
+ * up to the next marker, all transactional batches of its producer are aborted.
  */
 export class AbortedBatches {
-  /** Not begun yet, the next one last. */
+  /** Aborted transactions that have not started yet, in descending order of first offset. */
   readonly #waiting: NonNullable<Told>
   readonly #producerIds: Set<number>
 
@@ -18,7 +18,7 @@ export class AbortedBatches {
     this.#producerIds = new Set()
   }
 
-  /** To be asked about every batch, in order. */
+  /** Whether the batch is aborted. Must be called for every batch, in order. */
   has(batch: BatchView): boolean {
     while (this.#waiting.length > 0 && this.#waiting.at(-1)!.firstOffset <= batch.lastOffset) {
       this.#producerIds.add(this.#waiting.pop()!.producerId)

@@ -12,18 +12,18 @@ import { EARLIEST, LATEST, offsetsFor } from './list-offsets.ts'
 import { type ConsumerOptions, type ConsumerSettings, consumerSettings } from './options.ts'
 import { PartitionState } from './partition-state.ts'
 
-/** Called within `poll`, before it goes on. */
+/** Rebalance callbacks. They run inside `poll`, which waits for them. */
 export interface RebalanceListener {
-  /** Still this consumer's: the moment to commit. */
+  /** Called while the partitions are still assigned to this consumer: the time to commit. */
   onRevoked?(partitions: readonly TopicPartition[]): Promise<void> | void
-  /** Others may have them already, and commits are refused. Without it `onRevoked` is called. */
+  /** Called if other members may already own the partitions, so commits are rejected. Defaults to `onRevoked`. */
   onLost?(partitions: readonly TopicPartition[]): Promise<void> | void
   onAssigned?(partitions: readonly TopicPartition[]): Promise<void> | void
 }
 
-/** JoinGroup is answered when the last member has come, after the rebalance timeout at the latest. */
+/** Margin on top of the rebalance timeout, which is the longest that the coordinator delays a JoinGroup response. */
 const JOIN_MARGIN_MS = 5000
-/** Longest wait without a look around. */
+/** The longest that `poll` sleeps before checking its state again. */
 const WAIT_MS_MAX = 60_000
 const TIMER_MS_MAX = 2 ** 31 - 1
 
@@ -33,8 +33,9 @@ interface Group {
 }
 
 /**
- * Reads partitions, either those it is told (`assign`) or its share of a group's (`subscribe`: classic
- * protocol, eager, range assignor). One call of `poll` at a time; heartbeats go on between polls.
+ * Reads either explicitly assigned partitions (`assign`) or its share of a group's partitions (`subscribe`: classic
+ * protocol, eager rebalancing, range assignor). Only one `poll` may run at a time. Heartbeats continue between
+ * polls.
  */
 export class Consumer {
   readonly #cluster: Cluster
@@ -44,9 +45,9 @@ export class Consumer {
   #topics: readonly string[]
   #listener: RebalanceListener
   #states: readonly PartitionState[]
-  /** Topics that are read as a whole, with the partitions that are known. */
+  /** The known partition counts of the topics from `assignTopics`. */
   #whole: PartitionCounts | undefined
-  /** Under way, or done and not taken up yet: a rebalance may outlast a `poll`. */
+  /** A join that is in progress, or finished but not applied yet: a rebalance may outlast one `poll`. */
   #joining: Promise<readonly TopicPartition[]> | undefined
   #wake: (() => void) | undefined
   #isClosed: boolean
@@ -71,20 +72,20 @@ export class Consumer {
     return this.#states.map(({ topic, partition }) => ({ topic, partition }))
   }
 
-  /** Of the group, as this member last joined it; −1 while it is in none. */
+  /** The group generation that this member last joined; -1 if it is not a member. */
   get generation(): number {
     return this.#group?.membership.identity.generationId ?? -1
   }
 
-  /** All partitions of a topic, for `assign`. Made by the broker where that is its way. */
+  /** Lists a topic's partitions, for `assign`. The request may auto-create the topic. */
   async partitionsOf(topic: string): Promise<readonly TopicPartition[]> {
     const { partitions } = await this.#cluster.topic(topic)
     return partitions.map(({ partition }) => ({ topic, partition }))
   }
 
   /**
-   * Reads these and no others, each from its committed offset where there is a group and one is
-   * committed, else as `offsetReset` says. Leaves the group that it is a member of.
+   * Replaces the assignment with these partitions and leaves the group, if subscribed. Each starts at the group's
+   * committed offset if there is one, otherwise according to `offsetReset`.
    */
   async assign(partitions: readonly TopicPartition[]): Promise<void> {
     if (this.#topics.length > 0) await this.#group?.membership.leave()
@@ -95,7 +96,7 @@ export class Consumer {
     await this.#replaceStates(partitions)
   }
 
-  /** Reads all partitions of these topics, and from their beginning those that are added later. */
+  /** Assigns all partitions of these topics. Partitions that are added later are read from their beginning. */
   async assignTopics(topics: readonly string[]): Promise<void> {
     const partitions = await Promise.all(topics.map((topic) => this.partitionsOf(topic)))
     await this.assign(partitions.flat())
@@ -106,7 +107,7 @@ export class Consumer {
     this.#whole = new PartitionCounts(new Map(counts))
   }
 
-  /** Takes part in the group from the next `poll` on. */
+  /** Subscribes to topics. The consumer joins the group in the next `poll`. */
   subscribe(topics: readonly string[], listener: RebalanceListener = {}): void {
     this.#groupOrThrow()
     this.#topics = [...new Set(topics)]
@@ -114,10 +115,13 @@ export class Consumer {
     this.#listener = listener
   }
 
-  /** Throws CLIENT_REFUSED for what is no offset. */
+  /** Throws CLIENT_REFUSED for an invalid offset. */
   seek(partition: TopicPartition, offset: number): void {
     if (!Number.isSafeInteger(offset) || offset < 0) {
-      throw new ClientError('CLIENT_REFUSED', `${offset} is no offset: 0 is the first.`)
+      throw new ClientError(
+        'CLIENT_REFUSED',
+        `invalid offset ${offset}: it must be a non-negative integer.`,
+      )
     }
     this.#stateOf(partition).seek(offset)
   }
@@ -130,27 +134,27 @@ export class Consumer {
     this.#stateOf(partition).reset(LATEST)
   }
 
-  /** To the first record of that time or later (ms since 1970); to the end where there is none. */
+  /** Seeks to the first record at or after the time (ms since 1970), or to the end if there is none. */
   seekToTime(partition: TopicPartition, timestampMs: Int64): void {
     this.#stateOf(partition).reset(timeOf(timestampMs))
   }
 
-  /** Offset of the next record that `poll` will give; −1 while it is not known. */
+  /** Offset of the next record that `poll` will return; -1 while unknown. */
   position(partition: TopicPartition): number {
     return this.#stateOf(partition).position
   }
 
-  /** Offsets of the first records that are still there, in the order asked for. */
+  /** The partitions' log start offsets, in input order. */
   beginningOffsets(partitions: readonly TopicPartition[]): Promise<readonly number[]> {
     return offsetsFor(this.#cluster, partitions, EARLIEST)
   }
 
-  /** Offsets after the last records that this consumer may read by now. */
+  /** The offsets after the last records that this consumer can currently read at its isolation level. */
   endOffsets(partitions: readonly TopicPartition[]): Promise<readonly number[]> {
     return offsetsFor(this.#cluster, partitions, LATEST, this.#settings.isolationLevel)
   }
 
-  /** Offsets of the first records of that time or later; −1 where there is none. */
+  /** Offsets of the first records at or after the time; -1 for a partition that has none. */
   offsetsForTime(
     partitions: readonly TopicPartition[],
     timestampMs: Int64,
@@ -159,10 +163,12 @@ export class Consumer {
   }
 
   /**
-   * Up to `pollRecordsMax` records, as soon as there are some; none when nothing comes in `waitMsMax`.
-   * Joins the group first where that is due; a rebalance that takes longer goes on, and the next call
-   * takes it up. Rejects with what went wrong; the next call goes on. `isEnough` is asked whenever something
-   * has changed, and ends the wait: a position may reach the end without another record.
+   * Returns up to `pollRecordsMax` records as soon as any are available, or none after `waitMsMax`. Joins the group
+   * first if needed; a rebalance that takes longer continues, and the next call picks it up. After a rejection the
+   * consumer remains usable.
+   *
+   * `isEnough` is called after every state change and ends the wait if it returns true. This is needed because a
+   * position can reach the end without another record.
    */
   async poll(
     waitMsMax: number,
@@ -189,8 +195,8 @@ export class Consumer {
   }
 
   /**
-   * What is in the assigned partitions by now, from where the consumer stands; ends there:
-   * `for await (const records of consumer.readToEnd()) …`
+   * Yields the records from the current positions up to the partitions' current ends: `for await (const records of
+   * consumer.readToEnd()) …`
    */
   async *readToEnd(): AsyncGenerator<readonly ConsumedRecord[], void> {
     const partitions = this.assignment
@@ -207,8 +213,8 @@ export class Consumer {
   }
 
   /**
-   * Commits these; by default what `poll` has given so far, of topics that are still there. Rejects with
-   * CLIENT_REFUSED, ….
+   * Commits the given offsets or, by default, the current positions in all topics that still exist. Rejects with
+   * `ClientError`.
    */
   async commit(chosen?: readonly OffsetToCommit[]): Promise<void> {
     const { membership, offsets: committed } = this.#groupOrThrow()
@@ -221,14 +227,14 @@ export class Consumer {
     await committed.commit(offsets, membership.identity, chosen === undefined)
   }
 
-  /** −1 where nothing is committed. */
+  /** The group's committed offsets; -1 for a partition that has none. */
   committed(partitions: readonly TopicPartition[]): Promise<readonly number[]> {
     return this.#groupOrThrow()
       .offsets.committed(partitions)
       .then((positions) => positions.map(({ offset }) => offset))
   }
 
-  /** Leaves the group and ends the connections. Commits nothing. */
+  /** Leaves the group and closes the connections, without committing. */
   async close(): Promise<void> {
     if (this.#isClosed) return
     this.#isClosed = true
@@ -238,12 +244,12 @@ export class Consumer {
     this.#wake?.()
   }
 
-  /** For `await using`. */
+  /** Calls `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }
 
-  /** Ends at once, as a crash would: the group learns of it when the session times out. */
+  /** Stops immediately, like a crash: the group notices when the session times out. */
   abort(): void {
     this.#isClosed = true
     this.#fetcher.close()
@@ -252,7 +258,7 @@ export class Consumer {
     this.#wake?.()
   }
 
-  /** Partitions and leaders change without a word. */
+  /** Refreshes expired metadata, because brokers do not announce new partitions or leaders. */
   #keepFresh(): void {
     if (this.#cluster.freshForMs > 0) return
     void this.#cluster.refresh().then(
@@ -261,7 +267,7 @@ export class Consumer {
     )
   }
 
-  /** Those that topics which are read as a whole have got since. */
+  /** Assigns partitions that were added to the topics from `assignTopics`. */
   #addPartitions(): void {
     const { metadata } = this.#cluster
     const known = this.#whole
@@ -281,7 +287,7 @@ export class Consumer {
     this.#fetcher.states = this.#states
   }
 
-  /** Whether the group is settled, as far as this member knows; false: not by then. */
+  /** Joins the group if needed. Returns false if the join has not completed by the deadline. */
   async #hasJoined(deadlineMs: number): Promise<boolean> {
     const { membership } = this.#groupOrThrow()
     if (this.#joining === undefined) {
@@ -292,7 +298,7 @@ export class Consumer {
     try {
       const assigned = await this.#before(deadlineMs, this.#joining)
       if (assigned === undefined) return false
-      // Tried again by the next call where it fails.
+      // If this fails, the next call retries it.
       await this.#replaceStates(assigned)
     } catch (error) {
       if (!membership.isMember) this.#joining = undefined
@@ -327,12 +333,12 @@ export class Consumer {
   async #replaceStates(partitions: readonly TopicPartition[]): Promise<void> {
     this.#dropStates()
     const states = partitions.map(({ topic, partition }) => new PartitionState(topic, partition))
-    // One that is gone may still be given out, by a member that has not heard: the others are read all the same.
+    // A leader with stale metadata may assign a deleted topic. That must not prevent reading the others.
     await this.#cluster.lookFor(topicsOf(partitions))
     const offsets = (await this.#group?.offsets.committed(partitions)) ?? []
     states.forEach((state, index) => {
       const { offset = -1, leaderEpoch } = offsets[index] ?? {}
-      // Nobody's log is that long: what is committed there is as good as gone.
+      // No log reaches an offset above 2^53, so such a commit is treated as missing.
       if (offset >= 0 && Number.isSafeInteger(offset)) state.seek(offset, leaderEpoch)
       else this.#beginWithout(state)
     })
@@ -355,9 +361,9 @@ export class Consumer {
     const { groupId } = this.#settings
     const what =
       groupId === undefined
-        ? `nothing says where to begin in ${name}`
+        ? `no start offset for ${name}`
         : `group ${groupId} has no committed offset for ${name}`
-    const remedy = "and offsetReset is 'none': seek, or choose 'earliest' or 'latest'."
+    const remedy = "and offsetReset is 'none': call seek, or use 'earliest' or 'latest'."
     return new ClientError('CLIENT_NO_OFFSET', `${what}, ${remedy}`)
   }
 
@@ -370,7 +376,7 @@ export class Consumer {
         if (!fetched.takeInto(records, this.#settings.pollRecordsMax)) this.#fetcher.dropFirst()
       } catch (error) {
         if (!(error instanceof BrokerError)) throw error
-        // What came before it is given first. To go on behind damaged records is for the application to say.
+        // Return the records before the corrupt batch first. The application decides whether to seek past it.
         fetched.state.fail(error)
         if (records.length > 0) break
       }
@@ -378,7 +384,7 @@ export class Consumer {
     return records
   }
 
-  /** Until something came, the time is over, or metadata is to be asked for anew. */
+  /** Waits until the state changes, the time is up, or the metadata expires. */
   #changed(waitMsMax: number): Promise<void> {
     const { clock } = this.#cluster.settings
     const freshForMs = this.#cluster.freshForMs || WAIT_MS_MAX
@@ -393,7 +399,7 @@ export class Consumer {
     })
   }
 
-  /** What the promise gives; undefined when it takes longer. */
+  /** Resolves with the promise's value, or with undefined at the deadline. */
   async #before<Value>(deadlineMs: number, promise: Promise<Value>): Promise<Value | undefined> {
     const { clock } = this.#cluster.settings
     const leftMs = Math.min(Math.max(0, deadlineMs - clock.monotonicMs()), TIMER_MS_MAX)
@@ -427,14 +433,14 @@ export class Consumer {
     const state = this.#find(partition)
     if (state !== undefined) return state
     const { topic, partition: index } = partition
-    throw new ClientError('CLIENT_REFUSED', `${topic}-${index} is not assigned here.`)
+    throw new ClientError('CLIENT_REFUSED', `${topic}-${index} is not assigned to this consumer.`)
   }
 
   #groupOrThrow(): Group {
     if (this.#group !== undefined) return this.#group
     throw new ClientError(
       'CLIENT_UNSUPPORTED',
-      'groups and offsets need a consumer with a groupId.',
+      'group and offset operations require a consumer with a groupId.',
     )
   }
 
@@ -451,7 +457,10 @@ function topicsOf(partitions: readonly TopicPartition[]): readonly string[] {
 function timeOf(timestampMs: Int64): Int64 {
   const isExact = typeof timestampMs === 'bigint' || Number.isSafeInteger(timestampMs)
   if (isExact && timestampMs >= 0 && timestampMs < 2n ** 63n) return timestampMs
-  throw new ClientError('CLIENT_REFUSED', `${timestampMs} is no time in milliseconds since 1970.`)
+  throw new ClientError(
+    'CLIENT_REFUSED',
+    `invalid timestamp ${timestampMs}: expected milliseconds since 1970.`,
+  )
 }
 
 function groupOf(

@@ -10,7 +10,10 @@ import {
 
 export interface FetchPosition extends TopicPartition {
   readonly fetchOffset: number
-  /** In which the leader leads, as far as is known: one that was deposed and does not know it refuses. */
+  /**
+   * The current leader epoch as far as the client knows. A deposed leader that has not noticed yet rejects the
+   * fetch.
+   */
   readonly leaderEpoch: number
 }
 
@@ -33,19 +36,19 @@ interface Known {
 }
 
 /**
- * A client's half of a fetch session with one broker (KIP-227): the first request names every
- * partition, later ones only what has changed.
+ * The client side of a fetch session with one broker (KIP-227). The first request lists every partition, and later
+ * ones list only changes.
  *
- * | state | request | then |
+ * | state | request | next state |
  * | --- | --- | --- |
- * | none | everything, id 0, epoch 0 | `open` when the answer brings an id, else `none` |
- * | open | changes, id, next epoch | `open`; `none` after an error of the whole answer or no answer |
+ * | none | all partitions, ID 0, epoch 0 | `open` if the response has a session ID, otherwise `none` |
+ * | open | changes, ID, next epoch | `open`; `none` after a top-level error or a lost response |
  *
- * A session that the broker may still know is closed by beginning anew with its id and epoch 0.
+ * A session that the broker may still have is closed by starting again with its ID and epoch 0.
  */
 export class FetchSession {
   readonly #partitionBytesMax: number
-  /** As the broker knows them, in the order they were named. */
+  /** The partitions in the broker's session, in the order they were added. */
   #known: Map<string, Known>
   #sessionId: number
   #epoch: number
@@ -57,7 +60,10 @@ export class FetchSession {
     this.#epoch = FIRST_EPOCH
   }
 
-  /** What the next request says, so that exactly `wanted` is fetched. One request at a time. */
+  /**
+   * Builds the session fields of the next request, so that exactly `wanted` is fetched. Allows one request at a
+   * time.
+   */
   next(wanted: readonly FetchPosition[]): SessionRequest {
     const isFull = this.#epoch === FIRST_EPOCH
     if (isFull) this.#known = new Map()
@@ -85,10 +91,13 @@ export class FetchSession {
     }
   }
 
-  /** Of an answer without partitions' own errors. False: it holds nothing, ask again. */
+  /**
+   * Handles a response's top-level error code and session ID. Returns false if the response is empty and must be
+   * retried.
+   */
   onResponse(errorCode: number, sessionId: number): boolean {
     if (errorCode !== ErrorCode.NONE) {
-      // Where the broker does not know the session there is nothing to close either.
+      // The broker does not know the session, so there is nothing to close.
       if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#sessionId = 0
       this.#epoch = FIRST_EPOCH
       return false
@@ -99,7 +108,7 @@ export class FetchSession {
     return true
   }
 
-  /** No answer: whether the broker counted the request is not known. */
+  /** Handles a lost response: it is unknown whether the broker advanced the session epoch. */
   onLost(): void {
     this.#epoch = FIRST_EPOCH
   }

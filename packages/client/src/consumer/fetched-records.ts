@@ -12,27 +12,27 @@ import { ClientError } from '../errors.ts'
 import type { AbortedBatches } from './aborted-batches.ts'
 import type { PartitionState } from './partition-state.ts'
 
-/** A record as the application gets it. Key, value and headers are views of what was fetched. */
+/** A record as the application receives it. Key, value and headers are views of the Fetch response. */
 export interface ConsumedRecord {
   readonly topic: string
   readonly partition: number
   readonly offset: number
-  /** Milliseconds since 1970; −1 for none. Rounded beyond 2^53. */
+  /** Milliseconds since 1970; -1 if the record has no timestamp. Rounded above 2^53. */
   readonly timestamp: number
-  /** The same; a bigint where a number would not be exact. */
+  /** The exact timestamp: a bigint if a number would lose precision. */
   readonly exactTimestamp: Int64
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   readonly headers: readonly RecordHeader[]
-  /** Of the leader that wrote its batch; −1 for none. */
+  /** The leader epoch of the record's batch; -1 if it has none. */
   readonly leaderEpoch: number
-  /** Of its partition, in the Fetch response that brought it. */
+  /** The partition's high watermark in the Fetch response that contained the record. */
   readonly highWatermark: number
 }
 
 const NO_HEADERS: readonly RecordHeader[] = []
 
-/** Offset after the last whole batch; `from` when there is none. Headers are read, records are not. */
+/** The offset after the last complete batch, or `from` if there is none. Reads only batch headers. */
 export function nextFetchOffset(bytes: Uint8Array, from: number): number {
   const walker = new BatchWalker(bytes)
   let next = from
@@ -45,8 +45,8 @@ export function nextFetchOffset(bytes: Uint8Array, from: number): number {
 }
 
 /**
- * The records of one partition out of one Fetch response, taken a few at a time. Control batches, aborted
- * ones and what lies before the position are left out. Throws what the record layer throws for bad bytes.
+ * One partition's records from one Fetch response, decoded incrementally. Skips control batches, aborted batches
+ * and records before the position. Throws the record layer's errors for corrupt data.
  */
 export class FetchedRecords {
   readonly state: PartitionState
@@ -79,12 +79,15 @@ export class FetchedRecords {
     this.#isInBatch = false
   }
 
-  /** Whether the partition is still assigned and nobody has sought since. */
+  /** Whether the partition is still assigned and there has been no seek since the fetch. */
   get isCurrent(): boolean {
     return this.state.isAssigned && this.state.seeks === this.#seeks
   }
 
-  /** Adds records until there are `countMax`, and moves the position; false: all are taken. */
+  /**
+   * Appends records until `records` has `countMax`, and advances the position. Returns false if no records are
+   * left.
+   */
   takeInto(records: ConsumedRecord[], countMax: number): boolean {
     while (records.length < countMax) {
       if (this.#isInBatch) this.#takeFromBatch(records, countMax)
@@ -146,6 +149,6 @@ export class FetchedRecords {
 
 function ensureModern(magic: number): void {
   if (magic === MAGIC_V2) return
-  const what = `a batch of format ${magic}, older than Kafka 0.11: this client reads format 2 only.`
+  const what = `unsupported message format v${magic}, from before Kafka 0.11: this client reads only v2.`
   throw new ClientError('CLIENT_BAD_RESPONSE', what)
 }

@@ -19,30 +19,36 @@ import { EARLIEST, LATEST, offsetFor } from './list-offsets.ts'
 import { type ConsumerSettings, isolationCode } from './options.ts'
 import type { PartitionState } from './partition-state.ts'
 
-/** About a minute. Offsets that were copied from another cluster may name an epoch that never comes. */
+/**
+ * Limits the wait for a newer leader epoch to about a minute. Offsets copied from another cluster may have an epoch
+ * that this one never reaches.
+ */
 const OLD_LEADER_TRIES_MAX = 60
-/** A follower that has fallen behind does not say so: only its leader knows. */
+/**
+ * How long to read from a follower before going back to the leader, which alone knows whether the follower is
+ * lagging.
+ */
 const NEARBY_MS_MAX = 60_000
 
-/** What is fetched from one broker. */
+/** The fetch state for one broker. */
 interface BrokerFetch {
   readonly session: FetchSession
   isUnderWay: boolean
-  /** Requests in a row that came to nothing. */
+  /** Consecutive failed requests. */
   failures: number
   retryAtMs: number
-  /** From a request until one is answered. */
+  /** Set from the first request until one succeeds. */
   effort: Effort | undefined
 }
 
 /**
- * Keeps one Fetch under way to each leader of an assigned partition, or the replica that it names, ahead of
- * the application by at most `bufferedBytesMax`.
+ * Keeps one Fetch in flight to each leader (or preferred read replica) of the assigned partitions. Prefetches at
+ * most `bufferedBytesMax`.
  */
 export class Fetcher {
   readonly #cluster: Cluster
   readonly #settings: ConsumerSettings
-  /** Something came, or failed: whoever polls looks again. */
+  /** Wakes `poll` after a response or a failure. */
   readonly #onChange: () => void
   readonly #brokers: Map<number, BrokerFetch>
   readonly #fetched: FetchedRecords[]
@@ -75,8 +81,8 @@ export class Fetcher {
   }
 
   /**
-   * The next records that are still wanted; undefined while there are none. Throws what went wrong; what
-   * keeps a partition from being read, until somebody seeks there.
+   * The next buffered records that are still current; undefined if there are none. Throws a pending fetch error. A
+   * partition's error is thrown on every call until the application seeks in that partition.
    */
   first(): FetchedRecords | undefined {
     const failure = this.#failure ?? this.#states.find((state) => state.failure)?.failure
@@ -90,13 +96,13 @@ export class Fetcher {
     this.#bufferedBytes -= this.#fetched.shift()?.sizeBytes ?? 0
   }
 
-  /** Sends what can be sent. Cheap when there is nothing to do. */
+  /** Sends all fetches that can be sent now. Cheap if there is nothing to do. */
   pump(): void {
     if (this.#isClosed || this.#bufferedBytes >= this.#settings.bufferedBytesMax) return
     const nowMs = this.#cluster.settings.clock.monotonicMs()
     const byLeader = this.#wantedByLeader(nowMs)
     for (const [nodeId, broker] of this.#brokers) {
-      // Who leads nothing any more is in nobody's way.
+      // A broker that no longer leads any assigned partition cannot be stalling the consumer.
       if (!broker.isUnderWay && !byLeader.has(nodeId)) endEffort(broker)
     }
     for (const [nodeId, states] of byLeader) this.#fetchFrom(nodeId, states, nowMs)
@@ -158,7 +164,10 @@ export class Fetcher {
     })
   }
 
-  /** Between two requests to it, so that no partition is asked for in two places. */
+  /**
+   * Switches partitions back from a follower to the leader. Runs between requests, so that no partition is fetched
+   * from two brokers at once.
+   */
   #leaveNearby(nodeId: number, states: readonly PartitionState[], hasFailed: boolean): void {
     const nowMs = this.#cluster.settings.clock.monotonicMs()
     for (const state of states) {
@@ -169,12 +178,18 @@ export class Fetcher {
 
   #newBroker(nodeId: number): BrokerFetch {
     const session = new FetchSession(this.#settings.partitionFetchBytesMax)
-    const broker = { session, isUnderWay: false, failures: 0, retryAtMs: 0, effort: undefined }
+    const broker: BrokerFetch = {
+      session,
+      isUnderWay: false,
+      failures: 0,
+      retryAtMs: 0,
+      effort: undefined,
+    }
     this.#brokers.set(nodeId, broker)
     return broker
   }
 
-  /** Never rejects; resolves with why nothing came: wait before the next try. */
+  /** Never rejects. Resolves with the error if the request failed, and the caller then backs off. */
   async #request(
     nodeId: number,
     session: FetchSession,
@@ -186,7 +201,8 @@ export class Fetcher {
     const epochs = states.map(({ leaderEpoch }) => leaderEpoch)
     try {
       const connection = await this.#cluster.broker(nodeId, 'fetch')
-      // Dialling may outlast a leader. Asked in the new epoch it would answer as a follower, which may lack the offset.
+      // Skip partitions whose leader changed while connecting. With the new epoch this broker would respond as a
+      // follower, which may lack the offset.
       const wanted = states.filter(({ leaderEpoch }, index) => leaderEpoch === epochs[index])
       if (wanted.length === 0) return undefined
       const version = connection.versionOf(fetchApi, 12)
@@ -222,7 +238,7 @@ export class Fetcher {
     for (const { topic, partitions } of response.responses) {
       for (const answer of partitions) {
         const state = asked.get(`${topic} ${answer.partitionIndex}`)
-        // Sought or given up since it was asked: what comes is from another place.
+        // Ignore the data if the partition was unassigned or there was a seek after the request.
         if (state === undefined || !state.isAssigned) continue
         if (state.seeks !== seeks.get(state)) continue
         this.#onPartition(state, answer)
@@ -258,9 +274,9 @@ export class Fetcher {
   }
 
   #onRefused(state: PartitionState, errorCode: number): void {
-    const error = refusal(`Fetch of ${state.name} at ${state.fetchOffset}`, errorCode)
+    const error = refusal(`Fetch for ${state.name} at offset ${state.fetchOffset}`, errorCode)
     if (state.nearbyReplica >= 0) {
-      // What a follower lacks its leader may have.
+      // Go back to the leader, which may have what the follower lacks.
       state.nearbyReplica = -1
       return this.#backOff(state, error)
     }
@@ -274,14 +290,14 @@ export class Fetcher {
   #backOff(state: PartitionState, error: ClientError): void {
     if (this.#isClosed) return
     const { watch, bootstrap } = this.#cluster.settings
-    state.effort ??= watch.begin(`Fetch of ${state.name}`, () => bootstrap.map(addressText))
+    state.effort ??= watch.begin(`Fetch for ${state.name}`, () => bootstrap.map(addressText))
     state.effort.failed(error)
     state.failures++
     state.retryAtMs = this.#retryAtMs(state.failures)
     void this.#cluster.refresh().catch(() => {})
   }
 
-  /** When the next try may be made; it is made then. */
+  /** Schedules a retry and returns its time. */
   #retryAtMs(failures: number): number {
     const { settings } = this.#cluster
     const waitMs = retryWaitMs(failures, settings)
@@ -289,21 +305,21 @@ export class Fetcher {
     return settings.clock.monotonicMs() + waitMs
   }
 
-  /** Where to begin is asked once; the answer counts unless somebody has sought meanwhile. */
+  /** Looks up a partition's start offset once. The result is dropped if there was a seek in the meantime. */
   #resolve(state: PartitionState, at: OffsetAt): void {
     state.resetTo = undefined
     const { seeks } = state
     offsetFor(this.#cluster, state, at, this.#settings.isolationLevel)
       .then((offset) => {
         if (state.seeks !== seeks || !state.isAssigned) return
-        // Nothing is that late yet: what comes will be.
+        // No record is that recent yet, so start at the end.
         if (offset < 0) state.reset(LATEST)
         else state.seek(offset)
       })
       .catch((error: unknown) => {
         if (state.seeks !== seeks || !state.isAssigned || this.#isClosed) return
         state.resetTo = at
-        // The topic is gone, or new: as with Fetch it is looked for, and keeps nobody from the others.
+        // The topic was deleted or is new. Retry as for Fetch, without blocking the other partitions.
         if (isRetriable(error) && error.code === 'CLIENT_REFUSED')
           return this.#backOff(state, error)
         state.failures++

@@ -6,7 +6,7 @@ import type { IsolationLevel } from './options.ts'
 export const LATEST: OffsetAt = 'latest'
 export const EARLIEST: OffsetAt = 'earliest'
 
-/** Offsets of one place in each partition; −1 where no record is that late. Rejects with the first error. */
+/** Looks up `at` in each partition; -1 if no record is at or after the timestamp. Rejects with the first error. */
 export async function offsetsFor(
   cluster: Cluster,
   partitions: readonly TopicPartition[],

@@ -1,42 +1,45 @@
 import type { BatchTools } from '@samsa/protocol'
 import type { ClusterOptions } from '../cluster/options.ts'
 
-/** Where a partition begins that has no committed offset, or one that is gone; with `none`, `poll` fails. */
+/** Where to start in a partition whose committed offset is missing or out of range. With `none`, `poll` rejects. */
 export type OffsetReset = 'earliest' | 'latest' | 'none'
 
-/** Whether records of open and of aborted transactions are given too. */
+/** `read_committed` skips records of open and aborted transactions. */
 export type IsolationLevel = 'read_uncommitted' | 'read_committed'
 
 export const isolationCode = (level: IsolationLevel): number => (level === 'read_committed' ? 1 : 0)
 
 export interface ConsumerOptions extends ClusterOptions {
   readonly tools: BatchTools
-  /** Needed for `subscribe`, `commit` and `committed`. */
+  /** Required for `subscribe`, `commit` and `committed`. */
   readonly groupId?: string
   /** Static membership (KIP-345). */
   readonly groupInstanceId?: string
-  /** Default `latest`. */
+  /** Defaults to `latest`. */
   readonly offsetReset?: OffsetReset
-  /** Default `read_uncommitted`. */
+  /** Defaults to `read_uncommitted`. */
   readonly isolationLevel?: IsolationLevel
-  /** `client.rack`: leaders that have a `replica.selector.class` send it to a replica there (KIP-392). */
+  /**
+   * Kafka's `client.rack`. Leaders with a `replica.selector.class` redirect fetches to a replica in this rack
+   * (KIP-392).
+   */
   readonly rack?: string
   readonly fetchWaitMsMax?: number
   readonly fetchBytesMin?: number
   readonly fetchBytesMax?: number
   readonly partitionFetchBytesMax?: number
-  /** Records that one `poll` gives. */
+  /** The most records that one `poll` returns. */
   readonly pollRecordsMax?: number
-  /** Fetched and not yet polled; beyond it nothing more is fetched. */
+  /** Fetching pauses while this many bytes are fetched but not yet polled. */
   readonly bufferedBytesMax?: number
   readonly sessionTimeoutMs?: number
   readonly heartbeatIntervalMs?: number
   /**
-   * How long a member may work between two calls of `poll` (`max.poll.interval.ms`): the others wait for it
-   * that long in a rebalance, and after it the group goes on without it.
+   * The longest time between two calls of `poll` (`max.poll.interval.ms`). In a rebalance the group waits this long
+   * for the member, and then continues without it.
    */
   readonly rebalanceTimeoutMs?: number
-  /** CRCs of fetched batches; on by default. */
+  /** Whether to verify the CRCs of fetched batches. Defaults to true. */
   readonly checksCrcs?: boolean
 }
 

@@ -2,37 +2,40 @@ import { partitionName, type TopicPartition } from '@samsa/base'
 import type { OffsetAt } from '../admin/offsets.ts'
 import type { Effort } from '../cluster/watch.ts'
 
-/** Where a consumer stands in one partition. Replaced, not reused, when the partition is assigned anew. */
+/** A consumer's state for one partition. A new instance is created each time the partition is assigned. */
 export class PartitionState implements TopicPartition {
   readonly topic: string
   readonly partition: number
-  /** Offset of the next record for the application; −1 while unknown. */
+  /** Offset of the next record for the application; -1 while unknown. */
   position: number
-  /** Leader epoch of the record before `position`; −1 while unknown. */
+  /** Leader epoch of the record before `position`; -1 while unknown. */
   positionEpoch: number
-  /** Until a leader has answered: one of an older epoch is deposed, and may not have the position. */
+  /**
+   * The lowest leader epoch to fetch from, until a leader responds. An older leader is deposed and may lack the
+   * position.
+   */
   leaderEpochMin: number
-  /** Offset of the next record to ask a broker for: ahead of `position` by what is buffered. */
+  /** Offset of the next record to fetch. It is ahead of `position` by the buffered records. */
   fetchOffset: number
-  /** Of the leader that is asked; −1 while unknown. */
+  /** The leader epoch to send in fetches; -1 while unknown. */
   leaderEpoch: number
-  /** The follower that the leader has named, and is asked in its place; −1 for none. */
+  /** The follower that the leader chose for fetches; -1 to fetch from the leader. */
   nearbyReplica: number
-  /** When the leader is asked again, monotonic. */
+  /** When to go back to the leader, on the monotonic clock. */
   nearbyUntilMs: number
-  /** Counts seeks: what was fetched before the last one is of no use. */
+  /** Counts seeks. Data fetched before the latest seek is discarded. */
   seeks: number
   isAssigned: boolean
-  /** Where to begin, as long as its offset is to be asked for. */
+  /** The start position whose offset still has to be looked up. */
   resetTo: OffsetAt | undefined
   highWatermark: number
-  /** Why nothing can be read here until somebody seeks. */
+  /** The error that blocks this partition until the application seeks. */
   failure: Error | undefined
-  /** Tries in a row that came to nothing. */
+  /** Consecutive failed attempts. */
   failures: number
-  /** After a failure, monotonic. */
+  /** The earliest time for the next attempt after a failure, on the monotonic clock. */
   retryAtMs: number
-  /** While it fails. */
+  /** Set while fetches for this partition keep failing. */
   effort: Effort | undefined
 
   constructor(topic: string, partition: number) {
@@ -65,12 +68,12 @@ export class PartitionState implements TopicPartition {
     this.leaderEpochMin = leaderEpoch
   }
 
-  /** The place is asked of the broker before anything is fetched. */
+  /** Resets the position. The offset is looked up on the broker before the next fetch. */
   reset(at: OffsetAt): void {
     this.#begin(-1, at)
   }
 
-  /** Stays where it is: nothing is fetched until somebody seeks. */
+  /** Keeps the position, but stops fetching until the application seeks. */
   fail(error: Error): void {
     const { position } = this
     this.#begin(-1, undefined)
@@ -78,7 +81,7 @@ export class PartitionState implements TopicPartition {
     this.failure = error
   }
 
-  /** The leader answers for it. */
+  /** Clears the retry state after a successful response. */
   onAnswered(): void {
     this.leaderEpochMin = -1
     this.failures = 0

@@ -7,7 +7,7 @@ import type { ClientConnection } from '../connection/client-connection.ts'
 
 const KEY_TYPE_GROUP = 0
 
-/** Finds a group's coordinator, and finds it anew after it has moved. */
+/** Finds a group's coordinator, and finds it again after it has moved. */
 export class CoordinatorLink {
   readonly #cluster: Cluster
   readonly #groupId: string
@@ -19,7 +19,7 @@ export class CoordinatorLink {
     this.#address = undefined
   }
 
-  /** `group`: for what waits for other members, and would hold up heartbeats and commits. */
+  /** Use the purpose `group` for requests that wait for other members and would block heartbeats and commits. */
   async connection(purpose: Purpose): Promise<ClientConnection> {
     this.#address ??= await this.#find()
     try {
@@ -30,7 +30,7 @@ export class CoordinatorLink {
     }
   }
 
-  /** Looks at why a request failed: whether the coordinator is to be found anew. */
+  /** Forgets the coordinator if the error suggests that it has moved. */
   onError(error: unknown): void {
     if (!isRetriable(error)) return
     if (error.errorCode !== ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) this.#address = undefined
@@ -41,7 +41,7 @@ export class CoordinatorLink {
     const request = findCoordinatorRequest({ key: this.#groupId, keyType: KEY_TYPE_GROUP })
     const version = connection.versionOf(findCoordinatorApi, 3)
     const { errorCode, host, port } = await connection.send(findCoordinatorApi, version, request)
-    ensureAccepted(`FindCoordinator of ${this.#groupId}`, errorCode)
+    ensureAccepted(`FindCoordinator for group ${this.#groupId}`, errorCode)
     return { host, port }
   }
 }

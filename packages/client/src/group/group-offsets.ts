@@ -17,15 +17,18 @@ import type { CoordinatorLink } from './coordinator-link.ts'
 
 const UNKNOWN = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
 
-/** An offset to commit: that of the next record to be read. */
+/** An offset to commit, which is the offset of the next record to read. */
 export interface OffsetToCommit extends TopicPartition {
   readonly offset: number
   readonly metadata?: string | undefined
-  /** Of the last record that was read, so that the next reader asks no leader of before it (KIP-320). */
+  /**
+   * The leader epoch of the last record read, so that the next consumer does not fetch from an older leader
+   * (KIP-320).
+   */
   readonly leaderEpoch?: number | undefined
 }
 
-/** Each −1 where none is committed. */
+/** A committed offset and its leader epoch; both are -1 if nothing is committed. */
 export interface CommittedPosition {
   readonly offset: number
   readonly leaderEpoch: number
@@ -33,14 +36,14 @@ export interface CommittedPosition {
 
 const UNCOMMITTED: CommittedPosition = { offset: -1, leaderEpoch: -1 }
 
-/** As whom offsets are committed; −1 and empty outside of a group with members. */
+/** The member that commits. Outside group membership, the generation is -1 and the member ID is empty. */
 export interface CommitIdentity {
   readonly generationId: number
   readonly memberId: string
   readonly groupInstanceId: string | null
 }
 
-/** Offsets that a group has committed. */
+/** Commits and fetches a group's offsets. */
 export class GroupOffsets {
   readonly #cluster: Cluster
   readonly #groupId: string
@@ -53,8 +56,8 @@ export class GroupOffsets {
   }
 
   /**
-   * Rejects with CLIENT_REFUSED and the code of the first partition that was refused. `skipsGone`: a topic
-   * that was deleted needs no offset, and nobody waits for it to come back.
+   * Rejects with CLIENT_REFUSED and the error code of the first failed partition. With `skipsGone`, deleted topics
+   * are skipped instead of retried.
    */
   commit(
     offsets: readonly OffsetToCommit[],
@@ -70,7 +73,7 @@ export class GroupOffsets {
       groupInstanceId,
       topics,
     })
-    return this.#tried(`OffsetCommit of ${this.#groupId}`, async (what) => {
+    return this.#tried(`OffsetCommit for group ${this.#groupId}`, async (what) => {
       const connection = await this.#link.connection('requests')
       const version = connection.versionOf(offsetCommitApi, 9)
       const response = await connection.send(offsetCommitApi, version, request)
@@ -78,19 +81,19 @@ export class GroupOffsets {
         const isUnknown = partitions.some(({ errorCode }) => errorCode === UNKNOWN)
         if (skipsGone && isUnknown && (await this.#isGone(name))) continue
         for (const { partitionIndex, errorCode } of partitions) {
-          ensureAccepted(`${what} for ${name}-${partitionIndex}`, errorCode)
+          ensureAccepted(`${what}, partition ${name}-${partitionIndex}`, errorCode)
         }
       }
     })
   }
 
   /**
-   * In the order asked for; −1 where nothing is committed. Waits while a transaction is about to commit
-   * newer ones (KIP-447).
+   * Fetches committed offsets in input order; -1 if there is none. Waits while a transaction has pending offsets
+   * (KIP-447).
    */
   committed(partitions: readonly TopicPartition[]): Promise<readonly CommittedPosition[]> {
     const topics = fetchTopicsOf(partitions)
-    return this.#tried(`OffsetFetch of ${this.#groupId}`, async (what) => {
+    return this.#tried(`OffsetFetch for group ${this.#groupId}`, async (what) => {
       const connection = await this.#link.connection('requests')
       const version = connection.versionOf(offsetFetchApi, 7)
       const requireStable = version >= 7
@@ -105,7 +108,7 @@ export class GroupOffsets {
           committedLeaderEpoch,
           errorCode,
         } of topic.partitions) {
-          ensureAccepted(`${what} for ${topic.name}-${partitionIndex}`, errorCode)
+          ensureAccepted(`${what}, partition ${topic.name}-${partitionIndex}`, errorCode)
           offsets.set(`${topic.name} ${partitionIndex}`, {
             offset: Number(committedOffset),
             leaderEpoch: committedLeaderEpoch,

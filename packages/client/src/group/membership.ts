@@ -35,42 +35,42 @@ const PROTOCOL = 'range'
 const NO_GENERATION = -1
 
 /**
- * `out`: in no generation. `member`: of the current one, as far as is known. `due`: the group rebalances;
- * until this member joins again what it has is still its own.
+ * `out`: not in any generation. `member`: in the current generation, as far as the client knows. `due`: the group
+ * is rebalancing, and the member keeps its partitions until it rejoins.
  */
 type MemberState = 'out' | 'member' | 'due'
 
 /**
  * One member of a classic group.
  *
- * | state | on | becomes |
+ * | state | event | next state |
  * | --- | --- | --- |
- * | any | `join` | out, until JoinGroup and SyncGroup are answered: member |
- * | member | Heartbeat: REBALANCE_IN_PROGRESS; other topics; the leader sees other partitions | due |
+ * | any | `join` | out, then member once JoinGroup and SyncGroup succeed |
+ * | member | Heartbeat: REBALANCE_IN_PROGRESS; new subscription; the leader sees new partitions | due |
  * | member, due | Heartbeat: UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION | out |
- * | member, due | Heartbeat: FENCED_INSTANCE_ID: another has taken its place | failed |
- * | member, due | nobody polls for `rebalanceTimeoutMs`: LeaveGroup | out |
+ * | member, due | Heartbeat: FENCED_INSTANCE_ID (replaced by another instance) | failed |
+ * | member, due | no poll for `rebalanceTimeoutMs`, which sends LeaveGroup | out |
  * | any | `leave` | out |
  *
- * Heartbeats go on in `member` and `due`, so that who still works while the others rejoin is not thrown
- * out, and commits what it has done.
+ * Heartbeats continue in `member` and `due`, so that a member that is still processing records while the others
+ * rejoin is not evicted and can commit its work.
  */
 export class Membership {
   readonly #cluster: Cluster
   readonly #settings: ConsumerSettings
   readonly #groupId: string
   readonly #link: CoordinatorLink
-  /** The member is due or out, or failed: whoever polls looks again. */
+  /** Wakes `poll` when the member must rejoin or has failed. */
   readonly #onChange: () => void
   #memberId: string
   #generationId: number
   #state: MemberState
-  /** Counts calls of `join` and `leave`: what an earlier one still does is void. */
+  /** Counts calls of `join` and `leave`, so that work still pending from an earlier call can be discarded. */
   #calls: number
   #topics: readonly string[]
-  /** What the leader has divided; undefined for others. */
+  /** The partition counts that the assignment was based on; undefined unless this member is the group leader. */
   #divided: PartitionCounts | undefined
-  /** Since when nobody polls, monotonic; infinity while somebody does. */
+  /** When the last poll returned, on the monotonic clock; Infinity during a poll. */
   #idleSinceMs: number
   #heartbeat: Timer | undefined
   #failure: Error | undefined
@@ -98,7 +98,7 @@ export class Membership {
     this.#failure = undefined
   }
 
-  /** Whether what was assigned last is still this member's: its commits count. */
+  /** Whether the member still owns its last assignment, so that its commits are accepted. */
   get isMember(): boolean {
     return this.#state !== 'out'
   }
@@ -108,7 +108,7 @@ export class Membership {
     return { generationId: this.#generationId, memberId: this.#memberId, groupInstanceId }
   }
 
-  /** Whether `join` is to be called for these topics. Throws what ended the membership for good. */
+  /** Whether `join` must be called for these topics. Throws the error if the membership has failed permanently. */
   needsJoin(topics: readonly string[]): boolean {
     if (this.#failure !== undefined) throw this.#failure
     if (this.#state !== 'member') return true
@@ -117,14 +117,14 @@ export class Membership {
     return !isSame || this.#divided?.differFrom(this.#cluster.metadata) === true
   }
 
-  /** The application asks for records, or has come back with some. */
+  /** Records that the application has entered or left `poll`. */
   onPoll(isPolling: boolean): void {
     this.#idleSinceMs = isPolling
       ? Number.POSITIVE_INFINITY
       : this.#cluster.settings.clock.monotonicMs()
   }
 
-  /** Takes part in the rebalance and resolves with what is this member's from now on. */
+  /** Joins the rebalance and resolves with this member's new assignment. */
   async join(topics: readonly string[]): Promise<readonly TopicPartition[]> {
     const call = ++this.#calls
     this.#state = 'out'
@@ -141,7 +141,7 @@ export class Membership {
     }
   }
 
-  /** Tells the coordinator, as far as it can be reached. A static member keeps its place. */
+  /** Sends LeaveGroup if the coordinator is reachable. A static member sends none and keeps its membership. */
   async leave(): Promise<void> {
     this.#calls++
     this.#stop()
@@ -159,19 +159,19 @@ export class Membership {
           : leaveGroupRequest({ groupId: this.#groupId, memberId })
       await connection.send(leaveGroupApi, version, request)
     } catch (error) {
-      // Then its session ends by itself.
+      // The session will time out instead.
       if (!(error instanceof ClientError)) throw error
     }
   }
 
-  /** Stops without a word; the coordinator waits for the session to end. */
+  /** Stops without sending LeaveGroup. The coordinator waits for the session to time out. */
   abandon(): void {
     this.#calls++
     this.#stop()
     this.#reset()
   }
 
-  /** Undefined: the group has moved on meanwhile, join anew. */
+  /** Retries a JoinGroup or SyncGroup. Resolves with undefined if the group has moved on and the member must rejoin. */
   #tried<Value>(what: string, attempt: () => Promise<Value>): Promise<Value | undefined> {
     const run = async (): Promise<Value | undefined> => {
       try {
@@ -182,9 +182,14 @@ export class Membership {
         throw error
       }
     }
-    // Both are answered when the other members have come.
+    // The responses to both requests wait for the other members.
     const patienceMs = this.#settings.rebalanceTimeoutMs
-    return withRetries(`${what} of ${this.#groupId}`, this.#cluster.settings, run, patienceMs)
+    return withRetries(
+      `${what} for group ${this.#groupId}`,
+      this.#cluster.settings,
+      run,
+      patienceMs,
+    )
   }
 
   #isLeftBehind(errorCode: number): boolean {
@@ -198,14 +203,14 @@ export class Membership {
 
   #ensureWanted(call: number): void {
     if (call === this.#calls) return
-    throw new ClientError('CLIENT_CLOSED', `the member has left ${this.#groupId}.`)
+    throw new ClientError('CLIENT_CLOSED', `the member has left group ${this.#groupId}.`)
   }
 
   async #joinOnce(topics: readonly string[], call: number): Promise<JoinGroupResponse> {
     const { sessionTimeoutMs, rebalanceTimeoutMs, groupInstanceId } = this.#settings
     const connection = await this.#link.connection('group')
     this.#ensureWanted(call)
-    // While JoinGroup waits for the others, the coordinator takes it as a sign of life.
+    // A pending JoinGroup keeps the session alive, so no heartbeats are needed.
     this.#stop()
     const metadata = encodeSubscription(topics)
     const request = joinGroupRequest({
@@ -224,10 +229,10 @@ export class Membership {
       this.#memberId = response.memberId
       return this.#joinOnce(topics, call)
     }
-    ensureAccepted(`JoinGroup of ${this.#groupId}`, response.errorCode)
+    ensureAccepted(`JoinGroup for group ${this.#groupId}`, response.errorCode)
     this.#memberId = response.memberId
     this.#generationId = response.generationId
-    // The leader may take its time to divide, and the others wait for it.
+    // Heartbeat again now, because SyncGroup waits for the leader's assignment, which may be slow.
     this.#scheduleHeartbeat()
     return response
   }
@@ -248,11 +253,14 @@ export class Membership {
     const version = connection.versionOf(syncGroupApi)
     const response = await connection.send(syncGroupApi, version, request)
     this.#ensureWanted(call)
-    ensureAccepted(`SyncGroup of ${this.#groupId}`, response.errorCode)
+    ensureAccepted(`SyncGroup for group ${this.#groupId}`, response.errorCode)
     return decodeAssignment(response.assignment)
   }
 
-  /** The leader's part: what each member gets. Topics that do not exist have no partitions yet. */
+  /**
+   * Computes the assignment if this member is the group leader. Topics that do not exist count as having no
+   * partitions.
+   */
   async #assign(joined: JoinGroupResponse): Promise<SyncGroupRequestAssignment[]> {
     this.#divided = undefined
     if (joined.leader !== joined.memberId) return []
@@ -283,7 +291,7 @@ export class Membership {
       const groupId = this.#groupId
       const request = heartbeatRequest({ groupId, generationId, memberId, groupInstanceId })
       const version = connection.versionOf(heartbeatApi)
-      // By then the coordinator has given this member up, unless it is told otherwise.
+      // A later response is useless, because the session would have expired by then.
       const { sessionTimeoutMs } = this.#settings
       const response = await connection.send(heartbeatApi, version, request, sessionTimeoutMs)
       errorCode = response.errorCode
@@ -292,7 +300,7 @@ export class Membership {
       this.#link.onError(error)
       if (!(error instanceof ClientError)) throw error
     }
-    // Joined anew or left while the heartbeat was under way: its answer is about the past.
+    // The member rejoined or left while the heartbeat was in flight, so the response is stale.
     if (call !== this.#calls || generationId !== this.#generationId) return
     this.#onHeartbeat(errorCode)
   }
@@ -303,17 +311,17 @@ export class Membership {
         this.#reset()
         break
       case ErrorCode.ILLEGAL_GENERATION:
-        // Still known by its id: with another one the group would wait for a ghost.
+        // Keep the member ID. If it rejoined with a new one, the group would wait for the old member.
         this.#state = 'out'
         break
       case ErrorCode.FENCED_INSTANCE_ID:
       case ErrorCode.GROUP_AUTHORIZATION_FAILED:
         this.#reset()
-        this.#failure = refusal(`Heartbeat of ${this.#groupId}`, errorCode)
+        this.#failure = refusal(`Heartbeat for group ${this.#groupId}`, errorCode)
         break
       case ErrorCode.REBALANCE_IN_PROGRESS:
         this.#scheduleHeartbeat()
-        // While it joins, SyncGroup says so itself.
+        // During a join, the SyncGroup response reports the rebalance.
         if (this.#state !== 'member') return
         this.#state = 'due'
         break
@@ -323,7 +331,7 @@ export class Membership {
     this.#onChange()
   }
 
-  /** Whether the application has stopped polling for so long that others shall have its partitions. */
+  /** Whether the application has not polled for so long that the member must give up its partitions. */
   #isForgotten(): boolean {
     const idleMs = this.#cluster.settings.clock.monotonicMs() - this.#idleSinceMs
     return idleMs > this.#settings.rebalanceTimeoutMs

@@ -1,6 +1,6 @@
 import type { ClusterMetadata } from '../cluster/cluster-metadata.ts'
 
-/** How many partitions topics had at one time; 0 for those that did not exist. */
+/** A snapshot of topics' partition counts; 0 for a topic that did not exist. */
 export class PartitionCounts {
   readonly byTopic: ReadonlyMap<string, number>
 
@@ -12,7 +12,7 @@ export class PartitionCounts {
     return new PartitionCounts(new Map(topics.map((name) => [name, countOf(name, metadata)])))
   }
 
-  /** Whether some have other counts by now. */
+  /** Whether any topic now has a different partition count. */
   differFrom(metadata: ClusterMetadata): boolean {
     for (const [name, count] of this.byTopic) {
       if (countOf(name, metadata) !== count) return true

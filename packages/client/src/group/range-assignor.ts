@@ -1,6 +1,6 @@
 import type { TopicPartition } from '@samsa/base'
 
-/** What one member of a group wants. */
+/** One group member's subscription. */
 export interface MemberSubscription {
   readonly memberId: string
   readonly groupInstanceId: string | null
@@ -8,9 +8,9 @@ export interface MemberSubscription {
 }
 
 /**
- * Kafka's range assignor: in each topic the members that want it, static ones first, each in the order
- * of their ids, get consecutive partitions; the first ones one more where it does not come out even.
- * Pure. Every member has an entry.
+ * Kafka's range assignor, as a pure function. For each topic, the subscribed members are sorted by ID, static
+ * members first, and get consecutive partitions. If the partitions do not divide evenly, the first members get one
+ * more. The result has an entry for every member.
  */
 export function assignRanges(
   members: readonly MemberSubscription[],
@@ -43,7 +43,7 @@ function byId(one: MemberSubscription, other: MemberSubscription): number {
   return byText(one.memberId, other.memberId)
 }
 
-/** By code unit, as Java compares strings. */
+/** Compares by UTF-16 code unit, as Java does. */
 function byText(one: string, other: string): number {
   if (one === other) return 0
   return one < other ? -1 : 1

@@ -2,7 +2,7 @@ import { BrokerError } from '@samsa/base'
 import { ClientError } from '../errors.ts'
 import type { RecordPosition } from './delivery.ts'
 
-/** The failure of a batch that the leader may have appended before the failure. */
+/** The error for a batch that the leader may have appended despite the failure. */
 export class UnconfirmedWriteError extends ClientError {
   constructor({ cause, code, errorCode, message }: ClientError) {
     super(code, message, errorCode, cause === undefined ? undefined : { cause })
@@ -11,20 +11,20 @@ export class UnconfirmedWriteError extends ClientError {
 
 /** A record that was not acknowledged. */
 export interface FailedRecord {
-  /** Its place among those that were sent together. */
+  /** The record's index in the `sendAll` call. */
   readonly index: number
   readonly error: ClientError
-  /** The record may be in the log: sending it again can write it twice. */
+  /** Whether the record may be in the log, in which case resending it could duplicate it. */
   readonly mayBeWritten: boolean
 }
 
-/** Some of the records that were sent together were not written; all others are. */
+/** Some records of a `sendAll` call were not acknowledged. All the others were written. */
 export class DeliveryError extends BrokerError {
   override readonly name = 'DeliveryError'
   readonly code = 'CLIENT_NOT_DELIVERED'
-  /** In order. */
+  /** The failed records, in input order. */
   readonly failed: readonly FailedRecord[]
-  /** Of all that were sent together, in order; undefined for those that failed. */
+  /** The positions of all records in input order; undefined for those that failed. */
   readonly positions: readonly (RecordPosition | undefined)[]
 
   constructor(failed: readonly FailedRecord[], positions: readonly (RecordPosition | undefined)[]) {

@@ -1,15 +1,15 @@
 import { assert } from '@samsa/base'
 import type { ClientError } from '../errors.ts'
 
-/** Where a record ended up. */
+/** The location of a written record. */
 export interface RecordPosition {
   readonly topic: string
   readonly partition: number
-  /** −1 where the broker did not say: acks=0, or a batch that it had already. */
+  /** -1 if the broker did not report it: with acks=0, or for a duplicate batch. */
   readonly offset: number
 }
 
-/** What became of some of the records. */
+/** The result for a consecutive range of the records. */
 interface Part {
   readonly firstIndex: number
   readonly recordsCount: number
@@ -18,16 +18,16 @@ interface Part {
 }
 
 /**
- * What the records that were gathered in one batch wait for, from the first one on. A batch that is
- * refused as too large goes on in parts, each with an offset of its own.
+ * The pending result of all records that were appended to one batch. A batch that is rejected as too large is
+ * split, and each part gets its own base offset.
  */
 export class Delivery {
-  /** Monotonic, without throttle times. */
+  /** The delivery deadline, on the monotonic clock without throttle times. */
   readonly expiresAtMs: number
-  /** Resolves when it is known of every record what became of it; never rejects. */
+  /** Resolves when every record has succeeded or failed. Never rejects. */
   readonly settled: Promise<void>
   recordsCount: number
-  /** Of the producer's `bufferedBytesMax`. */
+  /** The bytes that these records count toward the producer's `bufferedBytesMax`. */
   bufferedBytes: number
   readonly #settle: () => void
   readonly #parts: Part[]
@@ -48,7 +48,7 @@ export class Delivery {
     return this.#settledCount === this.recordsCount
   }
 
-  /** `baseOffset` −1: the broker did not say. */
+  /** `baseOffset` is -1 if the broker did not report it. */
   succeed(firstIndex: number, recordsCount: number, baseOffset: number): void {
     this.#add({ firstIndex, recordsCount, baseOffset, error: undefined })
   }
@@ -57,12 +57,12 @@ export class Delivery {
     this.#add({ firstIndex, recordsCount, baseOffset: -1, error })
   }
 
-  /** Once it is settled: the record's offset, −1 where it is not known. Throws why it was not written. */
+  /** Returns a record's offset (-1 if unknown), or throws its error. The delivery must be settled. */
   offsetOf(index: number): number {
     const part = this.#parts.find(
       ({ firstIndex, recordsCount }) => index >= firstIndex && index < firstIndex + recordsCount,
     )
-    assert(part !== undefined, 'a delivery is asked once it is settled')
+    assert(part !== undefined, 'offsetOf was called before the delivery was settled')
     if (part.error !== undefined) throw part.error
     return part.baseOffset < 0 ? -1 : part.baseOffset + index - part.firstIndex
   }

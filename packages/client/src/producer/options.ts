@@ -1,26 +1,26 @@
 import { type BatchTools, type CodecName, codecOfName } from '@samsa/protocol'
 import type { ClusterOptions } from '../cluster/options.ts'
 
-/** Answered by nobody, by the leader, by all in-sync replicas. */
+/** Acknowledgements to wait for: 0 for none, 1 for the leader, -1 for all in-sync replicas. */
 export type Acks = 0 | 1 | -1
 
 export interface ProducerOptions extends ClusterOptions {
   readonly tools: BatchTools
-  /** Default −1. */
+  /** Defaults to -1. */
   readonly acks?: Acks
-  /** Default: true where acks is −1. Needs acks −1. */
+  /** Requires acks -1, and defaults to true with it. */
   readonly isIdempotent?: boolean
-  /** By name, or one of the `CODEC_…` constants; none by default. */
+  /** The compression codec, by name or as a `CODEC_…` constant. Defaults to none. */
   readonly codec?: CodecName | number
   /** How long a batch that is not full waits for more records. */
   readonly lingerMs?: number
   readonly batchBytesMax?: number
   readonly requestBytesMax?: number
-  /** Requests under way to each broker. */
+  /** The maximum number of in-flight requests per broker. */
   readonly inFlightMax?: number
-  /** From `send` on, without the pauses that quotas ask for; what is not delivered by then fails. */
+  /** The delivery timeout, measured from `send` and excluding throttle times. */
   readonly deliveryMsMax?: number
-  /** Records not yet delivered; beyond it `send` waits. */
+  /** `send` waits while this many bytes are undelivered. */
   readonly bufferedBytesMax?: number
 }
 

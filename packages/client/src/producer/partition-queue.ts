@@ -8,14 +8,13 @@ import { ProducerBatch, type ProducerIdentity } from './producer-batch.ts'
 import { splitBatch } from './split-batch.ts'
 
 const SEQUENCES = 2 ** 31
-/** Length, attributes, deltas, counts: no record takes more beside key, value and headers. */
+/** An upper bound for a record's length, attributes, deltas and counts. */
 const RECORD_OVERHEAD_BYTES_MAX = 40
 const HEADER_OVERHEAD_BYTES_MAX = 10
 
 /**
- * Batches of one partition, in the order they are to be in the log. One batch is under way at a time,
- * so whatever is tried again keeps its place and its sequence; records that come meanwhile gather in
- * the next one.
+ * One partition's batches, in log order. Only one batch is in flight at a time, so a retried batch keeps its
+ * position and sequence numbers. Records that arrive in the meantime go into the next batch.
  */
 export class PartitionQueue {
   readonly topic: string
@@ -27,16 +26,16 @@ export class PartitionQueue {
   #open: Delivery | undefined
   #identity: ProducerIdentity | undefined
   #nextSequence: number
-  /** The open batch need not wait for more records. */
+  /** Whether the open batch can be sent without waiting for more records. */
   isDue: boolean
   inFlight: ProducerBatch | undefined
-  /** Tries in a row that came to nothing. */
+  /** Consecutive failed attempts. */
   failures: number
-  /** Why the last of them did. */
+  /** The error of the last failed attempt. */
   lastError: ClientError | undefined
-  /** After a failure, monotonic. */
+  /** The earliest time for the next attempt after a failure, on the monotonic clock. */
   retryAtMs: number
-  /** From when it holds something until it is empty. */
+  /** Set while the queue is not empty. */
   effort: Effort | undefined
 
   constructor(topic: string, partition: number, settings: ProducerSettings) {
@@ -69,18 +68,21 @@ export class PartitionQueue {
     return this.#open !== undefined
   }
 
-  /** Whether a batch may be sent. */
+  /** Whether a batch can be sent now. */
   isReady(nowMs: number): boolean {
     if (this.inFlight !== undefined || nowMs < this.retryAtMs) return false
     return this.hasWork
   }
 
-  /** Whether there is a batch that waits for nothing but its turn. */
+  /** Whether a batch is complete and only waits to be sent. */
   get hasWork(): boolean {
     return this.#built.length > 0 || (this.isDue && this.#open !== undefined)
   }
 
-  /** What it waits for; it is the last of the delivery's records so far. `bytes`: what it adds at most. */
+  /**
+   * Appends a record and returns its delivery, in which it is the last record so far. `bytes` is an upper bound for
+   * its size.
+   */
   append(record: NewRecord, bytes: number, nowMs: number): Delivery {
     if (this.#open !== undefined) {
       const filled = this.#builder.uncompressedSizeBytes + bytes
@@ -94,7 +96,10 @@ export class PartitionQueue {
     return this.#open
   }
 
-  /** The next batch, stamped where the producer is idempotent; undefined when there is none. */
+  /**
+   * Takes the next batch, stamped with identity and sequence if the producer is idempotent. Undefined if there is
+   * none.
+   */
   take(identity: ProducerIdentity | undefined): ProducerBatch | undefined {
     if (this.#built.length === 0 && this.isDue) this.#close()
     const batch = this.#built.shift()
@@ -109,7 +114,7 @@ export class PartitionQueue {
     return batch
   }
 
-  /** The broker has it: the next batch gets the sequences that follow. */
+  /** Advances the sequence number past an acknowledged batch. */
   onDelivered(batch: ProducerBatch): void {
     this.#onDone()
     if (batch.identity === this.#identity) {
@@ -117,7 +122,7 @@ export class PartitionQueue {
     }
   }
 
-  /** Puts the batch back in front; an uncertain one goes again exactly as it was. */
+  /** Puts the batch back at the front. A batch that may have been appended is resent unchanged. */
   onRetry(batch: ProducerBatch, retryAtMs: number): void {
     this.inFlight = undefined
     this.failures++
@@ -125,7 +130,7 @@ export class PartitionQueue {
     this.#built.unshift(batch)
   }
 
-  /** Puts it back in parts, and makes no larger ones from now on. */
+  /** Splits the batch, puts the parts back at the front, and lowers the size limit for later batches. */
   onTooLarge(batch: ProducerBatch): void {
     this.#onDone()
     const { parts, partBytesMax } = splitBatch(batch, this.#settings.tools)
@@ -137,7 +142,7 @@ export class PartitionQueue {
     this.#onDone()
   }
 
-  /** What every record waits for that is not delivered yet. */
+  /** The deliveries of all undelivered records. */
   deliveries(): readonly Delivery[] {
     const built = this.#built.map(({ delivery }) => delivery)
     const open = this.#open === undefined ? [] : [this.#open]
@@ -145,19 +150,19 @@ export class PartitionQueue {
     return [...inFlight, ...built, ...open]
   }
 
-  /** All that is not under way, for a producer that gives up. */
+  /** Removes and returns all batches that are not in flight, so that the caller can fail them. */
   drain(): readonly ProducerBatch[] {
     this.#close()
     return this.#built.splice(0)
   }
 
-  /** When the first of its records fail for lack of time; infinity where there are none. */
+  /** The delivery deadline of the oldest batch; Infinity if the queue is empty. */
   get expiresAtMs(): number {
     const first = (this.inFlight ?? this.#built[0])?.delivery ?? this.#open
     return first?.expiresAtMs ?? Number.POSITIVE_INFINITY
   }
 
-  /** Takes out the batch whose time is over, though it may be under way. */
+  /** Removes and returns the oldest batch, even if it is in flight. */
   dropFirst(): ProducerBatch | undefined {
     const { inFlight } = this
     if (inFlight !== undefined) {
@@ -183,7 +188,7 @@ export class PartitionQueue {
   }
 }
 
-/** Bytes that the record may add to a batch. */
+/** An upper bound for the bytes that the record adds to a batch. */
 export function upperBoundOf(record: NewRecord): number {
   let bytes = RECORD_OVERHEAD_BYTES_MAX + (record.key?.length ?? 0) + (record.value?.length ?? 0)
   for (const { key, value } of record.headers ?? []) {

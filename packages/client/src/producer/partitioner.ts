@@ -3,9 +3,8 @@ import { partitionForKey } from '@samsa/protocol'
 import type { KnownPartition } from '../cluster/cluster-metadata.ts'
 
 /**
- * Where records go that name no partition: by their key, as every Kafka client does it; without one,
- * to a partition drawn anew after each `bytesPerTurn` (sticky, KIP-794 in its simple form), one that has a
- * leader where there is one.
+ * Picks a partition for records that specify none. Keyed records are hashed as in Kafka's clients. Others stick to
+ * a random partition, preferably one with a leader, and switch after `stickyBytes` (a simple form of KIP-794).
  */
 export class Partitioner {
   readonly #random: Random

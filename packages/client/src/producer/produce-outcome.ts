@@ -2,17 +2,17 @@ import { ErrorCode, errorMeaning } from '@samsa/protocol'
 import type { ProducerBatch } from './producer-batch.ts'
 
 /**
- * What becomes of a batch, by the error code of its partition.
+ * What to do with a batch, based on its partition's error code.
  *
- * | outcome | the batch | its sequences |
+ * | outcome | the batch | its sequence numbers |
  * | --- | --- | --- |
- * | `delivered` | is in the log | are used |
- * | `retry` | was not taken, and goes again | stay |
- * | `retryUncertain` | may have been taken, and goes again byte for byte | stay |
- * | `newIdentity` | was not taken: the broker does not know this producer any more | begin anew |
- * | `split` | was not taken, since it is too large, and goes again in parts | stay |
- * | `failed` | is refused and was not taken | stay |
- * | `failedUncertain` | is refused, or may have been taken | may be used: none of them again |
+ * | `delivered` | is in the log | are used up |
+ * | `retry` | was not appended and is resent | are kept |
+ * | `retryUncertain` | may have been appended and is resent unchanged | are kept |
+ * | `newIdentity` | was not appended: the broker no longer knows this producer | restart at 0 |
+ * | `split` | was too large and is resent in parts | are kept |
+ * | `failed` | was rejected and not appended | are kept |
+ * | `failedUncertain` | failed but may have been appended | may be used up, and are never reused |
  */
 export type ProduceOutcome =
   | 'delivered'
@@ -24,8 +24,8 @@ export type ProduceOutcome =
   | 'failedUncertain'
 
 /**
- * Answers that are given before the leader writes. After any other the batch may be in the log all the
- * same: a leader that is deposed while it waits for its followers answers NOT_LEADER_OR_FOLLOWER.
+ * Errors that the leader returns before it appends. After any other error the batch may still be in the log: a
+ * leader that is deposed while waiting for its followers returns NOT_LEADER_OR_FOLLOWER.
  */
 const refusedBeforeWriting: ReadonlySet<number> = new Set([
   ErrorCode.CORRUPT_MESSAGE,
@@ -51,12 +51,13 @@ export function outcomeOf(
     case ErrorCode.NONE:
       return 'delivered'
     case ErrorCode.DUPLICATE_SEQUENCE_NUMBER:
-      // The broker has the batch but no longer remembers where. One that was never sent is another's.
+      // The broker has the batch but no longer knows its offset. On a first attempt, the duplicate must be a
+      // different batch.
       return isUncertain ? 'delivered' : 'newIdentity'
     case ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER:
     case ErrorCode.UNKNOWN_PRODUCER_ID:
     case ErrorCode.INVALID_PRODUCER_EPOCH:
-      // With another identity a batch that is there already would be there twice.
+      // Resending with a new identity would duplicate a batch that is already in the log.
       return isUncertain ? 'failedUncertain' : 'newIdentity'
     case ErrorCode.MESSAGE_TOO_LARGE:
     case ErrorCode.RECORD_LIST_TOO_LARGE:

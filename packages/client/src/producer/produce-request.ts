@@ -8,7 +8,7 @@ import {
 import type { PartitionQueue } from './partition-queue.ts'
 import type { ProducerBatch } from './producer-batch.ts'
 
-/** One batch on its way to one partition. */
+/** One in-flight batch with its partition's queue. */
 export interface Sending {
   readonly queue: PartitionQueue
   readonly batch: ProducerBatch

@@ -9,21 +9,21 @@ import type { ClientError } from '../errors.ts'
 import { UnconfirmedWriteError } from './delivery-error.ts'
 import type { Delivery } from './delivery.ts'
 
-/** Under which a producer's batches are counted; sequences begin at 0 with each new one. */
+/** A producer ID and epoch. Sequence numbers restart at 0 for each new identity. */
 export interface ProducerIdentity {
   readonly producerId: number
   readonly producerEpoch: number
 }
 
-/** A batch that is built, until it is delivered or has failed. */
+/** A built batch, kept until it is delivered or has failed. */
 export class ProducerBatch {
   readonly bytes: Uint8Array
   readonly recordsCount: number
-  /** What its records wait for. */
+  /** The pending result of the batch's records. */
   readonly delivery: Delivery
-  /** Place of its first record among those of the delivery. */
+  /** The index of the batch's first record within the delivery. */
   readonly firstIndex: number
-  /** Whether an earlier try may have been carried out. */
+  /** Whether an earlier attempt may have been appended. */
   isUncertain: boolean
   identity: ProducerIdentity | undefined
 
@@ -36,7 +36,7 @@ export class ProducerBatch {
     this.identity = undefined
   }
 
-  /** Writes who sends it and in which place. A later try of the same place leaves the bytes alone. */
+  /** Writes the producer ID, epoch and base sequence into the batch, and updates its CRC. */
   stamp(identity: ProducerIdentity, baseSequence: number, checksum: Checksum): void {
     const view = new DataView(this.bytes.buffer, this.bytes.byteOffset, this.bytes.byteLength)
     view.setBigInt64(PRODUCER_ID_OFFSET, BigInt(identity.producerId))

@@ -3,7 +3,7 @@ import type { Cluster } from '../cluster/cluster.ts'
 import { ensureAccepted, withRetries } from '../cluster/retry.ts'
 import type { ProducerIdentity } from './producer-batch.ts'
 
-/** A producer id that nobody has had before, from any broker. */
+/** Requests a new producer ID from any broker. */
 export function newProducerIdentity(cluster: Cluster): Promise<ProducerIdentity> {
   return withRetries('InitProducerId', cluster.settings, async () => {
     const connection = await cluster.anyBroker()
@@ -23,8 +23,8 @@ export function newProducerIdentity(cluster: Cluster): Promise<ProducerIdentity>
 const EPOCH_MAX = 0x7fff
 
 /**
- * The same producer one epoch later: brokers take it without being told, and refuse what comes under the
- * one before. Undefined after the last epoch: then a new id is needed.
+ * Bumps the producer epoch. Brokers accept the new epoch without a request and then reject the old one. Returns
+ * undefined if the epoch is exhausted and a new ID is needed.
  */
 export function nextEpochOf(identity: ProducerIdentity | undefined): ProducerIdentity | undefined {
   if (identity === undefined || identity.producerEpoch === EPOCH_MAX) return undefined

@@ -1,6 +1,6 @@
 import type { Int64, NewRecord, RecordHeader } from '@samsa/protocol'
 
-/** Text is written as UTF-8. */
+/** A string is encoded as UTF-8. */
 export type RecordBytes = Uint8Array | string
 
 export interface ProducerHeader {
@@ -11,17 +11,17 @@ export interface ProducerHeader {
 /** A record to be produced. */
 export interface ProducerRecord {
   readonly topic: string
-  /** Where absent, the key decides; without a key, chance. */
+  /** If omitted, the partition is chosen by key, or randomly without a key. */
   readonly partition?: number | undefined
   readonly key?: RecordBytes | null | undefined
-  /** Null is a tombstone: compaction removes what the key had. */
+  /** Null is a tombstone: compaction removes the key's earlier records. */
   readonly value: RecordBytes | null
   readonly headers?: readonly ProducerHeader[] | undefined
-  /** Milliseconds since 1970; now where absent. */
+  /** Milliseconds since 1970. Defaults to now. */
   readonly timestamp?: Int64 | undefined
 }
 
-/** The record as it is written. Throws `TypeError` for what is no record. */
+/** Converts a record to bytes. Throws `TypeError` if a field has the wrong type. */
 export function newRecordOf(record: ProducerRecord, nowMs: number): NewRecord {
   const { headers } = record
   return {
@@ -39,5 +39,7 @@ function headerOf({ key, value }: ProducerHeader): RecordHeader {
 function bytesOf(bytes: RecordBytes | null): Uint8Array | null {
   if (typeof bytes === 'string') return Buffer.from(bytes)
   if (bytes === null || bytes instanceof Uint8Array) return bytes
-  throw new TypeError(`keys, values and headers are text, bytes or null, not ${typeof bytes}.`)
+  throw new TypeError(
+    `keys, values and headers must be strings, bytes or null, not ${typeof bytes}.`,
+  )
 }

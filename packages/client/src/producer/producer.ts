@@ -11,27 +11,27 @@ import { newRecordOf, type ProducerRecord } from './producer-record.ts'
 import { Sender } from './sender.ts'
 import { TopicLane } from './topic-lane.ts'
 
-/** A record that lies in a batch. */
+/** Identifies a record that was appended to a batch. */
 interface Receipt {
   readonly partition: number
   readonly delivery: Delivery
-  /** Its place among the delivery's records. */
+  /** The record's index within the delivery. */
   readonly index: number
 }
 
-/** Both clocks, read together. */
+/** The wall clock and the unthrottled monotonic clock, read together. */
 interface Now {
   readonly wallMs: number
   readonly unthrottledMs: number
 }
 
-/** An error where the record cannot be written anywhere. */
+/** A receipt, or an error if the record could not be added to any batch. */
 type Appended = Receipt | ClientError
 
 /**
- * Gathers records into batches and brings them to the leaders. Records of one partition keep the
- * order of their `send` calls, tries included; with acks=all each is in the log exactly once, as long
- * as the producer lives (KIP-98 without transactions).
+ * Batches records and sends them to the leaders. Records of one partition keep the order of their `send` calls,
+ * even across retries. With acks=all each is written exactly once during the producer's lifetime (KIP-98 without
+ * transactions).
  */
 export class Producer {
   readonly #cluster: Cluster
@@ -41,7 +41,7 @@ export class Producer {
   readonly #lanes: Map<string, TopicLane>
   #roomWaiters: (() => void)[]
   #bufferedBytes: number
-  /** Nothing more is taken; what was sent before goes on. */
+  /** Whether new records are rejected. Earlier records are still delivered. */
   #isClosing: boolean
   #isClosed: boolean
 
@@ -49,7 +49,7 @@ export class Producer {
     this.#cluster = new Cluster(options)
     this.#settings = producerSettings(options)
     if (this.#settings.isIdempotent && this.#settings.acks !== -1) {
-      throw new ClientError('CLIENT_UNSUPPORTED', 'an idempotent producer needs acks -1.')
+      throw new ClientError('CLIENT_UNSUPPORTED', 'an idempotent producer requires acks -1.')
     }
     this.#partitioner = new Partitioner(options.random, this.#settings.batchBytesMax)
     this.#sender = new Sender(this.#cluster, this.#settings, (delivery) =>
@@ -63,8 +63,8 @@ export class Producer {
   }
 
   /**
-   * Resolves once the record is delivered as `acks` demands; with acks=0, once it is sent. Rejects with
-   * `ClientError`. Waits first while too many bytes are under way.
+   * Resolves once the record is acknowledged according to `acks`, or with acks=0 once it is sent. Waits first if
+   * the buffer is full. Rejects with `ClientError`.
    */
   async send(record: ProducerRecord): Promise<RecordPosition> {
     this.#ensureOpen()
@@ -79,8 +79,8 @@ export class Producer {
   }
 
   /**
-   * The same for many records, with less to do for each. Resolves with their positions, in order, once
-   * all are delivered; rejects with `DeliveryError`, which names those that were not written.
+   * Like `send` for many records, with less overhead per record. Resolves with their positions in order once all
+   * are delivered. Rejects with a `DeliveryError` that lists the failed records.
    */
   async sendAll(records: readonly ProducerRecord[]): Promise<readonly RecordPosition[]> {
     this.#ensureOpen()
@@ -102,12 +102,12 @@ export class Producer {
     return positions as RecordPosition[]
   }
 
-  /** Resolves when everything that was sent before is delivered or has failed. */
+  /** Resolves when all records sent so far are delivered or have failed. */
   async flush(): Promise<void> {
     await Promise.all([...this.#lanes.values()].map((lane) => this.#flushLane(lane)))
   }
 
-  /** Delivers what was sent, then ends the connections. */
+  /** Flushes, then closes the connections. */
   async close(): Promise<void> {
     if (this.#isClosing) return
     this.#isClosing = true
@@ -115,12 +115,12 @@ export class Producer {
     this.#end()
   }
 
-  /** For `await using`. */
+  /** Calls `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }
 
-  /** Ends at once: what is not delivered fails, and may be in the log all the same. */
+  /** Closes immediately. Undelivered records fail, but may still be in the log. */
   abort(): void {
     this.#isClosing = true
     if (!this.#isClosed) this.#end()
@@ -155,7 +155,7 @@ export class Producer {
     }
   }
 
-  /** Whether a record may go into a batch now. */
+  /** Whether a record can be appended now: there is buffer space and fresh metadata. */
   #isReady({ topic }: TopicLane): boolean {
     return (
       this.#hasRoom &&
@@ -164,7 +164,10 @@ export class Producer {
     )
   }
 
-  /** Rejects where the topic cannot be found. Records go on by what is known where nobody knows more. */
+  /**
+   * Waits for metadata and buffer space. Rejects if the topic cannot be found. If a refresh fails, stale metadata
+   * is used.
+   */
   async #becomeReady({ topic }: TopicLane): Promise<void> {
     const { metadata } = this.#cluster
     if (metadata.topic(topic) !== undefined && this.#cluster.freshForMs === 0) {
@@ -197,7 +200,10 @@ export class Producer {
     return appended
   }
 
-  /** An error of the topic is told to everybody who waits for it. Rejects with `TypeError` alone. */
+  /**
+   * Appends records in order. A topic-level error fails all callers waiting in the lane. Rejects only with
+   * `TypeError`.
+   */
   async #appendAll(
     lane: TopicLane,
     records: readonly ProducerRecord[],
@@ -211,7 +217,7 @@ export class Producer {
     try {
       let now: Now | undefined
       for (const record of records) {
-        // Looked at once for what is appended in one go: a clock costs as much as a short record.
+        // Read the clocks once per run of appends: reading them costs as much as appending a short record.
         if (now === undefined || !this.#hasRoom) {
           if (!this.#isReady(lane)) await this.#becomeReady(lane)
           now = this.#now()
@@ -251,7 +257,7 @@ export class Producer {
   }
 
   async #flushLane(lane: TopicLane): Promise<void> {
-    // Dismissed or not, what came before has been dealt with.
+    // Entering the lane, even if that fails, means that all earlier records have been appended or have failed.
     await lane.enter().then(
       () => lane.leave(),
       () => {},

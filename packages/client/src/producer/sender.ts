@@ -17,26 +17,26 @@ import type { ProducerBatch, ProducerIdentity } from './producer-batch.ts'
 import { newProducerIdentity, nextEpochOf } from './producer-identity.ts'
 
 /**
- * Takes batches that are ready to the leaders of their partitions, and deals with the answers.
+ * Sends ready batches to their partitions' leaders and handles the responses.
  *
- * Where a batch is given up and may be in the log all the same, nobody knows which sequences the broker
- * has seen: what follows goes under the next epoch of the producer, so that it can never pass for a
- * repetition of what was lost, and what was lost cannot arrive behind it (KIP-360).
+ * If a batch fails but may be in the log, it is unknown which sequence numbers the broker has seen. Later batches
+ * then use the next producer epoch, so that they cannot be mistaken for duplicates of the failed batch, and the
+ * failed batch cannot be appended after them (KIP-360).
  */
 export class Sender {
   readonly #cluster: Cluster
   readonly #settings: ProducerSettings
   readonly #onSettled: (delivery: Delivery) => void
-  /** Queues that hold something. */
+  /** The queues that are not empty. */
   readonly #active: Set<PartitionQueue>
-  /** Requests under way, by node. */
+  /** The number of in-flight requests by node ID. */
   readonly #inFlight: Map<number, number>
   #identity: ProducerIdentity | undefined
   #isObtainingIdentity: boolean
   #isWoken: boolean
   #isWakeDue: boolean
   #isAborted: boolean
-  /** For the batch that runs out of time first. */
+  /** Fires at the earliest delivery deadline. */
   #expiry: Timer | undefined
 
   constructor(
@@ -57,7 +57,7 @@ export class Sender {
     this.#expiry = undefined
   }
 
-  /** A record came; `isFirst`: it opened a batch. */
+  /** Called after a record was appended. `isFirst` is set if it opened a batch. */
   onAppended(queue: PartitionQueue, isFirst: boolean): void {
     if (!this.#active.has(queue)) this.#activate(queue)
     const { lingerMs } = this.#settings
@@ -70,7 +70,7 @@ export class Sender {
     if (queue.hasWork && queue.inFlight === undefined) this.wake()
   }
 
-  /** Looks for work once the current piece of code is done: records sent in one go share a batch. */
+  /** Schedules sending as a microtask, so that records sent synchronously share a batch. */
   wake(): void {
     if (this.#isWoken) return
     this.#isWoken = true
@@ -80,7 +80,7 @@ export class Sender {
     })
   }
 
-  /** Timers of thousands of partitions may be due together, and each look for work goes through all queues. */
+  /** Coalesces wake-ups: the timers of thousands of partitions may fire together, and each wake-up scans all queues. */
   #wakeAfterTimers(): void {
     if (this.#isWakeDue) return
     this.#isWakeDue = true
@@ -90,11 +90,14 @@ export class Sender {
     })
   }
 
-  /** Everything that is not delivered fails, now. */
+  /** Fails all undelivered batches immediately. */
   abort(): void {
     this.#isAborted = true
     this.#expiry?.cancel()
-    const error = new ClientError('CLIENT_CLOSED', 'the producer was closed before an answer came.')
+    const error = new ClientError(
+      'CLIENT_CLOSED',
+      'the producer was closed before a response arrived.',
+    )
     for (const queue of this.#active) {
       if (queue.inFlight !== undefined) {
         queue.inFlight.isUncertain = true
@@ -174,7 +177,7 @@ export class Sender {
     })
   }
 
-  /** Never rejects: every batch is delivered, has failed, or is back in its queue. */
+  /** Never rejects: each batch ends up delivered, failed, or back in its queue. */
   async #request(nodeId: number, sendings: readonly Sending[]): Promise<void> {
     const { acks } = this.#settings
     const { requestMsMax } = this.#cluster.settings
@@ -206,7 +209,7 @@ export class Sender {
       const answer = answers.get(`${sending.queue.topic} ${sending.queue.partition}`)
       if (answer !== undefined) this.#onAnswer(sending, answer)
       else {
-        const what = `Produce to ${sending.queue.name}: the answer says nothing of it.`
+        const what = `Produce to ${sending.queue.name}: the partition is missing from the response.`
         this.#onLost(sending, new ClientError('CLIENT_BAD_RESPONSE', what), true)
       }
     }
@@ -239,7 +242,7 @@ export class Sender {
     }
   }
 
-  /** No answer. Without idempotence trying again may write the batch twice, as with every client. */
+  /** Handles a batch that got no response. Without idempotence a retry may duplicate it, as with any client. */
   #onLost(sending: Sending, error: ClientError, isSent: boolean): void {
     if (sending.queue.inFlight !== sending.batch) return
     if (isSent) sending.batch.isUncertain = true
@@ -254,7 +257,10 @@ export class Sender {
     queue.onRetry(batch, this.#cluster.settings.clock.monotonicMs() + waitMs)
   }
 
-  /** Metadata may say why, and who leads now. A refresh that fails is tried again with the next retry. */
+  /**
+   * Schedules a retry and refreshes the metadata to find the current leader. A failed refresh is repeated with the
+   * next retry.
+   */
   #later(failures: number): number {
     const waitMs = retryWaitMs(failures, this.#cluster.settings)
     void this.#cluster.refresh().catch(() => {})
@@ -296,7 +302,7 @@ export class Sender {
   }
 
   #lateError({ name, failures, lastError }: PartitionQueue): ClientError {
-    const what = `Produce to ${name}: not within ${this.#settings.deliveryMsMax} ms`
+    const what = `Produce to ${name}: timed out after ${this.#settings.deliveryMsMax} ms`
     if (failures === 0 || lastError === undefined) {
       return new ClientError('CLIENT_TIMED_OUT', `${what}.`)
     }
@@ -305,7 +311,10 @@ export class Sender {
     return new ClientError('CLIENT_TIMED_OUT', `${what}; ${message}`, errorCode, options)
   }
 
-  /** A batch that is under way when its time is over may still arrive: it is as uncertain as any. */
+  /**
+   * Fails the batches that are past their deadline. One that is in flight may still be appended, so it counts as
+   * uncertain.
+   */
   #expire(): void {
     const { throttle, timers } = this.#cluster.settings
     const nowMs = throttle.unthrottledMs()
@@ -337,7 +346,7 @@ export class Sender {
     newProducerIdentity(this.#cluster)
       .then((identity) => (this.#identity = identity))
       .catch((error: unknown) => {
-        // Batches have a time of their own: those that are left wait for the next try.
+        // Batches have their own deadlines. Those that have not expired wait for the next attempt.
         if (isRetriable(error) || this.#isAborted) return
         for (const queue of this.#active) {
           for (const batch of queue.drain()) this.#fail(batch, error as ClientError)

@@ -10,11 +10,11 @@ import { ProducerBatch } from './producer-batch.ts'
 
 export interface SplitBatch {
   readonly parts: readonly ProducerBatch[]
-  /** Size that no part exceeds uncompressed, unless it is a single record. */
+  /** The maximum uncompressed size of a part, unless the part is a single record. */
   readonly partBytesMax: number
 }
 
-/** The same records in at least two batches of about half the size. Needs two records. */
+/** Splits a batch into two or more batches of about half the size. The batch must have at least two records. */
 export function splitBatch(batch: ProducerBatch, tools: BatchTools): SplitBatch {
   const view = new BatchView(batch.bytes)
   const payload = decompressPayload(view, tools.compression)

@@ -7,15 +7,15 @@ interface Waiter {
 }
 
 /**
- * The way of one topic's records into their batches: one after another, in the order in which they were
- * sent, also where some have to wait for metadata or for room.
+ * A FIFO lock that admits one topic's records to their batches in send order, even if some must wait for metadata
+ * or buffer space.
  */
 export class TopicLane {
   readonly topic: string
-  /** By partition. */
+  /** Indexed by partition number. */
   readonly queues: PartitionQueue[]
   #waiters: Waiter[]
-  /** Index of the one whose turn is next; those before it are gone. */
+  /** Index of the next waiter to admit. Earlier waiters have already been admitted. */
   #next: number
   #isTaken: boolean
 
@@ -27,12 +27,12 @@ export class TopicLane {
     this.#isTaken = false
   }
 
-  /** Nobody is before who comes now. */
+  /** Whether a caller can append without waiting. */
   get isFree(): boolean {
     return !this.#isTaken
   }
 
-  /** Resolves when all who came before have left; rejects with what they were dismissed with. */
+  /** Resolves once all earlier callers have left. Rejects with the error passed to `dismiss`. */
   enter(): Promise<void> {
     if (this.#isTaken) {
       return new Promise((resolve, reject) => this.#waiters.push({ enter: resolve, fail: reject }))
@@ -49,7 +49,7 @@ export class TopicLane {
     this.#isTaken = false
   }
 
-  /** Sends everybody away who waits: what is missing is missing for them, too. */
+  /** Rejects all waiters, because an error for the topic applies to them too. */
   dismiss(error: ClientError): void {
     for (const { fail } of this.#waiters.splice(this.#next)) fail(error)
   }
