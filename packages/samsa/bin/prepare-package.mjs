@@ -1,6 +1,6 @@
-// `prepare` and `prepack` of the repository's root: they make its package where npm or pnpm installs the
-// repository itself, from git. pnpm also runs `prepare` after each install of a work tree, which needs no
-// package; for one from git it runs `prepack`, too.
+// The root package's `prepare` and `prepack` script. It builds the package when npm or pnpm installs the repository
+// from git. pnpm also runs `prepare` after every install in a checkout, where no package is needed; for a git
+// dependency it runs `prepack` too.
 import { spawnSync } from 'node:child_process'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,7 +11,7 @@ if (process.env.npm_lifecycle_event === 'prepare' && isPnpm) process.exit()
 
 const { build } = await import('esbuild')
 const root = fileURLToPath(new URL('../../..', import.meta.url))
-// Whatever Node installs it need not run TypeScript.
+// The installing Node version may not run TypeScript, so the build script is bundled first.
 const script = `${root}scripts/package/.build.${process.pid}.mjs`
 try {
   await build({
@@ -30,7 +30,7 @@ try {
   rmSync(script, { force: true })
 }
 
-// What npm clones it packs and throws away. People get no scripts, of which npm would warn them.
+// npm packs its temporary clone and then deletes it. Remove the scripts there, or npm would warn users about them.
 const clones = join(process.env.npm_config_cache ?? root, '_cacache/tmp/')
 if (process.exitCode === 0 && root.startsWith(clones)) {
   const path = `${root}package.json`

@@ -3,7 +3,7 @@ import type { RunningNode, StaticConfig } from '@samsa/broker'
 
 const wildcards: readonly string[] = ['', '0.0.0.0', '::']
 
-/** Where clients reach the node, by its listeners for them; wildcards are reached over loopback. */
+/** The addresses of the node's client listeners. A wildcard host is replaced with localhost. */
 export function brokersOf(node: RunningNode, config: StaticConfig): string[] {
   return config.listeners
     .filter(({ isController }) => !isController)
@@ -15,7 +15,7 @@ export function brokersOf(node: RunningNode, config: StaticConfig): string[] {
     )
 }
 
-/** `host:port`, with brackets around what has colons of its own. */
+/** Formats `host:port`, with brackets around an IPv6 address. */
 function addressText({ host, port }: Address): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }

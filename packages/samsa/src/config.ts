@@ -3,14 +3,14 @@ import { readSmallFileSync } from '@samsa/base/node'
 import { ConfigError, loadStaticConfig, type StaticConfig } from '@samsa/broker'
 import type { Configs } from '../types/index.d.ts'
 
-/** `key=value` each. */
+/** Converts configs to `key=value` overrides. */
 export function overridesOf(configs: Configs): readonly string[] {
   return Object.entries(configs).map(([key, value]) => `${key}=${value}`)
 }
 
 /**
- * The checked configuration. Throws one error for all that is wrong; a key in `configs` that nobody knows is
- * wrong, too: whoever writes a program can correct it.
+ * Loads and validates the configuration, and throws one error that lists all problems. An unknown key in `configs`
+ * is an error too, because a programmer can fix it.
  */
 export function checkedConfig(propertiesText: string, configs: Configs): StaticConfig {
   const secrets = { environment: process.env, readFile: readSmallFileSync }
@@ -21,14 +21,14 @@ export function checkedConfig(propertiesText: string, configs: Configs): StaticC
     throw oneOf(
       unknown.map(({ key, message }) => {
         const [, hint = ''] = / is ignored\.( .*)?$/.exec(message) ?? []
-        return new ConfigError('CONFIG_INVALID', key, `configs: there is no key ${key}.${hint}`)
+        return new ConfigError('CONFIG_INVALID', key, `configs: unknown config key ${key}.${hint}`)
       }),
     )
   }
   return loaded.value
 }
 
-/** Several complaints as lines of one. */
+/** Combines several errors into one, with a line for each. */
 function oneOf(errors: readonly BrokerError[]): BrokerError {
   const text = errors.map(({ message }) => message.replaceAll(' (-o)', ' (configs)')).join('\n')
   const [first] = errors

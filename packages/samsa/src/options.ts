@@ -1,6 +1,6 @@
 import { nearestName } from '@samsa/base'
 
-/** For callers without a compiler: throws a `TypeError` that names what is not an option, or no field. */
+/** Throws a `TypeError` that names an unknown option or field, for callers who do not use TypeScript. */
 export function refuseUnknownOptions(
   called: string,
   options: object,
@@ -9,17 +9,18 @@ export function refuseUnknownOptions(
 ): void {
   if (typeof options !== 'object' || options === null) {
     const things = `${known.slice(0, 3).join(', ')}${known.length > 3 ? ', …' : ''}`
-    throw new TypeError(`${called} takes an object with ${things}, not ${String(options)}.`)
+    throw new TypeError(`${called} expects an object with ${things}, not ${String(options)}.`)
   }
   for (const name of Object.keys(options)) {
     if (known.includes(name)) continue
     const near = nearestName(name, known)
-    const hint = near === undefined ? ` There are ${known.join(', ')}.` : ` Did you mean ${near}?`
-    throw new TypeError(`${called}: there is no ${kind} "${name}".${hint}`)
+    const hint =
+      near === undefined ? ` Valid names are ${known.join(', ')}.` : ` Did you mean ${near}?`
+    throw new TypeError(`${called}: unknown ${kind} "${name}".${hint}`)
   }
 }
 
-/** Throws a `TypeError` unless it is a whole number from `min` on, and up to `max`. */
+/** Throws a `TypeError` unless the value is an integer from `min` to `max`. */
 export function checkInteger(
   called: string,
   name: string,
@@ -28,14 +29,17 @@ export function checkInteger(
   max: number = Infinity,
 ): void {
   if (Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max) return
-  const range = max === Infinity ? `from ${min} on` : `from ${min} to ${max}`
-  throw new TypeError(`${called}: ${name} is a whole number ${range}, not ${told(value)}.`)
+  const range = max === Infinity ? `of at least ${min}` : `from ${min} to ${max}`
+  throw new TypeError(`${called}: ${name} must be an integer ${range}, not ${told(value)}.`)
 }
 
-/** Throws a `TypeError` for what is no text, or an empty one, as variables of the environment may be. */
+/**
+ * Throws a `TypeError` unless the value is a non-empty string. Environment variables are a common source of empty
+ * ones.
+ */
 export function checkText(called: string, name: string, value: unknown): void {
   if (typeof value === 'string' && value !== '') return
-  throw new TypeError(`${called}: ${name} is a text, not ${told(value)}.`)
+  throw new TypeError(`${called}: ${name} must be a non-empty string, not ${told(value)}.`)
 }
 
 function told(value: unknown): string {

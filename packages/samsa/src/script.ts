@@ -1,9 +1,9 @@
-/** All of the package in one script, so that nothing is there twice: `dist/samsa.cjs`. */
+/** The entry point of `dist/samsa.cjs`, which bundles the whole package so that no code is duplicated. */
 export * as index from './index.ts'
 export * as testing from './testing.ts'
 export { runNodeThread } from '@samsa/broker/server'
 
-/** Runs the command `samsa` with the arguments of the process. */
+/** Runs the `samsa` command with the process's arguments. */
 export function runCommandLine(): void {
   void import('@samsa/cli/main')
 }

@@ -1,13 +1,13 @@
 import { NetError } from '@samsa/base'
 
-/** Waits for a start; its errors speak to whoever writes the program. */
+/** Waits for a start, and rewrites a port conflict into advice for the programmer. */
 export async function starting<Value>(start: Promise<Value>): Promise<Value> {
   try {
     return await start
   } catch (error) {
     if (!(error instanceof NetError) || error.code !== 'NET_ADDRESS_IN_USE') throw error
     const [, address = 'the address'] = /^listen on (\S+): /.exec(error.message) ?? []
-    const message = `${address} is in use: stop the other program, or choose another port (0 for a free one).`
+    const message = `${address} is already in use: stop the other program, or choose another port (0 picks a free one).`
     throw new NetError(error.code, message, { cause: error })
   }
 }

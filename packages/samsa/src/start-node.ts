@@ -36,7 +36,7 @@ export const startNode: typeof api.startNode = async (options = {}) => {
   return new EmbeddedNode(await starting(start(config, options.clusterId, logger)), config)
 }
 
-/** On folders that are new it makes and formats them, once nothing else keeps it from starting. */
+/** Starts the node. New directories are created and formatted only after the other start checks have passed. */
 async function start(
   config: StaticConfig,
   clusterId: string | undefined,
@@ -44,8 +44,8 @@ async function start(
 ): Promise<RunningNode> {
   if (clusterId === undefined && (await needsClusterId(config))) {
     throw new TypeError(
-      `startNode: node ${config.nodeId} is new, and one of several. Say clusterId, the same for all of them: any ` +
-        'text, or what the others have where they are there already.',
+      `startNode: node ${config.nodeId} is not formatted, and a multi-node cluster needs clusterId, the ` +
+        'same on all nodes: any string for a new cluster, or the ID that the existing nodes have.',
     )
   }
   const prepare = async (paths: readonly string[]): Promise<void> => {
@@ -56,7 +56,7 @@ async function start(
   return startRealNode({ config, logger })
 }
 
-/** What a `server.properties` would say. */
+/** Returns the text of the node's `server.properties`. */
 async function propertiesOf(options: api.NodeOptions): Promise<string> {
   const { dataDirectory, port, propertiesFile } = options
   if (propertiesFile === undefined) {
@@ -65,8 +65,8 @@ async function propertiesOf(options: api.NodeOptions): Promise<string> {
   }
   if (dataDirectory !== undefined || port !== undefined) {
     throw new TypeError(
-      'startNode: with propertiesFile the file says where data lies (log.dirs) and which port is ' +
-        'served (listeners). Change them in the file or through configs.',
+      'startNode: dataDirectory and port cannot be used with propertiesFile. Set log.dirs and listeners in ' +
+        'the file or through configs.',
     )
   }
   return propertiesTextOf(await readFile(propertiesFile))

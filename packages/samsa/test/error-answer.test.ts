@@ -14,7 +14,7 @@ import { errorAnswer } from '../src/testing/faults/error-answer.ts'
 
 const error = { name: 'REQUEST_TIMED_OUT', code: ErrorCode.REQUEST_TIMED_OUT }
 
-test('every API can be made to fail in every version that is served, with an answer that clients can read', () => {
+test('every supported version of every API has an error response that clients can decode', () => {
   const handlers = new Map(brokerHandlers.map((handler) => [handler.api.request, handler]))
   const writer = new Writer()
   const failed = new Set<string>()
@@ -36,7 +36,7 @@ function withoutBigints(_name: string, value: unknown): unknown {
   return typeof value === 'bigint' ? `${value}` : value
 }
 
-test('a fetch fails partition by partition, by the names and numbers of the request', () => {
+test('a Fetch error is per partition, with the topics and partitions of the request', () => {
   const partitions = [0, 3].map((partition) => fetchRequestTopicPartition({ partition }))
   const request = fetchRequest({ topics: [fetchRequestTopic({ topic: 'orders', partitions })] })
   expect(errorAnswer(fetchApi, 12, request, error)).toMatchObject({

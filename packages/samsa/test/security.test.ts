@@ -25,18 +25,21 @@ test.for<KafkaOptions>([
   { tls: true },
   { sasl: 'PLAIN', users: { 'a.b-c': String.raw` "ä\=;# ` } },
   { tls: 'mutual', sasl: 'SCRAM-SHA-256' },
-])('with %j a client needs its clientConfig, which outlasts a restart', async (options) => {
-  await using kafka = await startKafka({ ...patient, ...options })
-  const { kafkajs } = kafka.clientConfig()
-  await kafka.stop()
-  await kafka.start()
-  await kafka.produce('orders', 'own')
-  await send(kafkajs)
-  await expect(send({ brokers: kafka.brokers })).rejects.toThrow(/connection/i)
-  expect(await kafka.read('orders')).toMatchObject([{ value: 'own' }, { value: 'a' }])
-})
+])(
+  'with %j a client needs its clientConfig, which stays valid after a restart',
+  async (options) => {
+    await using kafka = await startKafka({ ...patient, ...options })
+    const { kafkajs } = kafka.clientConfig()
+    await kafka.stop()
+    await kafka.start()
+    await kafka.produce('orders', 'own')
+    await send(kafkajs)
+    await expect(send({ brokers: kafka.brokers })).rejects.toThrow(/connection/i)
+    expect(await kafka.read('orders')).toMatchObject([{ value: 'own' }, { value: 'a' }])
+  },
+)
 
-test("with acls only the first user has rights, and the test's own calls", async () => {
+test('with acls, only the first user and the internal client are authorized', async () => {
   await using kafka = await startKafka({
     ...patient,
     tls: 'mutual',
@@ -46,10 +49,10 @@ test("with acls only the first user has rights, and the test's own calls", async
   await send(kafka.clientConfig().kafkajs)
   await expect(send(kafka.clientConfig('bob').kafkajs)).rejects.toThrow(/authoriz/i)
   expect(await kafka.read('orders')).toHaveLength(1)
-  expect(() => kafka.clientConfig('carol')).toThrow('no user "carol"')
+  expect(() => kafka.clientConfig('carol')).toThrow('unknown user "carol"')
 })
 
-test('every node of a cluster knows the users at once', async () => {
+test('every node of a cluster has the users as soon as startKafka resolves', async () => {
   await using kafka = await startKafka({ ...patient, brokers: 3, tls: true, sasl: true })
   await Promise.all(
     kafka.brokers.map((broker) => send({ ...kafka.clientConfig().kafkajs, brokers: [broker] })),
@@ -61,7 +64,7 @@ test('every node of a cluster knows the users at once', async () => {
   })
 })
 
-test('certificates are valid although the test fakes the date', async () => {
+test('certificates are valid even if the test fakes the date', async () => {
   vi.useFakeTimers({ toFake: ['Date'], now: Date.UTC(2001, 0) })
   onTestFinished(() => void vi.useRealTimers())
   await using kafka = await startKafka({ ...patient, tls: 'mutual' })
@@ -69,14 +72,14 @@ test('certificates are valid although the test fakes the date', async () => {
 })
 
 test.for([
-  [{ tls: 'yes' }, "tls is 'mutual', true or false"],
-  [{ sasl: 'GSSAPI' }, "sasl is 'PLAIN'"],
-  [{ users: 'alice' }, "users are ['alice']"],
-  [{ users: ['a b'] }, 'a name begins with'],
-  [{ users: { alice: '' } }, 'a password is'],
-  [{ users: ['alice'], sasl: false }, 'without sasl'],
+  [{ tls: 'yes' }, "tls must be 'mutual', true or false"],
+  [{ sasl: 'GSSAPI' }, "sasl must be 'PLAIN'"],
+  [{ users: 'alice' }, "users must look like ['alice']"],
+  [{ users: ['a b'] }, 'a user name must start with'],
+  [{ users: { alice: '' } }, 'a password must be'],
+  [{ users: ['alice'], sasl: false }, 'with sasl: false'],
   [{ tls: true, configs: { listeners: 'PLAINTEXT://127.0.0.1:0' } }, 'listeners cannot be set'],
   [{ acls: true, configs: { 'super.users': 'User:a' } }, 'User:ANONYMOUS'],
-] as const)('%j is refused', async ([options, message]) => {
+] as const)('%j is rejected', async ([options, message]) => {
   await expect(startKafka(options as KafkaOptions)).rejects.toThrow(message)
 })

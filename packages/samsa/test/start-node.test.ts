@@ -8,7 +8,7 @@ import { startNode } from '../src/index.ts'
 import type { KafkaNode } from '../types/index.d.ts'
 
 let folder: string
-/** A `server.properties` of each node. */
+/** The path of each node's `server.properties`. */
 let files: readonly string[]
 
 beforeEach(async () => {
@@ -50,7 +50,7 @@ async function endOffsetOf(brokers: string[], message?: string): Promise<string 
   return first?.high
 }
 
-test('nodes of a cluster run in one process, each by its server.properties, and find each other again', async () => {
+test('cluster nodes run in one process, each from its server.properties, and re-form the cluster after a restart', async () => {
   const nodes = await startAll('orders')
   expect(nodes.map(({ clusterId, nodeId }) => [clusterId, nodeId])).toEqual([
     ['orders', 1],
@@ -62,15 +62,15 @@ test('nodes of a cluster run in one process, each by its server.properties, and 
   await nodes[0]!.stop()
   expect(await endOffsetOf(brokers, 'again')).toBe('2')
   await Promise.all(nodes.map((node) => node.stop()))
-  // A node that is known gets another directory: nobody has to say the cluster again.
+  // A formatted node that gets another directory does not need clusterId again.
   appendFileSync(files[0]!, `,${join(folder, 'another')}`)
   const later = await startAll()
   expect(await endOffsetOf(brokers)).toBe('2')
   await Promise.all(later.map((node) => node.stop()))
 })
 
-test('a new node of several is told to say which cluster it is of, and leaves nothing behind', async () => {
-  const reason = 'node 1 is new, and one of several. Say clusterId, the same for all of them'
+test('a new node of a multi-node cluster requires clusterId, and leaves no files behind', async () => {
+  const reason = 'node 1 is not formatted, and a multi-node cluster needs clusterId'
   await expect(startNode({ propertiesFile: files[0] })).rejects.toThrow(reason)
   const alone = await startNode({ dataDirectory: join(folder, 'node-1'), port: 0 })
   expect(alone.clusterId).not.toBe('')

@@ -7,7 +7,7 @@ import { settingsOf } from '../src/testing/settings.ts'
 import { startNodes } from '../src/testing/start-nodes.ts'
 import { MemoryStorage } from '../src/testing/storage.ts'
 
-/** Somebody else is faster to use the first port that was chosen. */
+/** Simulates another process that takes one of the first chosen controller ports. */
 class ContestedPlaces extends Places {
   times = 0
   readonly rival: Server = createServer()
@@ -20,7 +20,7 @@ class ContestedPlaces extends Places {
   }
 }
 
-test('ports of the quorum are chosen again where somebody else has taken one meanwhile', async () => {
+test('controller ports are chosen again if another process has taken one', async () => {
   const settings = settingsOf({ brokers: 3 })
   const places = new ContestedPlaces(settings.ids, 0)
   const nodes = settings.ids.map(

@@ -9,7 +9,7 @@ import type { KafkaRecord, TestKafka } from '../types/testing.d.ts'
 let kafka: TestKafka
 let producer: Producer
 let consumer: Consumer
-/** What a program of somebody's has read, by its consumer. */
+/** The values that the application's consumer has read. */
 const seen: string[] = []
 
 function clientOf({ brokers }: TestKafka): Kafka {
@@ -25,7 +25,8 @@ beforeAll(async () => {
   kafka = await startKafka({ brokers: 3, topics: { orders: 3 }, timeoutMs: 60_000 })
   const client = clientOf(kafka)
   producer = client.producer()
-  // Shorter than a test: kafkajs comes back to a group as somebody else, who waits for the end of its past.
+  // Shorter than the test timeout: kafkajs rejoins with a new member ID and then waits for its old session to
+  // expire.
   consumer = client.consumer({ groupId: 'app', sessionTimeout: 6000, maxWaitTimeInMs: 100 })
   await Promise.all([producer.connect(), consumer.connect()])
   await consumer.subscribe({ topic: 'orders', fromBeginning: true })
@@ -48,7 +49,7 @@ async function expectProgramToGoOn(value: string): Promise<void> {
   await vi.waitUntil(() => seen.includes(value), 60_000)
 }
 
-test('a program goes on when the leader of its partition is killed', async () => {
+test("an application keeps working when its partition's leader is killed", async () => {
   await expectProgramToGoOn('before')
   const leader = await kafka.leaderOf('orders')
   await leader.kill()
@@ -57,7 +58,7 @@ test('a program goes on when the leader of its partition is killed', async () =>
   await leader.start()
 })
 
-test('a program goes on when the active controller is killed', async () => {
+test('an application keeps working when the active controller is killed', async () => {
   const controller = await kafka.activeController()
   await controller.kill()
   await kafka.createTopic('later')
@@ -66,7 +67,7 @@ test('a program goes on when the active controller is killed', async () => {
   await controller.start()
 })
 
-test('what a group has committed outlives its coordinator', async () => {
+test('committed offsets survive the loss of the coordinator', async () => {
   await kafka.createTopic('read', 3)
   await kafka.produce('read', ['one', 'two'])
   const reader = clientOf(kafka).consumer({ groupId: 'readers', maxWaitTimeInMs: 100 })
@@ -83,7 +84,7 @@ test('what a group has committed outlives its coordinator', async () => {
   await kafka.waitForNoLag('readers')
 })
 
-test('nodes stop and come back one after another, and each serves what it has missed', async () => {
+test('after a rolling restart, each node serves the records that it missed', async () => {
   await kafka.createTopic('rolled')
   for (const node of kafka.nodes) {
     await node.stop()
@@ -100,7 +101,7 @@ test('nodes stop and come back one after another, and each serves what it has mi
   }
 })
 
-test('faults strike clients on the nodes that are meant, whoever carries the request out', async () => {
+test('a fault applies to the node that receives the request, whichever node executes it', async () => {
   const topics = [{ topic: 'struck' }]
   for (const { broker, id } of kafka.nodes) {
     const brokers = [broker]
@@ -112,17 +113,19 @@ test('faults strike clients on the nodes that are meant, whoever carries the req
     expect([elsewhere.hits, here.hits]).toEqual([0, 1])
     await admin.disconnect()
   }
-  expect(() => kafka.fail('Fetch', 'NONE', { node: 4 })).toThrow('node is one of 1, 2, 3, not 4')
+  expect(() => kafka.fail('Fetch', 'NONE', { node: 4 })).toThrow(
+    'node must be one of 1, 2, 3, not 4',
+  )
 })
 
-test('nodes go on with each other while all that clients ask for fails', async () => {
+test('replication continues while all client fetches fail', async () => {
   kafka.fail('Fetch', 'NOT_LEADER_OR_FOLLOWER')
   await kafka.createTopic('copied')
   await kafka.produce('copied', 'one')
   expect(valuesOf(await kafka.read('copied'))).toEqual(['one'])
 })
 
-test('a record lies on three nodes, and one of them may be away', async () => {
+test('topics have three replicas by default, and tolerate one offline node', async () => {
   await kafka.createTopic('copies', { partitions: 2 })
   await kafka.createTopic('alone', { replicas: 1 })
   const admin = clientOf(kafka).admin()
@@ -139,35 +142,37 @@ test('a record lies on three nodes, and one of them may be away', async () => {
   expect(valuesOf(await kafka.read('copies'))).toEqual(['written'])
 })
 
-test('a cluster that is killed as a whole comes back with its data', async () => {
+test('a cluster whose nodes are all killed restarts with its data', async () => {
   const own = await startKafka({ brokers: 3, storage: 'memory', timeoutMs: 60_000 })
   await own.produce('kept', 'one')
   await own.kill()
-  await expect(own.read('kept')).rejects.toThrow('This cluster is stopped. start() brings it back')
+  await expect(own.read('kept')).rejects.toThrow(
+    'This cluster is stopped. Call start() to restart it',
+  )
   await own.start()
   expect(valuesOf(await own.read('kept'))).toEqual(['one'])
   await own.stop()
 })
 
-test('a node that is started alone gives up, and says why', async () => {
+test('a node that is started without a quorum times out with the reason', async () => {
   const own = await startKafka({ brokers: 3, storage: 'memory', timeoutMs: 3000 })
   for (const node of own.nodes) await node.stop()
   const reason =
-    'node 2 starts: not in 3000 ms. Last seen: 0 of 3 nodes run, too few for a controller.'
+    'timed out after 3000 ms waiting for node 2 to start. Last seen: 0 of 3 nodes are running, too few to elect a controller.'
   await expect(own.nodes[1]!.start()).rejects.toThrow(reason)
 })
 
-test('a folder of the own has one for each node, and is not begun anew by another number of them', async () => {
+test('a given directory has one subdirectory per node, and is rejected for a different number of nodes', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'samsa-kept-'))
   try {
     const first = await startKafka({ brokers: 3, directory, topics: { kept: 1 } })
     await first.produce('kept', 'one')
     await first.stop()
     expect(readdirSync(directory).sort()).toEqual(['node-1', 'node-2', 'node-3'])
-    // Its records are on the others.
+    // The other nodes have replicas of its records.
     rmSync(join(directory, 'node-1'), { recursive: true })
     for (const brokers of [1, 5]) {
-      const reason = `${directory} has the data of 3 nodes. Say brokers: 3`
+      const reason = `${directory} holds the data of 3 nodes. Set brokers: 3`
       await expect(startKafka({ brokers, directory })).rejects.toThrow(reason)
     }
     const second = await startKafka({ brokers: 3, directory })
@@ -179,7 +184,7 @@ test('a folder of the own has one for each node, and is not begun anew by anothe
   }
 })
 
-test('clusters run side by side, each for itself', async () => {
+test('clusters run side by side independently', async () => {
   const options = { brokers: 3, topics: { own: 1 }, timeoutMs: 60_000 }
   const clusters = await Promise.all(
     ['disk', 'memory', 'memory'].map((storage) =>

@@ -16,7 +16,7 @@ afterEach(() => kafka.clearFaults())
 
 afterAll(() => kafka.stop())
 
-/** Any client does; this is the one that most people have. */
+/** Any client would do; kafkajs is the most common one. */
 function clientOf({ brokers }: TestKafka, clientId = 'app'): Kafka {
   return new Kafka({
     brokers,
@@ -30,7 +30,7 @@ function valuesOf(records: readonly KafkaRecord[]): readonly (string | null)[] {
   return records.map(({ value }) => value)
 }
 
-/** A consumer of somebody's that commits what it reads. */
+/** Starts an application consumer that commits what it reads. */
 async function consume(groupId: string, topic: string): Promise<() => Promise<void>> {
   const consumer = clientOf(kafka, 'reader').consumer({ groupId })
   await consumer.connect()
@@ -46,7 +46,7 @@ test('kafkajs subscribes to an auto-created topic at the first attempt', async (
   await consumer.disconnect()
 })
 
-test('what is produced is read back, with keys, headers, bytes and places', async () => {
+test('produced records are read back with keys, headers, bytes and positions', async () => {
   await kafka.createTopic('kinds', 2)
   const bytes = Uint8Array.of(0xff, 0)
   const positions = await kafka.produce('kinds', [
@@ -66,41 +66,41 @@ test('what is produced is read back, with keys, headers, bytes and places', asyn
   expect(valuesOf(await kafka.read('kinds', { partition: 1 }))).toEqual(['plain', null])
 })
 
-test('whoever waits for records gets them, or is told how many there were', async () => {
+test('read waits for count records, or times out with the number it saw', async () => {
   await kafka.createTopic('awaited')
   const reading = kafka.read('awaited', { count: 2 })
   await kafka.produce('awaited', 'one')
   await kafka.produce('awaited', 'two')
   expect(valuesOf(await reading)).toEqual(['one', 'two'])
   await expect(kafka.read('awaited', { count: 3, timeoutMs: 500 })).rejects.toThrow(
-    '3 records in awaited: not in 500 ms. Last seen: 2 of 3 records, the last "two" at 0/1.',
+    'timed out after 500 ms waiting for 3 records in awaited. Last seen: 2 of 3 records, the last one "two" at 0/1.',
   )
 })
 
-test('what is not there is named at once, unless its records are waited for', async () => {
-  await expect(kafka.read('absent')).rejects.toThrow('There is no topic absent, but ')
+test('read fails immediately for an unknown topic or partition, unless it waits for records', async () => {
+  await expect(kafka.read('absent')).rejects.toThrow('Topic absent does not exist. Found: ')
   await expect(kafka.read('orders', { partition: 7 })).rejects.toThrow('partitions 0 to 2, not 7')
   const reading = kafka.read('late', { count: 1 })
   await kafka.produce('late', 'one')
   expect(valuesOf(await reading)).toEqual(['one'])
 })
 
-test('a topic that was made anew is written to as it is now', async () => {
-  await kafka.createTopic('anew', 9)
-  await kafka.produce('anew', 'old')
-  await kafka.deleteTopic('anew')
-  await kafka.createTopic('anew')
-  await kafka.produce('anew', 'new')
-  expect(valuesOf(await kafka.read('anew'))).toEqual(['new'])
+test('produce uses the current partitions of a recreated topic', async () => {
+  await kafka.createTopic('recreated', 9)
+  await kafka.produce('recreated', 'old')
+  await kafka.deleteTopic('recreated')
+  await kafka.createTopic('recreated')
+  await kafka.produce('recreated', 'new')
+  expect(valuesOf(await kafka.read('recreated'))).toEqual(['new'])
 })
 
-test('whoever waits for a node that stops is told', async () => {
+test('a pending call rejects when the node stops', async () => {
   const own = await startKafka({ topics: { quiet: 1 }, storage: 'memory' })
   const reading = own.read('quiet', { count: 1 })
-  await Promise.all([expect(reading).rejects.toThrow('was stopped meanwhile'), own.stop()])
+  await Promise.all([expect(reading).rejects.toThrow('was stopped during the call'), own.stop()])
 })
 
-test('a group is waited for: its members, an offset, the end', async () => {
+test('waitForGroup, waitForOffset and waitForNoLag wait for a group', async () => {
   await kafka.produce('orders', [
     { value: 'a', partition: 0 },
     { value: 'b', partition: 0 },
@@ -117,17 +117,19 @@ test('a group is waited for: its members, an offset, the end', async () => {
     await expect(two).rejects.toThrow('Last seen: Stable, 1 member (reader).')
     const far = kafka.waitForOffset('readers', 'orders', 9, { timeoutMs: 500 })
     await expect(far).rejects.toThrow(
-      'group readers has committed 9 in orders-0: not in 500 ms. Last seen: 2.',
+      'timed out after 500 ms waiting for group readers to commit offset 9 in orders-0. Last seen: offset 2.',
     )
   } finally {
     await leave()
   }
   await kafka.produce('orders', { value: 'd', partition: 2 })
-  await expect(kafka.waitForNoLag('readers', { timeoutMs: 500 })).rejects.toThrow('lag orders-2 1')
+  await expect(kafka.waitForNoLag('readers', { timeoutMs: 500 })).rejects.toThrow(
+    'lag in orders-2: 1',
+  )
   await expect(kafka.waitForNoLag('raeders', { timeoutMs: 500 })).rejects.toThrow('no such group')
 })
 
-test('a client meets errors, and nothing is written meanwhile', async () => {
+test('injected errors reach the client, and the failed requests write nothing', async () => {
   const producer = clientOf(kafka).producer()
   await producer.connect()
   const fault = kafka.fail('Produce', 'NOT_LEADER_OR_FOLLOWER', { topic: 'prices', times: 2 })
@@ -141,7 +143,7 @@ test('a client meets errors, and nothing is written meanwhile', async () => {
   await producer.disconnect()
 })
 
-test('a client that expects no answer gets none, only the end of its connection', async () => {
+test('a failed produce with acks=0 closes the connection without a response', async () => {
   await kafka.createTopic('unheard')
   const producer = clientOf(kafka).producer()
   await producer.connect()
@@ -153,7 +155,7 @@ test('a client that expects no answer gets none, only the end of its connection'
   await producer.disconnect()
 })
 
-test('a client that loses an answer writes twice; one whose request is lost does not', async () => {
+test('a lost response causes a duplicate, and a lost request does not', async () => {
   await kafka.createTopic('lost')
   const producer = clientOf(kafka).producer()
   await producer.connect()
@@ -165,7 +167,7 @@ test('a client that loses an answer writes twice; one whose request is lost does
   await producer.disconnect()
 })
 
-test('an answer comes later', async () => {
+test('delay postpones a response', async () => {
   const admin = clientOf(kafka).admin()
   await admin.connect()
   kafka.delay('ListGroups', 100)
@@ -175,12 +177,12 @@ test('an answer comes later', async () => {
   await admin.disconnect()
 })
 
-test('a node that stops or is killed comes back with its data, and leaves nothing meanwhile', async () => {
+test('a stopped or killed node restarts with its data, and leaves no files while stopped', async () => {
   for (const storage of ['disk', 'memory'] as const) {
     const own = await startKafka({ topics: { kept: 1 }, storage })
     await own.produce('kept', 'one')
     await own.stop()
-    await expect(own.produce('kept', 'lost')).rejects.toThrow('start() brings it back')
+    await expect(own.produce('kept', 'lost')).rejects.toThrow('Call start() to restart it')
     await own.start()
     await own.produce('kept', 'two')
     await own.kill()
@@ -190,7 +192,7 @@ test('a node that stops or is killed comes back with its data, and leaves nothin
   }
 })
 
-test('a folder of the own stays, with what was in it', async () => {
+test('a given directory keeps its data after a stop', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'samsa-kept-'))
   try {
     const first = await startKafka({ directory, topics: { kept: 1 } })
@@ -206,7 +208,7 @@ test('a folder of the own stays, with what was in it', async () => {
   }
 })
 
-test('many nodes run side by side, each for itself', async () => {
+test('many nodes run side by side independently', async () => {
   const nodes = await Promise.all(
     Array.from({ length: 8 }, () => startKafka({ topics: { own: 1 }, storage: 'memory' })),
   )
@@ -217,7 +219,7 @@ test('many nodes run side by side, each for itself', async () => {
   await Promise.all(nodes.map((node) => node.stop()))
 })
 
-test('the same seed makes the same ids', async () => {
+test('the same seed generates the same IDs', async () => {
   const ids: string[] = []
   for (const seed of [7, 7, 8]) {
     const node = await startKafka({ seed, storage: 'memory' })
@@ -231,81 +233,87 @@ test('the same seed makes the same ids', async () => {
 test.each([
   [
     { configs: { 'num.partition': 1 } },
-    'there is no key num.partition. Did you mean num.partitions?',
+    'unknown config key num.partition. Did you mean num.partitions?',
   ],
-  [{ topic: {} }, 'startKafka: there is no option "topic". Did you mean topics?'],
-  [{ topics: ['t'] }, 'topics are an object such as { orders: 3 }, not a list'],
-  [{ topics: { t: { partition: 2 } } }, 'topic t: there is no option "partition"'],
+  [{ topic: {} }, 'startKafka: unknown option "topic". Did you mean topics?'],
+  [{ topics: ['t'] }, 'topics must be an object such as { orders: 3 }, not an array'],
+  [{ topics: { t: { partition: 2 } } }, 'topic t: unknown option "partition"'],
   [{ topics: { t: { configs: { 'retention.msec': 1 } } } }, 'retention.msec'],
   [{ topics: { 'a b': 1 } }, 'a b'],
-  [{ storage: 'tape' }, "storage is 'disk' or 'memory', not tape"],
-  [{ storage: 'memory', directory: 'x' }, 'there are no files for a directory'],
-  [{ logger: 'loud' }, 'the level is one of trace, debug, info'],
-  [{ configs: { 'log.dirs': 'x' } }, 'the option directory says what log.dirs would say'],
-  [{ directory: '' }, 'directory is a text, not ""'],
-  [{ timeoutMs: '1s' }, 'timeoutMs is a number of milliseconds above 0, not "1s"'],
-  [{ topics: 'orders' }, 'topics are an object such as { orders: 3 }'],
-  [{ topics: { t: { partitions: '3' } } }, 'partitions is a whole number from 1 on, not "3"'],
-])('%j is refused with the reason', async (options, reason) => {
+  [{ storage: 'tape' }, "storage must be 'disk' or 'memory', not tape"],
+  [{ storage: 'memory', directory: 'x' }, "directory cannot be used with storage 'memory'"],
+  [{ logger: 'loud' }, 'the level must be one of trace, debug, info'],
+  [{ configs: { 'log.dirs': 'x' } }, 'use the directory option instead of log.dirs'],
+  [{ directory: '' }, 'directory must be a non-empty string, not ""'],
+  [{ timeoutMs: '1s' }, 'timeoutMs must be a positive number of milliseconds, not "1s"'],
+  [{ topics: 'orders' }, 'topics must be an object such as { orders: 3 }'],
+  [{ topics: { t: { partitions: '3' } } }, 'partitions must be an integer of at least 1, not "3"'],
+])('%j is rejected with the reason', async (options, reason) => {
   await expect(startKafka(options as object)).rejects.toThrow(reason)
   expect(existsSync('x')).toBe(false)
 })
 
 test.each<[string, (it: TestKafka) => unknown, string]>([
-  ['a wait without end', (it) => it.waitForGroup('g', { timeoutMs: -1 }), 'above 0, not -1'],
+  [
+    'a wait without end',
+    (it) => it.waitForGroup('g', { timeoutMs: -1 }),
+    'positive number of milliseconds, not -1',
+  ],
   [
     'no topic',
     (it) => it.createTopic(undefined!),
-    'createTopic: the name is a text, not undefined',
+    'createTopic: the name must be a non-empty string, not undefined',
   ],
   [
     'a topic as kafkajs has it',
     (it) => it.produce({ topic: 'orders' } as never, []),
-    'produce: the topic is a text, not an object',
+    'produce: the topic must be a non-empty string, not an object',
   ],
   [
     'a partition as text',
     (it) => it.produce('orders', { value: '1', partition: '1' as never }),
-    'partition is a whole number from 0 on, not "1"',
+    'partition must be an integer of at least 0, not "1"',
   ],
-  ['half a count', (it) => it.read('orders', { count: 0.5 }), 'count is a whole number'],
+  ['half a count', (it) => it.read('orders', { count: 0.5 }), 'count must be an integer'],
   [
     'no offset',
     (it) => it.waitForOffset('g', 'orders', undefined!),
-    'the offset is a whole number',
+    'the offset must be an integer',
   ],
-  ['no delay', async (it) => it.delay('Fetch', undefined!), 'delayMs is a whole number'],
-  ['no error', async (it) => it.fail('Fetch', undefined!), 'There is no error "undefined"'],
+  ['no delay', async (it) => it.delay('Fetch', undefined!), 'delayMs must be an integer'],
+  ['no error', async (it) => it.fail('Fetch', undefined!), 'Unknown error "undefined"'],
   [
     'another loss',
     async (it) => it.disconnect('Fetch', { lost: 'response' as never }),
-    "lost is 'request' or 'answer', not response",
+    "lost must be 'request' or 'answer', not response",
   ],
-])('%s is refused at once, with the reason', async (_what, call, reason) => {
+])('%s is rejected immediately with the reason', async (_what, call, reason) => {
   await expect(call(kafka)).rejects.toThrow(reason)
 })
 
-test('a group that everybody has left has no members', async () => {
+test('a group that all members have left is stable with zero members', async () => {
   const leave = await consume('leavers', 'prices')
   await kafka.waitForGroup('leavers', { members: 1, timeoutMs: Infinity })
   await leave()
   expect(await kafka.waitForGroup('leavers', { members: 0 })).toEqual([])
 })
 
-test('faults with names that do not exist are refused with those that were meant', () => {
+test('unknown API and error names in faults are rejected with a suggestion', () => {
   expect(() => kafka.fail('produce', 'NOT_LEADER_OR_FOLLOWER')).toThrow('Did you mean Produce?')
   expect(() => kafka.fail('Produce', 'NOT_LEADER')).toThrow(
-    'There is no error "NOT_LEADER". Did you mean NOT_LEADER_OR_FOLLOWER?',
+    'Unknown error "NOT_LEADER". Did you mean NOT_LEADER_OR_FOLLOWER?',
   )
 })
 
-test('a test that stops its own clock does not stop the node', async () => {
+test('fake timers in a test do not stop the node', async () => {
   vi.useFakeTimers()
   try {
     await using own = await startKafka({ topics: { orders: 1 } })
     await own.produce('orders', 'one')
     expect(valuesOf(await own.read('orders', { count: 1 }))).toEqual(['one'])
-    await expect(own.waitForGroup('none', { timeoutMs: 50 })).rejects.toThrow('not in 50 ms')
+    await expect(own.waitForGroup('none', { timeoutMs: 50 })).rejects.toThrow(
+      'timed out after 50 ms',
+    )
   } finally {
     vi.useRealTimers()
   }

@@ -1,77 +1,80 @@
 /// <reference lib="esnext.disposable" />
 
-/** From the least to the most serious. */
+/** Log levels, from least to most severe. */
 export type LogLevel = 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal'
 
-/** One line of a node's log. */
+/** One entry of a node's log. */
 export interface LogEntry {
   readonly level: LogLevel
   readonly message: string
-  /** What the line is about: `topic`, `partition`, `error`, … */
+  /** Structured context, such as `topic`, `partition` or `error`. */
   readonly fields: Readonly<Record<string, unknown>>
 }
 
-/** Takes the lines of a node's log. */
+/** Receives a node's log entries. */
 export interface Logger {
-  /** Lines below it are not made. Default `info`. */
+  /** The minimum level to log. Defaults to `'info'`. */
   readonly level?: LogLevel | undefined
   log(entry: LogEntry): void
 }
 
-/** Keys of Kafka's `server.properties` and their values; lists with commas, as in the file. */
+/** Kafka config keys and their values. Write lists comma-separated, as in `server.properties`. */
 export type Configs = Readonly<Record<string, string | number | boolean>>
 
 export interface NodeOptions {
   /**
-   * The folder that keeps topics, groups and settings; made where it is missing. A node that starts on it
-   * again finds everything. Default `.samsa` in the current folder. With `propertiesFile`, `log.dirs` says it.
+   * The directory that stores topics, groups and configs. It is created if missing, and its data persists across
+   * restarts. Defaults to `.samsa` in the current directory. With `propertiesFile`, use `log.dirs` instead.
    */
   readonly dataDirectory?: string | undefined
-  /** For clients, on localhost; 0 for a free one. Default 9092. With `propertiesFile`, `listeners` says it. */
+  /**
+   * The client port on localhost; 0 picks a free port. Defaults to 9092. With `propertiesFile`, use `listeners`
+   * instead.
+   */
   readonly port?: number | undefined
-  /** More settings, which count more than those of the file. */
+  /** Additional broker configs. They override those in `propertiesFile`. */
   readonly configs?: Configs | undefined
-  /** A `server.properties` as Apache Kafka takes it. */
+  /** Path of a `server.properties` file in Apache Kafka's format. */
   readonly propertiesFile?: string | undefined
   /**
-   * The cluster that a new node becomes part of: any text, the same for all of its nodes. Needed when a node of
-   * several starts for the first time. Default: a fresh one.
+   * The cluster ID for a new node: any string, the same on all nodes. Required when a node of a multi-node cluster
+   * starts for the first time. Defaults to a random ID.
    */
   readonly clusterId?: string | undefined
-  /** Who takes the log. Default `'warn'`: lines from that level on go to stderr. */
+  /** A logger, or the minimum level to write to stderr. Defaults to `'warn'`. */
   readonly logger?: Logger | LogLevel | undefined
 }
 
-/** A node that serves clients. */
+/** A running node. */
 export interface KafkaNode {
-  /** `host:port` of each broker, as clients want it: `new Kafka({ brokers: node.brokers })`. */
+  /** The `host:port` addresses to give to clients: `new Kafka({ brokers: node.brokers })`. */
   readonly brokers: string[]
   readonly clusterId: string
   readonly nodeId: number
-  /** Resolves with the reason when the node can serve no longer; it still has to be stopped. */
+  /** Resolves with the error if the node fails and can no longer serve clients. You must still call `stop`. */
   readonly failed: Promise<Error>
   /**
-   * Stops cleanly: writes what is in memory and lets go of port and folder, which stays. Resolves when
-   * nothing of the node is left; may be called again.
+   * Stops the node cleanly: flushes its data and releases its ports and data directory, which is kept. Resolves
+   * once all its resources are freed. Safe to call more than once.
    */
   stop(): Promise<void>
-  /** `stop`, for `await using`. */
+  /** Calls `stop`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>
 }
 
 /**
- * Starts a node in this process, broker and controller in one, and resolves when it serves clients. It
- * holds the process until it is stopped, and listens to no signals.
+ * Starts a combined broker and controller in this process, and resolves once it serves clients. The node keeps the
+ * process alive until it is stopped, and installs no signal handlers.
  *
  * ```js
  * const node = await startNode({ dataDirectory: './data', configs: { 'num.partitions': 3 } })
  * console.log(node.brokers) // [ 'localhost:9092' ]
  * ```
  *
- * Rejects with an `Error` that says what is wrong and what to do, and has a stable `code`: a key that
- * nobody knows, a port in use, a folder that another node uses.
+ * If the node cannot start (an unknown config key, a port in use, a directory that another node uses), rejects with
+ * an `Error` that has a stable `code` and says how to fix the problem.
  */
 export declare function startNode(options?: NodeOptions): Promise<KafkaNode>
 
-/** Versions of this package, and of the Apache Kafka whose protocol, files and behaviour it follows. */
+/** The version of this package, and of the Apache Kafka whose protocol, file formats and behaviour it follows. */
 export declare const versions: { readonly samsa: string; readonly kafka: string }

@@ -4,56 +4,59 @@ import type { Configs, Logger, LogLevel } from './index.js'
 export type { Configs, LogEntry, Logger, LogLevel } from './index.js'
 
 export interface TopicOptions {
-  /** Default 1. */
+  /** The number of partitions. Defaults to 1. */
   readonly partitions?: number | undefined
-  /** On how many nodes each record lies. Default 3, or as many nodes as there are. */
+  /** The replication factor. Defaults to 3, or to the number of nodes if there are fewer. */
   readonly replicas?: number | undefined
-  /** Keys that Kafka has for topics: `{ 'cleanup.policy': 'compact' }`. */
+  /** Kafka topic configs, such as `{ 'cleanup.policy': 'compact' }`. */
   readonly configs?: Configs | undefined
 }
 
 export interface KafkaOptions {
   /**
-   * How many nodes the cluster has, 1 to 9; default 1. Of three, any one may be stopped or killed, and the
-   * others go on.
+   * The number of nodes, from 1 to 9. Defaults to 1. A cluster of three keeps working if any one node is stopped or
+   * killed.
    */
   readonly brokers?: number | undefined
-  /** Topics that are there from the start, by name: how many partitions, or more about them. */
+  /** Topics to create at startup. Maps each name to a partition count or to `TopicOptions`. */
   readonly topics?: Readonly<Record<string, number | TopicOptions>> | undefined
-  /** Keys of Kafka's `server.properties`. A key that nobody knows is refused. */
+  /** Broker configs, as in Kafka's `server.properties`. An unknown key is an error. */
   readonly configs?: Configs | undefined
-  /** Clients need TLS, with certificates made for the test. With `'mutual'` each user shows one too. */
+  /** Requires TLS, with generated certificates. `'mutual'` also requires a client certificate for each user. */
   readonly tls?: boolean | 'mutual' | undefined
   /**
-   * Users log in. Nodes take all three mechanisms, and `clientConfig` gives this one. For `true` it gives
-   * SCRAM-SHA-512, and PLAIN to librdkafka, whose SCRAM fails before 2.6.1.
+   * Requires SASL authentication. The nodes accept all three mechanisms, and `clientConfig` uses the one given
+   * here. With `true` it uses SCRAM-SHA-512, but PLAIN for librdkafka, whose SCRAM fails before version 2.6.1.
    */
   readonly sasl?: boolean | 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512' | undefined
-  /** Names, or passwords by name; default `['admin']`. Implies `sasl`, unless they are names with `tls: 'mutual'`. */
+  /**
+   * User names, or passwords by user name. Defaults to `['admin']`. Implies `sasl`, except for a list of names with
+   * `tls: 'mutual'`.
+   */
   readonly users?: readonly string[] | Readonly<Record<string, string>> | undefined
-  /** The first user may do everything, others what ACLs allow. The principal of alice is `User:alice`. */
+  /** Enables ACLs, with the first user as super user. The principal of the user alice is `User:alice`. */
   readonly acls?: boolean | undefined
   /**
-   * Where records lie. `'disk'`, the default, is a temporary folder. With `'memory'` no file is made; a topic
-   * is then lost with the object that `startKafka` gave.
+   * Where records are stored. `'disk'`, the default, uses a temporary directory. `'memory'` creates no files; the
+   * data then lasts only as long as the object that `startKafka` returned.
    */
   readonly storage?: 'disk' | 'memory' | undefined
-  /** How much `'memory'` may take on each node before writes fail as on a full disk. Default 256 MiB. */
+  /** With `'memory'` storage, the bytes per node after which writes fail as on a full disk. Defaults to 256 MiB. */
   readonly memoryBytesMax?: number | undefined
   /**
-   * A folder of yours instead of a temporary one. It is made where it is missing, and stays. Each node of
-   * several has a folder in it.
+   * A data directory to use instead of a temporary one. It is created if missing and never deleted. In a multi-node
+   * cluster each node gets a subdirectory.
    */
   readonly directory?: string | undefined
-  /** For clients of the first node; others have the ports after it. Default: free ones. */
+  /** The first node's client port; the other nodes use the following ports. Defaults to free ports. */
   readonly port?: number | undefined
-  /** Makes what the node draws by chance (ids, for the most part) the same in each run. */
+  /** Seeds the nodes' random values, mostly IDs, so that they are the same in every run. */
   readonly seed?: number | undefined
-  /** Who takes the node's log; a level sends it to stderr. Default: nobody. */
+  /** A logger, or the minimum level to write to stderr. By default nothing is logged. */
   readonly logger?: Logger | LogLevel | undefined
   /**
-   * How long each call on the node may take until it gives up. Default 4,000 ms: less than the 5 s that
-   * vitest and Jest give a test, so that the error says what was missing.
+   * The timeout for each method call. Defaults to 4,000 ms, which is below the 5 s test timeout of vitest and Jest,
+   * so that you get an error that says what the call was waiting for.
    */
   readonly timeoutMs?: number | undefined
 }
@@ -64,126 +67,132 @@ interface Login<Mechanism> {
   readonly password: string
 }
 
-/** Addresses, certificates and login of one user, as each family of clients takes them. No files are needed. */
+/** One user's addresses, certificates and credentials, in the format of each client library. No files are needed. */
 export interface ClientConfig {
-  /** For `new Kafka(…)`. `ssl` holds PEM, as options of `node:tls`. */
+  /** Options for kafkajs's `new Kafka(…)`. `ssl` holds PEM strings, as options for `node:tls`. */
   readonly kafkajs: {
     readonly brokers: string[]
     readonly ssl?: { readonly ca: string; readonly key?: string; readonly cert?: string }
     readonly sasl?: Login<'plain'> | Login<'scram-sha-256'> | Login<'scram-sha-512'>
   }
-  /** For clients built on librdkafka, and `kcat -X`. */
+  /** Properties for clients built on librdkafka, and for `kcat -X`. */
   readonly librdkafka: Record<string, string>
-  /** For Kafka's Java client. */
+  /** Properties for Kafka's Java client. */
   readonly java: Record<string, string>
-  /** `java` as the text of a file for `--command-config`. */
+  /** The `java` properties as the text of a file for `--command-config`. */
   readonly properties: string
 }
 
-/** A record to be written. A plain string is a value without a key. */
+/** A record to produce. `produce` also accepts a plain string, as a value without a key. */
 export interface Message {
-  /** Decides the partition where `partition` does not. */
+  /** The record's key. It determines the partition unless `partition` is set. */
   readonly key?: string | Uint8Array | null | undefined
-  /** Null is a tombstone. */
+  /** The record's value; null is a tombstone. */
   readonly value: string | Uint8Array | null
   readonly headers?: Readonly<Record<string, string | Uint8Array>> | undefined
   readonly partition?: number | undefined
-  /** Milliseconds since 1970; now by default. */
+  /** Milliseconds since 1970. Defaults to now. */
   readonly timestamp?: number | undefined
 }
 
-/** Where a record was written. */
+/** The partition and offset of a record. */
 export interface Position {
   readonly partition: number
   readonly offset: number
 }
 
-/** A record as it lies in a topic. Texts are read as UTF-8. */
+/** A record read from a topic. Key, value and headers are decoded as UTF-8. */
 export interface KafkaRecord extends Position {
   readonly key: string | null
   readonly value: string | null
   readonly headers: Readonly<Record<string, string>>
   /** Milliseconds since 1970. */
   readonly timestamp: number
-  /** The same, as it is. */
+  /** The key and value as raw bytes. */
   readonly bytes: { readonly key: Uint8Array | null; readonly value: Uint8Array | null }
 }
 
 export interface WaitOptions {
-  /** Default: that of `startKafka`. */
+  /** The timeout for this call. Defaults to the `timeoutMs` of `startKafka`. */
   readonly timeoutMs?: number | undefined
 }
 
 export interface ReadOptions extends WaitOptions {
-  /** Waits until there are so many. By default what is there now is read. */
+  /** Wait until there are at least this many records. By default, `read` returns the records that exist now. */
   readonly count?: number | undefined
-  /** Default: all of them, one after another. */
+  /** Read only this partition. By default all partitions are read. */
   readonly partition?: number | undefined
 }
 
 export interface GroupMember {
   readonly clientId: string
-  /** Partitions by topic: `{ orders: [0, 2] }`. */
+  /** The assigned partitions by topic, such as `{ orders: [0, 2] }`. */
   readonly assignment: Readonly<Record<string, readonly number[]>>
 }
 
-/** Which requests a fault strikes. Those of this object itself are spared, as are those of nodes to each other. */
+/**
+ * Selects the requests that a fault affects. Requests from `TestKafka`'s own methods and between nodes are not
+ * affected.
+ */
 export interface FaultOptions {
-  /** How many it strikes. By default all, until it is cleared. */
+  /** How many requests to affect. By default, all until the fault is cleared. */
   readonly times?: number | undefined
-  /** Only requests about this topic. */
+  /** Affect only requests for this topic. */
   readonly topic?: string | undefined
-  /** Only requests of clients with this `clientId`. */
+  /** Affect only requests from clients with this client ID. */
   readonly clientId?: string | undefined
-  /** Only requests to the node with this id. */
+  /** Affect only requests to the node with this ID. */
   readonly node?: number | undefined
 }
 
 export interface DisconnectOptions extends FaultOptions {
   /**
-   * `'request'`, the default: the request is lost. `'answer'`: it takes effect, and only the answer is lost, so
-   * that the client cannot know.
+   * With `'request'`, the default, the request is dropped. With `'answer'`, the request takes effect and only the
+   * response is dropped, so the client cannot know the outcome.
    */
   readonly lost?: 'request' | 'answer' | undefined
 }
 
-/** Something that goes wrong. */
+/** An injected fault. */
 export interface Fault {
-  /** Requests that it has struck so far. */
+  /** The number of requests that the fault has affected so far. */
   readonly hits: number
-  /** It strikes no more. */
+  /** Removes the fault. */
   clear(): void
-  /** `clear`, for `using`. */
+  /** Calls `clear`, for `using`. */
   [Symbol.dispose](): void
 }
 
 /** One node of a `TestKafka`. */
 export interface TestNode {
-  /** From 1 on. */
+  /** The node ID, starting at 1. */
   readonly id: number
-  /** `host:port`, as in `brokers`. It stays the same. */
+  /** The node's `host:port`, as in `brokers`. It stays the same across restarts. */
   readonly broker: string
-  /** Stops the node cleanly: others take its partitions over first. `start` brings it back. */
+  /** Stops the node cleanly, after other nodes have taken over its partitions. `start` restarts it. */
   stop(): Promise<void>
-  /** Ends the node as SIGKILL would: nothing is flushed, nobody is told. */
+  /** Stops the node as SIGKILL would, without a flush or a controlled shutdown. */
   kill(): Promise<void>
   /**
-   * Starts a stopped or killed node again, with its data. Resolves when it has caught up with the others, so
-   * that the next one may go.
+   * Restarts a stopped or killed node with its data. Resolves once it is back in the ISR, so that another node can
+   * safely be stopped.
    */
   start(): Promise<void>
 }
 
-/** Kafka for tests: one node or several. All its calls reject with an `Error` that says what was seen last when time is up. */
+/**
+ * A Kafka cluster for tests, with one or more nodes. A call that times out rejects with an `Error` that describes
+ * the last state it saw.
+ */
 export interface TestKafka {
-  /** For any client: `new Kafka({ brokers: kafka.brokers })`. */
+  /** The bootstrap addresses for any client: `new Kafka({ brokers: kafka.brokers })`. */
   readonly brokers: string[]
   readonly clusterId: string
-  /** All of them, those too that do not run. */
+  /** All nodes, including stopped ones. */
   readonly nodes: readonly TestNode[]
 
   /**
-   * What a client needs to connect as this user, by default the first one.
+   * Returns the settings that a client needs to connect as this user, by default the first one.
    *
    * ```js
    * const kafka = await startKafka({ tls: true, users: ['alice', 'bob'] })
@@ -193,7 +202,7 @@ export interface TestKafka {
   clientConfig(user?: string): ClientConfig
 
   /**
-   * The node that leads a partition (0 by default): the one that clients write to and read from.
+   * Returns the node that leads a partition (0 by default), which is the node that clients write to and read from.
    *
    * ```js
    * const leader = await kafka.leaderOf('orders')
@@ -201,15 +210,15 @@ export interface TestKafka {
    * ```
    */
   leaderOf(topic: string, partition?: number): Promise<TestNode>
-  /** The node that decides for the cluster: which topics there are, and who leads what. */
+  /** Returns the active controller: the node that manages topics and elects partition leaders. */
   activeController(): Promise<TestNode>
 
-  /** Resolves when it can be written to. */
+  /** Creates a topic, and resolves once it accepts writes. */
   createTopic(name: string, topic?: number | TopicOptions): Promise<void>
   deleteTopic(name: string): Promise<void>
 
   /**
-   * Writes records in their order and resolves, once they are stored, with where they are.
+   * Writes records in order, and resolves with their positions once they are stored.
    *
    * ```js
    * await kafka.produce('orders', ['one', { key: 'k', value: 'two', headers: { trace: '7' } }])
@@ -220,16 +229,16 @@ export interface TestKafka {
     messages: string | Message | readonly (string | Message)[],
   ): Promise<readonly Position[]>
 
-  /** The records of a topic from its beginning, partition after partition. */
+  /** Reads a topic from the beginning. The records are sorted by partition, then by offset. */
   read(topic: string, options?: ReadOptions): Promise<readonly KafkaRecord[]>
 
-  /** Resolves when the group is stable with this many members (at least one by default). */
+  /** Resolves with the members once the group is stable with `members` members (by default, at least one). */
   waitForGroup(
     groupId: string,
     options?: WaitOptions & { readonly members?: number | undefined },
   ): Promise<readonly GroupMember[]>
 
-  /** Resolves when the group has committed this offset, or a later one, in a partition (0 by default). */
+  /** Resolves once the group has committed this offset or a later one in a partition (0 by default). */
   waitForOffset(
     groupId: string,
     topic: string,
@@ -238,47 +247,49 @@ export interface TestKafka {
   ): Promise<void>
 
   /**
-   * Resolves when the group has no lag: it has committed the end of every partition that it reads, or has
-   * committed before.
+   * Resolves once the group has no lag in any partition that is assigned to it or for which it has committed an
+   * offset.
    */
   waitForNoLag(groupId: string, options?: WaitOptions): Promise<void>
 
   /**
-   * Answers requests with an error, and does not carry them out. APIs and errors have Kafka's names.
+   * Makes matching requests fail with an error instead of being executed. Use Kafka's names for the API and the
+   * error.
    *
    * ```js
    * kafka.fail('Produce', 'NOT_LEADER_OR_FOLLOWER', { topic: 'orders', times: 2 })
    * ```
    */
   fail(api: string, error: string, options?: FaultOptions): Fault
-  /** Answers requests later. */
+  /** Delays the responses to matching requests. */
   delay(api: string, delayMs: number, options?: FaultOptions): Fault
-  /** Ends the connection in place of an answer. */
+  /** Closes the connection instead of responding to matching requests. */
   disconnect(api: string, options?: DisconnectOptions): Fault
-  /** Ends all faults. */
+  /** Removes all faults. */
   clearFaults(): void
 
-  /** Stops all nodes cleanly. Nothing of them is left in the process or on the disk; `start` brings them back. */
+  /** Stops all nodes cleanly and frees their ports and temporary directories. `start` restarts them with their data. */
   stop(): Promise<void>
-  /** Ends all nodes as SIGKILL would: nothing is flushed, no client is told. */
+  /** Stops all nodes as SIGKILL would, without flushing or notifying clients. */
   kill(): Promise<void>
-  /** Starts all stopped or killed nodes again, on the same ports, with their topics and groups. */
+  /** Restarts all stopped or killed nodes on the same ports, with their topics and groups. */
   start(): Promise<void>
-  /** `stop`, for `await using`. */
+  /** Calls `stop`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>
 }
 
 /**
- * Starts a node of your own in this process: on a free port of 127.0.0.1, in a temporary folder, silent. When it
- * resolves its topics have leaders and groups form without a delay. Many may run side by side.
+ * Starts a Kafka node for a test in this process. By default it listens on a free port of 127.0.0.1, stores data in
+ * a temporary directory and logs nothing. When the promise resolves, the topics have leaders and groups can form
+ * without delay. Many instances can run side by side.
  *
  * ```js
  * await using kafka = await startKafka({ topics: { orders: 3 } })
  * ```
  *
- * With `brokers: 3` it is a cluster of three nodes, of which a test may kill one.
+ * With `brokers: 3` it starts a three-node cluster, which survives the loss of one node.
  *
- * Where there is no `await using` (Node 22), end with `await kafka.stop()`. A node that is forgotten does not
- * keep the process from ending.
+ * Without `await using` (Node 22), call `await kafka.stop()` at the end. A node that is never stopped does not keep
+ * the process alive.
  */
 export declare function startKafka(options?: KafkaOptions): Promise<TestKafka>

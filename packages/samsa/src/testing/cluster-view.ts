@@ -7,7 +7,7 @@ import { namesOf, noTopic } from './records.ts'
 import { TestingError } from './testing-error.ts'
 import { type Look, waitFor } from './wait.ts'
 
-/** Resolves when any node can be asked for the topics. */
+/** Creates topics and waits until every running node knows their leaders. */
 export async function makeTopics(
   { nodes, settings }: Cluster,
   client: OwnClient,
@@ -15,10 +15,10 @@ export async function makeTopics(
 ): Promise<void> {
   if (topics.length === 0) return
   const made = allOf(await client.admin.createTopics(topics))
-  // The controller answers once its own node knows.
+  // The controller responds only after its own node has the topics.
   if (nodes.length === 1) return
   const ids = new Map([...made].map(([name, { topicId }]) => [name, topicId]))
-  const what = `all nodes know of ${[...ids.keys()].join(', ')}`
+  const what = `all nodes to know ${[...ids.keys()].join(', ')}`
   await waitFor(settings.clock, what, settings.timeoutMs, async (): Promise<Look<undefined>> => {
     const running = nodes.filter((node) => node.running !== undefined)
     const unknown = await Promise.all(running.map((node) => unknownTo(node, client, ids)))
@@ -27,7 +27,7 @@ export async function makeTopics(
   })
 }
 
-/** The first of the topics for which the node could not send a client to a leader. */
+/** Describes the first topic for which the node cannot direct a client to a leader, if there is one. */
 async function unknownTo(
   { address, id }: NodeLives,
   client: OwnClient,
@@ -36,37 +36,41 @@ async function unknownTo(
   const outcomes = await client.asking(address, (admin) => admin.describeTopics([...ids.keys()]))
   const unknown = [...ids].find(([name, topicId]) => {
     const outcome = outcomes.get(name)
-    // An earlier topic may have had the name.
+    // Compare topic IDs, because a deleted topic may have had the same name.
     return outcome?.ok !== true || outcome.value.topicId !== topicId || !isLed(outcome.value)
   })
-  return unknown === undefined ? [] : [`node ${id} knows no leader of ${unknown[0]}`]
+  return unknown === undefined ? [] : [`node ${id} knows no leader for ${unknown[0]}`]
 }
 
 function isLed({ partitions }: TopicDescription): boolean {
   return partitions.every(({ leaderId }) => leaderId >= 0)
 }
 
-/** The node that leads the partition. Rejects with TESTING_NO_TOPIC where there is none. */
+/** Finds the node that leads the partition. Rejects with TESTING_NO_TOPIC if the partition does not exist. */
 export function findLeader(cluster: Cluster, topic: string, partition: number): Promise<NodeLives> {
-  return findNode(cluster, `${partitionName(topic, partition)} has a leader`, async ({ admin }) => {
-    const topics = await admin.listTopics()
-    const partitions = topics.find(({ name }) => name === topic)?.partitions
-    if (partitions === undefined) throw noTopic(topic, namesOf(topics))
-    const found = partitions.find((it) => it.partition === partition)
-    if (found !== undefined) return found.leaderId
-    const missing = missingPartitionText(topic, partitions.length, partition)
-    throw new TestingError('TESTING_NO_TOPIC', missing)
-  })
+  return findNode(
+    cluster,
+    `${partitionName(topic, partition)} to have a leader`,
+    async ({ admin }) => {
+      const topics = await admin.listTopics()
+      const partitions = topics.find(({ name }) => name === topic)?.partitions
+      if (partitions === undefined) throw noTopic(topic, namesOf(topics))
+      const found = partitions.find((it) => it.partition === partition)
+      if (found !== undefined) return found.leaderId
+      const missing = missingPartitionText(topic, partitions.length, partition)
+      throw new TestingError('TESTING_NO_TOPIC', missing)
+    },
+  )
 }
 
 export function findController(cluster: Cluster): Promise<NodeLives> {
-  return findNode(cluster, 'the cluster has a controller', async ({ admin }) => {
+  return findNode(cluster, 'the cluster to have a controller', async ({ admin }) => {
     const { leaderId } = await admin.describeQuorum()
     return leaderId
   })
 }
 
-/** The node of that id, once it is one that runs: others may not have heard yet of its end. */
+/** Polls `idOf` until it returns a running node. The metadata may still name a node that has just stopped. */
 function findNode(
   cluster: Cluster,
   what: string,
@@ -78,7 +82,7 @@ function findNode(
       const id = await idOf(client)
       const node = nodes.find((it) => it.id === id)
       if (node?.running !== undefined) return { found: node }
-      return { seen: node === undefined ? 'nobody' : `node ${id}, which does not run` }
+      return { seen: node === undefined ? 'no leader' : `node ${id}, which is not running` }
     }),
   )
 }

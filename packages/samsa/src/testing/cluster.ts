@@ -8,7 +8,7 @@ import { TestingError } from './testing-error.ts'
 import { late } from './wait.ts'
 import { whenInSync } from './when-in-sync.ts'
 
-/** The nodes of a test, and the client that speaks to them while one of them runs. */
+/** A test's nodes, plus the client that is connected to them while any of them runs. */
 export class Cluster {
   readonly settings: Settings
   readonly nodes: readonly NodeLives[]
@@ -24,7 +24,10 @@ export class Cluster {
     return this.nodes.filter(({ running }) => running !== undefined)
   }
 
-  /** Whatever fails because nothing runs any more is told so. */
+  /**
+   * Runs `work` with the internal client. Rejects with TESTING_STOPPED if no node is running, or the last one stops
+   * meanwhile.
+   */
   async ask<Value>(work: (client: OwnClient) => Promise<Value>): Promise<Value> {
     if (this.running.length === 0) throw this.#stopped('is stopped')
     this.#client ??= new OwnClient(
@@ -36,13 +39,16 @@ export class Cluster {
       return await holdingProcess(work(client))
     } catch (error) {
       if (this.#client === client) throw error
-      throw this.#stopped('was stopped meanwhile', error)
+      throw this.#stopped('was stopped during the call', error)
     }
   }
 
-  /** Cleanly: all of them hand over, which needs a controller, before the first one goes. */
+  /**
+   * Stops nodes cleanly. Controlled shutdown needs a controller, so all of them finish it before the first one
+   * stops.
+   */
   stop(nodes: readonly NodeLives[]): Promise<void> {
-    // Nobody is there to hand over to, and nobody wants these files back.
+    // Without a quorum, controlled shutdown is impossible, and temporary files need no clean shutdown.
     if (!this.#hasMajority() && this.settings.options.directory === undefined)
       return this.kill(nodes)
     const leaving = nodes.map(() => Promise.withResolvers<void>())
@@ -63,7 +69,10 @@ export class Cluster {
     return this.#each(nodes, (node) => this.#end(node, (running) => running.abandon()))
   }
 
-  /** Resolves once they have what the leaders of their partitions have: then others may go. */
+  /**
+   * Starts nodes and waits until they are in the ISR of their partitions, so that other nodes can safely be
+   * stopped.
+   */
   async start(nodes: readonly NodeLives[]): Promise<void> {
     await this.#each(nodes, (node) => starting(this.#begin(node)))
     if (this.nodes.length === 1) return
@@ -87,15 +96,15 @@ export class Cluster {
     })
   }
 
-  /** It waits for others that are to start as well, and gives up where too few of them do. */
+  /** Starts a node, which waits for the quorum. Times out if too few nodes are running or starting to form one. */
   async #begin(node: NodeLives): Promise<void> {
     const { clock, timeoutMs } = this.settings
     const givingUp = new AbortController()
     const look = (): void => {
       if (this.#hasMajority()) timer = clock.setTimer(timeoutMs, look)
       else {
-        const seen = `${this.running.length} of ${this.nodes.length} nodes run, too few for a controller`
-        givingUp.abort(late(`node ${node.id} starts`, timeoutMs, seen))
+        const seen = `${this.running.length} of ${this.nodes.length} nodes are running, too few to elect a controller`
+        givingUp.abort(late(`node ${node.id} to start`, timeoutMs, seen))
       }
     }
     let timer = clock.setTimer(timeoutMs, look)
@@ -109,7 +118,7 @@ export class Cluster {
 
   #stopped(what: string, cause?: unknown): TestingError {
     const subject = this.nodes.length === 1 ? 'This node' : 'This cluster'
-    const message = `${subject} ${what}. start() brings it back with its topics.`
+    const message = `${subject} ${what}. Call start() to restart it with its topics.`
     return new TestingError('TESTING_STOPPED', message, { cause })
   }
 }

@@ -4,7 +4,7 @@ import type * as api from '../../types/testing.d.ts'
 import type { OwnClient } from './own-client.ts'
 import { type Look, waitFor } from './wait.ts'
 
-/** Waits for what becomes of a consumer group. */
+/** Waits for a consumer group to reach a state. */
 export class Groups {
   readonly #client: OwnClient
   readonly #clock: Clock
@@ -20,7 +20,7 @@ export class Groups {
     timeoutMs: number,
   ): Promise<readonly api.GroupMember[]> {
     const many = members === undefined ? '' : ` with ${members} members`
-    const what = `group ${groupId} is stable${many}`
+    const what = `group ${groupId} to be stable${many}`
     return waitFor(
       this.#clock,
       what,
@@ -29,7 +29,7 @@ export class Groups {
         const group = await this.#describe(groupId)
         if (group === undefined) return { seen: 'no such group' }
         const count = group.members.length
-        // A group that everybody has left is empty, and as settled as one can be.
+        // A group that all members have left is `Empty`, which counts as stable with zero members.
         const isSettled = group.state === 'Stable' || (members === 0 && group.state === 'Empty')
         if (isSettled && (members === undefined ? count > 0 : count === members)) {
           return { found: group.members.map(memberOf) }
@@ -43,7 +43,7 @@ export class Groups {
 
   committed(groupId: string, at: TopicPartition, offset: number, timeoutMs: number): Promise<void> {
     const where = partitionName(at.topic, at.partition)
-    const what = `group ${groupId} has committed ${offset} in ${where}`
+    const what = `group ${groupId} to commit offset ${offset} in ${where}`
     return waitFor(this.#clock, what, timeoutMs, async (): Promise<Look<undefined>> => {
       const outcomes = await this.#client.admin.listGroupOffsets([groupId])
       const offsets = valueOf(outcomes.get(groupId)!)
@@ -51,22 +51,24 @@ export class Groups {
         ({ topic, partition }) => topic === at.topic && partition === at.partition,
       )
       if (committed !== undefined && committed.offset >= offset) return { found: undefined }
-      return { seen: committed === undefined ? 'nothing committed there' : `${committed.offset}` }
+      return {
+        seen: committed === undefined ? 'no committed offset' : `offset ${committed.offset}`,
+      }
     })
   }
 
   withoutLag(groupId: string, timeoutMs: number): Promise<void> {
-    const what = `group ${groupId} has no lag`
+    const what = `group ${groupId} to reach zero lag`
     return waitFor(this.#clock, what, timeoutMs, async (): Promise<Look<undefined>> => {
       const lags = await this.#lags(groupId)
       const behind = lags.filter(({ lag }) => lag !== 0)
       if (lags.length > 0 && behind.length === 0) return { found: undefined }
       if (lags.length === 0) {
         const isThere = (await this.#describe(groupId)) !== undefined
-        return { seen: isThere ? 'a group that reads no partition' : 'no such group' }
+        return { seen: isThere ? 'the group has no partitions' : 'no such group' }
       }
-      const told = behind.map(({ name, lag }) => `${name} ${lag ?? 'without a leader'}`)
-      return { seen: `lag ${told.join(', ')}` }
+      const told = behind.map(({ name, lag }) => `${name}: ${lag ?? 'no leader'}`)
+      return { seen: `lag in ${told.join(', ')}` }
     })
   }
 
@@ -75,7 +77,7 @@ export class Groups {
     return outcome?.ok === true ? outcome.value : undefined
   }
 
-  /** Of what it has committed, and of what its members read without having committed yet. */
+  /** The lag in all partitions that have a committed offset or are assigned to a member. */
   async #lags(groupId: string): Promise<readonly { name: string; lag: number | null }[]> {
     const { admin } = this.#client
     const committed = valueOf((await admin.groupLag([groupId])).get(groupId)!)

@@ -6,15 +6,16 @@ import { runInThisContext } from 'node:vm'
 import { NodeDisk } from '@samsa/base/node'
 
 const ours = /^samsa-(\d+)-/
-/** A younger folder may be that of a node which is only starting. */
+/** A newer directory may belong to a node that is still starting. */
 const AGE_MS_MIN = 60_000
 
-/** Tests of Jest see a copy of it, which never hears of the end. */
+/** Jest gives tests a copy of `process` that never emits `exit`. */
 const realProcess = runInThisContext('process') as NodeJS.Process
 
 /**
- * Temporary folders of the nodes of this process. Those of nodes that somebody forgot to stop go with the process;
- * where that is killed, as vitest ends its own, the next one that needs a folder clears them away.
+ * Tracks the temporary directories of this process's nodes. Directories of nodes that were never stopped are
+ * deleted on exit. If the process is killed, as vitest does with its workers, the next process that needs a
+ * directory deletes them.
  */
 export class Leftovers {
   readonly #folders: Set<string>
@@ -31,13 +32,13 @@ export class Leftovers {
     return mkdtempSync(join(tmpdir(), `samsa-${process.pid}-`))
   }
 
-  /** It is in use from now on. */
+  /** Registers a directory for deletion on exit. */
   add(folder: string): void {
     if (this.#folders.size === 0) realProcess.once('exit', this.#removeAll)
     this.#folders.add(folder)
   }
 
-  /** It is gone. */
+  /** Unregisters a directory that has been deleted. */
   delete(folder: string): void {
     this.#folders.delete(folder)
     if (this.#folders.size === 0) realProcess.off('exit', this.#removeAll)
@@ -48,25 +49,25 @@ export class Leftovers {
       try {
         rmSync(folder, { recursive: true, force: true })
       } catch {
-        // Windows keeps the lock file of a running node. A later process removes the folder.
+        // Windows cannot delete the lock file of a running node. A later process removes the directory.
       }
     }
   }
 }
 
-/** Removes what nodes of processes that are no more have left there. */
+/** Deletes the temporary directories of processes that no longer exist. */
 async function clearAway(below: string): Promise<void> {
   for (const name of await readdir(below)) {
     const [, owner] = ours.exec(name) ?? []
     if (owner === undefined || isAlive(Number(owner))) continue
-    // What somebody else uses, or has just cleared away, is not for us.
+    // Ignore a directory that another process is using or has just deleted.
     await clearFolder(join(below, name)).catch(() => {})
   }
 }
 
 async function clearFolder(folder: string): Promise<void> {
   if (Date.now() - (await stat(folder)).mtimeMs < AGE_MS_MIN) return
-  // The process may live in another container: then its node holds the lock.
+  // The owner may be running in another container. If so, its node holds the lock and this throws.
   const lock = await new NodeDisk().lockDirectory(folder)
   await lock.release()
   await rm(folder, { recursive: true, force: true })

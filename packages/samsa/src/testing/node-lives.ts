@@ -8,7 +8,7 @@ import type { Places } from './places.ts'
 import { randomOf, type Settings } from './settings.ts'
 import type { Storage } from './storage.ts'
 
-/** Consumers that are closed wait for the end of their last fetch: for 5 s, if kafkajs had its way. */
+/** Caps the fetch wait, because closing a consumer waits for its last fetch: 5 s with kafkajs's default. */
 const FETCH_WAIT_MS_MAX = 100
 
 export interface NodeLivesOptions {
@@ -18,7 +18,7 @@ export interface NodeLivesOptions {
   readonly storage: Storage
 }
 
-/** A node that is started again and again, on the same files and the same port. */
+/** A node that can be restarted any number of times with the same files and port. */
 export class NodeLives {
   readonly id: number
   readonly #options: NodeLivesOptions
@@ -26,7 +26,7 @@ export class NodeLives {
   #clusterId: string | undefined
   #isStarting: boolean
   #running: RunningNode | undefined
-  /** Starts and stops, one after another. */
+  /** Serialises starts and stops. */
   #changing: Promise<unknown>
 
   constructor(options: NodeLivesOptions) {
@@ -40,17 +40,17 @@ export class NodeLives {
     this.#changing = Promise.resolve()
   }
 
-  /** For our own client, which needs no login there. */
+  /** The address for the internal client, which needs no authentication. */
   get address(): Address {
     return this.#options.places.plainAddressOf(this.id)
   }
 
-  /** For the test's clients. */
+  /** The address for the test's clients. */
   get clientAddress(): Address {
     return this.#options.places.addressOf(this.id)
   }
 
-  /** Undefined between two lives. */
+  /** Undefined while the node is stopped. */
   get running(): RunningNode | undefined {
     return this.#running
   }
@@ -59,20 +59,20 @@ export class NodeLives {
     return this.#isStarting
   }
 
-  /** Its log directory, where the test has named a `directory`. */
+  /** The node's log directory, if the test set the `directory` option. */
   get keptFolder(): string | undefined {
     const { settings, storage } = this.#options
     return settings.options.directory === undefined ? undefined : storage.directory
   }
 
-  /** For a cluster that is new. */
+  /** Generates the ID for a new cluster. */
   drawClusterId(): Uuid {
     return this.#random.uuid()
   }
 
   /**
-   * Starts it, unless it runs; on files that are new it is made a node of the cluster `clusterId`. Whoever starts
-   * a node that is stopping starts it once it has stopped.
+   * Starts the node unless it is running. New storage is formatted with `clusterId`. A stop in progress finishes
+   * first.
    */
   begin(signal: AbortSignal, clusterId?: string): Promise<void> {
     return this.#next(async () => {
@@ -87,7 +87,7 @@ export class NodeLives {
     })
   }
 
-  /** Ends it by `end`, if it runs. Whoever ends a node that is starting ends it once it has started. */
+  /** Stops the node with `end` if it is running. A start in progress finishes first. */
   end(end: (running: RunningNode) => Promise<void>): Promise<void> {
     return this.#next(async () => {
       const running = this.#running
@@ -113,7 +113,7 @@ export class NodeLives {
       random: this.#random,
       disk: storage.open(),
       net: new NodeNet({ holdsProcess: false }),
-      // Without threads: work of theirs is done by the event loop.
+      // No worker threads: compute tasks run on the event loop.
       compute: new NodeCompute(),
     }
     try {
@@ -142,7 +142,7 @@ export class NodeLives {
   }
 }
 
-/** The client only says how long it would wait at most. */
+/** `maxWaitMs` is only an upper bound, so responding earlier is valid. */
 function shortenWait(request: FetchRequest): void {
   request.maxWaitMs = Math.min(request.maxWaitMs, FETCH_WAIT_MS_MAX)
 }

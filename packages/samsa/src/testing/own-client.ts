@@ -5,13 +5,13 @@ import type { BatchTools } from '@samsa/protocol'
 import { OWN_CLIENT_ID } from './faults/client-ids.ts'
 import type { Settings } from './settings.ts'
 
-/** The node is in this very process: whatever is not ready now is so in a moment. */
+/** The nodes are in this process, so anything that is not ready will be in a moment. */
 const BACKOFF_MS = 5
 
-/** Of the time that a call has. */
+/** The fraction of a call's timeout that the client may use. */
 const CLIENT_SHARE = 0.9
 
-/** How `samsa/testing` itself talks to its nodes, each part connected when it is first needed. */
+/** The internal client of `samsa/testing`. Its admin, producer and consumers connect on first use. */
 export class OwnClient {
   readonly #options: ClusterOptions & { readonly tools: BatchTools }
   #admin: Admin | undefined
@@ -28,7 +28,7 @@ export class OwnClient {
       clientId: OWN_CLIENT_ID,
       retryBackoffMs: BACKOFF_MS,
       reconnectBackoffMs: BACKOFF_MS,
-      // Before whoever waits gives up: this client knows the reason.
+      // Time out before the caller does, because the client's error has the actual cause.
       operationMsMax: timeoutMs * CLIENT_SHARE,
     }
     this.#admin = undefined
@@ -47,7 +47,7 @@ export class OwnClient {
     return this.#producer
   }
 
-  /** Asks this node alone. */
+  /** Runs `work` with an admin client that is bootstrapped from this node only. */
   async asking<Value>(address: Address, ask: (admin: Admin) => Promise<Value>): Promise<Value> {
     const admin = new Admin({ ...this.#options, bootstrap: [address] })
     try {
@@ -57,7 +57,7 @@ export class OwnClient {
     }
   }
 
-  /** Reads from the beginning of what it is assigned, for as long as `read` takes. */
+  /** Runs `read` with a temporary consumer that starts at the earliest offsets. */
   async consuming<Value>(read: (consumer: Consumer) => Promise<Value>): Promise<Value> {
     const options = { offsetReset: 'earliest', allowsTopicCreation: false } as const
     const consumer = new Consumer({ ...this.#options, ...options })
@@ -70,13 +70,13 @@ export class OwnClient {
     }
   }
 
-  /** What the producer knows of topics may be wrong from now on. */
+  /** Discards the producer, whose cached topic metadata may now be stale. */
   forgetTopics(): void {
     void this.#producer?.close().catch(() => {})
     this.#producer = undefined
   }
 
-  /** What is under way fails. */
+  /** Closes all clients. Pending operations fail. */
   close(): void {
     this.#admin?.close()
     this.#producer?.abort()

@@ -10,29 +10,32 @@ import type { LocalSecurity } from '@samsa/cli/local'
 
 const HOST = '127.0.0.1'
 
-/** Nobody waits for another machine or for another process, so that patience only costs time. */
+/**
+ * Short timeouts for a cluster in one thread. With no network or other process to wait for, longer ones only cost
+ * time.
+ */
 const sharingOneThread: readonly string[] = [
-  // A node that stops waits until the others have said that they know its successors.
+  // A stopping node waits until the others have acknowledged the new leaders in a heartbeat.
   'broker.heartbeat.interval.ms=200',
-  // A replica that comes back may be in sync at its second fetch only.
+  // A restarted replica may rejoin the ISR only on its second fetch.
   'replica.fetch.wait.max.ms=200',
   'controller.quorum.election.timeout.ms=200',
   'controller.quorum.election.backoff.max.ms=200',
-  // A leader holds a fetch back for half a second.
+  // Must exceed the half second for which the quorum leader parks a fetch.
   'controller.quorum.fetch.timeout.ms=1000',
 ]
 
-/** Where the nodes of a test are reached, and what their `server.properties` say. */
+/** The addresses and `server.properties` of a test's nodes. */
 export class Places {
   readonly #ids: readonly number[]
-  /** Of the node's clients by its id; 0 until the system has chosen one. */
+  /** Client ports by node ID; 0 until the OS has assigned one. */
   readonly #ports: Map<number, number>
-  /** For other nodes and our own client; the same ports, unless those of clients are secured. */
+  /** Plaintext ports for other nodes and the internal client. They equal the client ports unless those are secured. */
   readonly #plainPorts: Map<number, number>
   readonly #security: LocalSecurity | undefined
   readonly #controllerPorts: Map<number, number>
 
-  /** Clients reach the nodes on ports from `port` on; 0 for free ones. */
+  /** The nodes' client ports are consecutive, starting at `port`; 0 picks free ports. */
   constructor(ids: readonly number[], port: number, security?: LocalSecurity) {
     this.#security = security
     this.#plainPorts = new Map()
@@ -41,7 +44,10 @@ export class Places {
     this.#controllerPorts = new Map()
   }
 
-  /** A quorum has to know its members' addresses before any of them runs; somebody may take them meanwhile. */
+  /**
+   * The voters' addresses must be known before any of them starts. Another process may take these ports in the
+   * meantime.
+   */
   async chooseControllerPorts(): Promise<void> {
     if (this.#ids.length === 1) return
     const ports = await freePorts(HOST, this.#ids.length)
@@ -60,7 +66,7 @@ export class Places {
     return { host: HOST, port: this.#plainPorts.get(id) ?? 0 }
   }
 
-  /** The node keeps the ports of these listeners. */
+  /** Records the ports that a node has bound, so that it reuses them after a restart. */
   keep(id: number, addresses: ReadonlyMap<string, Address>): void {
     this.#ports.set(id, addresses.get(this.#security?.protocol ?? 'PLAINTEXT')?.port ?? 0)
     this.#plainPorts.set(id, addresses.get('PLAINTEXT')?.port ?? 0)
@@ -81,7 +87,7 @@ export class Places {
         plainPort: this.plainAddressOf(id).port,
       }) ?? '',
       WAIT_FOR_AUTO_CREATED_TOPICS,
-      // One is enough for the groups of a test, and is there sooner.
+      // One partition is enough for a test's groups, and is created faster.
       'offsets.topic.num.partitions=1',
       ...(this.#ids.length === 1 ? [] : sharingOneThread),
     ].join('\n')

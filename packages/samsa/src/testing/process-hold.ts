@@ -1,11 +1,11 @@
 import { clearInterval, setInterval } from '@samsa/base/node'
 
-/** A month; nothing happens then. */
+/** Longer than any test; the timer exists only to keep the process alive. */
 const PERIOD_MS = 2_000_000_000
 
 /**
- * The node itself does not keep the process from ending, so that a forgotten one harms nobody; whoever waits for
- * it does.
+ * Keeps the process alive until `work` settles. The nodes themselves do not, so that a forgotten node cannot hang a
+ * test run.
  */
 export async function holdingProcess<Value>(work: Promise<Value>): Promise<Value> {
   const hold = setInterval(() => {}, PERIOD_MS)

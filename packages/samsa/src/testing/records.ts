@@ -8,14 +8,16 @@ import { type Look, waitFor } from './wait.ts'
 
 const messageFields = ['key', 'value', 'headers', 'partition', 'timestamp'] as const
 
-/** A message as our producer takes it. Throws `TypeError` for what is none. */
+/** Converts a message to a producer record. Throws `TypeError` if it is invalid. */
 export function recordOf(topic: string, message: string | api.Message): ProducerRecord {
   if (typeof message === 'string') return { topic, value: message }
   refuseUnknownOptions('produce', message, messageFields, 'field')
   const { key, value, headers = {}, partition, timestamp } = message
   if (typeof value !== 'string' && value !== null && !(value instanceof Uint8Array)) {
-    const remedy = typeof value === 'object' ? ' JSON.stringify makes a text of an object.' : ''
-    throw new TypeError(`produce: a value is text, bytes or null, not ${typeof value}.${remedy}`)
+    const remedy = typeof value === 'object' ? ' Use JSON.stringify for an object.' : ''
+    throw new TypeError(
+      `produce: a value must be a string, bytes or null, not ${typeof value}.${remedy}`,
+    )
   }
   if (partition !== undefined) checkInteger('produce', 'partition', partition)
   if (timestamp !== undefined) checkInteger('produce', 'timestamp', timestamp)
@@ -23,7 +25,7 @@ export function recordOf(topic: string, message: string | api.Message): Producer
   return { topic, key, value, partition, timestamp, headers: entries }
 }
 
-/** All that is in a topic, or as much as is asked for. */
+/** Reads all records of a topic, waiting until there are at least `count` if that is given. */
 export async function readTopic(
   client: OwnClient,
   clock: Clock,
@@ -40,7 +42,7 @@ export async function readTopic(
       const last = records.at(-1)
       const [few, end] = [
         `${records.length} of ${count} records`,
-        last && `, the last ${textOf(last)}`,
+        last && `, the last one ${textOf(last)}`,
       ]
       return { seen: `${few}${end ?? ''}` }
     }
@@ -50,7 +52,7 @@ export async function readTopic(
   })
 }
 
-/** Whoever waits for records may wait for their topic first, which a client is going to make. */
+/** Lists the partitions to read. With `count`, first waits for the topic, which the test's client may still create. */
 async function partitionsOf(
   { admin }: OwnClient,
   clock: Clock,
@@ -71,14 +73,14 @@ async function partitionsOf(
   throw new TestingError('TESTING_NO_TOPIC', missingPartitionText(topic, all.length, partition))
 }
 
-/** Of the topics that people have made. */
+/** The names of all non-internal topics, for error messages. */
 export function namesOf(topics: readonly TopicDescription[]): string {
   const names = topics.filter(({ isInternal }) => !isInternal).map(({ name }) => name)
   return names.length === 0 ? 'no topics' : names.join(', ')
 }
 
 export function noTopic(topic: string, seen: string): TestingError {
-  return new TestingError('TESTING_NO_TOPIC', `There is no topic ${topic}, but ${seen}.`)
+  return new TestingError('TESTING_NO_TOPIC', `Topic ${topic} does not exist. Found: ${seen}.`)
 }
 
 function textOf({ partition, offset, value }: ConsumedRecord): string {
@@ -103,7 +105,7 @@ function recordFor(record: ConsumedRecord): api.KafkaRecord {
       headers.map((header) => [textOrNull(header.key) ?? '', textOrNull(header.value) ?? '']),
     ),
     timestamp,
-    // Copies: what was fetched is let go of.
+    // Copy the bytes, so that the fetch buffer can be freed.
     bytes: { key: key && new Uint8Array(key), value: value && new Uint8Array(value) },
   }
 }

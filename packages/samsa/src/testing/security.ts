@@ -15,10 +15,10 @@ const kafkajsMechanisms = {
   'SCRAM-SHA-512': 'scram-sha-512',
 } as const
 
-/** From 1970 on, for centuries: a test may fake the date, while OpenSSL sees the real one. */
+/** Valid from 1970 for centuries, because a test may fake the date while OpenSSL sees the real one. */
 const validity = { nowMs: 0, days: 100_000 }
 
-/** Undefined where the options ask for none. Throws a `TypeError` for wrong ones. */
+/** Returns undefined if the options enable no security. Throws a `TypeError` for invalid options. */
 export function securityOf(options: api.KafkaOptions): LocalSecurity | undefined {
   const { acls = false, configs = {}, sasl = false, tls = false } = options
   checkChoice('tls', tls, ['mutual'])
@@ -37,7 +37,7 @@ export function securityOf(options: api.KafkaOptions): LocalSecurity | undefined
   })
   const conflict =
     options.sasl === false && security.protocol.startsWith('SASL')
-      ? "without sasl, users and acls need tls: 'mutual', and users have no passwords"
+      ? "with sasl: false, users and acls require tls: 'mutual', and users cannot have passwords"
       : security.conflictWith(overridesOf(configs))
   if (conflict !== undefined) throw new TypeError(`startKafka: ${conflict}.`)
   return security
@@ -46,13 +46,13 @@ export function securityOf(options: api.KafkaOptions): LocalSecurity | undefined
 function checkChoice(name: string, value: unknown, texts: readonly string[]): void {
   if (typeof value === 'boolean' || texts.includes(value as string)) return
   const choices = [...texts.map((text) => `'${text}'`), 'true or false']
-  throw new TypeError(`startKafka: ${name} is ${choices.join(', ')}.`)
+  throw new TypeError(`startKafka: ${name} must be ${choices.join(', ')}.`)
 }
 
 function usersOf(
   given: NonNullable<api.KafkaOptions['users']>,
 ): ReadonlyMap<string, string | undefined> {
-  const refusal = "startKafka: users are ['alice'] or { alice: 'password' }"
+  const refusal = "startKafka: users must look like ['alice'] or { alice: 'password' }"
   if (typeof given !== 'object') throw new TypeError(`${refusal}.`)
   const users = new Map<string, string | undefined>(
     Array.isArray(given) ? given.map((name) => [name, undefined]) : Object.entries(given),
@@ -64,7 +64,7 @@ function usersOf(
   return users
 }
 
-/** Of the first user by default. */
+/** Builds the client settings for `user`, by default the first user. */
 export function clientConfigOf(
   security: LocalSecurity | undefined,
   brokers: readonly string[],
@@ -73,7 +73,7 @@ export function clientConfigOf(
   const names = [...(security?.clients.keys() ?? [])]
   if (user !== undefined && !names.includes(user)) {
     throw new TypeError(
-      `clientConfig: there is no user ${JSON.stringify(user)}. Name it in the option users of startKafka.`,
+      `clientConfig: unknown user ${JSON.stringify(user)}. Add it to the users option of startKafka.`,
     )
   }
   const credentials = security?.clients.get(user ?? names[0]!) ?? { protocol: 'PLAINTEXT' }

@@ -12,9 +12,9 @@ import { securityOf } from './security.ts'
 import { timeoutOf } from './wait.ts'
 
 const TIMEOUT_MS = 4000
-/** Between the seeds of two parts, so that neighbouring seeds have nothing in common. */
+/** The distance between the seeds of two components, so that adjacent test seeds share no random streams. */
 const PART_OFFSET = 0x10_00_00_01
-/** They share one thread. */
+/** The limit is low because all nodes share one thread. */
 const BROKERS_MAX = 9
 
 const optionNames = [
@@ -34,13 +34,13 @@ const optionNames = [
   'timeoutMs',
 ] as const
 
-/** What all nodes of a test have in common, from one of their lives to the next. */
+/** Settings that all nodes of a test share, across restarts. */
 export interface Settings {
   readonly options: api.KafkaOptions
-  /** Of the nodes. */
+  /** The node IDs. */
   readonly ids: readonly number[]
   readonly clock: Clock
-  /** Of the object itself; nodes have their own. */
+  /** Randomness for the internal client. Each node has its own source. */
   readonly random: Random
   readonly security: LocalSecurity | undefined
   readonly faults: Faults
@@ -49,7 +49,7 @@ export interface Settings {
   readonly timeoutMs: number
 }
 
-/** Throws a `TypeError` for options that are none. */
+/** Throws a `TypeError` for invalid options. */
 export function settingsOf(options: api.KafkaOptions): Settings {
   checkOptions(options)
   const clock = new NodeClock({ holdsProcess: false })
@@ -74,16 +74,16 @@ function checkOptions(options: api.KafkaOptions): void {
   if (seed !== undefined) checkInteger('startKafka', 'seed', seed)
   if (directory !== undefined) checkText('startKafka', 'directory', directory)
   for (const key of ['log.dirs', 'log.dir'].filter((name) => name in configs)) {
-    throw new TypeError(`startKafka: the option directory says what ${key} would say in configs.`)
+    throw new TypeError(`startKafka: use the directory option instead of ${key} in configs.`)
   }
   if (Array.isArray(topics) || typeof topics !== 'object') {
     throw new TypeError(
-      'startKafka: topics are an object such as { orders: 3 }, not a list or a text.',
+      'startKafka: topics must be an object such as { orders: 3 }, not an array or a string.',
     )
   }
 }
 
-/** What one part of a cluster draws has no bearing on what others do. */
+/** Creates a separate random source per component, so that one component's draws do not affect the others. */
 export function randomOf(seed: number | undefined, part: number): Random {
   return seed === undefined ? new NodeRandom() : new SeededRandom(seed + part * PART_OFFSET)
 }

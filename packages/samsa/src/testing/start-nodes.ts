@@ -3,7 +3,7 @@ import { clusterIdAmong } from '@samsa/broker/server'
 import type { NodeLives } from './node-lives.ts'
 import type { Places } from './places.ts'
 
-/** So often ports are chosen for the metadata quorum: others may be faster to use them. */
+/** How often to pick new controller ports if another process takes one first. */
 const TRIES_MAX = 5
 
 /** Starts all nodes of a cluster, or none. */
@@ -19,10 +19,10 @@ export async function startNodes(nodes: readonly NodeLives[], places: Places): P
 }
 
 async function startOnce(nodes: readonly NodeLives[]): Promise<void> {
-  // A node whose folder was removed joins the cluster of the others.
+  // A node whose directory was deleted joins the cluster of the others.
   const kept = nodes.flatMap(({ keptFolder }) => keptFolder ?? [])
   const clusterId = (await clusterIdAmong(kept)) ?? nodes[0]!.drawClusterId()
-  // Where one cannot start the others would wait for it.
+  // If one node cannot start, abort the others, which would otherwise wait for it.
   const givingUp = new AbortController()
   const starting = nodes.map((node) =>
     node.begin(givingUp.signal, clusterId).catch((error: unknown) => {

@@ -8,48 +8,48 @@ import type { Leftovers } from './leftovers.ts'
 import type { Settings } from './settings.ts'
 import { UnsyncedDisk } from './unsynced-disk.ts'
 
-/** Where a node's files are, from one of its lives to the next. */
+/** Holds a node's files across restarts. */
 export interface Storage {
-  /** The log directory, which is there while the node runs. */
+  /** The log directory. It exists while the node runs. */
   readonly directory: string
-  /** For the next life of the node. */
+  /** Prepares the storage for a start of the node. */
   open(): Disk
-  /** The node has stopped or was killed. */
+  /** Called after the node has stopped or was killed. */
   close(): void
 }
 
 const MEMORY_BYTES_MAX = 256 * 1024 * 1024
 
-/** One for each node. Throws a `TypeError` for options that do not go together. */
+/** Creates one storage per node. Throws a `TypeError` for conflicting options. */
 export function storagesFor(
   { clock, ids, options }: Settings,
   leftovers: Leftovers,
 ): readonly Storage[] {
   const { storage = 'disk', directory, memoryBytesMax = MEMORY_BYTES_MAX } = options
   if (storage !== 'disk' && storage !== 'memory') {
-    throw new TypeError(`startKafka: storage is 'disk' or 'memory', not ${String(storage)}.`)
+    throw new TypeError(`startKafka: storage must be 'disk' or 'memory', not ${String(storage)}.`)
   }
   if (storage === 'disk') {
     if (directory === undefined) return ids.map(() => new TemporaryFolder(leftovers))
     return foldersIn(directory, ids).map((folder) => new KeptFolder(folder))
   }
   if (directory === undefined) return ids.map(() => new MemoryStorage(clock, memoryBytesMax))
-  throw new TypeError("startKafka: with storage 'memory' there are no files for a directory.")
+  throw new TypeError("startKafka: directory cannot be used with storage 'memory'.")
 }
 
-/** Nothing is begun anew where another number of nodes has its data. */
+/** The nodes' log directories. Throws if `directory` has data for a different number of nodes. */
 function foldersIn(directory: string, ids: readonly number[]): readonly string[] {
   const count = nodesIn(directory)
   if (count > 0 && count !== ids.length) {
     const nodes = count === 1 ? 'one node' : `${count} nodes`
     throw new TypeError(
-      `startKafka: ${directory} has the data of ${nodes}. Say brokers: ${count}, or choose another directory.`,
+      `startKafka: ${directory} holds the data of ${nodes}. Set brokers: ${count}, or choose another directory.`,
     )
   }
   return ids.length === 1 ? [directory] : ids.map((id) => nodeFolderIn(directory, id))
 }
 
-/** A folder of somebody's own. */
+/** Storage in a directory that the test provides. */
 export class KeptFolder implements Storage {
   readonly directory: string
 
@@ -65,7 +65,7 @@ export class KeptFolder implements Storage {
   close(): void {}
 }
 
-/** No files at all. */
+/** Storage in memory, without any files. */
 export class MemoryStorage implements Storage {
   readonly directory = '/kafka'
   readonly #volume: MemoryVolume
@@ -82,12 +82,12 @@ export class MemoryStorage implements Storage {
   close(): void {}
 }
 
-/** What a stopped node is kept in memory for; a larger one stays on the disk until the process ends. */
+/** A stopped node's files are kept in memory up to this size. Larger ones stay on disk until the process exits. */
 const KEPT_BYTES_MAX = 64 * 1024 * 1024
 
 /**
- * A folder that is there only while the node runs: meanwhile its files are kept in memory, in case the node is
- * started again. So nothing is left behind by whoever stops it.
+ * A directory that exists only while the node runs, so that stopping the node leaves nothing behind. While it is
+ * stopped, its files are kept in memory for a restart.
  */
 export class TemporaryFolder implements Storage {
   readonly #leftovers: Leftovers
@@ -107,7 +107,7 @@ export class TemporaryFolder implements Storage {
   open(): Disk {
     const files = this.#files
     if (files !== undefined) {
-      // Formatting made a log directory what it is: it keeps its name.
+      // Reuse the path across restarts, because the directory was formatted under it.
       if (this.#directory === '') this.#directory = this.#leftovers.makeFolder()
       mkdirSync(this.#directory, { recursive: true })
       for (const [path, bytes] of files) {
@@ -129,7 +129,7 @@ export class TemporaryFolder implements Storage {
   }
 }
 
-/** Undefined where they are too many bytes to be kept. */
+/** Reads all files in a directory tree. Returns undefined if they exceed `KEPT_BYTES_MAX`. */
 function filesBelow(folder: string): readonly (readonly [string, Uint8Array])[] | undefined {
   const files: (readonly [string, Uint8Array])[] = []
   let bytes = 0

@@ -20,7 +20,7 @@ export class TestKafka implements api.TestKafka {
   readonly clusterId: string
   readonly #cluster: Cluster
 
-  /** All of its nodes run. */
+  /** All nodes of `cluster` must be running. */
   constructor(cluster: Cluster) {
     this.nodes = cluster.nodes.map((node) => new TestNode(cluster, node))
     this.brokers = this.nodes.map(({ broker }) => broker)
@@ -42,10 +42,11 @@ export class TestKafka implements api.TestKafka {
     return this.#nodeOf(await findController(this.#cluster))
   }
 
-  /** Makes what is to be there before a test begins. */
+  /** Creates the topics that must exist before the test starts. */
   async prepare(topics: readonly NewTopic[]): Promise<void> {
     await this.#cluster.ask(async (client) => {
-      // Whoever asks for a coordinator first has it made: groups need not wait for that.
+      // The first coordinator lookup creates __consumer_offsets. Do it now, so that the test's groups need not
+      // wait.
       await Promise.all([
         makeTopics(this.#cluster, client, topics),
         client.admin.listGroupOffsets(['']),
@@ -56,12 +57,14 @@ export class TestKafka implements api.TestKafka {
   async createTopic(name: string, topic?: number | api.TopicOptions): Promise<void> {
     checkText('createTopic', 'the name', name)
     const made = newTopicOf(name, topic)
-    await this.#do(`topic ${name} is made`, (client) => makeTopics(this.#cluster, client, [made]))
+    await this.#do(`topic ${name} to be created`, (client) =>
+      makeTopics(this.#cluster, client, [made]),
+    )
   }
 
   async deleteTopic(name: string): Promise<void> {
     checkText('deleteTopic', 'the name', name)
-    await this.#do(`topic ${name} is deleted`, async (client) => {
+    await this.#do(`topic ${name} to be deleted`, async (client) => {
       await client.admin.deleteTopic(name)
       client.forgetTopics()
     })
@@ -74,7 +77,7 @@ export class TestKafka implements api.TestKafka {
     checkText('produce', 'the topic', topic)
     const list = Array.isArray(messages) ? (messages as readonly api.Message[]) : [messages]
     const records = list.map((message) => recordOf(topic, message as string | api.Message))
-    const what = `${records.length} records are written to ${topic}`
+    const what = `${records.length} records to be written to ${topic}`
     const positions = await this.#do(what, ({ producer }) => producer.sendAll(records))
     return positions.map(({ partition, offset }) => ({ partition, offset }))
   }
@@ -166,7 +169,7 @@ export class TestKafka implements api.TestKafka {
 
   #do<Value>(what: string, work: (client: OwnClient) => Promise<Value>): Promise<Value> {
     const { clock, timeoutMs } = this.#cluster.settings
-    const error = (): Error => late(what, timeoutMs, 'no answer of the node')
+    const error = (): Error => late(what, timeoutMs, 'no response from the node')
     return this.#cluster.ask((client) => within(clock, timeoutMs, work(client), error))
   }
 

@@ -3,7 +3,7 @@ import type * as api from '../../types/testing.d.ts'
 import type { Cluster } from './cluster.ts'
 import type { NodeLives } from './node-lives.ts'
 
-/** What a test sees of a node. */
+/** The public handle to one node of a test cluster. */
 export class TestNode implements api.TestNode {
   readonly id: number
   readonly broker: string

@@ -3,13 +3,13 @@ import { BrokerError } from '@samsa/base'
 /**
  * | code | meaning |
  * | --- | --- |
- * | `TESTING_NO_TOPIC` | a topic or partition is to be read that does not exist |
- * | `TESTING_TIMED_OUT` | what a test waits for did not happen in time |
- * | `TESTING_STOPPED` | the node that is asked does not run |
+ * | `TESTING_NO_TOPIC` | the topic or partition does not exist |
+ * | `TESTING_TIMED_OUT` | a wait or call timed out |
+ * | `TESTING_STOPPED` | no node is running |
  */
 export type TestingFailure = 'TESTING_NO_TOPIC' | 'TESTING_TIMED_OUT' | 'TESTING_STOPPED'
 
-/** Why a call of `samsa/testing` came to nothing. */
+/** A failed call of `samsa/testing`. */
 export class TestingError extends BrokerError {
   override readonly name = 'TestingError'
   readonly code: TestingFailure

@@ -2,7 +2,7 @@ import type { NewTopic } from '@samsa/client'
 import type * as api from '../../types/testing.d.ts'
 import { checkInteger, refuseUnknownOptions } from '../options.ts'
 
-/** Topics as our client makes them. */
+/** Converts the public topic options to the admin client's form. */
 export function newTopicOf(name: string, topic: number | api.TopicOptions = {}): NewTopic {
   if (typeof topic === 'number') return newTopicOf(name, { partitions: topic })
   refuseUnknownOptions(`topic ${name}`, topic, ['partitions', 'replicas', 'configs'])

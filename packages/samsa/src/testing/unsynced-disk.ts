@@ -2,8 +2,8 @@ import { type DiskDone, type FileDescriptor, queueMicrotask, type SyncClass } fr
 import { NodeDisk } from '@samsa/base/node'
 
 /**
- * For files that nobody wants back after a power cut: nothing waits for the device. A killed process loses
- * nothing all the same, since the system has what was written.
+ * A disk that skips fsync, for files that need not survive a power loss. Killing the process still loses nothing,
+ * because the OS has the written data.
  */
 export class UnsyncedDisk extends NodeDisk {
   override datasync(_file: FileDescriptor, _class: SyncClass, done: DiskDone): void {

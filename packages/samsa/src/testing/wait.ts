@@ -2,20 +2,22 @@ import type { Clock } from '@samsa/base'
 import { TestingError } from './testing-error.ts'
 
 const PAUSE_MS = 10
-/** More than a timer takes; nobody waits for that long. */
+/** The longest delay that a timer supports. */
 const TIMEOUT_MS_MAX = 2 ** 31 - 1
 
-/** How long a call may take: any time above 0, infinity too. Throws a `TypeError` for what is none. */
+/** Validates a timeout, which may be any positive number, including Infinity. Throws a `TypeError` otherwise. */
 export function timeoutOf(called: string, timeoutMs: number): number {
   if (typeof timeoutMs === 'number' && timeoutMs > 0) return Math.min(timeoutMs, TIMEOUT_MS_MAX)
   const told = typeof timeoutMs === 'string' ? JSON.stringify(timeoutMs) : String(timeoutMs)
-  throw new TypeError(`${called}: timeoutMs is a number of milliseconds above 0, not ${told}.`)
+  throw new TypeError(
+    `${called}: timeoutMs must be a positive number of milliseconds, not ${told}.`,
+  )
 }
 
-/** What a look has found: the thing itself, or what was there in its place, for people. */
+/** The result of one check: the awaited value, or a description of the current state for the timeout error. */
 export type Look<Value> = { readonly found: Value } | { readonly seen: string }
 
-/** Looks again and again until it is there. Rejects with TESTING_TIMED_OUT, which says what was seen last. */
+/** Repeats `check` until it finds the value. Rejects with TESTING_TIMED_OUT, which describes the last state seen. */
 export async function waitFor<Value>(
   clock: Clock,
   what: string,
@@ -23,7 +25,7 @@ export async function waitFor<Value>(
   look: () => Promise<Look<Value>>,
 ): Promise<Value> {
   const deadlineMs = clock.monotonicMs() + timeoutMs
-  let seen = 'no answer of the node'
+  let seen = 'no response from the node'
   const looking = async (): Promise<Value> => {
     for (;;) {
       const outcome = await look()
@@ -36,7 +38,7 @@ export async function waitFor<Value>(
   return within(clock, timeoutMs, looking(), () => late(what, timeoutMs, seen))
 }
 
-/** Rejects with what `late` gives where the promise takes longer. */
+/** Rejects with the error from `timeoutError` if `work` takes longer than `timeoutMs`. */
 export async function within<Value>(
   clock: Clock,
   timeoutMs: number,
@@ -55,6 +57,6 @@ export async function within<Value>(
 export function late(what: string, timeoutMs: number, seen: string): TestingError {
   return new TestingError(
     'TESTING_TIMED_OUT',
-    `${what}: not in ${timeoutMs} ms. Last seen: ${seen}.`,
+    `timed out after ${timeoutMs} ms waiting for ${what}. Last seen: ${seen}.`,
   )
 }

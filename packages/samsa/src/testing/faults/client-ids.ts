@@ -1,10 +1,13 @@
-/** Of `samsa/testing` itself: faults spare it. */
+/** The client ID of `samsa/testing` itself. Faults never apply to it. */
 export const OWN_CLIENT_ID = 'samsa-testing'
 
-/** As which the nodes of a cluster speak to each other. */
+/** The client IDs that nodes use for requests to each other. */
 const ofNodes = /^(broker-\d+-(fetcher|to-controller)|raft-client-\d+)$/
 
-/** Without their requests the cluster would fall apart: faults strike them only where they name one. */
+/**
+ * Whether a request comes from another node. The cluster depends on these, so a fault applies only if it names that
+ * client ID.
+ */
 export function isOfNode(clientId: string | null): boolean {
   return clientId !== null && ofNodes.test(clientId)
 }

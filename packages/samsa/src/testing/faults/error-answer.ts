@@ -2,25 +2,25 @@ import type { Api } from '@samsa/protocol'
 
 type Struct = Readonly<Record<string, unknown>>
 
-/** Errors of Fetch that are about the session, not about what is read. */
+/** Fetch errors that concern the session rather than a partition. */
 const sessionErrors = /^(FETCH_SESSION|INVALID_FETCH_SESSION)/
 
-/** Fields that say what an item is about. */
+/** Fields that identify an item. */
 const identities =
   /^(name|key|index|partition|partitionIndex|topic|topicId|groupId|groupInstanceId|memberId|transactionalId|resourceType|resourceName)$/
 
-/** How requests name a field that answers call otherwise. */
+/** Request field names for response fields that are named differently. */
 const synonyms: Readonly<Record<string, readonly string[]>> = {
   partitionIndex: ['partition'],
   index: ['partition'],
 }
 
-/** Fields by which an answer says what it is about, where the request has plain texts. */
+/** Response fields that hold an item's name, for requests that list plain strings. */
 const names: readonly string[] = ['name', 'groupId', 'key', 'topic']
 
 /**
- * An answer in which all that was asked for has failed with one error. The error stands where the API has it:
- * for the whole answer, or in each of its items, which then are those of the request.
+ * Builds a response in which everything requested fails with one error. Depending on the API, the error is
+ * top-level or in each item, and the items then mirror those of the request.
  */
 export function errorAnswer(
   api: Api<unknown, unknown>,
@@ -29,12 +29,12 @@ export function errorAnswer(
   error: { readonly name: string; readonly code: number },
 ): unknown {
   const isInPartitions = api.name === 'Fetch' && !sessionErrors.test(error.name)
-  // Since v7 a fetch can fail as a whole, which clients take for an error of their session.
+  // Use v6 for partition errors: from v7 on Fetch has a top-level error, which clients treat as a session error.
   const template = api.refusal(error.code, isInPartitions ? Math.min(version, 6) : version)
   return withItems(template as Struct, request)
 }
 
-/** Items of the answer, like its only one, for those of the request; deeper ones alike. */
+/** Repeats the template's single item once per request item, recursively. */
 function withItems(template: Struct, asked: unknown): Struct {
   const list = Object.entries(template).find(
     (entry): entry is [string, readonly Struct[]] => Array.isArray(entry[1]) && entry[1].length > 0,
@@ -45,7 +45,7 @@ function withItems(template: Struct, asked: unknown): Struct {
   return { ...template, [field]: (items ?? []).map((one) => withItems(named(item!, one), one)) }
 }
 
-/** What a request lists: its first list of structures, else its first list of texts. */
+/** A request's items: its first list of structs, otherwise its first list of plain values. */
 function itemsOf(asked: unknown): readonly unknown[] | undefined {
   if (typeof asked !== 'object' || asked === null) return undefined
   const lists = Object.values(asked).filter((value): value is unknown[] => Array.isArray(value))
@@ -53,7 +53,7 @@ function itemsOf(asked: unknown): readonly unknown[] | undefined {
   return filled.find(([first]) => typeof first === 'object') ?? filled[0]
 }
 
-/** The item with the names and numbers by which the request speaks of it. */
+/** Copies the identifying fields of a request item to a response item. */
 function named(item: Struct, asked: unknown): Struct {
   if (typeof asked !== 'object' || asked === null) {
     const name = names.find((field) => field in item)

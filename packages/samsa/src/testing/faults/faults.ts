@@ -14,7 +14,7 @@ import { isOfNode, OWN_CLIENT_ID } from './client-ids.ts'
 import { errorAnswer } from './error-answer.ts'
 import { TopicNames } from './topics.ts'
 
-/** What happens to a request. */
+/** What a fault does to a request. */
 type Effect =
   | { readonly kind: 'fail'; readonly error: { readonly name: string; readonly code: number } }
   | { readonly kind: 'delay'; readonly delayMs: number }
@@ -31,13 +31,13 @@ type Answer = Admission<unknown>['response']
 
 const optionNames = ['times', 'topic', 'clientId', 'node'] as const
 
-/** Faults that a test has asked for, of all nodes from one of their lives to the next. */
+/** The faults that a test has injected. They are shared by all nodes and persist across node restarts. */
 export class Faults {
   readonly #clock: Clock
   readonly #nodeIds: readonly number[]
   readonly #topics: TopicNames
   readonly #rules: Set<Rule>
-  /** Answers that are being held back, by the node. */
+  /** Timers of delayed responses, each with its node's ID. */
   readonly #timers: Map<Timer, number>
 
   constructor(clock: Clock, nodeIds: readonly number[]) {
@@ -65,7 +65,7 @@ export class Faults {
     refuseUnknownOptions('disconnect', options, [...optionNames, 'lost'])
     const { lost = 'request' } = options
     if (lost !== 'request' && lost !== 'answer') {
-      throw new TypeError(`disconnect: lost is 'request' or 'answer', not ${String(lost)}.`)
+      throw new TypeError(`disconnect: lost must be 'request' or 'answer', not ${String(lost)}.`)
     }
     return this.#add(apiName, { kind: 'disconnect', lost }, options)
   }
@@ -74,7 +74,7 @@ export class Faults {
     this.#rules.clear()
   }
 
-  /** The node is gone: nobody waits for an answer. */
+  /** Cancels the delayed responses of a node that has stopped. */
   drop(nodeId: number): void {
     for (const [timer, of] of this.#timers) {
       if (of !== nodeId) continue
@@ -83,7 +83,7 @@ export class Faults {
     }
   }
 
-  /** For requests that the node gets. */
+  /** The interceptor that applies faults to one node's requests. */
   interceptorOf(nodeId: number): Interceptor {
     return (request, admit) => this.#intercept(nodeId, request, admit)
   }
@@ -97,7 +97,7 @@ export class Faults {
     if (request.api.name === 'Metadata') return this.#metadata(nodeId, request, admit, effect)
     if (effect?.kind === 'fail') {
       const { api: asked, version, body } = request
-      // Whoever expects no answer learns of an error from the end of the connection.
+      // A produce with acks=0 has no response, so an error is signalled by closing the connection.
       const isHeard = asked !== produceApi || (body as ProduceRequest).acks !== 0
       const answer = isHeard ? errorAnswer(asked, version, body, effect.error) : CLOSE_CONNECTION
       return { effect: undefined, response: answer }
@@ -128,7 +128,7 @@ export class Faults {
     return { ...admission, response: later }
   }
 
-  /** Clients need the brokers that it tells, so an error is put into the real answer. */
+  /** Clients need the broker list in a Metadata response, so the error is injected into the real response. */
   #metadata(
     nodeId: number,
     request: InterceptedRequest,
@@ -160,7 +160,7 @@ export class Faults {
     if (times !== undefined) checkInteger(effect.kind, 'times', times, 1)
     if (node !== undefined && !this.#nodeIds.includes(node)) {
       const ids = this.#nodeIds.join(', ')
-      throw new TypeError(`${effect.kind}: node is one of ${ids}, not ${String(node)}.`)
+      throw new TypeError(`${effect.kind}: node must be one of ${ids}, not ${String(node)}.`)
     }
     const names = brokerHandlers.map(({ api: served }) => served.name)
     const rule: Rule = {
@@ -175,7 +175,7 @@ export class Faults {
     return rule
   }
 
-  /** What the first rule that is about the request does to it. */
+  /** Returns the effect of the first rule that matches the request, and counts the hit. */
   #strike(nodeId: number, { api: asked, clientId, body }: InterceptedRequest): Effect | undefined {
     if (this.#rules.size === 0 || clientId === OWN_CLIENT_ID) return undefined
     for (const rule of this.#rules) {
@@ -191,12 +191,12 @@ export class Faults {
   }
 }
 
-/** The name, where there is such a thing; else throws, with the one that was meant. */
+/** Returns `name` if it is in `names`. Otherwise throws a `TypeError` that suggests the closest match. */
 function known(kind: string, name: string, names: readonly string[]): string {
   if (names.includes(name)) return name
   const near = nearestName(String(name), names)
   const hint = near === undefined ? '' : ` Did you mean ${near}?`
-  throw new TypeError(`There is no ${kind} "${name}".${hint}`)
+  throw new TypeError(`Unknown ${kind} "${name}".${hint}`)
 }
 
 function whenAnswered(

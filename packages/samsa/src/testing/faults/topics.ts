@@ -2,7 +2,10 @@ import { ZERO_UUID } from '@samsa/base'
 
 type Struct = Readonly<Record<string, unknown>>
 
-/** Which topics requests are about. Newer ones say ids, which clients know from Metadata: so does this. */
+/**
+ * Finds the topic names in a request. Newer versions use topic IDs, which are resolved from observed Metadata
+ * responses.
+ */
 export class TopicNames {
   readonly #byId: Map<string, string>
 
@@ -10,7 +13,7 @@ export class TopicNames {
     this.#byId = new Map()
   }
 
-  /** Takes in what a client is told. */
+  /** Records the topic IDs in a Metadata response. */
   learn(metadata: unknown): void {
     const { topics } = metadata as { readonly topics: readonly Struct[] }
     for (const { name, topicId } of topics) {
@@ -18,7 +21,7 @@ export class TopicNames {
     }
   }
 
-  /** Names of all topics that a request lists, however deep. */
+  /** The names of all topics in a request, at any depth. */
   in(request: unknown): readonly string[] {
     if (typeof request !== 'object' || request === null || request instanceof Uint8Array) return []
     return Object.entries(request).flatMap(([field, value]) => {
