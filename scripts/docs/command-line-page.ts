@@ -4,23 +4,36 @@ export const COMMAND_LINE_PAGE = 'docs/command-line.md'
 
 const head = `# The command line
 
-One program, \`samsa\`, starts nodes and administers clusters, Apache Kafka's too. In a checkout it is
-\`npx -y pnpm@12 samsa\`. \`samsa COMMAND --help\` says what this page says; a mistyped command or option names the
-nearest one.
+The \`samsa\` command starts nodes and administers clusters. Its client commands also work with Apache Kafka. In a
+checkout, run it as \`npx -y pnpm@12 samsa\`. \`samsa COMMAND --help\` prints the same reference as this page.
 
-| | |
+## Conventions
+
+| Topic | Behaviour |
 | --- | --- |
-| address | \`-b HOST:PORT\`, several with commas; else \`SAMSA_BOOTSTRAP_SERVERS\` or \`KAFKA_BOOTSTRAP_SERVERS\`, else \`bootstrap.servers\` of \`--command-config\`, else \`localhost:9092\` |
-| output | data on stdout, everything else on stderr; \`-o json\` prints one document of the shape below, to which fields may be added |
-| exit code | 0 done, 1 failed (what could be done is done), 2 not understood |
-| care | on a terminal you are asked before something is deleted or moved, unless you say \`--yes\`; \`--dry-run\` only shows what would happen |
-| names with a dash in front | behind \`--\` or \`=\`: \`samsa topic describe -- -orders\`, \`--topic=-orders\` |
-| completion | \`source <(samsa completion bash)\`, the same with \`zsh\`; fish: \`samsa completion fish \\| source\` |
-| paths | relative to where you stand, also through pnpm |
+| Broker address | The first that is set of: \`-b HOST:PORT\` (comma-separated for several), \`SAMSA_BOOTSTRAP_SERVERS\`, \`KAFKA_BOOTSTRAP_SERVERS\`, \`bootstrap.servers\` in the \`--command-config\` file. The default is \`localhost:9092\`. |
+| Output | Data goes to stdout, and messages go to stderr. \`-o json\` prints the JSON shown for each command. Later versions may add fields. |
+| Exit code | 0 for success, 1 for failure, 2 for a usage error. If a command works on several items, those that succeeded stay applied. |
+| Names that start with a dash | Put them after \`--\` or \`=\`: \`samsa topic describe -- -orders\`, \`--topic=-orders\`. |
+| Shell completion | bash: \`source <(samsa completion bash)\`. zsh: \`source <(samsa completion zsh)\`. fish: \`samsa completion fish \\| source\`. |
+| Paths | Relative to your current directory, also when pnpm runs the command. |
 
-## Secured clusters
+### Confirmation and dry runs
 
-\`--command-config FILE\`, or \`SAMSA_COMMAND_CONFIG\`, names the file that Kafka's own tools take:
+Not every destructive command asks for confirmation, and no command asks if there is no terminal, as in a script.
+
+| Commands | Confirmation | \`--dry-run\` |
+| --- | --- | --- |
+| \`topic delete\`, \`group delete\`, \`user delete\`, \`cluster upgrade\`, \`cluster downgrade\`, \`partition elect --unclean\` | They ask on a terminal, unless you pass \`--yes\`. Without a terminal they proceed. | yes |
+| \`group reset\` | It asks on a terminal, unless you pass \`--execute\`. Without a terminal it changes nothing unless you pass \`--execute\`. | yes |
+| \`log repair\` | It never asks, and changes nothing unless you pass \`--yes\`. | the default |
+| \`broker fill\`, \`broker empty\`, \`topic alter\`, \`config alter\`, \`partition elect\` without \`--unclean\` | None: they take effect immediately. | yes |
+| \`acl delete\`, \`user set\`, \`broker unregister\`, \`controller remove\` | None: they take effect immediately. | no |
+
+## Connecting to a secured cluster
+
+Pass a client properties file with \`--command-config FILE\` or \`SAMSA_COMMAND_CONFIG\`. It has the same format as for
+Kafka's own tools:
 
 \`\`\`properties
 security.protocol=SASL_SSL
@@ -30,11 +43,11 @@ sasl.mechanism=SCRAM-SHA-512
 sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="alice" password="secret";
 \`\`\`
 
-Commands read \`security.protocol\`, [\`ssl.*\`](security/keystores.md), \`sasl.*\`, \`client.id\` and \`bootstrap.servers\` from it.
-Other keys, such as \`acks\` or \`group.id\`, are skipped: use the commands' options. \`samsa dev --tls --user alice\` starts a
-node to try it on, and writes such a file.
+Commands read \`security.protocol\`, [\`ssl.*\`](security/keystores.md), \`sasl.*\`, \`client.id\` and \`bootstrap.servers\` from
+the file. They ignore other keys, such as \`acks\` or \`group.id\`: use the command's options instead. To try it,
+\`samsa dev --tls --user alice\` starts a secured node and writes such a file.
 
-## Coming from Kafka's tools
+## Equivalents of Kafka's tools
 
 | Kafka | Samsa |
 | --- | --- |
@@ -49,7 +62,7 @@ node to try it on, and writes such a file.
 `
 
 const foot = `
-This page is made from the commands in \`packages/cli/src/commands/\` by \`pnpm generate\`.
+\`pnpm generate\` generates this page from the command declarations in \`packages/cli/src/commands/\`.
 `
 
 function cell(text: string): string {
@@ -61,23 +74,31 @@ function rowsOf(rows: readonly (readonly [string, string])[]): string {
 }
 
 function commandText({ name, summary, usage, command, words, options }: DescribedCommand): string {
-  // What all commands that ask brokers have is told once.
+  // The connection options are listed once, before the commands.
   const own = options.filter(({ section }) => section !== 'Connection')
   const rows = [...words, ...own.flatMap((section) => section.rows)]
   const { notes, examples = [], json, jsonLines } = command
+  const exampleLines = examples.map(({ line, about }) =>
+    about === undefined ? line : `# ${about}\n${line}`,
+  )
   return [
     `\n### samsa ${name}\n\n${summary.charAt(0).toUpperCase()}${summary.slice(1)}.\n`,
-    `\n\`\`\`text\n${[usage, ...examples.map(({ line }) => line)].join('\n')}\n\`\`\`\n`,
-    rows.length === 0 ? '' : `\n| | |\n| --- | --- |\n${rowsOf(rows)}`,
+    `\n\`\`\`text\n${usage}\n\`\`\`\n`,
+    rows.length === 0
+      ? ''
+      : `\n| Argument or option | Description |\n| --- | --- |\n${rowsOf(rows)}`,
     notes === undefined ? '' : `\n${notesText(notes)}`,
+    examples.length === 0 ? '' : `\nExamples:\n\n\`\`\`text\n${exampleLines.join('\n')}\n\`\`\`\n`,
     jsonLines === undefined
       ? ''
-      : `\n\`-o json\`, a line for each:\n\n\`\`\`jsonc\n${shapeText(jsonLines)}\n\`\`\`\n`,
-    json === undefined ? '' : `\n\`-o json\`:\n\n\`\`\`jsonc\n${shapeText(json)}\n\`\`\`\n`,
+      : `\nOutput with \`-o json\`, one object per line:\n\n\`\`\`jsonc\n${shapeText(jsonLines)}\n\`\`\`\n`,
+    json === undefined
+      ? ''
+      : `\nOutput with \`-o json\`:\n\n\`\`\`jsonc\n${shapeText(json)}\n\`\`\`\n`,
   ].join('')
 }
 
-/** Lines that stand two columns in are shown as they are. */
+/** A paragraph with indented lines becomes a code block. */
 function notesText(notes: string): string {
   return notes
     .split(/\n\n/)
@@ -87,7 +108,7 @@ function notesText(notes: string): string {
     .join('\n')
 }
 
-/** An example with what its parts mean; `comma` stands behind it where another part follows. */
+/** Renders a shape as example JSON with comments. `comma` is appended if another field follows. */
 function shapeText(
   shape: Shape<unknown>,
   indent: string = '',
@@ -112,11 +133,11 @@ function shapeText(
   return [`${indent}${name}${open}${comment}`, ...parts, `${indent}${close}${comma}`].join('\n')
 }
 
-/** Every command, with its options and what it prints for programs. */
+/** Renders the manual: every command with its options, examples and JSON output. */
 export function commandLinePage(commands: readonly DescribedCommand[]): string {
   const connection = commands
     .flatMap(({ options }) => options)
     .find(({ section }) => section === 'Connection')
-  const common = `\nCommands that ask brokers all take\n\n| | |\n| --- | --- |\n${rowsOf(connection?.rows ?? [])}`
+  const common = `\nAll commands that connect to a broker accept these options:\n\n| Option | Description |\n| --- | --- |\n${rowsOf(connection?.rows ?? [])}`
   return [head, '\n## Commands\n', common, ...commands.map(commandText), foot].join('')
 }

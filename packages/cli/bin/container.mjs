@@ -1,5 +1,5 @@
-// What a container runs. Its first process does not hear a signal that it has not asked for, and the
-// program asks for them once it runs a node: until then they end it here.
+// The container's entry point. PID 1 ignores signals that it has no handler for, and the program installs its
+// handlers only when it starts a node. Until then, these handlers exit the process.
 import { constants } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import v8 from 'node:v8'
@@ -12,7 +12,10 @@ for (const signal of ['SIGTERM', 'SIGINT']) {
   })
 }
 
-/** The arguments in Strimzi's Deployments, which so need no other change than the image. */
+/**
+ * The script paths that Strimzi's Deployments pass as arguments. Accepting them means that only the image has to
+ * change.
+ */
 const strimziScripts = new Map([
   ['/opt/strimzi/bin/cluster_operator_run.sh', 'run'],
   ['/opt/strimzi/bin/topic_operator_run.sh', 'topics'],
@@ -26,7 +29,8 @@ const isOperator = ['run', 'topics', 'users', 'init-node'].includes(word)
 
 prepare()
 if (isOperator) {
-  // Operators mostly wait. Optimising compilers and a growing young generation would cost them 12 MB for nothing.
+  // Operators are mostly idle. The optimising compilers and a growing young generation would cost 12 MB for no
+  // gain.
   for (const flag of ['--no-turbofan', '--no-maglev', '--semi-space-growth-factor=1']) {
     v8.setFlagsFromString(flag)
   }
@@ -34,6 +38,6 @@ if (isOperator) {
 runBundle(
   fileURLToPath(new URL(isOperator ? 'operator.cjs' : 'samsa.cjs', import.meta.url)),
   [fileURLToPath(new URL('code', import.meta.url))],
-  // The image has the compiled code of a broker, and a pod's node is one.
+  // `operator start-node` runs a broker, so it can use the broker code cache that the image ships.
   word === 'start-node' ? 'broker' : undefined,
 )

@@ -1,20 +1,23 @@
-// What the entries of the published package load: all of it, once, with the code that V8 compiled before.
+// Shared by the entry points of the published package: loads the whole bundle once, using the V8 code cache.
 import { createRequire } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import { runInThisContext } from 'node:vm'
-import { codeFolders } from './code-folders.mjs'
-import { complaintOfNode, forPackage } from './prepare.mjs'
+import { cacheDirectories } from './cache-directories.mjs'
+import { checkNodeVersion, forPackage } from './prepare.mjs'
 import { runBundle } from './run-bundle.mjs'
 
-// Package managers install it all the same.
-const complaint = complaintOfNode(forPackage)
-if (complaint !== undefined) throw new Error(complaint)
+// Package managers install the package even on an unsupported Node version.
+const versionError = checkNodeVersion(forPackage)
+if (versionError !== undefined) throw new Error(versionError)
 
 const path = fileURLToPath(new URL('samsa.cjs', import.meta.url))
 
-/** Jest, for one, has tests in a context of their own, whose objects are of other classes: theirs are wanted. */
+/**
+ * Some test runners, such as Jest, run tests in their own VM context with their own built-in classes. The bundle
+ * must then be loaded in that context.
+ */
 const isMainContext = runInThisContext('globalThis') === globalThis
 
 export const { index, runNodeThread, testing } = isMainContext
-  ? runBundle(path, codeFolders(import.meta.url), 'library')
+  ? runBundle(path, cacheDirectories(import.meta.url), 'library')
   : createRequire(import.meta.url)(path)

@@ -1,67 +1,67 @@
-// Plain JavaScript that any Node can read: it says in one sentence when this Node is too old.
+// Written in plain JavaScript that any Node version can parse, so that an old version gets a clear error message.
 import v8 from 'node:v8'
 
-/** What the sources need, which Node runs as they are. */
+/** The Node version needed to run the TypeScript sources directly. */
 const forSources = {
   oldest: ['24.0'],
   needed: '24 or later',
-  remedy: 'Start it with "npx -y pnpm@12 start", which installs the pinned one.',
+  remedy: 'Run "npx -y pnpm@12 start", which installs the pinned version.',
 }
 
-/** What the published package needs. Node 23 got zstd with 23.8, later than its first releases. */
+/** The Node versions that the published package supports. Node 23 has zstd only from 23.8. */
 export const forPackage = {
   oldest: ['22.15', '23.8'],
   needed: '22.15 or later (on Node 23: 23.8 or later)',
-  remedy: 'Get a newer one at nodejs.org.',
+  remedy: 'Install a newer version from nodejs.org.',
 }
 
-/** Why this Node cannot run Samsa; undefined where it can. */
-export function complaintOfNode({ oldest, needed, remedy }) {
+/** Returns an error message if the running Node version is unsupported, otherwise undefined. */
+export function checkNodeVersion({ oldest, needed, remedy }) {
   const [major, minor] = process.versions.node.split('.').map(Number)
   const lines = oldest.map((version) => version.split('.').map(Number))
   const isNewer = lines.every(([majorMin]) => major > majorMin)
   if (isNewer || lines.some(([majorMin, minorMin]) => major === majorMin && minor >= minorMin)) {
     return undefined
   }
-  return `samsa needs Node ${needed}, this is ${process.version}. ${remedy}`
+  return `samsa needs Node ${needed}, but this is ${process.version}. ${remedy}`
 }
 
-/** Ends the process when this Node cannot run Samsa. */
-function refuseOldNode(needs) {
-  const complaint = complaintOfNode(needs)
-  if (complaint === undefined) return
-  console.error(complaint)
+/** Exits the process if the running Node version is unsupported. */
+function exitIfNodeTooOld(needs) {
+  const versionError = checkNodeVersion(needs)
+  if (versionError === undefined) return
+  console.error(versionError)
   process.exit(1)
 }
 
-/** `start dev -- --port 9092`, as some package managers pass it on, means `start dev --port 9092`. */
+/** Some package managers pass `--` through: treats `start dev -- --port 9092` as `start dev --port 9092`. */
 function dropSeparator() {
   const at = process.argv.indexOf('--')
   if (at === 2 || at === 3) process.argv.splice(at, 1)
 }
 
 /**
- * The garbage collector shares the work on young objects with threads and waits for all of them. On a busy
- * machine one of them has no processor, and the event loop stands still for 5 to 40 ms; alone it needs one.
+ * By default V8 collects the young generation on several threads and waits for all of them. On a busy machine one
+ * of them gets no CPU, which stalls the event loop for 5 to 40 ms. A single-threaded collection does not wait.
  */
-function collectAlone() {
+function disableParallelScavenge() {
   v8.setFlagsFromString('--no-parallel-scavenge')
 }
 
 /**
- * The young generation of a busy node grows to 64 MB. Where much of it survives, as when thousands of partitions
- * get new leaders, collecting it holds the event loop for 30 ms and more; so it is collected when a fifth is full.
+ * A busy node's young generation grows to 64 MB. If many objects survive, for example when thousands of partitions
+ * change leaders, a collection blocks the event loop for 30 ms or more. So collect when it is 20% full.
  */
-function collectEarly() {
+function collectYoungGenerationEarly() {
   const [command, word] = process.argv.slice(2)
   const isNode = command === 'broker' || (command === 'operator' && word === 'start-node')
   if (isNode) v8.setFlagsFromString('--minor-gc-task-trigger=20')
 }
 
-/** What every entry does first. */
+/** Process setup that every entry point runs first. */
 export function prepare(needs = forSources) {
-  refuseOldNode(needs)
+  exitIfNodeTooOld(needs)
   dropSeparator()
-  collectAlone()
-  collectEarly()
+  disableParallelScavenge()
+  collectYoungGenerationEarly()
 }

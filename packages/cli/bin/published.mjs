@@ -1,9 +1,9 @@
 #!/usr/bin/env node
-// The command `samsa` of the published package, where it lies beside its bundles.
+// The `samsa` command of the published package, in which this file is next to the bundles.
 import { fileURLToPath } from 'node:url'
-import { codeFolders } from './code-folders.mjs'
+import { cacheDirectories } from './cache-directories.mjs'
 import { forPackage, prepare } from './prepare.mjs'
 import { runBundle } from './run-bundle.mjs'
 
 prepare(forPackage)
-runBundle(fileURLToPath(new URL('client.cjs', import.meta.url)), codeFolders(import.meta.url))
+runBundle(fileURLToPath(new URL('client.cjs', import.meta.url)), cacheDirectories(import.meta.url))

@@ -14,52 +14,54 @@ import v8 from 'node:v8'
 import { Script } from 'node:vm'
 import zlib from 'node:zlib'
 
-/** By then a node has started. */
-const keepAfterMs = 2000
+/** The code cache is saved after this delay, which is long enough for a node to finish starting. */
+const saveAfterMs = 2000
 const checksumBytes = 4
 
 /**
- * Runs a bundle, a CommonJS script, with the code that V8 compiled when the same command last ran: so a node
- * starts in two thirds of the time (docs/adr/0014-compiled-code.md). The code of each command is a file in the
- * first of `codeFolders` that can be written to, below the tag of the V8 that takes it (its version and flags)
- * and behind a checksum of bundle and code: V8 itself looks at no more than the bundle's length, and dies of
- * damaged code. Bundles that one loads from beside itself run the
- * same way. Returns what it exports.
+ * Runs a bundle (a CommonJS script) with the V8 code cache from the last run of the same command, and returns its
+ * exports. This cuts a node's start time by a third (docs/adr/0014-compiled-code.md).
+ *
+ * Each command has one cache file, in the first writable directory of `cacheDirectories`, under V8's tag (version
+ * and flags). The file starts with a checksum of the bundle and the code, because V8 checks only the bundle's
+ * length and crashes on corrupt code. Sibling bundles that the bundle requires are run the same way.
  */
-export function runBundle(path, codeFolders, command = commandOfProcess()) {
+export function runBundle(path, cacheDirectories, command = commandOfProcess()) {
   const load = createRequire(path)
-  // Node maps the stacks of modules only.
+  // Node applies source maps only to code that it loads as a module.
   if (process.sourceMapsEnabled && existsSync(`${path}.map`)) return load(path)
   const source = readFileSync(path)
   const codeFile = join(`${v8.cachedDataVersionTag()}`, codeName(path, command))
-  const codePaths = codeFolders.map((folder) => join(folder, codeFile))
+  const codePaths = cacheDirectories.map((directory) => join(directory, codeFile))
   const script = new Script(
     `(function (require, module, exports, __filename, __dirname) {${source.toString()}\n})`,
-    { filename: path, cachedData: keptCode(codePaths, source) },
+    { filename: path, cachedData: readCachedCode(codePaths, source) },
   )
   if (script.cachedDataRejected !== false) {
-    keepLater(() => codePaths.some((codePath) => keepCode(codePath, source, script)))
+    saveLater(() => codePaths.some((codePath) => saveCode(codePath, source, script)))
   }
   const module = { exports: {} }
-  const folder = dirname(path)
+  const directory = dirname(path)
   const require = (name) =>
-    /^\.\/.+\.cjs$/.test(name) ? runBundle(join(folder, name), codeFolders, command) : load(name)
-  script.runInThisContext()(Object.assign(require, load), module, module.exports, path, folder)
+    /^\.\/.+\.cjs$/.test(name)
+      ? runBundle(join(directory, name), cacheDirectories, command)
+      : load(name)
+  script.runInThisContext()(Object.assign(require, load), module, module.exports, path, directory)
   return module.exports
 }
 
 /**
- * Once a node has settled, so that one that is killed leaves its code, too; or when a command is done. One that
- * fails has not compiled what others need, who would have to do with it.
+ * Calls `save` once a node has started, so that a killed node still leaves a cache, or when a command succeeds. A
+ * failed command saves nothing: it has not compiled the code that later runs need, and they would keep its cache.
  */
-function keepLater(keep) {
+function saveLater(save) {
   const onExit = (exitCode) => {
-    if (exitCode === 0) keep()
+    if (exitCode === 0) save()
   }
   const timer = setTimeout(() => {
     process.off('exit', onExit)
-    keep()
-  }, keepAfterMs)
+    save()
+  }, saveAfterMs)
   timer.unref()
   process.once('exit', onExit)
 }
@@ -68,7 +70,7 @@ function commandOfProcess() {
   return /^[a-z-]+$/.exec(process.argv[2] ?? '')?.[0] ?? 'samsa'
 }
 
-/** By command, and by bundle where it is not the one that has all of them. */
+/** The cache file's name: the command, plus the bundle's name unless that is the full bundle. */
 function codeName(path, command) {
   const bundle = basename(path, '.cjs')
   return bundle === 'samsa' ? command : `${command}.${bundle}`
@@ -78,17 +80,17 @@ function checksumOf(source, code) {
   return zlib.crc32(code, zlib.crc32(source))
 }
 
-/** Undefined when there is none for this bundle. */
-function keptCode(codePaths, source) {
+/** Returns the cached code for this bundle, or undefined if there is no valid cache. */
+function readCachedCode(codePaths, source) {
   for (const path of codePaths) {
-    const kept = contentsOf(path)
-    const code = kept?.subarray(checksumBytes)
-    if (code !== undefined && kept.readUInt32LE(0) === checksumOf(source, code)) return code
+    const cached = readIfExists(path)
+    const code = cached?.subarray(checksumBytes)
+    if (code !== undefined && cached.readUInt32LE(0) === checksumOf(source, code)) return code
   }
   return undefined
 }
 
-function contentsOf(path) {
+function readIfExists(path) {
   try {
     return readFileSync(path)
   } catch {
@@ -96,29 +98,29 @@ function contentsOf(path) {
   }
 }
 
-/** False where nothing may be written: without another folder the next start takes as long as this one. */
-function keepCode(codePath, source, script) {
-  const draft = `${codePath}.${process.pid}`
-  const file = openDraft(draft)
+/** Returns false if the directory is not writable. If none is, the next start is as slow as this one. */
+function saveCode(codePath, source, script) {
+  const temporaryPath = `${codePath}.${process.pid}`
+  const file = openTemporary(temporaryPath)
   if (file === undefined) return false
   try {
-    // Asked for last: it takes 40 ms.
+    // Done only after the file could be opened, because it takes 40 ms.
     const code = script.createCachedData()
     const checksum = Buffer.alloc(checksumBytes)
     checksum.writeUInt32LE(checksumOf(source, code))
     writeSync(file, checksum)
     writeSync(file, code)
-    renameSync(draft, codePath)
+    renameSync(temporaryPath, codePath)
   } catch {
     // The disk is full.
-    rmSync(draft, { force: true })
+    rmSync(temporaryPath, { force: true })
   } finally {
     closeSync(file)
   }
   return true
 }
 
-function openDraft(path) {
+function openTemporary(path) {
   try {
     mkdirSync(dirname(path), { recursive: true })
     return openSync(path, 'w')

@@ -7,7 +7,7 @@ import { runBundle } from './run-bundle.mjs'
 
 const repository = fileURLToPath(new URL('../../../', import.meta.url))
 const bundle = fileURLToPath(new URL('../dist/samsa.cjs', import.meta.url))
-const codeFolder = fileURLToPath(
+const cacheDirectory = fileURLToPath(
   new URL('../../../node_modules/.cache/samsa-code', import.meta.url),
 )
 
@@ -15,7 +15,7 @@ function modifiedMs(path) {
   return statSync(path, { throwIfNoEntry: false })?.mtimeMs
 }
 
-/** Whether the bundle is there and no file it was made from has changed or gone since. 2 ms. */
+/** Whether the bundle exists and none of its source files has changed or been deleted since. Takes 2 ms. */
 function isFresh() {
   const bundledMs = modifiedMs(bundle)
   if (bundledMs === undefined) return false
@@ -23,13 +23,13 @@ function isFresh() {
   return inputs.every((input) => (modifiedMs(repository + input) ?? Infinity) <= bundledMs)
 }
 
-function bundleAnew() {
+function rebuildBundle() {
   const script = `${repository}scripts/bundle.ts`
   const { status } = spawnSync(process.execPath, [script], { stdio: ['ignore', 'ignore', 2] })
   if (status !== 0) process.exit(1)
 }
 
-/** The program as one file starts in a third of the time, with half the memory. */
+/** The bundle starts in a third of the time that the sources take, and uses half the memory. */
 prepare()
-if (!isFresh()) bundleAnew()
-runBundle(bundle, [codeFolder])
+if (!isFresh()) rebuildBundle()
+runBundle(bundle, [cacheDirectory])

@@ -10,12 +10,15 @@ import { UsageError } from './frame/usage-error.ts'
 
 const FIELDS: readonly string[] = ['name', 'password', 'iterations', 'salt', 'saltedpassword']
 
-/** A value of `--add-scram`. Throws `UsageError`, which repeats none of it: any part may be the password. */
+/**
+ * Parses a value of `--add-scram`. Throws a `UsageError` that quotes none of the value, as any part may be the
+ * password.
+ */
 export function scramUserOf(text: string): ScramUser {
   const [, mechanismName, list] = /^([^=]*)=\[(.*)\]$/s.exec(text.trim()) ?? []
   if (list === undefined) refuse("expected 'SCRAM-SHA-512=[name=NAME,password=PASSWORD]'")
   const mechanism = scramMechanisms.find(({ name }) => name === mechanismName)
-  if (mechanism === undefined) refuse('the mechanism is SCRAM-SHA-256 or SCRAM-SHA-512')
+  if (mechanism === undefined) refuse('the mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512')
   const fields = fieldsOf(list)
   const name = fields.get('name') ?? ''
   if (name === '') refuse('name is missing')
@@ -27,7 +30,7 @@ export function scramUserOf(text: string): ScramUser {
   }
   const saltedPassword = bytesOf(fields, 'saltedpassword')
   if (salt === undefined || saltedPassword === undefined) {
-    refuse('give a password, or a saltedpassword with its salt')
+    refuse('specify password, or both saltedpassword and salt')
   }
   return { name, mechanism, salt, iterations, saltedPassword }
 }
@@ -38,7 +41,9 @@ function fieldsOf(list: string): ReadonlyMap<string, string> {
   while (field.lastIndex < list.length) {
     const [, key = '', quoted, bare = ''] = field.exec(list) ?? []
     if (!FIELDS.includes(key)) {
-      refuse(`the fields are ${FIELDS.join(', ')}; put a value with a comma into double quotes`)
+      refuse(
+        `the valid fields are ${FIELDS.join(', ')}; put a value that contains a comma in double quotes`,
+      )
     }
     fields.set(key, quoted ?? bare)
   }
@@ -49,13 +54,15 @@ function iterationsOf(text: string | undefined): number {
   const count = Number(text ?? SCRAM_ITERATIONS_MIN)
   const isAllowed = count >= SCRAM_ITERATIONS_MIN && count <= SCRAM_ITERATIONS_MAX
   if (Number.isInteger(count) && isAllowed) return count
-  return refuse(`iterations is a number from ${SCRAM_ITERATIONS_MIN} to ${SCRAM_ITERATIONS_MAX}`)
+  return refuse(
+    `iterations must be a number from ${SCRAM_ITERATIONS_MIN} to ${SCRAM_ITERATIONS_MAX}`,
+  )
 }
 
 function bytesOf(fields: ReadonlyMap<string, string>, key: string): Uint8Array | undefined {
   const text = fields.get(key)
   if (text === undefined) return undefined
-  if (!/^[A-Za-z\d+/]{2,}={0,2}$/.test(text)) refuse(`${key} is not base64`)
+  if (!/^[A-Za-z\d+/]{2,}={0,2}$/.test(text)) refuse(`${key} is not valid base64`)
   return Buffer.from(text, 'base64')
 }
 

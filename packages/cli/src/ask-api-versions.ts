@@ -7,8 +7,8 @@ const ANSWER_MS_MAX = 10_000
 const ANSWER_BYTES_MAX = 1024 * 1024
 
 /**
- * Asks a node for its ApiVersions as any client would: it is ready when it answers. Rejects with
- * `ClientError`. A TLS listener is not asked: it may want a certificate that only its clients have.
+ * Checks that a node is ready by sending it an ApiVersions request. Rejects with `ClientError`. Skips a TLS
+ * listener, which may require a certificate that only its clients have.
  */
 export async function askApiVersions(node: RunningNode, config: StaticConfig): Promise<void> {
   const address = dialAddress(node, config)

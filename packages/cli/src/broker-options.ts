@@ -6,12 +6,12 @@ import { UsageError } from './frame/usage-error.ts'
 const PORT = 9092
 export const LOCAL_BROKER: Address = { host: 'localhost', port: PORT }
 
-/** `host:port`, with brackets around what has colons of its own, or `host`; several with commas. */
+/** Parses a comma-separated list of `host:port` or `host`. An IPv6 address goes in brackets. */
 export function addressesOf(list: string, label: string): readonly Address[] {
-  // Not repeated: a password may come before the @.
+  // The error does not quote the value, because a password may precede the @.
   if (list.includes('@')) {
     throw new UsageError(
-      `${label} wants HOST:PORT, without an @. A login goes into the file of --command-config.`,
+      `${label} expects HOST:PORT, without an @. Put credentials in the --command-config file.`,
     )
   }
   const parts = list.split(',')
@@ -21,11 +21,11 @@ export function addressesOf(list: string, label: string): readonly Address[] {
     const [, alone] = /^\s*([\w.-]*[a-z][\w.-]*)\s*$/i.exec(address) ?? []
     if (alone !== undefined) return { host: alone, port: PORT }
     const where = parts.length === 1 ? '' : ' between commas'
-    throw new UsageError(`${label} wants HOST:PORT of one broker${where}, got "${address}".`)
+    throw new UsageError(`${label} expects a broker's HOST:PORT${where}, got "${address}".`)
   })
 }
 
-/** Options of every command that talks to brokers. */
+/** Options of every command that connects to brokers. */
 export const brokerOptions: {
   readonly 'bootstrap-server': Option<readonly Address[] | undefined>
   readonly 'command-config': Option<string | undefined>
@@ -35,7 +35,7 @@ export const brokerOptions: {
     {
       short: 'b',
       value: 'HOST:PORT',
-      about: `any broker of the cluster, or several with commas; without :PORT it is ${PORT}`,
+      about: `one or more brokers of the cluster, comma-separated; PORT defaults to ${PORT}`,
       environment: ['SAMSA_BOOTSTRAP_SERVERS', 'KAFKA_BOOTSTRAP_SERVERS'],
       without: 'localhost:9092',
       section: 'Connection',
@@ -46,7 +46,7 @@ export const brokerOptions: {
   'command-config': text({
     value: 'FILE',
     about:
-      "Kafka's client properties: security.protocol, ssl.*, sasl.*, client.id, bootstrap.servers",
+      'Kafka client properties file: security.protocol, ssl.*, sasl.*, client.id, bootstrap.servers',
     environment: ['SAMSA_COMMAND_CONFIG'],
     completes: 'file',
     section: 'Connection',
@@ -54,19 +54,19 @@ export const brokerOptions: {
   }),
   timeout: duration({
     value: 'TIME',
-    about: 'how long is tried, such as 10s or 500ms',
+    about: 'how long to wait and retry, such as 10s or 500ms',
     fallback: '30s',
     section: 'Connection',
   }),
 }
 
-/** The topic that a command is about; `--topic`, as Kafka's own tools say, does as well. */
-export const topicWord: Word<string> = word('TOPIC', 'the topic', {
+/** The TOPIC argument. `--topic` is accepted too, as in Kafka's tools. */
+export const topicWord: Word<string> = word('TOPIC', 'the topic name', {
   option: { name: 'topic', short: 't' },
   completes: 'topic',
 })
 
-/** The values of `brokerOptions`. */
+/** The parsed values of `brokerOptions`. */
 export interface GivenBroker {
   readonly 'bootstrap-server': readonly Address[] | undefined
   readonly 'command-config': string | undefined

@@ -2,18 +2,21 @@ import { existsSync, readFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** What `npx` and `pnpm dlx` write beside a package that they run once. */
+/** The package.json that `npx` and `pnpm dlx` write for a package that they install temporarily. */
 interface OnceManifest {
   readonly _npx?: { readonly packages?: readonly string[] }
   readonly dependencies?: Readonly<Record<string, string>>
 }
 
-/** What people type in front of a command, whichever way the program came to them. */
+/**
+ * Returns the command that the user types to run Samsa, such as `samsa` or `npx samsa`, depending on how it was
+ * installed.
+ */
 export function calledAs(
   program: string = fileURLToPath(import.meta.url),
   environment: NodeJS.ProcessEnv = process.env,
 ): string {
-  // From the workspace, where its name is unknown to shells, pnpm runs it.
+  // In a checkout `samsa` is not on the PATH, so it is run through pnpm.
   if (!/[\\/]node_modules[\\/]/.test(program)) {
     return environment['npm_lifecycle_event'] === undefined ? 'samsa' : 'npx -y pnpm@12 samsa'
   }
@@ -33,7 +36,7 @@ function manifestIn(folder: string): OnceManifest {
   }
 }
 
-/** Of the person's shell: package managers put folders of their own in front. */
+/** Whether `samsa` is on the user's own PATH, ignoring the node_modules/.bin entries that package managers prepend. */
 function isOnPath(path: string): boolean {
   const name = process.platform === 'win32' ? 'samsa.cmd' : 'samsa'
   return path

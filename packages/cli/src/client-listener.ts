@@ -3,19 +3,19 @@ import type { RunningNode, StaticConfig } from '@samsa/broker'
 
 const wildcards: readonly string[] = ['', '0.0.0.0', '::']
 
-/** The first listener for clients; undefined on a node that has none. */
+/** The first client listener; undefined if the node has none. */
 function clientEndpoint(config: StaticConfig): StaticConfig['listeners'][number] | undefined {
   return config.listeners.find(({ isController }) => !isController)
 }
 
-/** Names of the listeners that answer nothing before a TLS handshake. */
+/** Names of the listeners that require a TLS handshake. */
 export function tlsListeners({ listeners }: StaticConfig): string[] {
   return listeners
     .filter(({ securityProtocol }) => securityProtocol.endsWith('SSL'))
     .map(({ name }) => name)
 }
 
-/** Where this process reaches the node; wildcards are reached over loopback. Undefined where that takes TLS. */
+/** The address at which this process can reach the node; loopback for a wildcard host. Undefined for a TLS listener. */
 export function dialAddress(node: RunningNode, config: StaticConfig): Address | undefined {
   const name = (clientEndpoint(config) ?? config.listeners[0])?.name ?? ''
   const address = node.addresses.get(name)
@@ -24,7 +24,10 @@ export function dialAddress(node: RunningNode, config: StaticConfig): Address | 
   return wildcards.includes(address.host) ? { host: '127.0.0.1', port: address.port } : address
 }
 
-/** As people type it: the host of the configuration with the real port; undefined without clients. */
+/**
+ * The bootstrap address to show to users: the configured host with the bound port. Undefined without a client
+ * listener.
+ */
 export function bootstrapText(node: RunningNode, config: StaticConfig): string | undefined {
   const endpoint = clientEndpoint(config)
   const address = endpoint && node.addresses.get(endpoint.name)

@@ -11,7 +11,7 @@ import { CommandError } from './command-error.ts'
 import { propertiesFileOf } from './properties-file.ts'
 import { readSmallFile } from './read-small-file.ts'
 
-/** What commands take from a file of Kafka's client properties. */
+/** The settings that commands read from a Kafka client properties file. */
 export interface CommandConfig {
   readonly security: ClientSecurity
   readonly bootstrap: readonly Address[] | undefined
@@ -19,17 +19,20 @@ export interface CommandConfig {
 }
 
 const CLIENT_ID_BYTES_MAX = 32_767
-/** Other keys of an application's file may need providers that only the application has. */
+/**
+ * Placeholders are resolved only in these keys. Other keys may use config providers that only the user's
+ * application has.
+ */
 const USED_KEY = /^(ssl\.|sasl\.|security\.protocol$|bootstrap\.servers$|client\.id$)/
 
-/** Rejects with `UsageError` or `CommandError`. */
+/** Reads the `--command-config` file. Rejects with `UsageError` or `CommandError`. */
 export async function readCommandConfig(path: string, doors: Doors): Promise<CommandConfig> {
   const { text } = await propertiesFileOf(path)
   const parsed = parseProperties(text)
   if (!parsed.ok) throw new CommandError(`${path}, ${parsed.failure}.`)
   if (text.includes('\0') || text.startsWith('-----BEGIN')) {
     throw new CommandError(
-      `${path} is no properties file: --command-config takes lines like security.protocol=SSL.`,
+      `${path} is not a properties file: --command-config expects lines such as security.protocol=SSL.`,
     )
   }
   try {
@@ -56,7 +59,7 @@ async function commandConfigOf(
   doors: Doors,
 ): Promise<CommandConfig> {
   const textOf = (key: string): string | undefined => given.get(key)?.trim() || undefined
-  // Java's client skips a protocol before an address.
+  // The Java client ignores a protocol prefix such as `SSL://` before an address.
   const servers = textOf('bootstrap.servers')?.replace(/\b\w+:\/\//g, '')
   const clientId = textOf('client.id')
   if (Buffer.byteLength(clientId ?? '') > CLIENT_ID_BYTES_MAX) {

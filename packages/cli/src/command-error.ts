@@ -1,8 +1,8 @@
 import { BrokerError } from '@samsa/base'
 
 /**
- * The command was understood and cannot be done: exit code 1. The message says what, where, and what to
- * do; several complaints are lines of it.
+ * A valid command failed: exit code 1. The message says what failed, where, and what to do, with one line per
+ * failure.
  */
 export class CommandError extends BrokerError {
   override readonly name = 'CommandError'

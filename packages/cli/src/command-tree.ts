@@ -1,28 +1,28 @@
 import type { CommandEntry } from './frame/command.ts'
 import { operatorProcesses } from './operator-processes.ts'
 
-/** Every command, in the order in which help lists them. */
+/** All commands, in the order in which help lists them. */
 export const commands: readonly CommandEntry[] = [
   {
     words: ['dev'],
-    summary: 'a broker for development: one command, nothing to configure',
+    summary: 'start a local broker for development, with no configuration',
     load: async () => (await import('./commands/dev.ts')).devCommand,
   },
   {
     words: ['produce'],
-    summary: 'write records to a topic, one for each line of stdin',
+    summary: 'write records to a topic, one per line of stdin',
     elsewhere: ['topic produce', 'console-producer', 'kafka-console-producer'],
     load: async () => (await import('./commands/produce.ts')).produceCommand,
   },
   {
     words: ['consume'],
-    summary: 'print the records of a topic from its beginning, a line each',
+    summary: "print a topic's records from the beginning, one per line",
     elsewhere: ['topic consume', 'console-consumer', 'kafka-console-consumer'],
     load: async () => (await import('./commands/consume.ts')).consumeCommand,
   },
   {
     words: ['status'],
-    summary: 'one screen: whether a cluster is well, and what is behind',
+    summary: 'show cluster health and consumer lag',
     elsewhere: ['health', 'cluster health'],
     load: async () => (await import('./commands/status.ts')).statusCommand,
   },
@@ -40,18 +40,18 @@ export const commands: readonly CommandEntry[] = [
   },
   {
     words: ['topic', 'create'],
-    summary: 'make topics',
+    summary: 'create topics',
     load: async () => (await import('./commands/topic-create.ts')).topicCreateCommand,
   },
   {
     words: ['topic', 'alter'],
-    summary: 'add partitions to topics, and change their configs',
+    summary: 'add partitions to topics or change their configs',
     elsewhere: ['topic add-partitions', 'topic alter-config'],
     load: async () => (await import('./commands/topic-alter.ts')).topicAlterCommand,
   },
   {
     words: ['topic', 'delete'],
-    summary: 'delete topics with their records',
+    summary: 'delete topics and their records',
     elsewhere: ['topic rm', 'topic remove'],
     load: async () => (await import('./commands/topic-delete.ts')).topicDeleteCommand,
   },
@@ -69,25 +69,25 @@ export const commands: readonly CommandEntry[] = [
   },
   {
     words: ['group', 'describe'],
-    summary: 'show groups with their members, offsets and lag',
+    summary: 'show consumer groups with their members, offsets and lag',
     elsewhere: ['lag', 'group lag', 'group show'],
     load: async () => (await import('./commands/group-describe.ts')).groupDescribeCommand,
   },
   {
     words: ['group', 'reset'],
-    summary: 'move the offsets of a group',
+    summary: 'reset the offsets of a consumer group',
     elsewhere: ['group seek'],
     load: async () => (await import('./commands/group-reset.ts')).groupResetCommand,
   },
   {
     words: ['group', 'delete'],
-    summary: 'delete groups, or their offsets of some topics',
+    summary: 'delete consumer groups, or their offsets for some topics',
     elsewhere: ['group rm', 'group remove', 'group offset-delete'],
     load: async () => (await import('./commands/group-delete.ts')).groupDeleteCommand,
   },
   {
     words: ['config', 'describe'],
-    summary: 'show configs of topics, brokers and groups, and where values come from',
+    summary: 'show configs of topics, brokers and groups, with their sources',
     elsewhere: ['config get'],
     load: async () => (await import('./commands/config-describe.ts')).configDescribeCommand,
   },
@@ -99,45 +99,45 @@ export const commands: readonly CommandEntry[] = [
   },
   {
     words: ['config', 'check'],
-    summary: 'say what a node would start with, and what is wrong with it',
+    summary: "validate a node's configuration and show its effective values",
     load: async () => (await import('./commands/config-check.ts')).configCheckCommand,
   },
   {
     words: ['config', 'explain'],
-    summary: 'say what a configuration key means, takes and does',
+    summary: 'show the meaning, default and valid values of a config key',
     load: async () => (await import('./commands/config-explain.ts')).configExplainCommand,
   },
   {
     words: ['user', 'list'],
-    summary: 'list the users that log in with SCRAM',
+    summary: 'list SCRAM users',
     load: async () => (await import('./commands/user.ts')).userListCommand,
   },
   {
     words: ['user', 'set'],
-    summary: "make a user, or change a user's password",
+    summary: "create a SCRAM user or change a user's password",
     elsewhere: ['user create', 'user add'],
     load: async () => (await import('./commands/user.ts')).userSetCommand,
   },
   {
     words: ['user', 'delete'],
-    summary: 'delete a user',
+    summary: 'delete a SCRAM user',
     elsewhere: ['user remove'],
     load: async () => (await import('./commands/user.ts')).userDeleteCommand,
   },
   {
     words: ['acl', 'list'],
-    summary: 'list who may do what',
+    summary: 'list ACLs',
     load: async () => (await import('./commands/acl.ts')).aclListCommand,
   },
   {
     words: ['acl', 'create'],
-    summary: 'allow or deny operations to a user',
+    summary: 'create ACLs that allow or deny operations',
     elsewhere: ['acl add'],
     load: async () => (await import('./commands/acl.ts')).aclCreateCommand,
   },
   {
     words: ['acl', 'delete'],
-    summary: 'take ACLs back',
+    summary: 'delete ACLs',
     elsewhere: ['acl remove'],
     load: async () => (await import('./commands/acl.ts')).aclDeleteCommand,
   },
@@ -149,12 +149,12 @@ export const commands: readonly CommandEntry[] = [
   },
   {
     words: ['cluster', 'upgrade'],
-    summary: 'raise metadata.version, or the level of another feature',
+    summary: 'raise metadata.version or another feature level',
     load: async () => (await import('./commands/cluster-levels.ts')).clusterUpgradeCommand,
   },
   {
     words: ['cluster', 'downgrade'],
-    summary: 'lower the level of a feature, where no metadata is lost by that',
+    summary: 'lower a feature level, if that loses no metadata',
     load: async () => (await import('./commands/cluster-levels.ts')).clusterDowngradeCommand,
   },
   {
@@ -165,92 +165,95 @@ export const commands: readonly CommandEntry[] = [
   },
   {
     words: ['broker', 'fill'],
-    summary: 'move their share of the partitions to new brokers',
+    summary: 'reassign a fair share of the partitions to new brokers',
     load: async () => (await import('./commands/broker-moves.ts')).brokerFillCommand,
   },
   {
     words: ['broker', 'empty'],
-    summary: 'move all partitions off brokers',
+    summary: 'reassign all partitions of a broker, to decommission it',
     elsewhere: ['broker drain', 'broker decommission'],
     load: async () => (await import('./commands/broker-moves.ts')).brokerEmptyCommand,
   },
   {
     words: ['broker', 'unregister'],
-    summary: 'forget a broker that is empty and stopped',
+    summary: 'unregister a broker that is empty and stopped',
     elsewhere: ['cluster unregister', 'broker remove'],
     load: async () => (await import('./commands/broker-unregister.ts')).brokerUnregisterCommand,
   },
   {
     words: ['controller', 'add'],
-    summary: 'give a controller a vote in the metadata quorum',
+    summary: 'add a voter to the KRaft quorum',
     elsewhere: ['add-controller', 'cluster add-controller'],
     load: async () => (await import('./commands/controller.ts')).controllerAddCommand,
   },
   {
     words: ['controller', 'remove'],
-    summary: "take a controller's vote away",
+    summary: 'remove a voter from the KRaft quorum',
     elsewhere: ['remove-controller', 'cluster remove-controller'],
     load: async () => (await import('./commands/controller.ts')).controllerRemoveCommand,
   },
   {
     words: ['operator', 'install'],
-    summary: 'print or apply what runs the operator on Kubernetes',
+    summary: 'print or apply the manifests that install the Kubernetes operator',
     load: async () => (await import('./commands/operator-install.ts')).operatorInstallCommand,
   },
   {
     words: ['operator', 'render'],
-    summary: "print the objects that Strimzi's manifests become, without a cluster",
+    summary: 'print the Kubernetes objects for Strimzi manifests, offline',
     load: async () => (await import('./commands/operator-render.ts')).operatorRenderCommand,
   },
   ...operatorProcesses,
   {
     words: ['operator', 'start-node'],
-    summary: 'start the node of a pod that the operator has made',
+    summary: 'start the node in a pod that the operator created',
     load: async () => (await import('./commands/operator-start-node.ts')).operatorStartNodeCommand,
   },
   {
     words: ['storage', 'format'],
-    summary: 'prepare the log directories of a new node',
+    summary: 'format the log directories of a new node',
     load: async () => (await import('./commands/storage.ts')).storageFormatCommand,
   },
   {
     words: ['storage', 'info'],
-    summary: 'say what the log directories hold',
+    summary: "show the state of a node's log directories",
     load: async () => (await import('./commands/storage.ts')).storageInfoCommand,
   },
   {
     words: ['storage', 'random-uuid'],
-    summary: 'print an id for a new cluster',
+    summary: 'print a random cluster ID',
     load: async () => (await import('./commands/storage.ts')).storageRandomUuidCommand,
   },
   {
     words: ['dump'],
-    summary: 'print what a file of a log directory holds',
+    summary: 'print the contents of segments, indexes and other log files',
     load: async () => (await import('./commands/dump.ts')).dumpCommand,
   },
   {
     words: ['log', 'verify'],
-    summary: 'check the files of a stopped node, and say what is wrong with them',
+    summary: 'check the log files of a stopped node for corruption',
     load: async () => (await import('./commands/log-verify.ts')).logVerifyCommand,
   },
   {
     words: ['log', 'repair'],
-    summary: 'take out of damaged partitions what cannot be read, and keep the rest',
+    summary: 'remove unreadable batches from corrupt partitions',
     load: async () => (await import('./commands/log-repair.ts')).logRepairCommand,
   },
   {
     words: ['completion'],
-    summary: 'print a script that completes commands in your shell',
+    summary: 'print a shell completion script',
     load: async () => (await import('./commands/completion.ts')).completionCommand,
   },
   {
     words: ['version'],
-    summary: 'print versions: Samsa, the Kafka it speaks, Node',
+    summary: 'print the versions of Samsa, the Kafka protocol and Node.js',
     load: async () => (await import('./commands/version.ts')).versionCommand,
   },
 ]
 
-/** The entry whose words begin `argv`, and what is left; undefined when none does. */
+/**
+ * Finds the command whose words start `argv`, and returns it with the remaining arguments; undefined if there is
+ * none.
+ */
 export function findCommand(
   argv: readonly string[],
 ): { readonly entry: CommandEntry; readonly rest: readonly string[] } | undefined {
@@ -258,7 +261,7 @@ export function findCommand(
   return entry && { entry, rest: argv.slice(entry.words.length) }
 }
 
-/** Commands of several words that begin with this one. */
+/** The subcommands of `word`, such as all `topic …` commands. */
 export function commandGroup(word: string): readonly CommandEntry[] {
   return commands.filter(({ words }) => words.length > 1 && words[0] === word)
 }

@@ -4,8 +4,8 @@ import { loadStaticConfig, type ConfigSources, type StaticConfig } from '@samsa/
 import { CommandError } from './command-error.ts'
 
 /**
- * The checked configuration. Throws `CommandError` with everything that is wrong, a line each; `file`
- * is what `-c` named, for the last line.
+ * Loads and validates the configuration. Throws a `CommandError` with one line per error. `file` is the path given
+ * with `-c`, which the last line mentions.
  */
 export function checkedConfig(sources: ConfigSources, file: string | undefined): StaticConfig {
   const secrets = { environment: process.env, readFile: readSmallFileSync }
@@ -19,12 +19,12 @@ export function checkedConfig(sources: ConfigSources, file: string | undefined):
 }
 
 export function noStartText(file: string): string {
-  return `${file} starts no node as it is; samsa broker start --help shows a file that does.`
+  return `a node cannot start with ${file}; samsa broker start --help shows a minimal working file.`
 }
 
 const KEYS_TOLD_MAX = 12
 
-/** Keys by name; where they are many, families of them: `ssl.* (14 keys)`. */
+/** Formats a list of config keys. A long list is grouped by prefix: `ssl.* (14 keys)`. */
 export function toldKeys(keys: readonly string[]): string {
   if (keys.length <= KEYS_TOLD_MAX) return keys.join(', ')
   const families = Map.groupBy(keys, (key) => key.slice(0, key.indexOf('.') + 1))
@@ -35,8 +35,8 @@ export function toldKeys(keys: readonly string[]): string {
 }
 
 /**
- * As `checkedConfig`, with its warnings logged: one line each for keys that nobody knows, one line in
- * all for keys of Kafka's that this node does not use.
+ * Like `loadConfigOrThrow`, but also logs warnings: one line per unknown key, and one line for all Kafka keys that
+ * have no effect in Samsa.
  */
 export function configOf(
   sources: ConfigSources,
@@ -48,13 +48,13 @@ export function configOf(
     logger.log('warn', message, { key, source })
   }
   const { overrides = [] } = sources
-  // Without a file the properties are ours: only what was added to them is anybody's business.
+  // Without a file the properties are generated, so report only the keys that the user overrode.
   const isTheirs = (key: string): boolean =>
     file !== undefined || overrides.some((override) => override.startsWith(`${key}=`))
   const unusedKeys = config.unusedKeys.filter(isTheirs)
   if (unusedKeys.length > 0) {
     const which = unusedKeys.length === 1 ? 'This key has' : 'These keys have'
-    logger.log('info', `${which} no effect here: ${toldKeys(unusedKeys)}.`)
+    logger.log('info', `${which} no effect in Samsa: ${toldKeys(unusedKeys)}.`)
   }
   return config
 }

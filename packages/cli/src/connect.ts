@@ -5,12 +5,12 @@ import { type GivenBroker, LOCAL_BROKER } from './broker-options.ts'
 import { readCommandConfig } from './command-config.ts'
 import { CommandError } from './command-error.ts'
 
-/** As our clients have them by default. */
+/** These match the client's default timeouts. */
 const CONNECT_MS_MAX = 10_000
 const REQUEST_MS_MAX = 30_000
 const TLS_ALERT = 0x1503
 
-/** What a client of ours needs for administration. */
+/** Builds the options for an admin client. */
 export async function clusterOptionsFor(given: GivenBroker): Promise<ClusterOptions> {
   const { 'command-config': path, timeout } = given
   const doors = createNodeDoors()
@@ -34,8 +34,8 @@ export async function clusterOptionsFor(given: GivenBroker): Promise<ClusterOpti
 }
 
 /**
- * What it takes to read and write records. Rejects with `CommandError` where nobody answers, since clients would
- * go on trying.
+ * Builds the options for a producer or consumer. Rejects with `CommandError` if no broker responds, because those
+ * clients would keep retrying.
  */
 export async function clientOptionsFor(given: GivenBroker): Promise<ProducerOptions> {
   const options = await clusterOptionsFor(given)
@@ -46,7 +46,7 @@ export async function clientOptionsFor(given: GivenBroker): Promise<ProducerOpti
   return { ...options, tools: createBatchTools(loadNodeAccelerators()) }
 }
 
-/** Asked first, so that a wrong address is told at once instead of being tried again. */
+/** Connects once up front, so that a wrong address is reported immediately instead of being retried. */
 async function ensureAnswer(given: GivenBroker, options: ClusterOptions): Promise<void> {
   const client = await import('@samsa/client')
   const admin = new client.Admin(options)
@@ -57,7 +57,7 @@ async function ensureAnswer(given: GivenBroker, options: ClusterOptions): Promis
   }
 }
 
-/** Rejects with `CommandError` where no broker answers, or none lets this client in. */
+/** Connects the admin client. Rejects with `CommandError` if no broker responds or authentication fails. */
 export async function connect(
   admin: Admin,
   given: GivenBroker,
@@ -67,7 +67,9 @@ export async function connect(
   const where = bootstrap.map(addressText).join(', ')
   const path = given['command-config']
   const remedy = (keys: string): string =>
-    path === undefined ? `Give ${keys} with --command-config FILE.` : `Check ${keys} in ${path}.`
+    path === undefined
+      ? `Set ${keys} in a file and pass it with --command-config FILE.`
+      : `Check ${keys} in ${path}.`
   await admin.connect().catch((cause: unknown) => {
     if (cause instanceof BrokerError && cause.code === 'CLIENT_AUTHENTICATION_FAILED') {
       const isTls = cause.cause instanceof BrokerError && cause.cause.code === 'NET_TLS'
@@ -77,7 +79,8 @@ export async function connect(
     if (!isHangUp(cause)) throw unanswered(given, where, cause)
     const kind = security?.tls === undefined ? 'with' : 'without'
     throw new CommandError(
-      `no broker answers at ${where}: it ends the connection, as listeners ${kind} TLS do. ${remedy('security.protocol')}`,
+      `cannot connect to a broker at ${where}: it closed the connection, which suggests a listener ${kind} ` +
+        `TLS. ${remedy('security.protocol')}`,
       { cause },
     )
   })
@@ -85,44 +88,43 @@ export async function connect(
   if (mechanisms.length === 0) return
   const protocol = security?.tls === undefined ? 'SASL_PLAINTEXT' : 'SASL_SSL'
   throw new CommandError(
-    `${where} wants a login with ${protocol} (${mechanisms.join(', ')}). ${remedy('security.protocol, sasl.mechanism and sasl.jaas.config')}`,
+    `${where} requires authentication with ${protocol} (${mechanisms.join(', ')}). ` +
+      `${remedy('security.protocol, sasl.mechanism and sasl.jaas.config')}`,
   )
 }
 
 function isHangUp(error: unknown): boolean {
   if (!(error instanceof BrokerError)) return false
   if (error.cause instanceof BrokerError) return isHangUp(error.cause)
-  // Java sends a TLS alert first, whose head reads as the size of a response.
+  // A Java broker sends a TLS alert before closing, and the client reads the alert's header as a response size.
   const [, sizeBytes] = /a response of (\d+) bytes/.exec(error.message) ?? []
   if (Number(sizeBytes) >>> 16 === TLS_ALERT) return true
   return error.code === 'CLIENT_DISCONNECTED' || error.code === 'NET_RESET'
 }
 
-/** Nobody is there: what to do about it. */
+/** Builds the error for an unreachable broker, with advice. */
 function unanswered(given: GivenBroker, where: string, cause: unknown): CommandError {
-  const remedy = 'Start one with samsa dev, or name another with --bootstrap-server.'
+  const remedy = 'Start one with samsa dev, or specify another with --bootstrap-server.'
   const reason = silenceOf(cause, given.timeout)
   const why = reason === undefined ? '' : `: ${reason}`
-  return new CommandError(`no broker answers at ${where}${why}. ${remedy}`, { cause })
+  return new CommandError(`cannot connect to a broker at ${where}${why}. ${remedy}`, { cause })
 }
 
-/** Undefined where simply nothing listens. */
+/** Describes why connecting failed. Returns undefined if the connection was simply refused. */
 function silenceOf(error: unknown, timeoutMs: number): string | undefined {
   if (!(error instanceof BrokerError)) return undefined
   const { code, message, cause } = error
   if (cause instanceof BrokerError) return silenceOf(cause, timeoutMs)
-  if (/ENOTFOUND|EAI_AGAIN/.test(message)) return 'the name of the host is not known'
+  if (/ENOTFOUND|EAI_AGAIN/.test(message)) return 'unknown host name'
   switch (code) {
     case 'NET_REFUSED':
       return undefined
     case 'CLIENT_BAD_RESPONSE':
-      return 'what listens there does not speak the protocol of Kafka'
+      return 'the server does not speak the Kafka protocol'
     case 'CLIENT_TIMED_OUT':
     case 'NET_TIMED_OUT':
-      // Whoever says --timeout 10 means seconds: what a bare number is has to be seen.
-      return timeoutMs < 1000
-        ? `there was no answer within ${timeoutMs} ms (--timeout)`
-        : 'there was no answer in time'
+      // A user who types `--timeout 10` probably means seconds, so show that a bare number is milliseconds.
+      return timeoutMs < 1000 ? `timed out after ${timeoutMs} ms (--timeout)` : 'timed out'
     default:
       return message.replace(/\.$/, '')
   }

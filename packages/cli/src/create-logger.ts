@@ -5,10 +5,7 @@ import { NodeClock } from '@samsa/base/node'
 
 const STDERR = 2
 
-/**
- * Log lines go to stderr, written in the call: plain text for people on a terminal, JSON (pino) for
- * whatever collects them.
- */
+/** Creates a logger that writes synchronously to stderr: plain text on a terminal, otherwise JSON in pino's format. */
 export function createLogger(level: LogLevel): Logger {
   const options = { clock: new NodeClock(), level }
   if (process.stderr.isTTY) {
@@ -17,7 +14,7 @@ export function createLogger(level: LogLevel): Logger {
   return pinoLogger({ ...options, write: writeAll })
 }
 
-/** A pipe whose reader is slow takes part of a line: the rest follows. */
+/** Retries partial writes, which happen on a pipe with a slow reader. */
 function writeAll(text: string): void {
   const bytes = Buffer.from(text)
   let at = 0

@@ -12,8 +12,8 @@ import { startFailure } from './start-failure.ts'
 import { isNotFound, systemError } from './system-error.ts'
 
 /**
- * Makes a log directory, with those above it, and makes sure that it can be written to. `option` is what
- * names it. Rejects with `CommandError`.
+ * Creates a log directory and its parents, and checks that it is writable. `option` is the option or config key
+ * that set the path. Rejects with `CommandError`.
  */
 export async function makeDataDirectory(path: string, option: string): Promise<void> {
   try {
@@ -24,12 +24,12 @@ export async function makeDataDirectory(path: string, option: string): Promise<v
   }
 }
 
-/** Rejects if `makeDataDirectory` would, as far as that can be seen without writing. */
+/** Rejects if `createDataDirectory` would, as far as that can be determined without writing. */
 export async function checkDataDirectory(path: string, option: string): Promise<void> {
   let existing = resolve(path)
   while (!existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing)
   try {
-    // The slash makes it fail for a file.
+    // The trailing slash makes the check fail for a regular file.
     await access(`${existing}/`, constants.W_OK | constants.X_OK)
   } catch (error) {
     throw unusableDirectory(error, path, option)
@@ -37,12 +37,16 @@ export async function checkDataDirectory(path: string, option: string): Promise<
 }
 
 function unusableDirectory(error: unknown, path: string, option: string): Error {
-  return systemError(error, `cannot keep data in ${path}`, `Choose another folder with ${option}.`)
+  return systemError(
+    error,
+    `cannot store data in ${path}`,
+    `Choose another directory with ${option}.`,
+  )
 }
 
 /**
- * With those above it. Not by `recursive`: where a file system lets nobody make folders (/proc), Node would try for
- * ever.
+ * Creates a directory and its parents. Avoids `recursive`, with which Node loops forever on a file system that
+ * allows no new directories (/proc).
  */
 async function makeFolder(path: string): Promise<void> {
   try {
@@ -55,7 +59,10 @@ async function makeFolder(path: string): Promise<void> {
   }
 }
 
-/** Whether all log directories were formatted: then the node judges them, which can do without some. */
+/**
+ * Whether all log directories are formatted. If so, the node validates them itself and can start without some of
+ * them.
+ */
 export function areFormatted({ logDirs, metadataLogDir }: StaticConfig): boolean {
   return [...logDirs, metadataLogDir].every((path) => existsSync(join(path, 'meta.properties')))
 }
@@ -64,15 +71,15 @@ export interface FormatNewOptions extends Pick<
   FormatStorageOptions,
   'clusterId' | 'config' | 'features' | 'initialQuorum' | 'metadataVersion'
 > {
-  /** The port of `--port`, where the command has it. */
+  /** The value of `--port`, if the command has that option. */
   readonly portOption?: number
-  /** What names a log directory. */
+  /** Returns the option or config key that set a log directory, for error messages. */
   readonly optionOf: (path: string) => string
 }
 
 /**
- * Formats the log directories that are new, once the node that is going to run on them could start: where it
- * could not, nothing is left behind. Rejects with an error in the words of the command line.
+ * Formats new log directories, but only after checking that the node could start, so that a failed start leaves
+ * nothing behind. Rejects with an error that refers to command-line options.
  */
 export async function formatNew(options: FormatNewOptions): Promise<FormattedStorage> {
   const { optionOf, portOption, ...formatting } = options

@@ -5,14 +5,14 @@ import { optionRows, sectionsOf, usageLine, wordRows } from './frame/help.ts'
 export type { Command } from './frame/command.ts'
 export type { Shape } from './frame/shape.ts'
 
-/** A command with all that help has of it, for docs/command-line.md. */
+/** A command with all of its help text, for generating docs/command-line.md. */
 export interface DescribedCommand {
   readonly name: string
   readonly summary: string
-  /** `samsa topic create TOPIC… [options]`. */
+  /** The usage line, such as `samsa topic create TOPIC… [options]`. */
   readonly usage: string
   readonly command: Command
-  /** Names and meanings. */
+  /** Names and descriptions of the positional arguments. */
   readonly words: Rows
   readonly options: readonly { readonly section: string; readonly rows: Rows }[]
 }

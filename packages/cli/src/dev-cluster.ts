@@ -25,14 +25,17 @@ import type { Running } from './run-until-stopped.ts'
 import { startFailure } from './start-failure.ts'
 
 const HOST = 'localhost'
-/** After a restart the node that stopped last leads everything: with Kafka's default, for five minutes. */
+/**
+ * After a restart, the node that stopped last leads every partition. Kafka's default would leave it so for five
+ * minutes.
+ */
 const BALANCE_SOON = 'leader.imbalance.check.interval.seconds=5'
 
 export interface DevClusterOptions {
   readonly brokers: number
-  /** Has a folder for each node. */
+  /** The parent of the nodes' data directories. */
   readonly folder: string
-  /** Of the first node, the others follow; 0 for free ones. */
+  /** The first node's port; the others use the following ports. 0 picks free ports. */
   readonly port: number
   readonly httpPort: number
   readonly overrides: readonly string[]
@@ -40,12 +43,16 @@ export interface DevClusterOptions {
   readonly security: LocalSecurity | undefined
 }
 
-/** Throws `CommandError` where the folder is that of another number of nodes: nothing is begun anew. */
+/**
+ * Throws `CommandError` if the directory has data for a different number of nodes, rather than starting a new
+ * cluster in it.
+ */
 export function checkClusterFolder(folder: string, brokers: number): void {
   const voters = votersKnownIn(folder)
   if (voters > 1) {
     throw new CommandError(
-      `${folder} has the data of one node of ${voters}: start all of them, with --brokers ${voters} and the folder that holds theirs as --data.`,
+      `${folder} holds the data of one node of a ${voters}-node cluster: start all nodes with --brokers ` +
+        `${voters} and the parent directory as --data.`,
     )
   }
   const count = nodesIn(folder)
@@ -53,11 +60,11 @@ export function checkClusterFolder(folder: string, brokers: number): void {
   const has = count === 1 ? 'the data of a single node' : `the data of ${count} nodes`
   const option = count === 1 ? 'without --brokers' : `with --brokers ${count}`
   throw new CommandError(
-    `${folder} has ${has}: start it ${option}, or choose another folder with --data.`,
+    `${folder} holds ${has}: start it ${option}, or choose another directory with --data.`,
   )
 }
 
-/** Several nodes that are a cluster, each in a thread of its own. */
+/** A cluster of several nodes, each in its own worker thread. */
 export class DevCluster implements Running {
   readonly nodes: readonly RunningNode[]
   readonly configs: readonly StaticConfig[]
@@ -69,12 +76,12 @@ export class DevCluster implements Running {
     this.failed = Promise.race(nodes.map(({ failed }) => failed))
   }
 
-  /** Formats folders that are new, and starts all nodes at once. */
+  /** Formats new directories and starts all nodes concurrently. */
   static async start(options: DevClusterOptions, signal: AbortSignal): Promise<DevCluster> {
     const configs = await configsOf(options)
     await formatAll(configs, options)
     const { logger } = options
-    // Where one node cannot start the others would wait for it.
+    // If one node cannot start, abort the others, which would otherwise wait for it.
     const givingUp = new AbortController()
     const either = AbortSignal.any([signal, givingUp.signal])
     const starting = configs.map((config, index) =>
@@ -93,7 +100,7 @@ export class DevCluster implements Running {
     return new DevCluster(nodes, configs)
   }
 
-  /** For clients. */
+  /** The comma-separated client addresses of all nodes. */
   get bootstrap(): string {
     return this.nodes.map((node, at) => bootstrapText(node, this.configs[at]!)).join(',')
   }
@@ -104,7 +111,7 @@ export class DevCluster implements Running {
   }
 }
 
-/** New folders join the cluster of the others. Where a port is in use none is made. */
+/** Formats new directories with the cluster ID of the existing ones. Creates none if a port is in use. */
 async function formatAll(
   configs: readonly StaticConfig[],
   { port }: DevClusterOptions,
@@ -124,7 +131,7 @@ async function formatAll(
 
 async function configsOf(options: DevClusterOptions): Promise<readonly StaticConfig[]> {
   const { brokers, folder, httpPort, logger, overrides, port } = options
-  // The quorum has to know its members' addresses before any of them runs.
+  // The voters' addresses must be known before any of them starts.
   const controllerPorts = await freePorts(HOST, brokers)
   const nodes = controllerPorts.map((controllerPort, index): ClusterNode => ({
     id: index + 1,

@@ -3,16 +3,16 @@ import { describedKeys, type KeyDescription } from '@samsa/broker'
 import { CommandError } from './command-error.ts'
 import { keyText } from './key-text.ts'
 
-/** The key of that name, of each scope that has it; else all that have `word` in their names. */
+/** A config key in each scope that has it or, without an exact match, all keys that contain the search term. */
 export interface FoundKeys {
   readonly keys: readonly KeyDescription[]
   readonly isExact: boolean
 }
 
-/** Those that begin with `word` come first. Throws `CommandError` where there are none. */
+/** Searches config keys by name, with prefix matches first. Throws `CommandError` if nothing matches. */
 export function foundKeys(word: string): FoundKeys {
   const keys = describedKeys()
-  // What is said of one listener is what is said of all.
+  // A listener-specific key has the same description as the general key.
   const name = word.replace(/^listener\.name\.[^.]+\./, '')
   const exact = keys.filter((key) => key.name === name)
   if (exact.length > 0) return { keys: exact, isExact: true }
@@ -24,11 +24,11 @@ export function foundKeys(word: string): FoundKeys {
     name,
     keys.map((key) => key.name),
   )
-  const hint = near === undefined ? 'samsa config explain lists all.' : `did you mean ${near}?`
-  throw new CommandError(`there is no key ${word}: ${hint}`)
+  const hint = near === undefined ? 'samsa config explain lists all keys.' : `did you mean ${near}?`
+  throw new CommandError(`unknown config key ${word}: ${hint}`)
 }
 
-/** Everything there is to say of a key, or a line for each. */
+/** Formats the full description of an exact match, or one line per partial match. */
 export function explained({ keys, isExact }: FoundKeys): string {
   return isExact ? keys.map(keyText).join('\n') : list(keys)
 }
@@ -38,7 +38,7 @@ function list(keys: readonly KeyDescription[]): string {
   return keys
     .map(({ name, scope, meaning, isUsed }) => {
       const first = (meaning.split(/(?<=\.) |[:;] /)[0] ?? '').replace(/\.$/, '')
-      const effect = isUsed ? '' : ' (without effect here)'
+      const effect = isUsed ? '' : ' (no effect in Samsa)'
       return `${name.padEnd(width)}  ${scope.padEnd(14)}  ${first}${effect}\n`
     })
     .join('')

@@ -3,7 +3,7 @@ import { type Fact, jsonText } from '@samsa/log/inspect'
 
 type Value = Fact['fields'][string]
 
-/** `name: value` for all that there is, as kafka-dump-log prints it; records are marked. */
+/** Formats all non-null fields as `name: value`, as kafka-dump-log does. Records are prefixed with `|`. */
 export function factText({ kind, fields }: Fact): string {
   const mark = kind === 'record' ? '| ' : ''
   const parts: string[] = []
@@ -19,7 +19,7 @@ function valueText(value: Value): string {
   return `[${value.map(valueText).join(',')}]`
 }
 
-/** What a record holds must not steer the terminal, nor look like a line of its own. */
+/** Escapes record contents, so that they cannot control the terminal or start a new line. */
 function printable(text: string): string {
   return escapeControls(
     text.replaceAll(/\p{Cc}/gu, (control) => JSON.stringify(control).slice(1, -1)),

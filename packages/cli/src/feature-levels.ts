@@ -3,7 +3,7 @@ import { UsageError } from './frame/usage-error.ts'
 
 export const METADATA_VERSION = 'metadata.version'
 
-/** The levels that `--release-version` and `--feature` name. Throws `UsageError`. */
+/** Parses the feature levels of `--release-version` and `--feature`. Throws `UsageError`. */
 export function levelsOf(
   release: string | undefined,
   features: readonly string[],

@@ -3,21 +3,21 @@ import type { Finding, Remedy } from '@samsa/log/inspect'
 import { nullable, number, object, type Shape, string } from './frame/shape.ts'
 
 const remedies: Readonly<Record<Remedy, string>> = {
-  start: 'the next start puts it right',
-  repair: 'samsa log repair puts it right',
-  restore: 'restore the file from a copy, or from another node',
-  fetch: 'only another replica has what is lost',
+  start: 'the next start fixes this',
+  repair: 'samsa log repair fixes this',
+  restore: 'restore the file from a backup or from another node',
+  fetch: 'the lost data can only come from another replica',
 }
 
-/** A finding for programs. */
+/** The JSON shape of a finding. */
 export const findingShape: Shape<Finding> = object('', {
-  path: string('file or folder', '/var/lib/samsa/orders-0/00000000000000000000.log'),
-  position: nullable(number('byte in the file; null where it is about all of it', 71)),
-  what: string('what is wrong', '71 bytes of a batch with a wrong CRC'),
-  remedy: string('start, repair, restore or fetch: what puts it right', 'repair'),
+  path: string('the file or directory', '/var/lib/samsa/orders-0/00000000000000000000.log'),
+  position: nullable(number('byte position in the file; null if the whole file is affected', 71)),
+  what: string('description of the problem', '71 bytes of a batch with a wrong CRC'),
+  remedy: string('how to fix it: start, repair, restore or fetch', 'repair'),
 }) as Shape<Finding>
 
-/** Where, what, and what to do, in a line. */
+/** Formats a finding as one line: location, problem and fix. */
 export function findingText({ path, position, what, remedy }: Finding, directory: string): string {
   const at = position === null ? '' : `, byte ${position}`
   return `${relative(directory, path)}${at}: ${what}; ${remedies[remedy]}.\n`

@@ -6,8 +6,8 @@ import { levelsOf, METADATA_VERSION } from './feature-levels.ts'
 import { flag, type Option, text, texts, type ValuesOf } from './frame/option.ts'
 import { UsageError } from './frame/usage-error.ts'
 
-/** What a new cluster begins with, as kafka-storage format takes it. */
-// An interface would not count as a record of options.
+/** Options for the initial state of a new cluster, as in `kafka-storage format`. */
+// A type alias, because an interface is not assignable to `OptionMap`.
 export type FormatOptions = {
   readonly standalone: Option<boolean>
   readonly 'initial-controllers': Option<string | undefined>
@@ -18,31 +18,33 @@ export type FormatOptions = {
 }
 
 export const formatOptions: FormatOptions = {
-  standalone: flag({ short: 's', about: 'this controller is the only voter of a new quorum' }),
+  standalone: flag({ short: 's', about: 'make this controller the only voter of a new quorum' }),
   'initial-controllers': text({
     short: 'I',
     value: 'LIST',
-    about: 'the voters of a new quorum, id@host:port:directory each; the same for all nodes',
+    about:
+      'the voters of a new quorum, each as id@host:port:directory; must be the same on all nodes',
   }),
   'no-initial-controllers': flag({
     short: 'N',
-    about: 'the quorum is found at controller.quorum.bootstrap.servers',
+    about: 'discover the quorum through controller.quorum.bootstrap.servers',
   }),
   'release-version': text({
     short: 'r',
     value: 'VERSION',
-    about: 'the release of Kafka whose metadata.version a new cluster has',
-    without: 'the newest',
+    about: 'start a new cluster at the metadata.version of this Kafka release',
+    without: 'the latest',
   }),
   feature: texts({
     short: 'f',
     value: 'NAME=LEVEL',
-    about: 'level of another feature in a new cluster',
+    about: 'start a new cluster at this level of another feature',
   }),
   'add-scram': texts({
     short: 'S',
     value: 'USER',
-    about: "a user of a new cluster: 'SCRAM-SHA-512=[name=alice,password=secret]', one a line",
+    about:
+      "add a SCRAM user to a new cluster, one per line: 'SCRAM-SHA-512=[name=alice,password=secret]'",
     environment: ['SAMSA_ADD_SCRAM'],
   }),
 }
@@ -52,7 +54,7 @@ type Formatting = Pick<
   'features' | 'initialQuorum' | 'metadataVersion' | 'scramUsers'
 >
 
-/** Throws `UsageError`. */
+/** Parses the values of `formatOptions`. Throws `UsageError`. */
 export function formattingOf(given: ValuesOf<FormatOptions>): Formatting {
   const features = levelsOf(given['release-version'], given.feature)
   const metadataVersion = features.get(METADATA_VERSION)
@@ -67,15 +69,18 @@ export function formattingOf(given: ValuesOf<FormatOptions>): Formatting {
   }
 }
 
-/** For a command without `--cluster-id`. Rejects with `CommandError` where a fresh id would keep the node from the others. */
+/**
+ * Called if `--cluster-id` is missing. Rejects with `CommandError` if a random ID would prevent the node from
+ * joining the others.
+ */
 export async function ensureClusterKnown(
   config: StaticConfig,
   { initialQuorum }: Formatting,
 ): Promise<void> {
   if (!(await needsClusterId(config, initialQuorum))) return
   throw new CommandError(
-    `node ${config.nodeId} is new, and one of several. Say with --cluster-id which cluster it is of, the same ` +
-      'for all of them; samsa storage random-uuid prints an id.',
+    `node ${config.nodeId} is not formatted, and a multi-node cluster needs --cluster-id, the same on all ` +
+      'nodes. Generate one with samsa storage random-uuid.',
   )
 }
 
@@ -84,7 +89,7 @@ function quorumOf(given: ValuesOf<FormatOptions>): Formatting['initialQuorum'] {
   const isFound = given['no-initial-controllers']
   if ([given.standalone, isFound, controllers !== undefined].filter(Boolean).length > 1) {
     throw new UsageError(
-      'Only one of --standalone, --initial-controllers and --no-initial-controllers can be meant.',
+      'Specify only one of --standalone, --initial-controllers and --no-initial-controllers.',
     )
   }
   if (given.standalone) return 'standalone'

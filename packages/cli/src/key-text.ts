@@ -15,9 +15,9 @@ const sizes = [
 const unbounded: readonly string[] = ['9223372036854775807', '2147483647']
 const COLUMNS = 96
 
-/** ` (7 days)` behind a number of ms, ` (1 GiB)` behind one of bytes; '' where that says no more. */
+/** A readable suffix such as ` (7 days)` for milliseconds or ` (1 GiB)` for bytes; empty if it would add nothing. */
 function readable(name: string, text: string): string {
-  if (unbounded.includes(text)) return ' (no bound)'
+  if (unbounded.includes(text)) return ' (unlimited)'
   const number = Number(text)
   if (!(number > 0)) return ''
   if (name.endsWith('.ms')) {
@@ -31,7 +31,7 @@ function readable(name: string, text: string): string {
 }
 
 function defaultText({ name, defaultText: text, isRequired }: KeyDescription): string {
-  if (isRequired) return 'none, it has to be set'
+  if (isRequired) return 'none (required)'
   if (text === null) return 'none'
   return text === '' ? 'empty' : `${text}${readable(name, text)}`
 }
@@ -43,18 +43,18 @@ const options = {
   broker: '--broker ID',
 } as const
 
-/** When a change counts, and how it is made. */
+/** Describes when a change to the key takes effect, and the command that changes it. */
 function changeText({ name, scope, update, isStatic, isUsed }: KeyDescription): string {
-  if (update === 'read-only') return 'at the next start'
-  const when = isUsed ? 'at once' : 'while the node runs'
+  if (update === 'read-only') return 'requires a restart'
+  const when = isUsed ? 'immediate' : 'dynamic'
   const prefix = listenerOnlyKeys.includes(name) ? 'listener.name.NAME.' : ''
   const how = `${when}: samsa config alter ${options[scope]} ${prefix}${name}=VALUE`
   if (scope !== 'broker') return how
-  const all = update === 'per-broker' ? '' : ', or --broker-defaults for all'
-  return `${how}${all}${isStatic ? '' : ', and in no file'}`
+  const all = update === 'per-broker' ? '' : ', or --broker-defaults for all brokers'
+  return `${how}${all}${isStatic ? '' : '; cannot be set in server.properties'}`
 }
 
-/** `text` in lines that a terminal does not have to break, each two columns in. */
+/** Wraps `text` for a terminal and indents each line by two spaces. */
 function wrapped(text: string): string {
   const lines = ['']
   for (const word of text.split(' ')) {
@@ -65,18 +65,17 @@ function wrapped(text: string): string {
   return lines.map((line) => `  ${line}\n`).join('')
 }
 
-/** Everything about a key, for people. */
+/** Formats the full description of a config key. */
 export function keyText(key: KeyDescription): string {
   const { name, scope, meaning, type, validValues, behind, isUsed } = key
-  const whose = scope === 'client metrics' ? scope : `${scope}s`
   const rows: [string, string][] = [
     ['type', type],
     ['default', defaultText(key)],
-    ['takes', validValues],
-    ['changes', changeText(key)],
-    ['in use', isUsed ? 'yes' : 'no: accepted, and without effect here'],
+    ['values', validValues],
+    ['update', changeText(key)],
+    ['in use', isUsed ? 'yes' : 'no: accepted, but has no effect in Samsa'],
   ]
-  if (behind.length > 0) rows.splice(2, 0, ['not set', `${behind.join(', else ')} of the broker`])
+  if (behind.length > 0) rows.splice(2, 0, ['fallback', `the broker's ${behind.join(', then ')}`])
   const lines = rows.map(([title, text]) => `  ${title.padEnd(8)} ${text}\n`)
-  return `${name}, of ${whose}\n${wrapped(meaning)}\n${lines.join('')}`
+  return `${name} (${scope} config)\n${wrapped(meaning)}\n${lines.join('')}`
 }

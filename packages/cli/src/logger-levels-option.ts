@@ -6,7 +6,7 @@ import { UsageError } from './frame/usage-error.ts'
 export const loggerLevelsOption: Option<ReadonlyMap<string, LogLevel>> = {
   kind: 'many',
   value: 'NAME=LEVEL',
-  about: 'another level for one logger and those below it, as kafka.controller=debug',
+  about: 'set the level of one logger and its children, such as kafka.controller=debug',
   read: (texts, label) => new Map(texts.map((text) => loggerLevelOf(text, label))),
 }
 
@@ -15,6 +15,6 @@ function loggerLevelOf(text: string, label: string): [string, LogLevel] {
   const level = logLevels.find((one) => text === `${name}=${one}`)
   if (name !== undefined && level !== undefined) return [name, level]
   throw new UsageError(
-    `${label} wants one of ${loggerNames.join(', ')}, then = and one of ${logLevels.join(', ')}, got "${text}".`,
+    `${label} expects NAME=LEVEL, with NAME one of ${loggerNames.join(', ')} and LEVEL one of ${logLevels.join(', ')}, got "${text}".`,
   )
 }

@@ -6,9 +6,9 @@ import { standWhereCalled } from './stand-where-called.ts'
 
 ignoreStraySignals()
 standWhereCalled()
-// What a program exits with that ends before it knows.
+// The exit code if the process ends before the command has finished.
 process.exitCode = ExitCode.failed
-// A bundle is a script, which cannot wait at its top level.
+// The bundle is a CommonJS script, so top-level await is not available.
 void runCommand(process.argv.slice(2), processTerminal()).then((exitCode) => {
   process.exitCode = exitCode
 })

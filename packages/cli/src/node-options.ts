@@ -9,15 +9,16 @@ export const nodeOptions: {
   override: texts({
     short: 'o',
     value: 'K=V',
-    about: "any key of Kafka's server.properties, which counts more than file and environment",
+    about: 'set a server.properties key; overrides the file and the environment',
   }),
   'ready-file': text({
     value: 'FILE',
-    about: 'JSON about the node (pid, listeners, …), written once it answers clients',
+    about:
+      "write the node's pid, listeners and other details to this JSON file once it serves clients",
     completes: 'file',
   }),
 }
 
 export function logLevelOption(fallback: LogLevel): Option<LogLevel> {
-  return oneOf(logLevels, { value: 'LEVEL', about: 'what is told on stderr', fallback })
+  return oneOf(logLevels, { value: 'LEVEL', about: 'minimum level logged to stderr', fallback })
 }

@@ -1,4 +1,4 @@
-/** The entry of a bundle without the broker: an operator that runs it takes a fifth less memory. */
+/** Entry point of the operator bundle. It excludes the broker, which saves an operator a fifth of its memory. */
 import { ExitCode } from './frame/command.ts'
 import { runEntry } from './frame/run-entry.ts'
 import { processTerminal } from './frame/terminal.ts'

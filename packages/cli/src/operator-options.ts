@@ -6,12 +6,12 @@ export const imageOption: { readonly image: Option<string> } = {
   image: valued(
     {
       value: 'IMAGE',
-      about: 'the image of the operator and of the nodes',
+      about: 'container image for the operator and the nodes',
       fallback: `samsa:${SAMSA_VERSION}`,
     },
     (value, label) => {
       if (/^[\w./:@-]+$/.test(value)) return value
-      throw new UsageError(`${label} wants the name of an image, got "${value}".`)
+      throw new UsageError(`${label} expects an image name, got "${value}".`)
     },
   ),
 }
@@ -19,6 +19,6 @@ export const imageOption: { readonly image: Option<string> } = {
 export function namespaceOf(value: string, label: string): string {
   if (/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(value)) return value
   throw new UsageError(
-    `${label} wants a namespace of up to 63 small letters, digits and hyphens, got "${value}".`,
+    `${label} expects a namespace of up to 63 lowercase letters, digits and hyphens, got "${value}".`,
   )
 }

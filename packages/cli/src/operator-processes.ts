@@ -1,6 +1,6 @@
 import type { CommandEntry } from './frame/command.ts'
 
-/** The commands that pods run without a node in them. */
+/** The commands that run in Kubernetes containers without a node. */
 export const operatorProcesses: readonly CommandEntry[] = [
   {
     words: ['operator', 'run'],
@@ -19,7 +19,7 @@ export const operatorProcesses: readonly CommandEntry[] = [
   },
   {
     words: ['operator', 'init-node'],
-    summary: 'find the rack and the address of such a pod',
+    summary: "look up the rack and external address for a node's pod",
     load: async () => (await import('./commands/operator-init-node.ts')).operatorInitNodeCommand,
   },
 ]

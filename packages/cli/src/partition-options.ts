@@ -1,14 +1,14 @@
 import { type Option, texts, type Word, word } from './frame/option.ts'
 
-/** What commands about the files of a stopped node work on. */
+/** The DIR argument of commands that work on a stopped node's files. */
 export const directoryWord: Word<string> = word(
   'DIR',
-  'a directory of log.dirs, or the folder of one partition',
+  'a log directory from log.dirs, or the directory of one partition',
   { completes: 'folder' },
 )
 
 export const partitionOption: Option<readonly string[]> = texts({
   short: 'p',
   value: 'NAME',
-  about: 'only this partition (orders-0)',
+  about: 'check only this partition, such as orders-0',
 })

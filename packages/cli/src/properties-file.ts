@@ -3,17 +3,17 @@ import { readSmallFile } from './read-small-file.ts'
 import { reasonOf } from './system-error.ts'
 import { UsageError } from './frame/usage-error.ts'
 
-/** The file that `-c` or `--command-config` names. */
+/** The file given with `-c` or `--command-config`. */
 export interface PropertiesFile {
   readonly path: string
   readonly text: string
 }
 
-/** Rejects with `UsageError` where it cannot be read. */
+/** Reads a properties file. Rejects with `UsageError` if it cannot be read. */
 export async function propertiesFileOf(path: string): Promise<PropertiesFile> {
   try {
     return { path, text: propertiesTextOf(await readSmallFile(path)) }
   } catch (error) {
-    throw new UsageError(`cannot read ${path}: ${reasonOf(error, 'there is no such file')}.`)
+    throw new UsageError(`cannot read ${path}: ${reasonOf(error, 'no such file')}.`)
   }
 }

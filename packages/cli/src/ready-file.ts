@@ -10,7 +10,7 @@ interface ReadyCluster {
   readonly nodes: readonly RunningNode[]
 }
 
-/** JSON for supervisors and tests about a node that serves: it is there for as long as the node is. */
+/** A JSON file that describes a running node to supervisors and tests. It exists while the node serves clients. */
 export class ReadyFile {
   readonly #path: string
 
@@ -19,8 +19,8 @@ export class ReadyFile {
   }
 
   /**
-   * Takes away what an earlier run left, and makes sure before anything starts that the file can be
-   * written. Rejects with `CommandError`.
+   * Deletes the file of an earlier run and checks, before the node starts, that the path is writable. Rejects with
+   * `CommandError`.
    */
   static async prepare(path: string): Promise<ReadyFile> {
     const file = new ReadyFile(resolve(path))
@@ -28,7 +28,7 @@ export class ReadyFile {
       const folder = dirname(file.#path)
       await access(folder, constants.W_OK)
       if ((await stat(file.#path).catch(() => undefined))?.isDirectory() === true) {
-        throw Object.assign(new Error('it is a folder'), { code: 'EISDIR' })
+        throw Object.assign(new Error('it is a directory'), { code: 'EISDIR' })
       }
     })
     await file.remove()
@@ -36,9 +36,9 @@ export class ReadyFile {
   }
 
   /**
-   * pid, nodeId, clusterId, listeners by name, http where that is on, dataDirs and startupMs (since the
-   * process began); tlsListeners where there are any; of a cluster also bootstrap and nodes.
-   * Written beside and renamed, so that whoever sees the file sees all of it.
+   * Writes pid, nodeId, clusterId, listeners by name, dataDirs and startupMs (since process start), plus http and
+   * tlsListeners if they apply, and bootstrap and nodes for a cluster. Uses a temporary file and a rename, so that
+   * readers never see a partial file.
    */
   async write(
     node: RunningNode,
@@ -70,7 +70,7 @@ export class ReadyFile {
       await task()
     } catch (error) {
       const what = `cannot write the ready file ${this.#path}`
-      throw systemError(error, what, 'Choose another with --ready-file.')
+      throw systemError(error, what, 'Choose another path with --ready-file.')
     }
   }
 }

@@ -14,7 +14,7 @@ function isVersion(word: string): boolean {
   return word === '--version' || word === '-V' || word === '-v'
 }
 
-/** Runs what `argv` asks for and resolves with the exit code: 0 done, 1 failed, 2 not understood. */
+/** Runs the command in `argv` and resolves with the exit code: 0 for success, 1 for failure, 2 for a usage error. */
 export async function runCommand(argv: readonly string[], terminal: Terminal): Promise<number> {
   const [first, ...others] = argv
   if (first === '__complete') {
@@ -32,7 +32,7 @@ export async function runCommand(argv: readonly string[], terminal: Terminal): P
   return runEntry(found.entry, found.rest, terminal)
 }
 
-/** Asked for, help is all there is to do; otherwise a command is missing. */
+/** Prints help. Succeeds if the user requested it; otherwise the command is missing, which is a usage error. */
 function showHelp(terminal: Terminal, text: string, askedWith: string | undefined): number {
   void terminal.print(text)
   return askedWith === undefined ? ExitCode.usage : ExitCode.done
@@ -46,7 +46,7 @@ function withoutCommand(argv: readonly string[], terminal: Terminal): number {
     return showHelp(terminal, overview(group, terminal.columns, first), second)
   }
   if (first.startsWith('-')) {
-    terminal.tell('samsa: the command comes first, its options behind it. See samsa --help.')
+    terminal.tell('samsa: the command must come before its options. See samsa --help.')
     return ExitCode.usage
   }
   const shown = mayContainSecret(argv)
@@ -60,16 +60,16 @@ function withoutCommand(argv: readonly string[], terminal: Terminal): number {
       nearestCommand(first, commands))
   const hint = near === undefined ? '' : ` Did you mean samsa ${near}?`
   const help = isGroup ? `samsa ${first} --help` : 'samsa --help'
-  terminal.tell(`samsa: there is no command "${asked}".${hint} See ${help}.`)
+  terminal.tell(`samsa: unknown command "${asked}".${hint} See ${help}.`)
   return ExitCode.usage
 }
 
-/** What other tools call so, wherever it stands here: `topic consume`. */
+/** Finds the command that other tools call `name`, such as `consume` for `topic consume`. */
 function commandElsewhere(name: string): string | undefined {
   return commands.find(({ elsewhere }) => elsewhere?.includes(name))?.words.join(' ')
 }
 
-/** Of whole commands, first words, and what other tools call them. */
+/** Finds the closest match among full commands, their first words, and the names that other tools use. */
 function nearestCommand(name: string, entries: readonly CommandEntry[]): string | undefined {
   const meant = new Map<string, string>()
   for (const { words, elsewhere = [] } of entries) {

@@ -10,21 +10,21 @@ export interface RunNodeOptions {
   readonly config: StaticConfig
   readonly logger: Logger
   readonly loggerLevels?: ReadonlyMap<string, LogLevel>
-  /** Put in place once the node answers clients, and taken away when it has stopped. */
+  /** Written once the node serves clients, and deleted when it has stopped. */
   readonly readyFile: ReadyFile | undefined
-  /** The port of `--port`, where the command has it: what to change when it is in use. */
+  /** The value of `--port`, if the command has that option. Used for the advice when the port is in use. */
   readonly portOption?: number
-  /** Where the port of `samsa.http.address` is taken the node warns, and does without. */
+  /** If the port of `samsa.http.address` is in use, log a warning and run without HTTP. */
   readonly mayLackHttp?: boolean
-  /** What is left to do before the node counts as ready. */
+  /** Extra setup to run before the node counts as ready. */
   readonly prepare?: (node: RunningNode) => Promise<void> | undefined
-  /** Told once the node has answered its own ApiVersions. */
+  /** Called once the node has responded to an ApiVersions request. */
   onReady(node: RunningNode, startupMs: number): void
-  /** Told after a clean stop. */
+  /** Called after a clean stop. */
   readonly onStopped?: () => void
 }
 
-/** `runUntilStopped` for one node, in this thread. */
+/** Runs one node in this thread with `runUntilStopped`. */
 export function runNode(options: RunNodeOptions): Promise<number> {
   const {
     config,

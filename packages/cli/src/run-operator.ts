@@ -17,15 +17,20 @@ export function operatorProcessOptions(httpPort: number): ProcessOptionMap {
   return {
     kubeconfig: text({
       value: 'FILE',
-      about: 'how Kubernetes is reached',
-      without: "the files of KUBECONFIG, the pod's service account, or ~/.kube/config",
+      about: 'the kubeconfig file to use',
+      without: "$KUBECONFIG, the pod's service account, or ~/.kube/config",
       completes: 'file',
     }),
-    context: text({ value: 'NAME', about: 'of the kubeconfig', without: 'its current one' }),
+    context: text({
+      value: 'NAME',
+      about: 'the kubeconfig context to use',
+      without: 'the current context',
+    }),
     'http-address': valued(
       {
         value: 'HOST:PORT',
-        about: 'where /healthy, /ready and /metrics are served; without HOST on all addresses',
+        about:
+          'address that serves /healthy, /ready and /metrics; omit HOST to listen on all addresses',
         fallback: `:${httpPort}`,
       },
       httpAddressOf,
@@ -33,7 +38,7 @@ export function operatorProcessOptions(httpPort: number): ProcessOptionMap {
     'log-level': valued(
       {
         value: 'LEVEL',
-        about: 'what is told on stderr',
+        about: 'minimum level logged to stderr',
         fallback: 'info',
         environment: ['STRIMZI_LOG_LEVEL'],
       },
@@ -43,7 +48,7 @@ export function operatorProcessOptions(httpPort: number): ProcessOptionMap {
   }
 }
 
-/** Until a signal comes or the lead is lost. Resolves with the exit code. */
+/** Runs an operator until it gets a signal or loses leadership. Resolves with the exit code. */
 export function runOperator(
   options: ValuesOf<ProcessOptionMap>,
   environment: ProcessOptions['environment'],
@@ -62,13 +67,13 @@ export function runOperator(
 function httpAddressOf(value: string, label: string): Address {
   const [, host, port] = /^\[?([^\s/[\]]*?)\]?:(\d{1,5})$/.exec(value) ?? []
   if (host !== undefined && Number(port) <= 65_535) return { host, port: Number(port) }
-  throw new UsageError(`${label} wants HOST:PORT or :PORT, got "${value}".`)
+  throw new UsageError(`${label} expects HOST:PORT or :PORT, got "${value}".`)
 }
 
-/** Strimzi's manifests have log4j's levels: in capitals, and with OFF and ALL. */
+/** Also accepts the log4j levels in Strimzi's manifests: upper case, plus OFF and ALL. */
 function logLevelOf(value: string, label: string): LogLevel {
   const name = value.toLowerCase().replace(/^off$/, 'fatal').replace(/^all$/, 'trace')
   const level = logLevels.find((one) => one === name)
   if (level !== undefined) return level
-  throw new UsageError(`${label} wants one of ${logLevels.join(', ')}, got "${value}".`)
+  throw new UsageError(`${label} expects one of ${logLevels.join(', ')}, got "${value}".`)
 }

@@ -3,45 +3,45 @@ import type { Logger } from '@samsa/base'
 import { ExitCode } from './frame/command.ts'
 import { stopSignals } from './signals.ts'
 
-/** A stop that takes longer is told of. */
+/** A stop that takes longer than this logs a warning. */
 const STOP_MS_MAX = 10_000
-/** For whatever else the process has open once its nodes have stopped. */
+/** After the nodes have stopped, the process exits within this time even if other handles are still open. */
 const REST_MS_MAX = 2000
 
-/** One node, or several that are a cluster. */
+/** A running node, cluster or operator. */
 export interface Running {
-  /** Resolves with the reason when it can serve no longer. */
+  /** Resolves with the error if the service fails and cannot continue. */
   readonly failed: Promise<Error>
   stop(): Promise<void>
 }
 
 export interface RunUntilStoppedOptions<Nodes extends Running> {
   readonly logger: Logger
-  /** What runs, as the log calls it; `node` where absent. */
+  /** What log messages call the service. Defaults to `node`. */
   readonly subject?: string
-  /** Rejects when the signal is aborted: a node may wait long for the others of its cluster. */
+  /** Must reject when the signal is aborted, because a node may wait a long time for the rest of its cluster. */
   readonly start: (signal: AbortSignal) => Promise<Nodes>
   onReady(nodes: Nodes): Promise<void>
-  /** Told after a stop, clean or not. */
+  /** Called after any stop, clean or not. */
   onEnded?(): Promise<void>
-  /** Told after a clean stop. */
+  /** Called after a clean stop. */
   onStopped?(): void
 }
 
 /**
- * Runs until one of `stopSignals` (a clean stop; a second signal exits at once),
- * or until it fails. Resolves with the exit code.
+ * Runs a service until it fails or one of `stopSignals` arrives, and resolves with the exit code. The first signal
+ * stops it cleanly; a second one exits immediately.
  */
 export async function runUntilStopped<Nodes extends Running>(
   options: RunUntilStoppedOptions<Nodes>,
 ): Promise<number> {
   const { logger, subject = 'node' } = options
-  // Whoever read what it says may go (`| head`): it serves on.
+  // Keep serving if the reader of stdout closes the pipe (`| head`).
   process.stdout.on('error', () => {})
   const signal = nextSignal()
   const nodes = await startedUnless(signal, options)
   if (nodes === undefined) {
-    logger.log('info', 'stopped before it was ready')
+    logger.log('info', 'stopped before becoming ready')
     return ExitCode.done
   }
   try {
@@ -52,7 +52,7 @@ export async function runUntilStopped<Nodes extends Running>(
   }
   const ended = await Promise.race([signal, nodes.failed])
   if (ended instanceof Error) {
-    logger.log('fatal', `the ${subject} has failed and stops`, { error: ended.message })
+    logger.log('fatal', `${subject} failed; stopping`, { error: ended.message })
   } else {
     logger.log('info', 'stopping', { signal: ended })
   }
@@ -64,7 +64,7 @@ export async function runUntilStopped<Nodes extends Running>(
   return ExitCode.done
 }
 
-/** Undefined where the signal came first. */
+/** Starts the service. Returns undefined if the signal arrives first. */
 async function startedUnless<Nodes extends Running>(
   signal: Promise<NodeJS.Signals>,
   { start }: RunUntilStoppedOptions<Nodes>,
@@ -79,11 +79,14 @@ async function startedUnless<Nodes extends Running>(
   }
 }
 
-/** Afterwards nothing holds the process for long, be it a tool that `NODE_OPTIONS` has brought in. */
+/**
+ * Stops the service and warns if that is slow. Then forces an exit, in case a tool loaded through `NODE_OPTIONS`
+ * keeps the process alive.
+ */
 async function stopAloud(nodes: Running, logger: Logger): Promise<void> {
   const tell = (): void => {
     const open = process.getActiveResourcesInfo().join(', ')
-    logger.log('warn', 'still stopping; another signal ends the process at once', { open })
+    logger.log('warn', 'still stopping; send another signal to exit immediately', { open })
   }
   const timer = setTimeout(tell, STOP_MS_MAX)
   await nodes.stop()
@@ -91,7 +94,7 @@ async function stopAloud(nodes: Running, logger: Logger): Promise<void> {
   setTimeout(() => process.exit(), REST_MS_MAX).unref()
 }
 
-/** The first signal as a value; from then on the next one ends the process at once, as a crash would. */
+/** Resolves with the first stop signal. A second signal exits the process immediately, like a crash. */
 function nextSignal(): Promise<NodeJS.Signals> {
   return new Promise((resolve) => {
     let isStopping = false

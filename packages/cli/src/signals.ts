@@ -1,8 +1,8 @@
 import { isatty } from 'node:tty'
 
 /**
- * Whether SIGHUP means that the user's terminal has closed. Node resets the ignored signal that `nohup` passes on,
- * so the redirected streams are the only trace of it. On macOS and BSD `nohup` leaves stdin alone.
+ * Whether SIGHUP means that the user's terminal has closed. Node resets the ignored SIGHUP that `nohup` passes on,
+ * so redirected streams are the only sign of `nohup`. On macOS and BSD, `nohup` does not redirect stdin.
  */
 function isOnTerminal(): boolean {
   if (process.platform === 'win32') return true

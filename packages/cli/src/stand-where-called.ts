@@ -1,11 +1,11 @@
 import { join } from 'node:path'
 
-/** Scripts of the workspace behind which people type words of their own. */
+/** The workspace scripts to which users pass their own arguments. */
 const scripts: readonly string[] = ['start', 'samsa']
 
 /**
- * `pnpm start --data ./mydata` in a folder of the workspace runs at its root: paths that people type are
- * relative to where they stand. A script of somebody else's package is its own business.
+ * Changes to the directory where the user ran pnpm. pnpm runs `pnpm start --data ./mydata` at the workspace root,
+ * but the user means a path relative to their own directory. Scripts of other packages are not affected.
  */
 export function standWhereCalled(): void {
   const { INIT_CWD: folder, npm_lifecycle_event: script = '' } = process.env

@@ -7,21 +7,24 @@ import { foreignHost, startFailure } from './start-failure.ts'
 export interface StartProblem {
   readonly key: string
   readonly message: string
-  /** Another machine or user may not have the problem: a host that is not this one, a missing permission. */
+  /**
+   * Whether the problem is specific to this machine or user, such as a foreign host address or a missing
+   * permission.
+   */
   readonly isLocal: boolean
 }
 
 /**
- * What `samsa broker start --format` would reject on this machine. Writes nothing, and leaves the configured ports
- * alone: the node may be running.
+ * Finds what `samsa broker start --format` would reject on this machine. Writes nothing and does not bind the
+ * configured ports, because the node may be running.
  */
 export async function findStartProblems(config: StaticConfig): Promise<StartProblem[]> {
   return [...(await findDirectoryProblems(config)), ...(await findListenerProblems(config))]
 }
 
-/** Formats up to the step before the first write. */
+/** Runs the formatter and aborts it just before its first write. */
 async function findDirectoryProblems(config: StaticConfig): Promise<StartProblem[]> {
-  const dryRunEnd = new Error('the dry run has ended')
+  const dryRunEnd = new Error('end of dry run')
   const prepare = async (paths: readonly string[]): Promise<void> => {
     for (const path of paths) await checkDataDirectory(path, 'log.dirs')
     throw dryRunEnd

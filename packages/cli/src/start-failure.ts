@@ -3,8 +3,8 @@ import type { StaticConfig } from '@samsa/broker'
 import { CommandError } from './command-error.ts'
 
 /**
- * A failed start in the words of the command line, which knows where a value came from and how to give
- * another; other errors as they are.
+ * Rewrites a start error to name the command-line option that caused it and how to change it. Other errors are
+ * returned unchanged.
  */
 export function startFailure(
   error: unknown,
@@ -18,18 +18,18 @@ export function startFailure(
     if (endpoint === undefined) return error
     const { host, port } = endpoint
     const where = `port ${port} on ${host === '' ? 'all addresses' : host}`
-    const other = port === portOption ? 'another with --port' : 'another port in listeners'
+    const other = port === portOption ? 'another one with --port' : 'another port in listeners'
     if (error.code === 'NET_PERMISSION') {
-      const message = `${where} is kept for the system's own services: choose ${other}.`
+      const message = `${where} is a privileged port: choose ${other}.`
       return new CommandError(message, { cause: error })
     }
     if (error.code !== 'NET_ADDRESS_IN_USE') return foreignHost(error, endpoint)
-    const message = `${where} is in use: stop the other program, or choose ${other}.`
+    const message = `${where} is already in use: stop the other program, or choose ${other}.`
     return new CommandError(message, { cause: error })
   }
   if (error instanceof BrokerError && error.code === 'LOG_DIRECTORY_UNFORMATTED') {
     const [path] = error.message.split(' is not formatted. ')
-    const message = `${path} is not formatted. Add --format, which formats new log directories first.`
+    const message = `${path} is not formatted. Add --format to format new log directories before starting.`
     return new CommandError(message, { cause: error })
   }
   if (error instanceof BrokerError && error.code === 'METADATA_PLACE' && portOption !== undefined) {
@@ -46,21 +46,28 @@ export function startFailure(
     const asker = portOption === undefined ? '--cluster-id' : 'the other nodes'
     const ofCluster = isAskedFor ? asker : `${config.metadataLogDir}/meta.properties`
     const from = isNode ? 'node.id' : ofCluster
-    return new CommandError(`${error.message} The other id is that of ${from}.`, { cause: error })
+    return new CommandError(`${error.message} The expected ID comes from ${from}.`, {
+      cause: error,
+    })
   }
   return error
 }
 
-/** Most often the address under which clients reach the node, which only a router or a proxy has. */
+/**
+ * Explains a listener host that is not local. Usually it is the address that clients use, which belongs to a router
+ * or proxy.
+ */
 export function foreignHost(
   error: NetError,
   { host, name, port }: StaticConfig['listeners'][number],
 ): Error {
   const isUnknown = error.message.includes('getaddrinfo')
   if (!isUnknown && error.code !== 'NET_ADDRESS_NOT_AVAILABLE') return error
-  const what = isUnknown ? 'is no name that this machine knows' : 'is no address of this machine'
+  const what = isUnknown
+    ? 'cannot be resolved on this machine'
+    : 'is not an address of this machine'
   return new CommandError(
-    `${host} ${what}: listen on all of its addresses, listeners=${name}://:${port}, and tell clients ${host} in ` +
+    `${host} ${what}: listen on all addresses with listeners=${name}://:${port}, and put ${host} in ` +
       'advertised.listeners.',
     { cause: error },
   )

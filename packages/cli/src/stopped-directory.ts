@@ -2,15 +2,15 @@ import { type Disk, type DirectoryLock, DiskError } from '@samsa/base'
 import { type FoundPartitions, partitionsIn } from '@samsa/log/inspect'
 import { CommandError } from './command-error.ts'
 
-/** A log directory that no node can start on until `release`. */
+/** A locked log directory. No node can start on it until `release` is called. */
 export interface StoppedDirectory {
   readonly partitions: FoundPartitions
   release(): Promise<void>
 }
 
 /**
- * Finds the partitions of DIR, a log directory or one partition's folder, and locks the directory. Who
- * only reads makes no lock file where there is none: no node has run there then.
+ * Finds the partitions in `path`, a log directory or one partition's directory, and locks the log directory. A
+ * read-only caller does not create a missing lock file: without one, no node has run there.
  */
 export async function lockStopped(
   disk: Disk,
@@ -19,8 +19,8 @@ export async function lockStopped(
 ): Promise<StoppedDirectory> {
   const partitions = await partitionsIn(disk, path)
   if (partitions === undefined) {
-    const remedy = 'Name a directory of log.dirs, or the folder of one partition'
-    throw new CommandError(`there are no partitions in ${path}. ${remedy}.`)
+    const remedy = 'Specify a log directory from log.dirs, or the directory of one partition'
+    throw new CommandError(`no partitions found in ${path}. ${remedy}.`)
   }
   const lock = await lockOf(disk, partitions.directory, isToBeWritten)
   return { partitions, release: async () => lock?.release() }
@@ -37,7 +37,7 @@ async function lockOf(
     return await disk.lockDirectory(directory)
   } catch (error) {
     if (!(error instanceof DiskError)) throw error
-    // Whoever may not write there cannot take the lock, and can read all the same.
+    // A user without write permission cannot take the lock, but can still read.
     if (!isToBeWritten && error.code === 'DISK_PERMISSION') return undefined
     if (error.code !== 'DISK_LOCKED') throw error
     const message = error.message.replace(/ Stop it, or .*$/, ' Stop it first.')
@@ -45,14 +45,14 @@ async function lockOf(
   }
 }
 
-/** Those of `--partition`, or all; one that is not there is an error. */
+/** Narrows the partitions to those of `--partition`, if given. Throws `CommandError` for one that does not exist. */
 export function chosenPartitions(
   { directory, names, isAll }: FoundPartitions,
   chosen: readonly string[],
 ): FoundPartitions {
   const missing = chosen.find((name) => !names.includes(name))
   if (missing !== undefined) {
-    throw new CommandError(`there is no partition ${missing} in ${directory}.`)
+    throw new CommandError(`partition ${missing} does not exist in ${directory}.`)
   }
   return {
     directory,

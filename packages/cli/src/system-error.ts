@@ -1,26 +1,26 @@
 import { CommandError } from './command-error.ts'
 
-/** Windows has no numbers for users. */
+/** Windows has no numeric user IDs. */
 const user = process.getuid === undefined ? 'this user' : `user ${process.getuid()}`
 
-/** What keeps a folder or a file from being used, by the system's name for it. */
+/** Readable reasons for file system errors, by errno name. */
 const reasons: ReadonlyMap<string, string> = new Map([
-  ['EACCES', `${user} has no permission`],
-  ['EPERM', `${user} has no permission`],
+  ['EACCES', `permission denied for ${user}`],
+  ['EPERM', `permission denied for ${user}`],
   ['EROFS', 'the file system is read-only'],
-  ['EEXIST', 'there is a file of that name, not a folder'],
-  ['ENOTDIR', 'a part of the path is a file, not a folder'],
-  ['EISDIR', 'there is a folder of that name'],
+  ['EEXIST', 'it is a file, not a directory'],
+  ['ENOTDIR', 'a component of the path is a file, not a directory'],
+  ['EISDIR', 'it is a directory'],
   ['ENOSPC', 'the disk is full'],
 ])
 
-/** `what` is what was tried, with its path; `remedy` what the reader can do about it. */
+/** Wraps a file system error. `what` is the failed action with its path, and `remedy` is advice for the user. */
 export function systemError(error: unknown, what: string, remedy: string): CommandError {
-  const reason = reasonOf(error, 'its folder does not exist')
+  const reason = reasonOf(error, 'its directory does not exist')
   return new CommandError(`${what}: ${reason}. ${remedy}`, { cause: error })
 }
 
-/** `missing` is what ENOENT means where it came up. */
+/** A readable reason for a file system error. `missing` is the text to use for ENOENT. */
 export function reasonOf(error: unknown, missing: string): string {
   const { code = '', message } = error as NodeJS.ErrnoException
   return code === 'ENOENT' ? missing : (reasons.get(code) ?? message)

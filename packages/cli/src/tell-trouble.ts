@@ -1,13 +1,13 @@
 import type { Trouble } from '@samsa/client'
 
-/** A broker that is busy, or a leader that is elected, may take a moment: that nobody needs to hear of. */
+/** Shorter stalls, such as a busy broker or a leader election, are normal and not reported. */
 const PATIENCE_MS = 3000
-/** What goes on unchanged is told again after this long. */
+/** An unchanged stall is reported again after this long. */
 const REPEAT_MS = 10_000
 const ADVERTISED =
-  ' The cluster gives out this address (advertised.listeners), and this machine does not reach it.'
+  ' The cluster advertises this address (advertised.listeners), but it is unreachable from this machine.'
 
-/** Tells what the client tries in vain: once, and now and then while it lasts. */
+/** Creates a callback that reports a stalled client operation once, and then periodically while it lasts. */
 export function troubleTeller(tell: (line: string) => void): (trouble: Trouble) => void {
   let told = ''
   let toldForMs = 0
@@ -20,14 +20,15 @@ export function troubleTeller(tell: (line: string) => void): (trouble: Trouble) 
     told = reason
     toldForMs = forMs
     const what = reason.startsWith(operation) ? reason : `${operation}: ${reason}`
-    // A first broker has answered, so it is another one that has an address of another network.
+    // The bootstrap broker has responded, so these errors mean that another broker advertises an unreachable
+    // address.
     const isElsewhere = /ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH/.test(reason)
     const seconds = Math.round(forMs / 1000)
-    tell(`${what}${isElsewhere ? ADVERTISED : ''} Tried for ${seconds} s, trying on.`)
+    tell(`${what}${isElsewhere ? ADVERTISED : ''} Still retrying after ${seconds} s.`)
   }
 }
 
-/** A sentence with the address. */
+/** Describes a stall in one sentence that includes the broker's address. */
 export function reasonOf({ error, brokers }: Trouble): string {
-  return error?.message ?? `no answer from ${brokers.join(', ')}.`
+  return error?.message ?? `no response from ${brokers.join(', ')}.`
 }

@@ -1,4 +1,4 @@
 export const SAMSA_VERSION = '0.1.0'
 
-/** The Apache Kafka release whose protocol, files and behaviour are followed. */
+/** The Apache Kafka release whose protocol, file formats and behaviour Samsa follows. */
 export const KAFKA_VERSION = '4.3.1'

@@ -1,4 +1,4 @@
-/** The commands that ask a cluster, in this process, against one node. */
+/** The admin commands, run in this process against one node. */
 import { writeFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -53,7 +53,7 @@ function samsa(line: string, answers?: readonly string[]): Promise<Ended> {
   return run(line.split(' '), environment, answers)
 }
 
-/** What `-o json` prints, which has to have its documented shape. */
+/** Runs a command with `-o json`, and checks the output against its documented shape. */
 async function json(line: string): Promise<unknown> {
   const { code, stdout, stderr } = await samsa(`${line} -o json`)
   expect([code, stderr]).toEqual([0, ''])
@@ -71,12 +71,12 @@ async function produce(topic: string, count: number): Promise<void> {
   await producer.close()
 }
 
-test('topics are made, listed, described, altered and deleted', async () => {
+test('topics are created, listed, described, altered and deleted', async () => {
   expect(await samsa('topic create orders payments -p 2 --config retention.ms=60000')).toEqual({
     code: 0,
     stdout:
-      'Made topic orders with 2 partitions of 1 replica each.\n' +
-      'Made topic payments with 2 partitions of 1 replica each.\n',
+      'Created topic orders with 2 partitions and replication factor 1.\n' +
+      'Created topic payments with 2 partitions and replication factor 1.\n',
     stderr: '',
   })
   await produce('orders', 3)
@@ -101,7 +101,7 @@ test('topics are made, listed, described, altered and deleted', async () => {
   const change =
     'topic alter orders -p 4 -c cleanup.policy=compact,delete --delete-config retention.ms'
   expect((await samsa(change)).stdout).toBe(
-    'orders: 4 partitions, before 2.\norders: cleanup.policy=compact,delete, retention.ms not set.\n',
+    'orders: 4 partitions, previously 2.\norders: cleanup.policy=compact,delete, retention.ms unset.\n',
   )
   expect(await json('topic describe orders')).toMatchObject([{ setConfigs: ['cleanup.policy'] }])
 
@@ -112,37 +112,40 @@ test('topics are made, listed, described, altered and deleted', async () => {
     code: 1,
     stdout: '',
     stderr:
-      'Delete orders (4 partitions, 3 records)? [y/N] samsa topic delete: nothing was changed.\n',
+      'Delete orders (4 partitions, 3 records)? [y/N] samsa topic delete: cancelled; nothing was changed.\n',
   })
   expect((await samsa('topic delete orders', ['y'])).stdout).toBe('Deleted topic orders.\n')
   expect((await samsa('topic delete payments')).stdout).toBe('Deleted topic payments.\n')
   expect(await samsa('topic list')).toEqual({
     code: 0,
     stdout: '',
-    stderr: 'There are no topics.\n',
+    stderr: 'No topics found.\n',
   })
 })
 
-test('a topic that cannot be had is told by name, with what to do, and the others are done', async () => {
+test('a failing topic is reported by name with advice, and the other topics are still processed', async () => {
   await samsa('topic create taken')
   const { code, stdout, stderr } = await samsa('topic create taken fresh')
-  expect([code, stdout]).toEqual([1, 'Made topic fresh with 1 partition of 1 replica each.\n'])
+  expect([code, stdout]).toEqual([
+    1,
+    'Created topic fresh with 1 partition and replication factor 1.\n',
+  ])
   expect(stderr).toBe(
-    "samsa topic create: cannot make topic taken: Topic 'taken' already exists " +
-      '(TOPIC_ALREADY_EXISTS). --if-not-exists leaves it as it is.\n',
+    "samsa topic create: cannot create topic taken: Topic 'taken' already exists " +
+      '(TOPIC_ALREADY_EXISTS). Use --if-not-exists to skip existing topics.\n',
   )
   expect((await samsa('topic create taken --if-not-exists')).code).toBe(0)
   expect(await samsa('topic describe frsh')).toEqual({
     code: 1,
     stdout: '',
     stderr:
-      'samsa topic describe: there is no topic frsh (UNKNOWN_TOPIC_OR_PARTITION): did you mean fresh?\n',
+      'samsa topic describe: topic frsh does not exist (UNKNOWN_TOPIC_OR_PARTITION): did you mean fresh?\n',
   })
   expect((await samsa('topic delete frsh --if-exists')).code).toBe(0)
   await samsa('topic delete taken fresh')
 })
 
-test('a group is shown with its lag, and its offsets are moved and deleted once it is empty', async () => {
+test('a group is shown with its lag, and its offsets can be reset and deleted once it is empty', async () => {
   await samsa('topic create read -p 2')
   await produce('read', 5)
   const consumer = new Consumer({ ...client, groupId: 'readers', offsetReset: 'earliest' })
@@ -159,8 +162,8 @@ test('a group is shown with its lag, and its offsets are moved and deleted once 
   expect(stdout).toMatch(new RegExp(`^read +0 +2 +5 +3 +${members[0]?.memberId}$`, 'm'))
   expect(stdout).toMatch(/^read +1 +- +0 +- /m)
   expect((await samsa('group reset readers --to-latest --execute')).stderr).toBe(
-    'samsa group reset: Reset of readers: The group has members (NON_EMPTY_GROUP). Stop its members ' +
-      'first; samsa group describe GROUP shows them.\n',
+    'samsa group reset: Offset reset for group readers: The group has members (NON_EMPTY_GROUP). ' +
+      "Stop the group's members first; samsa group describe GROUP shows them.\n",
   )
 
   await consumer.close()
@@ -168,7 +171,7 @@ test('a group is shown with its lag, and its offsets are moved and deleted once 
   expect(await samsa('group reset readers --to-earliest')).toEqual({
     code: 0,
     stdout: plan,
-    stderr: 'Nothing was changed: --execute does it.\n',
+    stderr: 'Nothing was changed: use --execute to apply the reset.\n',
   })
   expect((await samsa('group reset readers --to-earliest', ['no'])).code).toBe(1)
   expect(await json('group list')).toMatchObject([{ lag: 3 }])
@@ -181,11 +184,11 @@ test('a group is shown with its lag, and its offsets are moved and deleted once 
   expect((await samsa('group delete readers')).stdout).toBe(
     'Deleted group readers with 0 offsets.\n',
   )
-  expect((await samsa('group list')).stderr).toBe('There are no groups.\n')
+  expect((await samsa('group list')).stderr).toBe('No groups found.\n')
   await samsa('topic delete read')
 })
 
-test('a plan of offsets moves only the topics that are named, and an empty one is refused', async () => {
+test('--from-file resets only the selected topics, and a file without matching offsets is rejected', async () => {
   expect((await samsa('topic create read other read')).code).toBe(0)
   await produce('read', 3)
   await produce('other', 3)
@@ -199,7 +202,7 @@ test('a plan of offsets moves only the topics that are named, and an empty one i
   ).toContain('plan.csv has no offsets for planned in gone.')
   expect(await samsa('group reset planned -t read:0-1 --to-latest')).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('or some of its partitions (orders:0,2), got "read:0-1".'),
+    stderr: expect.stringContaining('optionally with partitions (orders:0,2), got "read:0-1".'),
   })
   writeFileSync('empty.csv', '')
   expect(await samsa('group reset planned --from-file empty.csv --execute')).toMatchObject({
@@ -210,23 +213,23 @@ test('a plan of offsets moves only the topics that are named, and an empty one i
   await samsa('topic delete read other')
 })
 
-test('groups are listed by states that there are', async () => {
+test('group list filters by state and rejects unknown states', async () => {
   expect((await samsa('group list --state stable')).stderr).toBe(
-    'There are no groups in state Stable.\n',
+    'No groups found in state Stable.\n',
   )
   expect(await samsa('group list --state idle')).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('--state wants one of Stable, Empty, '),
+    stderr: expect.stringContaining('--state expects one of Stable, Empty, '),
   })
 })
 
-test('configs are set, shown with where they come from, and taken back', async () => {
+test('configs are set, described with their source, and deleted', async () => {
   await samsa('topic create kept')
   expect((await samsa('config alter --topic kept retention.ms=1000')).stdout).toBe(
     'topic kept: retention.ms=1000.\n',
   )
   expect((await samsa('config describe --topic kept')).stdout).toMatch(
-    /^topic kept\nKEY +VALUE +FROM\n(min.+\n)?retention\.ms +1000 +set for the topic\n\d+ other keys with defaults/,
+    /^topic kept\nKEY +VALUE +SOURCE\n(min.+\n)?retention\.ms +1000 +set for the topic\n\d+ other keys at the default value/,
   )
   expect((await samsa('config describe --topic kept retention.ms segment.ms')).stdout).toContain(
     'segment.ms    604800000  default\n',
@@ -236,29 +239,33 @@ test('configs are set, shown with where they come from, and taken back', async (
   expect(configs).toContainEqual({
     ...{ name: 'retention.ms', value: '604800000', source: 'DEFAULT_CONFIG', isReadOnly: false },
   })
-  expect((await samsa('config describe --topic kept foo')).stderr).toContain('there is no key foo')
+  expect((await samsa('config describe --topic kept foo')).stderr).toContain(
+    'unknown config key foo',
+  )
   for (const command of ['config alter --topic kept', 'topic alter kept']) {
     expect(await samsa(`${command} --delete-config segment.ms,retention.mss`)).toMatchObject({
       code: 1,
       stdout: '',
-      stderr: expect.stringContaining('there is no key retention.mss. Did you mean retention.ms?'),
+      stderr: expect.stringContaining(
+        'unknown config key retention.mss. Did you mean retention.ms?',
+      ),
     })
   }
-  // Of a cluster with eligible leader replicas it is always set.
+  // With eligible leader replicas enabled, the cluster-wide min.insync.replicas is always set.
   expect((await samsa('config describe --broker-defaults')).stdout).toMatch(
-    /^all brokers\nKEY +VALUE +FROM\nmin\.insync\.replicas +1 +set for all brokers\n$/,
+    /^all brokers\nKEY +VALUE +SOURCE\nmin\.insync\.replicas +1 +set for all brokers\n$/,
   )
   expect((await samsa('config describe')).code).toBe(2)
   await samsa('topic delete kept')
 })
 
-test('the status is one screen, and tells who lags', async () => {
+test('status fits on one screen and lists lagging groups', async () => {
   await samsa('topic create late')
   await produce('late', 2)
   await samsa('group reset sleepers --topic late --to-earliest --execute')
   const { code, stdout } = await samsa('status')
   expect([code, stdout.split('\n').length]).toEqual([0, 12])
-  expect(stdout).toMatch(/^status +well\n/)
+  expect(stdout).toMatch(/^status +healthy\n/)
   expect(stdout).toMatch(/^sleepers +Empty +2$/m)
   expect(await json('status')).toMatchObject({ isWell: true, groups: [{ lag: 2 }] })
   await samsa('group delete sleepers')
@@ -280,35 +287,37 @@ test('users are set, listed and deleted', async () => {
     })),
   )
   expect((await samsa('user delete alice')).stdout).toBe('Deleted user alice.\n')
-  expect((await samsa('user delete alice')).stderr).toContain('there is no user alice')
+  expect((await samsa('user delete alice')).stderr).toContain('user alice does not exist')
 })
 
-test('ACLs are created, listed and deleted by the same words', async () => {
+test('ACLs are created, listed and deleted with the same arguments', async () => {
   const on = '--topic shop. --prefixed --deny --host 10.0.0.7'
   expect(await json(`acl create carol read,Describe-Configs ${on}`)).toHaveLength(2)
   expect((await samsa(`acl delete User:carol read ${on}`)).stdout).toBe(
     'Deleted: User:carol may not read topic shop.… from 10.0.0.7\n',
   )
   expect(await json('acl list carol')).toMatchObject([{ operation: 'describeConfigs' }])
-  expect((await samsa(`acl delete carol read ${on}`)).stderr).toContain('there is no ACL')
+  expect((await samsa(`acl delete carol read ${on}`)).stderr).toContain(
+    'does not exist. samsa acl list',
+  )
 })
 
 test.each([
-  ['read', 'Say on what'],
-  ['write --group billing', 'A group has no operation "write"'],
+  ['read', 'Specify a resource'],
+  ['write --group billing', 'Invalid operation "write" for a group'],
   ['read --topic shop.*', '--prefixed'],
-  ['read --topic orders --host localhost', '--host wants an address'],
+  ['read --topic orders --host localhost', '--host expects an IP address'],
   ['read --topic orders --host ::1', '0:0:0:0:0:0:0:1'],
-])('an ACL that would decide nothing is refused: %s', async (words, reason) => {
+])('an ACL that could never match is rejected: %s', async (words, reason) => {
   expect((await samsa(`acl create carol ${words}`)).stderr).toContain(reason)
 })
 
-/** Examples in which a shell has no part; those of produce and consume are on a page whose commands are run. */
+/** The help examples that need no shell. Those of produce and consume are run as part of a documentation page. */
 const examples = (await describedCommands())
   .filter(({ name }) => /^(topic|group|config|acl|cluster|status)\b/.test(name))
   .flatMap(({ command }) => command.examples ?? [])
 
-test('every example of help does what it says', async () => {
+test('every help example succeeds', async () => {
   writeFileSync('server.properties', loneNodeProperties({ logDir: 'data', host: '', port: 0 }))
   const failed: Ended[] = []
   for (const { line } of examples) {
@@ -325,7 +334,7 @@ test('every example of help does what it says', async () => {
   await samsa('topic delete orders test-1')
 })
 
-test('the cluster tells its brokers, controllers and features', async () => {
+test('cluster info shows brokers, controllers and features', async () => {
   const { stdout } = await samsa('cluster info')
   expect(stdout).toContain('controller  node 1, epoch 1\n')
   expect(stdout).toContain(environment['SAMSA_BOOTSTRAP_SERVERS'])
@@ -340,6 +349,6 @@ test.each([
   ['user:alice', 'User:alice'],
   ['Group:ops', 'Group:ops'],
   ['CN=a:b', 'User:CN=a:b'],
-])('the principal %s of an ACL is %s', (given, principal) => {
+])('the ACL principal %s is normalised to %s', (given, principal) => {
   expect(principalOf(given)).toBe(principal)
 })

@@ -22,13 +22,13 @@ function called(program: string, environment: NodeJS.ProcessEnv): string {
   return calledAs(join(folder, program), environment)
 }
 
-test('from the workspace it is called through pnpm, by itself as it is', () => {
+test('in a checkout the invocation goes through pnpm only if pnpm started the command', () => {
   const program = 'samsa/packages/cli/dist/samsa.cjs'
   expect(called(program, { npm_lifecycle_event: 'start' })).toBe('npx -y pnpm@12 samsa')
   expect(called(program, {})).toBe('samsa')
 })
 
-test('where it is run once, the package is named as it was typed', () => {
+test('with npx or pnpm dlx, the invocation repeats the package as it was typed', () => {
   put('_npx/1f/package.json', '{"_npx": {"packages": ["file:samsa-0.1.0.tgz"]}}')
   put('dlx/1f/2e/package.json', '{"dependencies": {"samsa": "file:/a/samsa-0.1.0.tgz"}}')
   const installed = 'node_modules/samsa/samsa.cjs'
@@ -36,7 +36,7 @@ test('where it is run once, the package is named as it was typed', () => {
   expect(called(`dlx/1f/2e/${installed}`, {})).toBe('pnpm dlx file:/a/samsa-0.1.0.tgz')
 })
 
-test('a project calls its own through its package manager, a machine by its name', () => {
+test('a project dependency is invoked through the package manager, a global install by name', () => {
   const program = 'project/node_modules/samsa/samsa.cjs'
   const own = dirname(put('project/node_modules/.bin/samsa', ''))
   expect(called(program, { PATH: own })).toBe('npx samsa')

@@ -1,4 +1,4 @@
-/** The commands that change a cluster, against three nodes with a static quorum. */
+/** The commands that change a cluster, run against three nodes with a static quorum. */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -44,7 +44,7 @@ afterAll(async () => {
 
 let marks = 0
 
-/** Resolves once every broker knows all that has happened: a command may ask any of them. */
+/** Waits until every broker has the latest metadata, because a command may query any of them. */
 async function settled(): Promise<void> {
   const [key, value] = ['log.flush.interval.ms', `${1_000_000 + marks++}`]
   await admin.alterConfigs([{ type: 'broker', name: '', set: { [key]: value } }])
@@ -80,7 +80,7 @@ async function throttlesOf(type: 'topic' | 'broker', name: string): Promise<read
     .map((entry) => entry.name)
 }
 
-test('Ctrl-C takes back moves and throttles, and the same command then empties the broker', async () => {
+test('Ctrl-C cancels reassignments and removes throttles, and rerunning the command empties the broker', async () => {
   await settled()
   await admin.createTopic({ name: 'orders', assignment: [[3, 1]] })
   const records = Array.from({ length: 20 }, () => Buffer.from(`${'x'.repeat(100_000)}\n`))
@@ -96,7 +96,9 @@ test('Ctrl-C takes back moves and throttles, and the same command then empties t
   await expect.poll(() => throttlesOf('topic', 'orders')).toHaveLength(2)
   await expect.poll(() => throttlesOf('broker', '2')).toHaveLength(2)
   ctrlC.resolve()
-  expect((await interrupted).stderr).toContain('interrupted. The same command moves the rest.')
+  expect((await interrupted).stderr).toContain(
+    'interrupted. Run the same command again to continue.',
+  )
   expect(await admin.listPartitionReassignments()).toEqual([])
   await expect.poll(() => throttlesOf('topic', 'orders')).toEqual([])
   await expect.poll(() => throttlesOf('broker', '2')).toEqual([])
@@ -130,41 +132,41 @@ test.for(['partition elect', 'partition elect a --all', 'partition elect a --unc
   },
 )
 
-test('a broker is not emptied where too few would be left, and nothing moves', async () => {
+test('broker empty fails without reassigning anything if too few brokers would remain', async () => {
   await admin.createTopic({ name: 'wide', assignment: [[1, 2, 3]] })
   const { code, stderr } = await samsa('broker empty 1')
   expect(stderr).toContain('too few brokers would be left for the 3 replicas of wide-0.')
   expect([code, await admin.listPartitionReassignments()]).toEqual([1, []])
 })
 
-test('a move that another client has cancelled does not count as done, unless its topic is gone', async () => {
+test('a reassignment that another client cancelled is a failure, unless its topic was deleted', async () => {
   await admin.createTopic({ name: 'stays', assignment: [[1]] })
   await settled()
   const move = { topic: 'stays', partition: 0, from: [1], replicas: [2] }
-  await expect(awaitArrival(admin, [move], 0)).rejects.toThrow('such as stays-0, were cancelled')
+  await expect(awaitArrival(admin, [move], 0)).rejects.toThrow('such as stays-0, was cancelled')
   await awaitArrival(admin, [{ ...move, topic: 'deleted' }], 0)
 })
 
-test('a broker that is not registered is empty, not unknown, once its replicas have moved', async () => {
+test('an unregistered broker counts as empty, not unknown, once its replicas are reassigned', async () => {
   const change = { leaving: [9], joining: [] }
   expect((await planRound(admin, change, new Set(['orders-0']), new Failures())).moves).toEqual([])
 })
 
 test.for([
-  ['broker empty 9', 1, 'there is no broker 9. Brokers that run: 1, 2, 3.'],
-  ['broker fill 9', 1, 'broker 9 does not run.'],
-  ['broker fill four', 2, '"four" is no node id'],
-  ['broker unregister 1', 1, 'samsa broker empty 1 moves them.'],
-  ['controller add 4 localhost:9093', 2, 'is no listener such as'],
+  ['broker empty 9', 1, 'broker 9 does not exist. Online brokers: 1, 2, 3.'],
+  ['broker fill 9', 1, 'broker 9 is offline.'],
+  ['broker fill four', 2, '"four" is not a valid node ID'],
+  ['broker unregister 1', 1, 'run samsa broker empty 1 first.'],
+  ['controller add 4 localhost:9093', 2, 'is not a valid listener'],
   ['controller remove 3', 1, 'samsa cluster upgrade --feature kraft.version=1'],
-  ['cluster downgrade', 2, 'say what to lower'],
+  ['cluster downgrade', 2, 'specify what to downgrade'],
   ['cluster downgrade --release-version 3.5', 1, 'might delete metadata'],
-] as const)('samsa %s is refused, and says why', async ([line, code, reason]) => {
+] as const)('samsa %s fails with the reason', async ([line, code, reason]) => {
   const ended = await samsa(line)
   expect([ended.code, ended.stderr]).toEqual([code, expect.stringContaining(reason)])
 })
 
-test('a level is lowered and raised, and a dry run or a no changes nothing', async () => {
+test('a feature is downgraded and upgraded, and a dry run or a declined prompt changes nothing', async () => {
   const name = 'eligible.leader.replicas.version'
   const lower = `cluster downgrade --feature ${name}=0`
   const lowered = [{ name, levelBefore: 1, level: 0 }]

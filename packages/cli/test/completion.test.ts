@@ -1,4 +1,4 @@
-/** What Tab offers, asked of the shells themselves. */
+/** Shell completion, tested in the real shells. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
@@ -13,7 +13,7 @@ import { splitLine } from '../src/completion/split-line.ts'
 const program = fileURLToPath(new URL('../bin/samsa.mjs', import.meta.url))
 const folder = mkdtempSync(join(tmpdir(), 'samsa-completion-'))
 
-/** `samsa` as somebody has it on the path, and files to be named. */
+/** Puts `samsa` on the PATH and creates files to complete. */
 beforeAll(() => {
   const command = join(folder, 'samsa')
   writeFileSync(command, `#!/bin/sh\nexec '${process.execPath}' '${program}' "$@"\n`)
@@ -40,7 +40,7 @@ async function offered(...words: readonly string[]): Promise<readonly string[] |
   return typeof found === 'string' ? found : found.map(({ value }) => value)
 }
 
-test('commands, options, their values and files are offered where they can stand', async () => {
+test('commands, options, values and files are offered at the positions where they are valid', async () => {
   expect(await offered('top')).toEqual(['topic'])
   expect(await offered('topic', 'de')).toEqual(['describe', 'delete'])
   expect(await offered('group', 'reset', 'g', '--to-')).toEqual([
@@ -53,7 +53,7 @@ test('commands, options, their values and files are offered where they can stand
   expect(await offered('nonsense', '')).toEqual([])
 })
 
-test('a broker that does not answer leaves the command line as it is', async () => {
+test('an unresponsive broker yields no candidates', async () => {
   const silent = createServer(() => {})
   await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve))
   const { port } = silent.address() as AddressInfo
@@ -61,13 +61,13 @@ test('a broker that does not answer leaves the command line as it is', async () 
   silent.close()
 })
 
-test('a line is split as a shell would split it, and nothing in it is expanded', () => {
+test('a line is split as a shell would split it, without expansion', () => {
   expect(splitLine('samsa topic  describe ')).toEqual(['samsa', 'topic', 'describe', ''])
   expect(splitLine(`a 'b c' "d $(x)" e\\ f`)).toEqual(['a', 'b c', 'd $(x)', 'e f'])
   expect(splitLine(`a "open wo`)).toEqual(['a', 'open wo'])
 })
 
-test('bash completes words, values behind = and files', () => {
+test('bash completes commands, values after = and files', () => {
   const replies = ['samsa topic de', 'samsa topic list --output=j', 'samsa config check serv'].map(
     (line) =>
       shell(
@@ -79,12 +79,12 @@ test('bash completes words, values behind = and files', () => {
   expect(replies).toEqual(['describe delete', 'json', ''])
 })
 
-test('fish completes words with their meanings, and files', ({ skip }) => {
+test('fish completes commands with their descriptions, and files', ({ skip }) => {
   skip(!hasShell('fish'), 'fish is not installed')
   const complete = (line: string): string =>
     shell('fish', '--no-config', '-c', `source script.fish; complete -C '${line}'`)
   expect(complete('samsa topic de')).toBe(
-    'delete\tdelete topics with their records\n' +
+    'delete\tdelete topics and their records\n' +
       'describe\tshow topics with their configs, partitions, offsets and sizes\n',
   )
   expect(complete('samsa config check serv')).toMatch(/^server\.properties/)
@@ -92,7 +92,7 @@ test('fish completes words with their meanings, and files', ({ skip }) => {
 
 test('zsh completes what is typed at its prompt', ({ skip }) => {
   skip(!hasShell('zsh'), 'zsh is not installed')
-  // A real prompt; what stands on it after Tab is written to a file.
+  // Drives a real prompt, and writes the line to a file after Tab.
   writeFileSync(
     join(folder, 'prompt.zsh'),
     `autoload -Uz compinit && compinit -u -d '${folder}/dump'

@@ -28,7 +28,7 @@ async function checked(lines: readonly string[]): Promise<{ code: number; report
   return { code, report }
 }
 
-test('a file is checked without a start: what counts, and where it comes from', async () => {
+test('config check reports effective values and their sources without starting a node', async () => {
   const { code, report } = await checked([...lone, 'num.io.threads=4', 'log.retention.hour=1'])
   expect(code).toBe(0)
   expect(report).toMatchObject({
@@ -46,31 +46,31 @@ test('a file is checked without a start: what counts, and where it comes from', 
   )
 })
 
-test('a file that starts no node is reported with everything that is wrong, and no secrets', async () => {
+test('an invalid file is reported with all its errors and without secrets', async () => {
   const { code, report } = await checked([...lone, 'log.segment.bytes=x', 'ssl.key.password=abc'])
   expect(code).toBe(1)
   expect(report).toMatchObject({ isValid: false, errors: [{ key: 'log.segment.bytes' }] })
   expect(JSON.stringify(report)).not.toContain('abc')
 })
 
-test('a replica selector that no node would follow is reported', async () => {
+test('an unsupported replica selector gets a warning', async () => {
   writeFileSync(file, [...lone, 'replica.selector.class=org.example.Nearest'].join('\n'))
   const { code, stderr } = await run(['config', 'check', file])
-  expect([code, stderr]).toEqual([0, expect.stringContaining('consumers read from leaders')])
+  expect([code, stderr]).toEqual([0, expect.stringContaining('consumers fetch from leaders')])
 })
 
-test('what is wrong with an --override is reported by that name, since -o is another option here', async () => {
+test('errors refer to --override, because -o means --output in this command', async () => {
   writeFileSync(file, lone.join('\n'))
   const argv = ['config', 'check', file, '--override', 'num.partitions=x']
   const { stderr } = await run(argv)
   expect(stderr).toContain('(--override)\n')
-  expect(stderr).toMatch(/ samsa broker start --help shows a file that does\.\n$/)
+  expect(stderr).toMatch(/ samsa broker start --help shows a minimal working file\.\n$/)
   expect((await run([...argv.slice(0, 4), 'typo'])).stderr).toContain(
     'samsa config check: --override typo: expected key=value, for example --override num.partitions=3.\n',
   )
 })
 
-test("a listener's keystore counts, and is opened", async () => {
+test("a listener's own keystore is opened and checked", async () => {
   const key = 'listener.name.controller.ssl.keystore.location'
   const { report } = await checked([
     ...lone,
@@ -81,7 +81,7 @@ test("a listener's keystore counts, and is opened", async () => {
   expect(report).toMatchObject({ isValid: false, errors: [{ key }], unusedKeys: [] })
 })
 
-test('a keystore that would stop the start is found, also behind a placeholder', async () => {
+test('an invalid keystore is found, even if its path comes from a placeholder', async () => {
   writeFileSync(join(folder, 'where'), join(folder, 'gone.jks'))
   const { code, report } = await checked([
     ...lone,
@@ -98,9 +98,9 @@ test('a keystore that would stop the start is found, also behind a placeholder',
 })
 
 test.each([
-  ['log.dirs=~/samsa', 'would be a folder whose name begins with ~'],
+  ['log.dirs=~/samsa', 'would create a directory whose name begins with ~'],
   ['log.dirs=FOLDER/data  # the big disk', 'A comment needs a line of its own'],
-  ['log.dirs=FOLDER/server.properties/data', 'a part of the path is a file'],
+  ['log.dirs=FOLDER/server.properties/data', 'a component of the path is a file'],
   ['num.partitions=3 # three', 'A comment needs a line of its own'],
 ])('%s is rejected by config check and by broker start alike', async (line, reason) => {
   const free = 'listeners=PLAINTEXT://localhost:0,CONTROLLER://localhost:0'
@@ -122,7 +122,7 @@ test('a file for another machine passes with a warning, and fails with --this-ma
     code: 0,
     report: { isValid: true, errors: [], localProblems: [{ key: 'listeners' }] },
   })
-  const stderr = expect.stringContaining('192.0.2.7 is no address of this machine') as string
+  const stderr = expect.stringContaining('192.0.2.7 is not an address of this machine') as string
   expect(await run(['config', 'check', file])).toMatchObject({ code: 0, stderr })
   expect(await run(['config', 'check', file, '--this-machine'])).toMatchObject({ code: 1, stderr })
 })
@@ -146,7 +146,7 @@ test.each([':', ' '])(
   },
 )
 
-test('a # after a value gets a warning unless it is escaped, and the check creates no folder', async () => {
+test('an unescaped # after a value gets a warning, and the check creates no directory', async () => {
   writeFileSync(
     file,
     [...lone, 'broker.rack=north # hall', `log.dirs=${folder}/disk \\#2`].join('\n'),

@@ -1,4 +1,4 @@
-/** Where commands find a cluster, and what they say where there is none. */
+/** How commands find a cluster, and their errors when they cannot. */
 import { execFile } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type AddressInfo, type Server } from 'node:net'
@@ -22,15 +22,15 @@ beforeAll(async () => {
 
 afterAll(() => void silent.close())
 
-test('a broker that says nothing is given up when --timeout is over', async () => {
+test('connecting to an unresponsive broker fails after --timeout', async () => {
   const { code, stderr } = await run(['topic', 'list', '-b', address, '--timeout', '50ms'])
   expect(code).toBe(1)
   expect(stderr).toContain(
-    `samsa topic list: no broker answers at ${address}: there was no answer within 50 ms (--timeout).`,
+    `samsa topic list: cannot connect to a broker at ${address}: timed out after 50 ms (--timeout).`,
   )
 })
 
-test('a broker whose address is of another network is told once, with where the address comes from', () => {
+test('an unreachable advertised address is reported once, with a hint about advertised.listeners', () => {
   const lines: string[] = []
   const teller = troubleTeller((line) => void lines.push(line))
   const error = new ClientError('CLIENT_DISCONNECTED', 'kafka:9092: getaddrinfo ENOTFOUND kafka.')
@@ -38,41 +38,41 @@ test('a broker whose address is of another network is told once, with where the 
   teller(trouble)
   teller({ ...trouble, forMs: 2000 })
   expect(lines).toEqual([
-    'ListGroups: kafka:9092: getaddrinfo ENOTFOUND kafka. The cluster gives out this address ' +
-      '(advertised.listeners), and this machine does not reach it. Tried for 1 s, trying on.',
+    'ListGroups: kafka:9092: getaddrinfo ENOTFOUND kafka. The cluster advertises this address ' +
+      '(advertised.listeners), but it is unreachable from this machine. Still retrying after 1 s.',
   ])
 })
 
-test('a host is enough where the port is the usual one, and an address is no URL', async () => {
+test('the port defaults to 9092, and a URL is not a valid address', async () => {
   const of = (text: string): unknown => brokerOptions['bootstrap-server'].read([text], '-b')
   expect(of('kafka,[::1]:19092')).toEqual([
     { host: 'kafka', port: 9092 },
     { host: '::1', port: 19_092 },
   ])
-  expect(() => of('http://localhost:9092')).toThrow('wants HOST:PORT of one broker')
-  expect(() => of('9092')).toThrow('wants HOST:PORT of one broker')
+  expect(() => of('http://localhost:9092')).toThrow("expects a broker's HOST:PORT")
+  expect(() => of('9092')).toThrow("expects a broker's HOST:PORT")
 })
 
-test('the address comes from the environment, and an option counts more', async () => {
+test('the address comes from the environment, and the option overrides it', async () => {
   const environment = { KAFKA_BOOTSTRAP_SERVERS: 'kafka:x', SAMSA_BOOTSTRAP_SERVERS: 'samsa:x' }
   const { code, stderr } = await run(['topic', 'list'], environment)
   expect([code, stderr]).toEqual([
     2,
-    'samsa topic list: SAMSA_BOOTSTRAP_SERVERS wants HOST:PORT of one broker, got "samsa:x". See samsa topic list --help.\n',
+    'samsa topic list: SAMSA_BOOTSTRAP_SERVERS expects a broker\'s HOST:PORT, got "samsa:x". See samsa topic list --help.\n',
   ])
   expect((await run(['topic', 'list', '-b', 'option:x'], environment)).stderr).toContain(
     '"option:x"',
   )
 })
 
-test('paths are relative to where somebody stands, also when pnpm runs the program elsewhere', async () => {
+test("paths are relative to the user's directory, even if pnpm runs the program elsewhere", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-stand-'))
   writeFileSync(join(folder, 'server.properties'), 'node.id=1\n')
   const root = fileURLToPath(new URL('../../..', import.meta.url))
   const program = join(root, 'packages/cli/bin/samsa.mjs')
   const env = { ...process.env, INIT_CWD: folder, npm_lifecycle_event: 'samsa' }
   const argv = [program, 'config', 'check', 'server.properties', '-o', 'json']
-  // Exit code 1, since that file is not enough for a node.
+  // The command exits with 1, because the file is incomplete.
   const { stdout } = await promisify(execFile)(process.execPath, argv, { cwd: root, env }).catch(
     (error: unknown) => error as { stdout: string },
   )

@@ -26,7 +26,7 @@ async function factsOf(path: string): Promise<{ facts: Fact[]; fault: string }> 
   }
 }
 
-/** Lines of kafka-dump-log that tell a fact, without how Java writes what may be absent. */
+/** The data lines of kafka-dump-log's output, without Java's Optional wrappers. */
 function factsIn(dump: string): string[] {
   return dump
     .split('\n')
@@ -43,12 +43,12 @@ function factsIn(dump: string): string[] {
     )
 }
 
-/** Its tool prints one entry of an index that has none, and the records of a batch that is corrupt. */
+/** kafka-dump-log prints one entry for an empty index. */
 function isEmptyIndex(path: string, lines: readonly string[]): boolean {
   return path.endsWith('index') && lines.length === 1 && /(position|timestamp): 0/.test(lines[0]!)
 }
 
-test('every file of Apache Kafka is told as kafka-dump-log tells it', async ({ skip }) => {
+test('dump prints every Apache Kafka sample file as kafka-dump-log does', async ({ skip }) => {
   skip(samples === undefined || !existsSync(samples), missing)
   let files = 0
   for (const sample of readdirSync(samples ?? '')) {
@@ -59,7 +59,7 @@ test('every file of Apache Kafka is told as kafka-dump-log tells it', async ({ s
       const path = join(samples ?? '', sample, 'data', name.slice(0, -'.txt'.length))
       const expected = factsIn(readFileSync(join(dumps, name), 'utf8'))
       const { facts, fault } = await factsOf(path)
-      // Bytes that are no text, and those that steer a terminal, are shown in another way.
+      // The two tools print binary data and control characters differently.
       const isPlain = (line: string): boolean => !/[\p{Cc}\ufffd]|\\[ubfnrt]|Base64: /u.test(line)
       const found = facts.map((fact) => factText(fact).trimEnd())
       const isDamaged = /(torn|corrupt)-0.*log.txt$/.test(name) && sample === 'single-killed'
@@ -73,7 +73,7 @@ test('every file of Apache Kafka is told as kafka-dump-log tells it', async ({ s
   expect(files).toBeGreaterThan(400)
 })
 
-test('a dump of small text files names what is in them', async ({ skip }) => {
+test('dump prints the fields of the small text files', async ({ skip }) => {
   skip(samples === undefined || !existsSync(samples), missing)
   const node = join(samples ?? '', 'single-clean/data/node1')
   const first = async (name: string): Promise<unknown> =>
@@ -95,7 +95,7 @@ test('DEL and the C1 controls of a record are escaped too', () => {
   )
 })
 
-test('what a record holds cannot steer the terminal nor make a line of its own', () => {
+test('record contents cannot control the terminal or start a new line', () => {
   const fields = { payload: '\u001b[2J\nbaseOffset: 0', offset: 2n ** 60n }
   expect(factText({ kind: 'record', fields })).toBe(
     '| payload: \\u001b[2J\\nbaseOffset: 0 offset: 1152921504606846976\n',

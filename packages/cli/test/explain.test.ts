@@ -5,36 +5,37 @@ import { explained as textOf, foundKeys } from '../src/explain-key.ts'
 
 const explained = (word: string): string => textOf(foundKeys(word))
 
-test('a config of topics is explained with what counts where it is not set', () => {
-  expect(explained('retention.ms')).toBe(`retention.ms, of topics
-  Age after which segments are deleted, counted from their newest timestamp; -1 keeps them for
-  ever.
+test('a topic config is explained with its broker fallbacks', () => {
+  expect(explained('retention.ms')).toBe(`retention.ms (topic config)
+  Age after which a segment is deleted, measured from its newest timestamp; -1 for no limit.
 
   type     long
   default  604800000 (7 days)
-  not set  log.retention.ms, else log.retention.minutes, else log.retention.hours of the broker
-  takes    a whole number from -1
-  changes  at once: samsa config alter --topic NAME retention.ms=VALUE
+  fallback the broker's log.retention.ms, then log.retention.minutes, then log.retention.hours
+  values   an integer from -1
+  update   immediate: samsa config alter --topic NAME retention.ms=VALUE
   in use   yes
 `)
 })
 
-test('a key of brokers says whether a change takes a restart, and whether it does anything', () => {
-  expect(explained('node.id')).toContain('  changes  at the next start\n')
+test('a broker config says whether a change needs a restart, and whether the key has an effect', () => {
+  expect(explained('node.id')).toContain('  update   requires a restart\n')
   expect(explained('listener.name.inside.ssl.provider')).toContain(
-    '  in use   no: accepted, and without effect here\n',
+    '  in use   no: accepted, but has no effect in Samsa\n',
   )
-  expect(explained('leader.replication.throttled.rate')).toContain(', and in no file\n')
+  expect(explained('leader.replication.throttled.rate')).toContain(
+    '; cannot be set in server.properties\n',
+  )
 })
 
-test('a key that brokers and topics have is explained for both', () => {
-  const heads = explained('compression.type').match(/^compression\.type, .*$/gm)
-  expect(heads).toEqual(['compression.type, of brokers', 'compression.type, of topics'])
+test('a key that exists for brokers and topics is explained for both', () => {
+  const heads = explained('compression.type').match(/^compression\.type \(.*$/gm)
+  expect(heads).toEqual(['compression.type (broker config)', 'compression.type (topic config)'])
 })
 
-test('part of a name lists the keys that have it, those that begin with it first', () => {
+test('a partial name lists the matching keys, prefix matches first', () => {
   const names = explained('flush.ms').split('\n')
-  expect(names[0]).toMatch(/^flush\.ms, of topics$/)
+  expect(names[0]).toMatch(/^flush\.ms \(topic config\)$/)
   const listed = explained('retention.b')
     .trimEnd()
     .split('\n')
@@ -50,12 +51,12 @@ test('part of a name lists the keys that have it, those that begin with it first
   expect(explained('').split('\n')).toHaveLength(describedKeys().length + 1)
 })
 
-test('many keys without effect are told by families', () => {
+test('a long list of unused keys is grouped by prefix', () => {
   const ssl = Array.from({ length: 12 }, (_, index) => `ssl.k${index}`)
   expect(toldKeys(['num.io.threads', 'ssl.protocol'])).toBe('num.io.threads, ssl.protocol')
   expect(toldKeys(['background.threads', ...ssl])).toBe('background.threads, ssl.* (12 keys)')
 })
 
-test('a key of a keystore is altered with the prefix of a listener', () => {
+test('the alter command for a keystore key has a listener prefix', () => {
   expect(explained('ssl.keystore.key')).toContain('listener.name.NAME.ssl.keystore.key=VALUE')
 })

@@ -11,7 +11,7 @@ const replica = (replicaId: number, directory: string, lastFetchTimestamp: numbe
   lastCaughtUpTimestamp: lastFetchTimestamp,
 })
 
-/** Node 2 has fetched with its former directory until 8900, and with its new one at `newMs`. */
+/** Node 2 last fetched with its previous directory at 8900, and with its new one at `newMs`. */
 function quorumAt(nowMs: number, newMs?: number): QuorumDescription {
   const observers = [
     replica(2, 'former', 8900),
@@ -26,13 +26,13 @@ function quorumAt(nowMs: number, newMs?: number): QuorumDescription {
   }
 }
 
-test('a controller with a new disk is not taken for its former directory, however recently that has fetched', () => {
+test('a controller with a new disk is not confused with its previous directory, however recently that fetched', () => {
   const before = quorumAt(9000)
   expect(fetchedSince(before, quorumAt(9100), 2)).toBeUndefined()
   expect(fetchedSince(before, quorumAt(9200, 9150), 2)?.directoryId).toBe('new')
 })
 
-test('a new leader is believed whatever its clock says', () => {
+test('fetches reported by a new leader count regardless of its clock', () => {
   const elected = { ...quorumAt(500), leaderEpoch: 2, observers: [replica(2, 'new', 400)] }
   expect(fetchedSince(quorumAt(9000), elected, 2)?.directoryId).toBe('new')
 })

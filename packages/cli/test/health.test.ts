@@ -2,7 +2,7 @@ import { ZERO_UUID } from '@samsa/base'
 import { expect, test } from 'vitest'
 import { offlineCause, votersOf } from '../src/admin/health.ts'
 
-test('a voter is away when it has not fetched for seconds, or never from this leader', () => {
+test('a voter is offline if it has not fetched for seconds, or never from this leader', () => {
   const voters = [100_000, 99_500, 90_000, -1].map((lastFetchTimestamp, replicaId) => ({
     replicaId,
     directoryId: ZERO_UUID,

@@ -12,7 +12,7 @@ afterEach(() => {
 
 const partitions = [0, 1, 2].map((partition) => ({ topic: 't', partition }))
 
-/** What is read of a topic whose partitions have these leaders, and later those. */
+/** The readable and the leaderless partitions of a topic whose leaders are first `now` and then `later`. */
 async function readOf(now: readonly number[], later: readonly number[]) {
   const described = (leaders: readonly number[]): TopicDescription =>
     ({ name: 't', partitions: leaders.map((leaderId) => ({ leaderId })) }) as never
@@ -25,14 +25,14 @@ async function readOf(now: readonly number[], later: readonly number[]) {
   return [led.map(({ partition }) => partition), leaderless]
 }
 
-test('a partition whose disk is away keeps nobody from reading the others, and is named', async () => {
+test('an offline partition is reported and does not block reading the others', async () => {
   expect(await readOf([1, -1, 1], [1, -1, 1])).toEqual([[0, 2], ['t-1']])
   expect(() => ensureAllRead(['t-1', 't-3'])).toThrow(
-    't-1 and 1 more were not read, without a leader: samsa status says more.',
+    't-1 and 1 more were not read (no leader): see samsa status.',
   )
 })
 
-test('a leader that is about to be elected is waited for, and so is a node that starts', async () => {
+test('a pending election is waited for, and so is a node that is starting', async () => {
   expect(await readOf([1, -1, 1], [1, 1, 1])).toEqual([[0, 1, 2], []])
   expect(await readOf([-1, -1, -1], [-1, -1, -1])).toEqual([[0, 1, 2], []])
 })

@@ -27,7 +27,7 @@ function samsa(...words: readonly string[]): Promise<Ended> {
   return run(words)
 }
 
-/** Documents that `-o json` prints, which have to have their documented shape. */
+/** Runs a command with `-o json`, and checks each document against its documented shape. */
 async function json(...words: readonly string[]): Promise<readonly unknown[]> {
   const { stdout } = await run([...words, '-o', 'json'])
   const { json: whole, jsonLines } = await findCommand(words)!.entry.load()
@@ -39,7 +39,7 @@ async function json(...words: readonly string[]): Promise<readonly unknown[]> {
   })
 }
 
-/** Three batches of one record, the second one with a wrong CRC. */
+/** Three batches of one record each. The second has a wrong CRC. */
 beforeAll(async () => {
   const log = await openPartitionLog({
     doors,
@@ -69,7 +69,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true })
 })
 
-test('a damaged segment is dumped as far as it can be read, with exit code 1', async () => {
+test('a corrupt segment is dumped as far as it is readable, with exit code 1', async () => {
   expect(await json('dump', segment, '--records')).toHaveLength(5)
   const { code, stdout, stderr } = await samsa('dump', segment, '--records', '-o', 'json')
   const facts = stdout
@@ -100,16 +100,16 @@ test('a directory in use is neither verified nor repaired', async () => {
   }
 })
 
-test('damage is told with its remedy, and repaired only when that is meant', async () => {
+test('corruption is reported with its fix, and repaired only with --yes', async () => {
   const finding =
     'orders-0/00000000000000000000.log, byte 71: 71 bytes of a batch with a wrong CRC; offsets 1 to ' +
-    '1 cannot be read; samsa log repair puts it right.\n'
+    '1 cannot be read; samsa log repair fixes this.\n'
   const before = readFileSync(segment)
   const verified = await samsa('log', 'verify', directory)
   expect(verified).toEqual({
     code: 1,
     stdout: finding,
-    stderr: '1 partition, 2 batches: 1 damage\n',
+    stderr: '1 partition, 2 batches: 1 problem\n',
   })
   expect(await json('log', 'verify', directory)).toMatchObject([{ position: 71, remedy: 'repair' }])
   expect(await json('log', 'repair', directory)).toMatchObject([
@@ -118,13 +118,13 @@ test('damage is told with its remedy, and repaired only when that is meant', asy
   expect(await samsa('log', 'repair', directory)).toEqual({
     code: 1,
     stdout: finding,
-    stderr: 'Nothing was written. With --yes: orders-0\n',
+    stderr: 'Nothing was written. Use --yes to repair: orders-0\n',
   })
   expect(readFileSync(segment).equals(before)).toBe(true)
 
   expect(await samsa('log', 'repair', join(directory, 'orders-0'), '--yes')).toEqual({
     code: 0,
-    stdout: `${finding}orders-0: repaired, 71 bytes were taken out; it ends at offset ${offset(3)}.\n`,
+    stdout: `${finding}orders-0: repaired, 71 bytes removed; log end offset ${offset(3)}.\n`,
     stderr: '',
   })
   expect((await samsa('log', 'verify', directory)).code).toBe(0)

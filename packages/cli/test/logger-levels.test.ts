@@ -3,7 +3,7 @@ import { loggerLevelsOption } from '../src/logger-levels-option.ts'
 
 const read = (...texts: string[]) => loggerLevelsOption.read(texts, '--logger')
 
-test('each --logger gives one logger its level', () => {
+test('each --logger sets the level of one logger', () => {
   expect([...read('kafka=warn', 'kafka.log=trace')]).toEqual([
     ['kafka', 'warn'],
     ['kafka.log', 'trace'],
@@ -11,8 +11,8 @@ test('each --logger gives one logger its level', () => {
 })
 
 test.for(['other=info', 'kafka=loud', 'kafka'])(
-  '--logger %s is refused with the choices',
+  '--logger %s is rejected with the valid choices',
   (text) => {
-    expect(() => read(text)).toThrow('wants one of kafka, ')
+    expect(() => read(text)).toThrow('with NAME one of kafka, ')
   },
 )

@@ -18,16 +18,16 @@ test('install prints the CRDs first and the Deployment last', async () => {
 })
 
 test.for([
-  [['install', '--watch', 'a,*'], '--watch wants a namespace'],
-  [['install', '--context', 'prod'], 'only with --apply'],
-  [['render', 'no-such-file.yaml'], 'there is no such file'],
-] as const)('operator %j is not understood', async ([words, message]) => {
+  [['install', '--watch', 'a,*'], '--watch expects a namespace'],
+  [['install', '--context', 'prod'], 'require --apply'],
+  [['render', 'no-such-file.yaml'], 'no such file'],
+] as const)('operator %j is a usage error', async ([words, message]) => {
   const { code, stdout, stderr } = await run(['operator', ...words])
   expect([code, stdout]).toEqual([2, ''])
   expect(stderr).toContain(message)
 })
 
-test('render reads stdin, also as PowerShell writes it, and fails on a refusal', async () => {
+test("render reads stdin, including PowerShell's UTF-16, and fails on an invalid resource", async () => {
   const render = (text: string): ReturnType<typeof run> =>
     run(['operator', 'render', '-'], {}, undefined, [Buffer.from(`\uFEFF${text}`, 'utf16le')])
   expect(await render(topic('{partitions: 1}'))).toMatchObject({ code: 0, stdout: '' })
@@ -39,7 +39,7 @@ test('render reads stdin, also as PowerShell writes it, and fails on a refusal',
   })
 })
 
-test("in a container, the scripts of Strimzi's Deployments mean our commands", ({
+test("in a container, the script paths of Strimzi's Deployments map to operator commands", ({
   onTestFinished,
 }) => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-container-'))

@@ -5,14 +5,14 @@ import { Ends } from '../src/records/reading.ts'
 import type { Stop } from '../src/records/stop.ts'
 
 const UNKNOWN_MEMBER_ID = 25
-/** Between two polls: a commit is due after each. */
+/** The time between two polls, long enough that a commit is due after each. */
 const POLLED_MS = 6000
 
 afterEach(() => {
   vi.useRealTimers()
 })
 
-test('a member that the group has given up reads on, and commits once it has joined anew', async () => {
+test('a member that was removed from the group keeps reading, and commits after it has rejoined', async () => {
   vi.useFakeTimers({ toFake: ['performance'] })
   const asked: number[] = []
   let offset = 0
@@ -49,7 +49,7 @@ test('a member that the group has given up reads on, and commits once it has joi
   expect(asked).toEqual([1, 2, 3])
 })
 
-test('a member that the group gives no partition waits for one, unless it was to end', () => {
+test('a member without partitions keeps waiting, unless it should exit at the end', () => {
   const ends = (endsAtEnd: boolean): Ends =>
     new Ends({} as Consumer, { from: { kind: 'beginning' }, until: undefined, endsAtEnd })
   expect(ends(false).areReached([])).toBe(false)

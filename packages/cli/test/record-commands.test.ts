@@ -1,4 +1,4 @@
-/** `samsa produce` and `samsa consume`, in this process, against one node. */
+/** `samsa produce` and `samsa consume`, run in this process against one node. */
 import { mkdtemp, rm, truncate, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -31,23 +31,23 @@ afterAll(async () => {
   await rm(folder, { recursive: true })
 })
 
-/** Options as typed, blanks between them; `␣` stands for a blank within one. */
+/** Runs a command line that is split at spaces. `␣` is a space within an argument. */
 function samsa(line: string, input: string | Uint8Array = ''): Promise<Ended> {
   const argv = line.split(' ').map((word) => word.replaceAll('␣', ' '))
   const bytes = typeof input === 'string' ? Buffer.from(input, 'latin1') : input
   return run(argv, environment, undefined, bytes.length === 0 ? [] : [bytes])
 }
 
-/** What it printed; everything has to have gone well. */
+/** Runs a command that must succeed, and returns its stdout. */
 async function printed(line: string, input?: string | Uint8Array): Promise<string> {
   const { code, stdout, stderr } = await samsa(line, input)
-  // On a busy machine the node may need more than the second after which that is told.
-  const troubles = stderr.replaceAll(/^.* tried for \d+ s: .*\n/gm, '')
+  // On a busy machine the node may be slow enough to trigger a stall report.
+  const troubles = stderr.replaceAll(/^.* Still retrying after \d+ s\.\n/gm, '')
   expect([code, troubles], line).toEqual([0, ''])
   return stdout
 }
 
-test('bytes come back as they were given, a record for each line', async () => {
+test('bytes round-trip unchanged, one record per line', async () => {
   const input = 'a\rb\n{"t":"a\xe2\x80\xa8b"}\ncaf\xe9\n\n\0\xff\n'
   expect(await printed('produce bytes', input)).toBe('')
   expect(await printed('consume bytes -e -f %R%s')).toBe(
@@ -82,7 +82,7 @@ test('keys, headers, partitions, timestamps and tombstones are written and print
   expect(await printed('consume full -p 2 -e -Z -K =')).toBe('k=v\nk=NULL\nNULL=v\n')
 })
 
-test('JSON lines go back in as the same records, and say where they are', async () => {
+test('JSON lines include topic, partition and offset, and can be produced again as the same records', async () => {
   const { json: shape } = await findCommand(['consume'])!.entry.load()
   await samsa('topic create source copy -p 2')
   await printed('produce source -K = -H h=1 -p 1', 'k=v\n=\xff\n')
@@ -104,12 +104,12 @@ test('JSON lines go back in as the same records, and say where they are', async 
   const copy = await printed('consume copy -e -o json')
   const sorted = (text: string): readonly string[] => text.split('\n').sort()
   expect(sorted(copy.replaceAll('"copy"', '"source"'))).toEqual(sorted(source))
-  // Without a topic on the command line that of the record counts.
+  // Without a TOPIC argument, the record's own topic is used.
   await printed('produce -f json', '{"topic":"named","value":"x"}\n\n')
   expect(await printed('consume named -f json -e')).toContain('"value":"x"')
 })
 
-test("reading begins and ends where one says, in kcat's words, too", async () => {
+test("consume starts and stops at the given positions, also in kcat's syntax", async () => {
   const numbers = Array.from({ length: 10 }, (_, index) => `${index}\n`)
   await printed('produce places --timestamp 2026-01-01', numbers.slice(0, 5).join(''))
   await printed('produce places --timestamp 2026-01-03', numbers.slice(5).join(''))
@@ -127,7 +127,7 @@ test("reading begins and ends where one says, in kcat's words, too", async () =>
   expect(await shown('--from 100 -e')).toBe('')
 })
 
-test('several topics are read together, and one that is missing is named with the nearest', async () => {
+test('several topics are read together, and an unknown topic gets a suggestion', async () => {
   await printed('produce one', 'a\n')
   await printed('produce two', 'b\n')
   const both = await printed('consume one two -e -f %t=%v␣')
@@ -135,11 +135,11 @@ test('several topics are read together, and one that is missing is named with th
   expect(await samsa('consume twoo -e')).toEqual({
     code: 1,
     stdout: '',
-    stderr: 'samsa consume: there is no topic twoo; did you mean two?\n',
+    stderr: 'samsa consume: topic twoo does not exist; did you mean two?\n',
   })
 })
 
-test('members of a group go on where it has committed, and commit what is printed and no more', async () => {
+test('group members resume from the committed offset, and commit only what they printed', async () => {
   await printed('produce shared', '0\n1\n2\n3\n4\n5\n')
   expect(await printed('consume shared -g readers -c 2')).toBe('0\n1\n')
   expect(await printed('consume shared -t shared -g readers -c 1')).toBe('2\n')
@@ -149,7 +149,7 @@ test('members of a group go on where it has committed, and commit what is printe
   expect(await printed('group list')).toContain('readers')
 })
 
-test('files are values, or hold records', async () => {
+test('a file is sent as one value, or as records with --lines', async () => {
   const [binary, lines] = [join(folder, 'binary'), join(folder, 'lines')]
   await writeFile(binary, Buffer.from([0, 10, 255]))
   await writeFile(lines, 'a\nb')
@@ -158,7 +158,7 @@ test('files are values, or hold records', async () => {
   expect(await printed('consume files -e -f %v{hex}␣')).toBe('000aff 610a62 61 62 ')
   expect(await samsa(`produce files ${folder}/missing`)).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining(`there is no file ${folder}/missing. `) as string,
+    stderr: expect.stringContaining(`file ${folder}/missing does not exist. `) as string,
   })
   const long = join(folder, 'long')
   await writeFile(long, '')
@@ -166,60 +166,60 @@ test('files are values, or hold records', async () => {
   expect(await samsa(`produce files ${lines} ${long}`)).toMatchObject({
     code: 1,
     stderr:
-      `samsa produce: ${long} is no record: it is longer than the 104857600 bytes that brokers take.\n` +
+      `samsa produce: ${long}: larger than the brokers' request limit of 104857600 bytes.\n` +
       'samsa produce: 1 record was written.\n',
   })
 })
 
-test('what cannot be written is named, with why, and what was is counted', async () => {
+test('failed records are reported with the reason, and written records are counted', async () => {
   await samsa('topic create small --config max.message.bytes=1000')
   expect(await samsa('produce small', `a\n${'x'.repeat(2000)}\nb\n`)).toEqual({
     code: 1,
     stdout: '',
     stderr:
-      'samsa produce: line 2 was not written: its 2000 bytes are more than the 1000 that small takes ' +
+      'samsa produce: line 2 was not written: its size of 2000 bytes exceeds the limit of 1000 for topic small ' +
       '(max.message.bytes).\nsamsa produce: 2 records were written, 1 was not.\n',
   })
   expect(await samsa('produce small -f json', '{"value":"c"}\n\n{"key":"d"}\n')).toMatchObject({
     code: 1,
     stderr:
-      'samsa produce: line 3 is no record: the field "value" is missing; null is a tombstone.\n' +
+      'samsa produce: line 3: the field "value" is missing; use null for a tombstone.\n' +
       'samsa produce: 1 record was written.\n',
   })
   expect(await samsa('produce small -p 4', 'd')).toMatchObject({
     code: 1,
     stderr:
-      'samsa produce: line 1 was not written: small has only partition 0, not 4. With -p any the key decides.\n' +
+      'samsa produce: line 1 was not written: small has only partition 0, not 4. Use -p any to partition by key.\n' +
       'samsa produce: 0 records were written, 1 was not.\n',
   })
   expect(await printed('consume small -e')).toBe('a\nb\nc\n')
   await samsa('topic create compacted --config cleanup.policy=compact')
   expect((await samsa('produce compacted', 'a\n')).stderr).toContain(
-    'line 1 was not written: compacted is compacted and takes no record without a key: --key gives',
+    'line 1 was not written: topic compacted is compacted and requires a key: set one with --key',
   )
 })
 
 test.each([
   ['produce', 'TOPIC is missing.'],
   ['produce t -D ', '--delimiter and --key-delimiter cannot be empty.'],
-  ['produce t -l', '--lines needs a FILE.'],
-  ['produce t -p x', '--partition wants a partition such as 0, or any, got "x".'],
-  ['produce t --timestamp 2026-02-30', '--timestamp wants a time such as'],
-  ['produce t -k \uFFFD', '--key and --header hold text, not bytes that are no UTF-8.'],
-  ['produce t -H =x', '--header wants NAME=VALUE, got "=x".'],
+  ['produce t -l', '--lines requires a FILE.'],
+  ['produce t -p x', '--partition expects a partition number or "any", got "x".'],
+  ['produce t --timestamp 2026-02-30', '--timestamp expects a time such as'],
+  ['produce t -k \uFFFD', '--key and --header must be valid UTF-8.'],
+  ['produce t -H =x', '--header expects NAME=VALUE, got "=x".'],
   ['consume', 'TOPIC is missing.'],
-  ['consume t -o yaml', '--output wants text or json, or beginning, end, an offset'],
-  ['consume t --from yesterday', '--from wants beginning, end, an offset'],
-  ['consume t -f %y', '--format: there is no %y.'],
-  ['consume t -f 100%', '--format ends in a single %: a percent sign is %%.'],
-  ['consume t -g g -p 0', '--partition and --group exclude each other'],
-  ['consume t -g g --from 5', '--from with --group is beginning or end'],
-])('samsa %s is refused before anything is asked of a broker', async (line, reason) => {
+  ['consume t -o yaml', '--output expects text, json or a position (beginning, end, an offset'],
+  ['consume t --from yesterday', '--from expects beginning, end, an offset'],
+  ['consume t -f %y', '--format: unknown token %y.'],
+  ['consume t -f 100%', '--format ends with a single %: write %% for a percent sign.'],
+  ['consume t -g g -p 0', '--partition and --group cannot be used together'],
+  ['consume t -g g --from 5', 'With --group, --from must be beginning or end'],
+])('samsa %s is rejected before connecting to a broker', async (line, reason) => {
   const { code, stderr } = await run(line.split(' '), { SAMSA_BOOTSTRAP_SERVERS: 'localhost:1' })
   expect([code, stderr]).toEqual([2, expect.stringContaining(reason)])
 })
 
-test('a JSON key, value or header that is no string is serialized, with all digits of its numbers', async () => {
+test('a JSON key, value or header that is not a string is serialized with all digits of its numbers', async () => {
   const lines = [
     '\u00ef\u00bb\u00bf{"key":7,"value":{"id": 9007199254740993, "price": 1.10}}\r',
     '{"key":"k","value":{"base64":"YQ==","name":"a"},"headers":[{"key":"h","value":[true]}]}',
@@ -230,7 +230,7 @@ test('a JSON key, value or header that is no string is serialized, with all digi
   )
 })
 
-test('CRLF line endings get one warning, whose advice gives a tombstone', async () => {
+test('CRLF line endings get one warning, and following its advice produces the tombstone', async () => {
   const input = 'anna:5\r\nanna:\r\n'
   const { code, stderr } = await samsa('produce crlf -K : -Z', input)
   expect([code, stderr]).toEqual([

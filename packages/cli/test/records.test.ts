@@ -1,4 +1,4 @@
-/** What `samsa produce` reads and `samsa consume` prints, without a broker. */
+/** Input parsing for `samsa produce` and output formatting for `samsa consume`, without a broker. */
 import type { ConsumedRecord, ProducerRecord } from '@samsa/client'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
@@ -24,7 +24,7 @@ const bytes = (text: string): Buffer => Buffer.from(text)
 const textOf = (value: ProducerRecord['value'] | undefined): string | null =>
   value === null || value === undefined ? null : Buffer.from(value as Uint8Array).toString('latin1')
 
-/** The records of an input that comes in these chunks. */
+/** Parses an input that arrives in these chunks. */
 function read(reader: RecordReader, chunks: readonly Uint8Array[]): readonly ProducerRecord[] {
   const records: ProducerRecord[] = []
   for (const chunk of chunks) reader.push(chunk, records)
@@ -32,7 +32,7 @@ function read(reader: RecordReader, chunks: readonly Uint8Array[]): readonly Pro
   return records
 }
 
-/** Cuts at arbitrary places. */
+/** Splits the input into chunks at the given positions. */
 function cut(input: Uint8Array, places: readonly number[]): readonly Uint8Array[] {
   const sorted = places.map((place) => place % (input.length + 1)).sort((one, other) => one - other)
   return [0, ...sorted].map((from, index) => input.subarray(from, sorted[index] ?? input.length))
@@ -61,7 +61,7 @@ describe('lines', () => {
     expect(records.map(({ value }) => textOf(value))).toEqual(values)
   })
 
-  test('where chunks are cut makes no difference, also within a delimiter', () => {
+  test('chunk boundaries make no difference, even within a delimiter', () => {
     const piece = fc.constantFrom('a', 'b\r', '\r', '\n', '', 'ab')
     const cuts = fc.array(fc.nat(), { maxLength: 8 })
     fc.assert(
@@ -80,7 +80,7 @@ describe('lines', () => {
     )
   })
 
-  test('a key is what is before the first delimiter, and null markers stand for null', () => {
+  test('the key ends at the first delimiter, and null markers are read as null', () => {
     const parse = lineParser(common, bytes(': '), nullReader(true, bytes('NULL')))
     const reader = new PieceReader(bytes('\n'), parse)
     const records = read(reader, [bytes('k: v: w\nalone\nk: \n: v\nNULL: x\nk: NULL\n')])
@@ -125,7 +125,7 @@ const plain = (value: ProducerRecord['value'] | undefined): number[] | null =>
   value === null || value === undefined ? null : [...(value as Uint8Array)]
 
 describe('JSON', () => {
-  test('what was printed is read as the same records, whatever their bytes', () => {
+  test('printed JSON parses back to the same records, for any bytes', () => {
     fc.assert(
       fc.property(fc.array(anyRecord), fc.array(fc.nat(), { maxLength: 3 }), (records, at) => {
         const printed = written(records, writeJson)
@@ -154,16 +154,22 @@ describe('JSON', () => {
   })
 
   test.each([
-    ['{"', 'it is no JSON: '],
-    ['{', 'it is the first of several of one JSON; jq -c prints each on one line'],
-    ['[]', 'it is no JSON object such as {"key":"k","value":"v"}'],
-    ['{"key":"a"}', 'the field "value" is missing; null is a tombstone'],
-    ['{"value":"\\ud800"}', '"value" holds half a character; bytes go as {"base64": "…"}'],
-    ['{"value":{"base64":"a!"}}', 'the base64 of "value" is damaged'],
-    ['{"value":"a","payload":"b"}', 'there is no field "payload" in a record'],
-    ['{"value":"a","partition":"0"}', '"partition" is no whole number'],
-    ['{"value":"a","headers":[{"value":"b"}]}', 'a header is no object with "key" and "value"'],
-  ])('%s is refused with its reason', (line, reason) => {
+    ['{"', 'invalid JSON: '],
+    ['{', 'JSON spans several lines; use jq -c to print one object per line'],
+    ['[]', 'expected a JSON object such as {"key":"k","value":"v"}'],
+    ['{"key":"a"}', 'the field "value" is missing; use null for a tombstone'],
+    [
+      '{"value":"\\ud800"}',
+      '"value" contains an unpaired surrogate; write binary data as {"base64": "…"}',
+    ],
+    ['{"value":{"base64":"a!"}}', '"value" has invalid base64'],
+    ['{"value":"a","payload":"b"}', 'unknown field "payload"'],
+    ['{"value":"a","partition":"0"}', '"partition" must be an integer'],
+    [
+      '{"value":"a","headers":[{"value":"b"}]}',
+      'a header must be an object with "key" and "value"',
+    ],
+  ])('%s is rejected with the reason', (line, reason) => {
     const reader = new PieceReader(bytes('\n'), jsonParser(common, false))
     expect(() => read(reader, [bytes(line)])).toThrow(reason)
   })
@@ -200,15 +206,15 @@ describe('formats', () => {
   })
 
   test.each([
-    ['%x', '-f: there is no %x. Known are %t %p'],
-    ['%v{json}', '-f: %v{json} is not known, %v can be %v{hex} and %v{base64}.'],
-    ['%v{hex', '-f: a } is missing behind "{hex".'],
-    ['\\q', '-f: "\\q" has no meaning.'],
-  ])('%s is refused', (text, reason) => {
+    ['%x', '-f: unknown token %x. Valid tokens are %t %p'],
+    ['%v{json}', '-f: unknown encoding %v{json}; %v supports %v{hex} and %v{base64}.'],
+    ['%v{hex', '-f: missing } after "{hex".'],
+    ['\\q', '-f: unknown escape "\\q".'],
+  ])('%s is rejected', (text, reason) => {
     expect(() => format(text)).toThrow(reason)
   })
 
-  test('what says its lengths is read as it was written, whatever its bytes', () => {
+  test('a format with length fields round-trips any bytes', () => {
     const parts = format('%p %T %K %k%S %s')
     fc.assert(
       fc.property(fc.array(anyRecord), fc.array(fc.nat(), { maxLength: 3 }), (records, at) => {
@@ -232,7 +238,7 @@ describe('formats', () => {
     )
   })
 
-  test('fields end where the text behind them begins, the last one with the input', () => {
+  test('a field ends at the text after its token, and the last one at the end of the input', () => {
     const reader = new FormatReader(format('%k -> %v;\\n'), common, asIs, '-f')
     const records = read(reader, cut(bytes('a -> b -> c;\n -> ;\nx -> y'), [3, 5, 9, 12]))
     expect(records.map(({ key, value }) => [textOf(key), textOf(value)])).toEqual([
@@ -243,23 +249,21 @@ describe('formats', () => {
   })
 
   test.each([
-    ['%k%v\\n', '-f: text is missing between two tokens, to tell them apart.'],
-    ['%k\\n', '-f lacks %v, the value.'],
-    ['%h{%k} %v\\n', '-f: %h{…} can only be written.'],
-  ])('%s cannot be read', (text, reason) => {
+    ['%k%v\\n', '-f: two adjacent tokens need a separator between them.'],
+    ['%k\\n', '-f must contain %v, the value.'],
+    ['%h{%k} %v\\n', '-f: %h{…} is supported only for output.'],
+  ])('%s is not a valid input format', (text, reason) => {
     expect(() => new FormatReader(format(text), common, asIs, '-f')).toThrow(reason)
   })
 
-  test('an input that does not follow its format is refused where it leaves it', () => {
+  test('input that does not match the format is rejected at the first mismatch', () => {
     const reader = new FormatReader(format('%S:%v\\n'), common, asIs, '-f')
     const records: ProducerRecord[] = []
-    expect(() => reader.push(bytes('1:a\n2:abc\n'), records)).toThrow(
-      '"\\n" is expected where "c" stands',
-    )
+    expect(() => reader.push(bytes('1:a\n2:abc\n'), records)).toThrow('expected "\\n", got "c"')
     expect(records.map(({ value }) => textOf(value))).toEqual(['a'])
   })
 
-  test('an input that ends before the last field is refused', () => {
+  test('input that ends before the last field is rejected', () => {
     const reader = new FormatReader(format('%k %v\n'), common, asIs, '-f')
     const records: ProducerRecord[] = []
     reader.push(bytes('a b\nc'), records)
@@ -283,10 +287,10 @@ test.each([
   ['2026-02-30', undefined],
   ['tomorrow', undefined],
   ['1.5', undefined],
-])('the place "%s"', (text, expected) => {
+])('parses the position "%s"', (text, expected) => {
   expect(placeOf(text, 10_000_000)).toEqual(expected)
 })
 
-test('escapes are bytes, and all else is itself', () => {
+test('escapes become bytes, and other text is unchanged', () => {
   expect([...unescaped('ä\\n\\x00\\xFF\\\\n', '-D')]).toEqual([195, 164, 10, 0, 255, 92, 110])
 })

@@ -18,12 +18,12 @@ const folder = mkdtempSync(join(tmpdir(), 'samsa-cli-'))
 const other: Server = createServer()
 let takenPort = ''
 
-/** `TAKEN` is the port that somebody listens on, `HERE` the folder. */
+/** Splits a command line. `TAKEN` is replaced with a port that is in use, and `HERE` with the test directory. */
 function wordsOf(line: string): readonly string[] {
   return line.split(' ').map(told)
 }
 
-/** As a process of its own. */
+/** Runs the command in a child process. */
 function started(line: string): Promise<Ended> {
   return new Promise((resolve) => {
     const child = execFile(process.execPath, [program, ...wordsOf(line)], (_, stdout, stderr) =>
@@ -56,32 +56,32 @@ test.each<[string, number, string]>([
   [
     'dev -d file',
     1,
-    'samsa dev: cannot keep data in HERE/file: there is a file of that name, not a folder. Choose another folder with --data.',
+    'samsa dev: cannot store data in HERE/file: it is a file, not a directory. Choose another directory with --data.',
   ],
   [
     'dev -d file/below',
     1,
-    'samsa dev: cannot keep data in HERE/file/below: a part of the path is a file, not a folder. Choose another folder with --data.',
+    'samsa dev: cannot store data in HERE/file/below: a component of the path is a file, not a directory. Choose another directory with --data.',
   ],
   [
     'dev -o log.dirs=HERE/file',
     1,
-    'samsa dev: cannot keep data in HERE/file: there is a file of that name, not a folder. Choose another folder with log.dirs.',
+    'samsa dev: cannot store data in HERE/file: it is a file, not a directory. Choose another directory with log.dirs.',
   ],
   [
     'dev --ready-file missing/ready',
     1,
-    'samsa dev: cannot write the ready file HERE/missing/ready: its folder does not exist. Choose another with --ready-file.',
+    'samsa dev: cannot write the ready file HERE/missing/ready: its directory does not exist. Choose another path with --ready-file.',
   ],
   [
     'dev --ready-file folder',
     1,
-    'samsa dev: cannot write the ready file HERE/folder: there is a folder of that name. Choose another with --ready-file.',
+    'samsa dev: cannot write the ready file HERE/folder: it is a directory. Choose another path with --ready-file.',
   ],
   [
     'broker start missing.properties',
     2,
-    'samsa broker start: cannot read missing.properties: there is no such file. See samsa broker start --help.',
+    'samsa broker start: cannot read missing.properties: no such file. See samsa broker start --help.',
   ],
   [
     'broker start a.properties b.properties',
@@ -93,86 +93,86 @@ test.each<[string, number, string]>([
     'broker start -c two.properties',
     1,
     `samsa broker start: Missing required configuration "controller.listener.names" which has no default value.
-samsa broker start: two.properties starts no node as it is; samsa broker start --help shows a file that does.`,
+samsa broker start: a node cannot start with two.properties; samsa broker start --help shows a minimal working file.`,
   ],
   [
     'broker start -c one.properties --log-level warn',
     1,
-    'samsa broker start: HERE/new is not formatted. Add --format, which formats new log directories first.',
+    'samsa broker start: HERE/new is not formatted. Add --format to format new log directories before starting.',
   ],
   [
     'broker start -c one.properties --log-level warn --format -o listeners=PLAINTEXT://localhost:TAKEN,CONTROLLER://localhost:0',
     1,
-    'samsa broker start: port TAKEN on localhost is in use: stop the other program, or choose another port in listeners.',
+    'samsa broker start: port TAKEN on localhost is already in use: stop the other program, or choose another port in listeners.',
   ],
   [
     'broker start -c one.properties --log-level warn --format -o listeners=PLAINTEXT://192.0.2.1:9092,CONTROLLER://localhost:0',
     1,
-    'samsa broker start: 192.0.2.1 is no address of this machine: listen on all of its addresses, listeners=PLAINTEXT://:9092, and tell clients 192.0.2.1 in advertised.listeners.',
+    'samsa broker start: 192.0.2.1 is not an address of this machine: listen on all addresses with listeners=PLAINTEXT://:9092, and put 192.0.2.1 in advertised.listeners.',
   ],
   [
     'broker start -c one.properties --log-level warn --format -o controller.quorum.voters=1@localhost:19093,2@localhost:29093',
     1,
-    'samsa broker start: node 1 is new, and one of several. Say with --cluster-id which cluster it is of, the same for all of them; samsa storage random-uuid prints an id.',
+    'samsa broker start: node 1 is not formatted, and a multi-node cluster needs --cluster-id, the same on all nodes. Generate one with samsa storage random-uuid.',
   ],
   [
     'dev -o num.partitions=x',
     1,
-    'samsa dev: Invalid value x for configuration num.partitions: Not a number of type INT; it takes a whole number from 1 to 2147483647 (-o)',
+    'samsa dev: Invalid value x for configuration num.partitions: Not a number of type INT; expected an integer from 1 to 2147483647 (-o)',
   ],
   [
     'dev --port 65536',
     2,
-    'samsa dev: --port wants a port from 0 to 65535, got "65536". See samsa dev --help.',
+    'samsa dev: --port expects a port from 0 to 65535, got "65536". See samsa dev --help.',
   ],
   [
     'config explain num.partitons',
     1,
-    'samsa config explain: there is no key num.partitons: did you mean num.partitions?',
+    'samsa config explain: unknown config key num.partitons: did you mean num.partitions?',
   ],
   [
     'config explain no-such-key',
     1,
-    'samsa config explain: there is no key no-such-key: samsa config explain lists all.',
+    'samsa config explain: unknown config key no-such-key: samsa config explain lists all keys.',
   ],
   ['consume', 2, 'samsa consume: TOPIC is missing. See samsa consume --help.'],
   [
     'produce a b',
     1,
-    'samsa produce: there is no file b. Values are piped in: echo b | samsa produce a',
+    'samsa produce: file b does not exist. To send it as a value, use stdin: echo b | samsa produce a',
   ],
   [
     'consume a -b localhost:x',
     2,
-    'samsa consume: --bootstrap-server wants HOST:PORT of one broker, got "localhost:x". See samsa consume --help.',
+    'samsa consume: --bootstrap-server expects a broker\'s HOST:PORT, got "localhost:x". See samsa consume --help.',
   ],
   [
     'consume a -b localhost:1',
     1,
-    'samsa consume: no broker answers at localhost:1. Start one with samsa dev, or name another with --bootstrap-server.',
+    'samsa consume: cannot connect to a broker at localhost:1. Start one with samsa dev, or specify another with --bootstrap-server.',
   ],
   [
     'consume a -b a:1,9',
     2,
-    'samsa consume: --bootstrap-server wants HOST:PORT of one broker between commas, got "9". See samsa consume --help.',
+    'samsa consume: --bootstrap-server expects a broker\'s HOST:PORT between commas, got "9". See samsa consume --help.',
   ],
   [
     'dev --prot 1',
     2,
     "samsa dev: Unknown option '--prot'. Did you mean --port? See samsa dev --help.",
   ],
-  ['dev --data=', 2, 'samsa dev: --data is empty: give a folder. See samsa dev --help.'],
+  ['dev --data=', 2, 'samsa dev: --data is empty: specify a directory. See samsa dev --help.'],
   ['dev --port', 2, 'samsa dev: --port N: the value is missing. See samsa dev --help.'],
   ['dev -p -d x', 2, 'samsa dev: -p N: the value is missing. See samsa dev --help.'],
   [
     'topic describe -t -dashed',
     2,
-    'samsa topic describe: -t TOPIC: the value is missing. If it is "-dashed", say --topic=-dashed. See samsa topic describe --help.',
+    'samsa topic describe: -t TOPIC: the value is missing. If the value is "-dashed", write --topic=-dashed. See samsa topic describe --help.',
   ],
   [
     'topic alter a --replica-assignment 1',
     2,
-    'samsa topic alter: --replica-assignment needs --partitions: how many there are to be in all. See samsa topic alter --help.',
+    'samsa topic alter: --replica-assignment requires --partitions, the new total number of partitions. See samsa topic alter --help.',
   ],
   ['version extra', 2, "samsa version: Unexpected argument 'extra'. See samsa version --help."],
   [
@@ -183,63 +183,63 @@ samsa broker start: two.properties starts no node as it is; samsa broker start -
   [
     'dump file',
     2,
-    'samsa dump: The name of file does not say what it is: say KIND before it. See samsa dump --help.',
+    'samsa dump: Cannot detect the file type of file from its name: specify KIND before it. See samsa dump --help.',
   ],
   [
     'dump .',
     1,
-    'samsa dump: . is a folder: name files in it, or check all of them with samsa log verify.',
+    'samsa dump: . is a directory: specify files in it, or check all of them with samsa log verify.',
   ],
   [
     'log verify folder',
     1,
-    'samsa log verify: there are no partitions in folder. Name a directory of log.dirs, or the folder of one partition.',
+    'samsa log verify: no partitions found in folder. Specify a log directory from log.dirs, or the directory of one partition.',
   ],
-  ['storage bogus', 2, 'samsa: there is no command "storage bogus". See samsa storage --help.'],
+  ['storage bogus', 2, 'samsa: unknown command "storage bogus". See samsa storage --help.'],
   [
     'storage ifno',
     2,
-    'samsa: there is no command "storage ifno". Did you mean samsa storage info? See samsa storage --help.',
+    'samsa: unknown command "storage ifno". Did you mean samsa storage info? See samsa storage --help.',
   ],
   [
     'consum x',
     2,
-    'samsa: there is no command "consum x". Did you mean samsa consume? See samsa --help.',
+    'samsa: unknown command "consum x". Did you mean samsa consume? See samsa --help.',
   ],
   [
     'get topics',
     2,
-    'samsa: there is no command "get topics". Did you mean samsa topic list? See samsa --help.',
+    'samsa: unknown command "get topics". Did you mean samsa topic list? See samsa --help.',
   ],
   [
     'config set a=b',
     2,
-    'samsa: there is no command "config set a=b". Did you mean samsa config alter? See samsa config --help.',
+    'samsa: unknown command "config set a=b". Did you mean samsa config alter? See samsa config --help.',
   ],
   [
     '-b localhost:1 topic list',
     2,
-    'samsa: the command comes first, its options behind it. See samsa --help.',
+    'samsa: the command must come before its options. See samsa --help.',
   ],
   [
     'consume a --from-beginning --from end',
     2,
-    'samsa consume: --from-beginning and --from exclude each other. See samsa consume --help.',
+    'samsa consume: --from-beginning and --from cannot be used together. See samsa consume --help.',
   ],
   [
     'config altr --broker 1 ssl.key.password=hunter2',
     2,
-    'samsa: there is no command "config altr". Did you mean samsa config alter? See samsa config --help.',
+    'samsa: unknown command "config altr". Did you mean samsa config alter? See samsa config --help.',
   ],
   [
     'config alter --broker 1 ssl.key.password= hunter2',
     2,
-    'samsa config alter: a change wants KEY=VALUE, in one argument: put it in quotes. See samsa config alter --help.',
+    'samsa config alter: a config change expects KEY=VALUE, in one argument: put it in quotes. See samsa config alter --help.',
   ],
   [
     'topic list -b alice:hunter2@localhost',
     2,
-    'samsa topic list: --bootstrap-server wants HOST:PORT, without an @. A login goes into the file of --command-config. See samsa topic list --help.',
+    'samsa topic list: --bootstrap-server expects HOST:PORT, without an @. Put credentials in the --command-config file. See samsa topic list --help.',
   ],
   [
     'dev -o ssl.key.password hunter2',
@@ -251,14 +251,14 @@ samsa broker start: two.properties starts no node as it is; samsa broker start -
     2,
     "samsa consume: Unknown option '-n'. Did you mean --count? See samsa consume --help.",
   ],
-  ['bogus', 2, 'samsa: there is no command "bogus". See samsa --help.'],
-  ['help bogus', 2, 'samsa: there is no command "bogus". See samsa --help.'],
+  ['bogus', 2, 'samsa: unknown command "bogus". See samsa --help.'],
+  ['help bogus', 2, 'samsa: unknown command "bogus". See samsa --help.'],
   [
     'storage info -c missing.properties',
     2,
-    'samsa storage info: cannot read missing.properties: there is no such file. See samsa storage info --help.',
+    'samsa storage info: cannot read missing.properties: no such file. See samsa storage info --help.',
   ],
-])('samsa %s ends with %i and a sentence', async (words, code, sentence) => {
+])('samsa %s exits with %i and a one-line error', async (words, code, sentence) => {
   const ended = await run(wordsOf(words))
   expect(ended).toEqual({ code, stdout: '', stderr: `${told(sentence)}\n` })
 })
@@ -267,27 +267,30 @@ test.each<[string, number, string]>([
   [
     'dev -d data -p TAKEN -o samsa.http.address=',
     1,
-    'samsa dev: port TAKEN on localhost is in use: stop the other program, or choose another with --port.',
+    'samsa dev: port TAKEN on localhost is already in use: stop the other program, or choose another one with --port.',
   ],
   [
     'dev -d other -o listeners=PLAINTEXT://localhost:TAKEN,CONTROLLER://localhost:0 -o samsa.http.address=',
     1,
-    'samsa dev: port TAKEN on localhost is in use: stop the other program, or choose another port in listeners.',
+    'samsa dev: port TAKEN on localhost is already in use: stop the other program, or choose another port in listeners.',
   ],
   ['dev --bogus', 2, "samsa dev: Unknown option '--bogus'. See samsa dev --help."],
-])('samsa %s, as a process, ends with %i and a sentence', async (words, code, sentence) => {
-  expect(await started(words)).toEqual({ code, stdout: '', stderr: `${told(sentence)}\n` })
-})
+])(
+  'samsa %s in a child process exits with %i and a one-line error',
+  async (words, code, sentence) => {
+    expect(await started(words)).toEqual({ code, stdout: '', stderr: `${told(sentence)}\n` })
+  },
+)
 
 test.each([
   ['topic consume x', 'consume'],
   ['topic rm x', 'topic delete'],
   ['cluster health', 'status'],
-])('samsa %s, as other tools have it, is answered with %s', async (line, meant) => {
+])('samsa %s, from other tools, suggests %s', async (line, meant) => {
   expect((await run(wordsOf(line))).stderr).toContain(`Did you mean samsa ${meant}? `)
 })
 
-test('control characters of names do not reach the terminal', async () => {
+test('control characters in arguments are escaped in errors', async () => {
   for (const argv of [
     ['topic', 'a\u001b[31m'],
     ['topic', 'list', '-o', 'a\u001b[31m'],
@@ -296,7 +299,7 @@ test('control characters of names do not reach the terminal', async () => {
   }
 })
 
-test('what could not start has made no folder', () => {
+test('a failed start creates no directory', () => {
   expect(readdirSync(folder).sort()).toEqual(['file', 'folder', 'one.properties', 'two.properties'])
 })
 
@@ -308,10 +311,10 @@ test.each<[string, number, readonly string[]]>([
   ['storage', 2, ['storage format ', 'storage info ', 'storage random-uuid ']],
   ['dev --help', 0, ['trace, debug, info, warn (default), error, fatal']],
   ['broker start --help', 0, ['trace, debug, info (default), warn, error, fatal']],
-])('samsa %s ends with %i and lists what there is', async (words, code, parts) => {
+])('samsa %s exits with %i and prints help', async (words, code, parts) => {
   const ended = await run(wordsOf(words))
   expect(ended.code).toBe(code)
-  // Lines are broken where the longest option leaves no more room.
+  // Undo the line wrapping, which depends on the longest option.
   const shown = ended.stdout.replaceAll(/\n {20,}/g, ' ')
   expect(parts.filter((part) => !shown.includes(part))).toEqual([])
 })
@@ -321,32 +324,32 @@ test.each([
   [80, 80],
   [300, 100],
   [undefined, 100],
-])('on a terminal of %s columns help has lines of at most %i', async (columns, longest) => {
-  const { entry } = findCommand(['consume'])!
-  const help = commandHelp('consume', '', await entry.load(), columns)
-  const [explained = ''] = help.split('Examples:')
-  const lengths = explained.split('\n').map((line) => line.length)
-  expect(Math.max(...lengths)).toBeLessThanOrEqual(longest)
-  expect(Math.max(...lengths)).toBeGreaterThan(longest - 10)
-})
+])(
+  'on a terminal with %s columns, help lines have at most %i characters',
+  async (columns, longest) => {
+    const { entry } = findCommand(['consume'])!
+    const help = commandHelp('consume', '', await entry.load(), columns)
+    const [explained = ''] = help.split('Examples:')
+    const lengths = explained.split('\n').map((line) => line.length)
+    expect(Math.max(...lengths)).toBeLessThanOrEqual(longest)
+    expect(Math.max(...lengths)).toBeGreaterThan(longest - 10)
+  },
+)
 
-test('a folder where nobody can make one is refused instead of tried for ever', async ({
-  skip,
-}) => {
+test('a data directory under /proc fails instead of looping forever', async ({ skip }) => {
   skip(process.platform !== 'linux', 'there is no /proc')
   expect(await run(['dev', '-p', '0', '-d', '/proc/none/data'])).toEqual({
     code: 1,
     stdout: '',
     stderr:
-      'samsa dev: cannot keep data in /proc/none/data: its folder does not exist. Choose another folder with --data.\n',
+      'samsa dev: cannot store data in /proc/none/data: its directory does not exist. Choose another directory with --data.\n',
   })
 })
 
-test('a port that only the system may listen on is told with what to do', () => {
+test('a privileged port is reported with advice', () => {
   const config = loneNodeConfig({ logDir: folder, host: 'localhost', port: 80 })
   const message = 'listen on localhost:80: listen EACCES: permission denied 127.0.0.1:80'
   expect(startFailure(new NetError('NET_PERMISSION', message), config, 80)).toMatchObject({
-    message:
-      "port 80 on localhost is kept for the system's own services: choose another with --port.",
+    message: 'port 80 on localhost is a privileged port: choose another one with --port.',
   })
 })

@@ -1,4 +1,4 @@
-/** `samsa dev` with security, and commands with the files that it writes. */
+/** `samsa dev` with security options, and commands that use the files it writes. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
@@ -39,7 +39,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true })
 })
 
-test('the greeting names a private file, with which commands and completion work', async () => {
+test('the startup message names a private properties file that works for commands and completion', async () => {
   expect(greeting).toContain(`produce greetings --command-config ${alice}`)
   expect(greeting).not.toContain('top-secret')
   expect(statSync(alice).mode & 0o777).toBe(0o600)
@@ -49,27 +49,35 @@ test('the greeting names a private file, with which commands and completion work
   expect(
     await run(['consume', 'greetings', '-c', '1'], { SAMSA_COMMAND_CONFIG: alice }),
   ).toMatchObject({ code: 0, stdout: 'hello\n' })
-  // Completion gives up early, as it may on a busy machine.
+  // Completion has a short timeout, which a busy machine may exceed.
   await expect
     .poll(() => run(['__complete', 'zsh', 'consume', '--command-config', alice, 'gr']))
     .toMatchObject({ stdout: 'greetings\t\n' })
 })
 
 test.for([
-  ['a wrong password', /top-secret/, 'bad-secret', /cannot log in with SCRAM-SHA-512.* Check sasl/],
+  [
+    'a wrong password',
+    /top-secret/,
+    'bad-secret',
+    /SCRAM-SHA-512 authentication failed.* Check sasl/,
+  ],
   ['an unfilled placeholder', /top-secret/, '${env:PASSWORD}', /not listed in config.providers/],
-  ['no truststore', /^ssl.truststore.*/gm, '', /not signed by an authority.* Check ssl/],
-  ['no login', /SASL_SSL/, 'SSL', /wants a login with SASL_SSL \(.*PLAIN/],
-  ['no TLS', /SASL_SSL/, 'SASL_PLAINTEXT', /listeners with TLS do. Check security.protocol/],
-  ['no protocol', /^security.*/m, '', /security.protocol: it is missing/],
-  ["librdkafka's keys", /ssl.truststore.certificates/, 'ssl.ca.pem', /key of librdkafka/],
-] as const)('a file with %s fails in one line', async ([, pattern, replacement, message]) => {
-  const path = join(folder, 'changed.properties')
-  writeFileSync(path, readFileSync(alice, 'utf8').replace(pattern, replacement))
-  const { code, stderr } = await run(['topic', 'list', '--command-config', path])
-  expect([code, stderr.trim().split('\n')]).toEqual([1, [expect.stringMatching(message)]])
-  expect(stderr).not.toContain('-secret')
-})
+  ['no truststore', /^ssl.truststore.*/gm, '', /not signed by a CA.* Check ssl/],
+  ['no login', /SASL_SSL/, 'SSL', /requires authentication with SASL_SSL \(.*PLAIN/],
+  ['no TLS', /SASL_SSL/, 'SASL_PLAINTEXT', /a listener with TLS. Check security.protocol/],
+  ['no protocol', /^security.*/m, '', /security.protocol: not set/],
+  ["librdkafka's keys", /ssl.truststore.certificates/, 'ssl.ca.pem', /a librdkafka key/],
+] as const)(
+  'a file with %s fails with a one-line error',
+  async ([, pattern, replacement, message]) => {
+    const path = join(folder, 'changed.properties')
+    writeFileSync(path, readFileSync(alice, 'utf8').replace(pattern, replacement))
+    const { code, stderr } = await run(['topic', 'list', '--command-config', path])
+    expect([code, stderr.trim().split('\n')]).toEqual([1, [expect.stringMatching(message)]])
+    expect(stderr).not.toContain('-secret')
+  },
+)
 
 test('a config provider fills in the password', async () => {
   const path = join(folder, 'provided.properties')
@@ -89,7 +97,7 @@ test('without a file the error points to --command-config', async () => {
 })
 
 test.for(['status', 'topic create other', 'produce greetings', 'consume greetings'])(
-  '%s says that a right is missing',
+  '%s reports an authorization failure',
   async (line) => {
     const ended = await run([...line.split(' '), '--command-config', bob], {}, undefined, [
       Buffer.from('a\n'),
@@ -101,7 +109,7 @@ test.for(['status', 'topic create other', 'produce greetings', 'consume greeting
   },
 )
 
-test('the next start has the same authority and passwords', async () => {
+test('a restart keeps the CA and the passwords', async () => {
   const given = { tls: true, mtls: false, sasl: true, acls: false, user: ['bob'], override: [] }
   const again = (await DevSecurity.prepare(given, data)).local.clients.get('bob')
   expect(again?.ca).toBe(readFileSync(join(data, 'ca.pem'), 'utf8'))

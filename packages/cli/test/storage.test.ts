@@ -21,7 +21,7 @@ async function json(...words: readonly string[]): Promise<unknown> {
   return value
 }
 
-test('directories are formatted and told, for people and for programs', async () => {
+test('storage format and storage info print text and JSON', async () => {
   const logDir = join(folder, 'data')
   const file = join(folder, 'server.properties')
   writeFileSync(file, loneNodeProperties({ logDir, host: 'localhost', port: 0 }))
@@ -42,7 +42,7 @@ test('directories are formatted and told, for people and for programs', async ()
   })
 })
 
-/** The file of a new node that looks for its quorum there. */
+/** Writes the properties of a new node with these controller.quorum.bootstrap.servers. */
 function fileWith(servers: string): string {
   const own = mkdtempSync(join(folder, 'node-'))
   const file = join(own, 'server.properties')
@@ -53,25 +53,25 @@ function fileWith(servers: string): string {
 
 test.each([
   ['-t id', 'you must specify one of the following: --standalone'],
-  ['-N', 'Say with --cluster-id'],
-  ['-I 1@a:9093:AkZyXMFHSZWrMqbwxxZNxA,2@b:9093:BkZyXMFHSZWrMqbwxxZNxA', 'Say with --cluster-id'],
-  ['-s -f grup.version=0', '--feature grup.version=0: there is no such feature'],
-  ['-s -f kraft.version=2', 'this release supports no level above 1'],
-  ['-s -f kraft.version=0', 'the level is 0 with controller.quorum.voters and 1 without'],
-])('one of three controllers is not formatted with %s', async (options, reason) => {
+  ['-N', 'needs --cluster-id'],
+  ['-I 1@a:9093:AkZyXMFHSZWrMqbwxxZNxA,2@b:9093:BkZyXMFHSZWrMqbwxxZNxA', 'needs --cluster-id'],
+  ['-s -f grup.version=0', '--feature grup.version=0: unknown feature'],
+  ['-s -f kraft.version=2', 'the highest level that this release supports is 1'],
+  ['-s -f kraft.version=0', 'the level must be 0 with controller.quorum.voters and 1 without'],
+])('formatting one of three controllers with %s fails', async (options, reason) => {
   const file = fileWith('a:9093,b:9093,c:9093')
   const { code, stderr } = await run(['storage', 'format', '-c', file, ...options.split(' ')])
   expect(code).toBe(1)
   expect(stderr).toContain(reason)
 })
 
-test('a controller that may be meant to join another is told that it stands alone', async () => {
+test('formatting a standalone controller whose bootstrap server is another host gives a warning', async () => {
   const format = (servers: string) => run(['storage', 'format', '-c', fileWith(servers)])
-  expect((await format('other:9093')).stderr).toContain('as a cluster by itself. If other:9093')
+  expect((await format('other:9093')).stderr).toContain('as a standalone cluster. If other:9093')
   expect((await format('localhost:9093')).stderr).toBe('')
 })
 
-test('a --cluster-id that is not that of the folder is named as the other one', async () => {
+test('a cluster ID mismatch names --cluster-id as the source of the expected ID', async () => {
   const file = fileWith('a:9093,b:9093')
   await run(['storage', 'format', '-c', file, '-s', '-t', 'one'])
   const { stderr } = await run([
@@ -84,7 +84,7 @@ test('a --cluster-id that is not that of the folder is named as the other one', 
     '--log-level',
     'warn',
   ])
-  expect(stderr).toContain('The other id is that of --cluster-id.')
+  expect(stderr).toContain('The expected ID comes from --cluster-id.')
 })
 
 test('a new cluster has the users of --add-scram, and a dump hides their keys', async () => {
@@ -96,7 +96,7 @@ test('a new cluster has the users of --add-scram, and a dump hides their keys', 
   )
 })
 
-test('a password in quotes may have commas, and stands for its salted form', () => {
+test('a quoted password may contain commas, and equals its salted form', () => {
   const salted = pbkdf2Sync('a,b=c', 'salt', 8192, 64, 'sha512').toString('base64')
   const userWith = (field: string) =>
     scramUserOf(`SCRAM-SHA-512=[${field},name=alice,iterations=8192,salt="c2FsdA=="]`)
@@ -105,14 +105,14 @@ test('a password in quotes may have commas, and stands for its salted form', () 
 
 test.each([
   ['alice:hunter2', 'expected'],
-  ['SCRAM-SHA-1=[name=a,password=hunter2]', 'the mechanism is'],
+  ['SCRAM-SHA-1=[name=a,password=hunter2]', 'the mechanism must be'],
   ['SCRAM-SHA-256=[password=hunter2]', 'name is missing'],
-  ['SCRAM-SHA-256=[name=a,password=]', 'give a password'],
-  ['SCRAM-SHA-256=[name=a,saltedpassword=hunter2]', 'with its salt'],
-  ['SCRAM-SHA-256=[name=a,password=x,hunter2]', 'into double quotes'],
+  ['SCRAM-SHA-256=[name=a,password=]', 'specify password'],
+  ['SCRAM-SHA-256=[name=a,saltedpassword=hunter2]', 'both saltedpassword and salt'],
+  ['SCRAM-SHA-256=[name=a,password=x,hunter2]', 'in double quotes'],
   ['SCRAM-SHA-256=[name=a,password=hunter2,iterations=4095]', 'from 4096 to 16384'],
-  ['SCRAM-SHA-256=[name=a,password=hunter2,salt=?]', 'salt is not base64'],
-])('--add-scram %s is refused without showing the password', async (user, reason) => {
+  ['SCRAM-SHA-256=[name=a,password=hunter2,salt=?]', 'salt is not valid base64'],
+])('--add-scram %s is rejected without showing the password', async (user, reason) => {
   const { code, stderr } = await run([
     'storage',
     'format',
@@ -125,7 +125,7 @@ test.each([
   expect(stderr).toContain(reason)
 })
 
-test('SAMSA_ADD_SCRAM names the first users, one a line', async () => {
+test('SAMSA_ADD_SCRAM lists the initial users, one per line', async () => {
   const file = fileWith('localhost:9093')
   const users = ['alice', 'bob'].map((name) => `SCRAM-SHA-512=[name=${name},password=secret]\n`)
   await run(['storage', 'format', '-c', file], { SAMSA_ADD_SCRAM: users.join('') })
@@ -133,7 +133,7 @@ test('SAMSA_ADD_SCRAM names the first users, one a line', async () => {
   expect(stdout).toMatch(/"alice".*"bob"/s)
 })
 
-test('a node whose users stand in a JAAS file is formatted without that file', async () => {
+test('a node whose users are in a JAAS file can be formatted without that file', async () => {
   const file = fileWith('localhost:9093')
   const sasl = [
     'listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
@@ -143,7 +143,7 @@ test('a node whose users stand in a JAAS file is formatted without that file', a
   ]
   appendFileSync(file, `\n${sasl.join('\n')}`)
   expect((await run(['config', 'check', file])).stderr).toContain(
-    'PLAIN is enabled and has no users',
+    'PLAIN is enabled but has no users',
   )
   expect((await run(['storage', 'format', '-c', file])).code).toBe(0)
 })

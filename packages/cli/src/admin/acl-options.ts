@@ -3,7 +3,7 @@ import type { Acl } from '@samsa/client'
 import { flag, type Option, text, texts, type ValuesOf } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
-// An interface would not count as a record of options.
+// A type alias, because an interface is not assignable to `OptionMap`.
 export type AclOptions = {
   readonly topic: Option<readonly string[]>
   readonly group: Option<readonly string[]>
@@ -15,18 +15,25 @@ export type AclOptions = {
 }
 
 export const aclOptions: AclOptions = {
-  topic: texts({ short: 't', value: 'NAME', about: "on this topic; '*' for all" }),
-  group: texts({ short: 'g', value: 'NAME', about: 'on this group' }),
-  'transactional-id': texts({ value: 'NAME', about: 'on this transactional id' }),
-  cluster: flag({ about: 'on the cluster' }),
-  prefixed: flag({ about: 'on all names that begin with these' }),
-  host: text({ value: 'IP', about: 'for clients at this address', without: 'any' }),
-  deny: flag({ about: 'forbid it, whatever other ACLs allow' }),
+  topic: texts({
+    short: 't',
+    value: 'NAME',
+    about: "apply to this topic, or to all topics with '*'",
+  }),
+  group: texts({ short: 'g', value: 'NAME', about: 'apply to this consumer group' }),
+  'transactional-id': texts({ value: 'NAME', about: 'apply to this transactional ID' }),
+  cluster: flag({ about: 'apply to the cluster' }),
+  prefixed: flag({ about: 'treat the resource names as prefixes' }),
+  host: text({ value: 'IP', about: 'apply only to clients at this IP address', without: 'any' }),
+  deny: flag({ about: 'deny instead of allow; a deny ACL overrides any allow ACL' }),
 }
 
 type Operation = Acl['operation']
 
-/** Other ACLs can be stored, and decide nothing. */
+/**
+ * The operations that apply to each resource type. Brokers store ACLs with other operations, but those have no
+ * effect.
+ */
 const operationsOn = {
   topic: [
     'all',
@@ -55,12 +62,15 @@ const operationsOn = {
 
 type ResourceType = keyof typeof operationsOn
 
-/** `alice` and `user:alice` are `User:alice`; a subject such as `CN=a:b` has no type either. */
+/**
+ * Normalises `alice` and `user:alice` to `User:alice`. A certificate subject such as `CN=a:b` also gets the `User:`
+ * prefix.
+ */
 export function principalOf(given: string): string {
   return /^[A-Z][A-Za-z]*:/.test(given) ? given : `User:${given.replace(/^user:/, '')}`
 }
 
-/** One for each operation on each resource. Throws `UsageError`. */
+/** Builds one ACL for each operation on each resource. Throws `UsageError`. */
 export function aclsOf(principal: string, operations: string, given: ValuesOf<AclOptions>): Acl[] {
   const on = (resourceType: ResourceType, names: readonly string[]): Acl[] =>
     names.flatMap((resourceName) =>
@@ -81,17 +91,22 @@ export function aclsOf(principal: string, operations: string, given: ValuesOf<Ac
     ...on('cluster', given.cluster ? ['kafka-cluster'] : []),
   ]
   if (acls.length > 0) return acls
-  throw new UsageError('Say on what: --topic, --group, --transactional-id or --cluster.')
+  throw new UsageError('Specify a resource: --topic, --group, --transactional-id or --cluster.')
 }
 
-/** Brokers store an ACL that can never match; a denial of that kind would protect nothing. Throws `UsageError`. */
+/**
+ * Throws `UsageError` for an ACL that can never match. Brokers would store it, and such a deny ACL would protect
+ * nothing.
+ */
 export function ensureMatchable({ host, patternType, resourceName }: Acl): void {
   if (host !== '*' && canonicalIp(host) !== host) {
-    throw new UsageError(`--host wants an address like 10.0.0.7 or 0:0:0:0:0:0:0:1, got "${host}".`)
+    throw new UsageError(
+      `--host expects an IP address such as 10.0.0.7 or 0:0:0:0:0:0:0:1, got "${host}".`,
+    )
   }
   if (resourceName.endsWith('*') && (resourceName !== '*' || patternType === 'prefixed')) {
     throw new UsageError(
-      `"${resourceName}" is no pattern: give the beginning with --prefixed, or '*' without it.`,
+      `"${resourceName}" is not a valid pattern: use a prefix with --prefixed, or '*' without --prefixed.`,
     )
   }
 }
@@ -101,5 +116,7 @@ function operationOf(given: string, type: ResourceType): Operation {
   const wanted = given.replaceAll(/[-_ ]/g, '').toLowerCase()
   const operation = known.find((it) => it.toLowerCase() === wanted)
   if (operation !== undefined) return operation
-  throw new UsageError(`A ${type} has no operation "${given}": there are ${known.join(', ')}.`)
+  throw new UsageError(
+    `Invalid operation "${given}" for a ${type}. Valid operations: ${known.join(', ')}.`,
+  )
 }

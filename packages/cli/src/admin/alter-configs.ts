@@ -4,8 +4,8 @@ import type { Admin, ClientError, ConfigChange, Outcome } from '@samsa/client'
 const INVALID_CONFIG = 40
 
 /**
- * Changes configs, in the order of `changes`. Brokers take back a key that nobody knows without a word; here it is
- * refused, since whoever mistypes one wants to hear of it.
+ * Alters configs and returns the outcomes in the order of `changes`. Brokers silently accept the deletion of an
+ * unknown key. This function rejects it, so that the user notices a typo.
  */
 export async function alterConfigs(
   admin: Admin,
@@ -32,16 +32,16 @@ async function refusalsOf(
   const described = await admin.describeConfigs(removing.map(({ type, name }) => ({ type, name })))
   for (const [index, change] of removing.entries()) {
     const outcome = described[index]!
-    // Of what counts for all brokers only keys that are set are told.
+    // For the cluster-wide broker defaults, DescribeConfigs returns only the keys that are set.
     if (!outcome.ok || change.name === '' || outcome.value.length === 0) continue
     const known = outcome.value.map(({ name }) => name)
     const key = change.remove?.find((it) => !known.includes(it))
     if (key === undefined) continue
     const near = nearestName(key, known)
-    const hint = near === undefined ? `samsa config explain ${key} helps.` : `Did you mean ${near}?`
+    const hint = near === undefined ? `See samsa config explain ${key}.` : `Did you mean ${near}?`
     refusals.set(
       change,
-      new NewError('CLIENT_REFUSED', `there is no key ${key}. ${hint}`, INVALID_CONFIG),
+      new NewError('CLIENT_REFUSED', `unknown config key ${key}. ${hint}`, INVALID_CONFIG),
     )
   }
   return refusals

@@ -4,19 +4,19 @@ import { flag, type Option, type Word, words } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { type Failures, failureText } from './failures.ts'
 
-export const topicWords: Word<readonly string[]> = words('TOPIC', 'topics by name', {
+export const topicWords: Word<readonly string[]> = words('TOPIC', 'topic names', {
   option: { name: 'topic', short: 't' },
   completes: 'topic',
 })
 
 export const regexOption: Option<boolean> = flag({
   short: 'r',
-  about: 'TOPIC is a regular expression for whole names: "test-.*"',
+  about: 'treat TOPIC as a regular expression that matches whole names, such as "test-.*"',
 })
 
 const UNKNOWN_TOPIC_OR_PARTITION = 3
 
-/** Those that `names` stand for, by name; one that is missing goes to the failures. */
+/** Resolves topic names or patterns to topics. A topic that does not exist is added to `failures`. */
 export async function chosenTopics(
   admin: Admin,
   names: readonly string[],
@@ -44,8 +44,8 @@ export async function chosenTopics(
     }
     known ??= (await admin.listTopics()).map((topic) => topic.name)
     const near = nearestName(name, known)
-    const hint = near === undefined ? 'samsa topic list shows all' : `did you mean ${near}?`
-    failures.add(`there is no topic ${name} (UNKNOWN_TOPIC_OR_PARTITION): ${hint}`)
+    const hint = near === undefined ? 'samsa topic list shows all topics' : `did you mean ${near}?`
+    failures.add(`topic ${name} does not exist (UNKNOWN_TOPIC_OR_PARTITION): ${hint}`)
   }
   return topics
 }
@@ -54,6 +54,6 @@ export function patternOf(text: string): RegExp {
   try {
     return new RegExp(`^(?:${text})$`, 'u')
   } catch {
-    throw new UsageError(`"${text}" is no regular expression.`)
+    throw new UsageError(`"${text}" is not a valid regular expression.`)
   }
 }

@@ -3,9 +3,9 @@ import type { ConfigResource } from '@samsa/client'
 import { flag, type Option, texts } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
-const section = 'Whose configs (any of them)'
+const section = 'Resources (one or more)'
 
-/** Options that name what has configs, in the words of kafka-configs. */
+/** Options that select config resources, named as in kafka-configs. */
 export const resourceOptions: {
   readonly topic: Option<readonly string[]>
   readonly broker: Option<readonly string[]>
@@ -22,14 +22,14 @@ export const resourceOptions: {
     completes: 'topic',
     elsewhere: ['entity-type', 'entity-name'],
   }),
-  broker: texts({ section, value: 'ID', about: 'one broker' }),
-  'broker-defaults': flag({ section, about: 'what counts for all brokers' }),
-  'broker-logger': texts({ section, value: 'ID', about: 'levels of the loggers of one broker' }),
+  broker: texts({ section, value: 'ID', about: 'a broker' }),
+  'broker-defaults': flag({ section, about: 'the cluster-wide defaults for all brokers' }),
+  'broker-logger': texts({ section, value: 'ID', about: 'the logger levels of a broker' }),
   group: texts({ section, short: 'g', value: 'NAME', about: 'a group', completes: 'group' }),
   'client-metrics': texts({
     section,
     value: 'NAME',
-    about: 'a subscription to metrics of clients',
+    about: 'a client metrics subscription',
   }),
 }
 
@@ -42,7 +42,7 @@ interface GivenResources {
   readonly 'client-metrics': readonly string[]
 }
 
-/** Throws `UsageError` where none is named. */
+/** Returns the config resources that the options select. Throws `UsageError` if they select none. */
 export function resourcesOf(given: GivenResources): readonly ConfigResource[] {
   const types = ['topic', 'broker', 'broker-logger', 'group', 'client-metrics'] as const
   const resources: ConfigResource[] = types.flatMap((type) =>
@@ -50,16 +50,16 @@ export function resourcesOf(given: GivenResources): readonly ConfigResource[] {
   )
   for (const { type, name } of resources) {
     if (type.startsWith('broker') && !/^\d+$/.test(name)) {
-      throw new UsageError(`--${type} wants the id of a broker, got "${name}".`)
+      throw new UsageError(`--${type} expects a broker ID, got "${name}".`)
     }
   }
   if (given['broker-defaults']) resources.push({ type: 'broker', name: '' })
   if (resources.length > 0) return resources
   const names = Object.keys(resourceOptions).map((name) => `--${name}`)
-  throw new UsageError(`say whose configs with ${names.join(', ')}.`)
+  throw new UsageError(`specify a resource with one of ${names.join(', ')}.`)
 }
 
-/** `topic orders`, `all brokers`. */
+/** A config resource's display name, such as `topic orders` or `all brokers`. */
 export function resourceName({
   type,
   name,

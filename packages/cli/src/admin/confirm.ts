@@ -2,15 +2,15 @@ import { CommandError } from '../command-error.ts'
 import { flag, type Option } from '../frame/option.ts'
 import type { Terminal } from '../frame/terminal.ts'
 
-/** Options of commands that cannot be taken back. */
+/** Options of commands whose effect cannot be undone. */
 export const careOptions: { readonly 'dry-run': Option<boolean>; readonly yes: Option<boolean> } = {
-  'dry-run': flag({ about: 'say what would happen, and change nothing' }),
-  yes: flag({ short: 'y', about: 'do not ask' }),
+  'dry-run': flag({ about: 'show what would happen without changing anything' }),
+  yes: flag({ short: 'y', about: 'do not ask for confirmation' }),
 }
 
 /**
- * Asks whoever sits at a terminal. Off a terminal nobody is there to ask: what was typed counts. Throws
- * `CommandError` for any answer but yes.
+ * Asks for confirmation on a terminal, and throws `CommandError` unless the user replies yes. Without a terminal
+ * there is no prompt and the command proceeds.
  */
 export async function ensureMeant(
   terminal: Terminal,
@@ -20,5 +20,5 @@ export async function ensureMeant(
   if (isMeant) return
   const answer = await terminal.ask(`${question} [y/N] `)
   if (answer === undefined || /^y(es)?$/i.test(answer.trim())) return
-  throw new CommandError('nothing was changed.')
+  throw new CommandError('cancelled; nothing was changed.')
 }

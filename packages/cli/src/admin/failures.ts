@@ -2,33 +2,34 @@ import { escapeUnprintable } from '@samsa/base'
 import type { ClientError, Outcome, RefusedError } from '@samsa/client'
 import { CommandError } from '../command-error.ts'
 
-const NO_RIGHT = 'This user needs an ACL for it; --command-config says who the user is.'
+const NO_RIGHT = 'This user needs an ACL for the operation; --command-config selects the user.'
 
-/** What can be done about errors of brokers, where their name and sentence do not say so. */
+/** Advice for broker errors whose name and message do not say what to do. */
 const remedies: Readonly<Record<string, string>> = {
-  UNKNOWN_TOPIC_OR_PARTITION: 'samsa topic list shows what there is.',
+  UNKNOWN_TOPIC_OR_PARTITION: 'samsa topic list shows all topics.',
   TOPIC_AUTHORIZATION_FAILED: NO_RIGHT,
   GROUP_AUTHORIZATION_FAILED: NO_RIGHT,
   CLUSTER_AUTHORIZATION_FAILED: NO_RIGHT,
-  TOPIC_ALREADY_EXISTS: '--if-not-exists leaves it as it is.',
-  INVALID_CONFIG: 'samsa config explain KEY says what a key takes.',
-  INVALID_REPLICATION_FACTOR: 'samsa cluster info shows the brokers that there are.',
-  INVALID_REPLICA_ASSIGNMENT: 'samsa cluster info shows the brokers that there are.',
-  BROKER_NOT_AVAILABLE: 'samsa cluster info shows the brokers that there are.',
-  PREFERRED_LEADER_NOT_AVAILABLE: 'Its first replica must be online and in the ISR.',
+  TOPIC_ALREADY_EXISTS: 'Use --if-not-exists to skip existing topics.',
+  INVALID_CONFIG: 'samsa config explain KEY shows the valid values.',
+  INVALID_REPLICATION_FACTOR: 'samsa cluster info shows the available brokers.',
+  INVALID_REPLICA_ASSIGNMENT: 'samsa cluster info shows the available brokers.',
+  BROKER_NOT_AVAILABLE: 'samsa cluster info shows the available brokers.',
+  PREFERRED_LEADER_NOT_AVAILABLE: "The partition's first replica must be online and in the ISR.",
   ELIGIBLE_LEADERS_NOT_AVAILABLE:
-    'No replica is online: start a broker that has one, or see its log for a missing log directory.',
-  GROUP_ID_NOT_FOUND: 'samsa group list shows what there is.',
-  NON_EMPTY_GROUP: 'Stop its members first; samsa group describe GROUP shows them.',
-  GROUP_SUBSCRIBED_TO_TOPIC: 'Stop its members first; samsa group describe GROUP shows them.',
+    "No replica is online: start a broker that has one, or check the broker's log for a missing log directory.",
+  GROUP_ID_NOT_FOUND: 'samsa group list shows all groups.',
+  NON_EMPTY_GROUP: "Stop the group's members first; samsa group describe GROUP shows them.",
+  GROUP_SUBSCRIBED_TO_TOPIC:
+    "Stop the group's members first; samsa group describe GROUP shows them.",
 }
 
-/** In place of what brokers say, which is about themselves. */
+/** Replacements for broker messages that describe the broker's view rather than the user's problem. */
 const reasons: Readonly<Record<string, string>> = {
-  UNKNOWN_TOPIC_OR_PARTITION: 'there is no such topic or partition',
+  UNKNOWN_TOPIC_OR_PARTITION: 'the topic or partition does not exist',
 }
 
-/** `what` could not be done: why, Kafka's name of the error, and what to do. */
+/** Formats a failure: `what` failed, the reason, Kafka's error name, and advice. */
 export function failureText(what: string, error: ClientError): string {
   if (!isRefused(error)) return `${what}: ${error.message}`
   const { errorName } = error
@@ -37,7 +38,7 @@ export function failureText(what: string, error: ClientError): string {
   return `${what}: ${reason} (${errorName}).${remedy === undefined ? '' : ` ${remedy}`}`
 }
 
-/** An error that ends a whole command, with what to do where it is a broker's. */
+/** Adds advice to a broker error that ends the whole command. Other errors are returned unchanged. */
 export function withRemedy(error: unknown): unknown {
   const remedy = isClientError(error) && isRefused(error) ? remedies[error.errorName] : undefined
   if (remedy === undefined) return error
@@ -48,7 +49,7 @@ function isClientError(error: unknown): error is ClientError {
   return error instanceof Error && error.name === 'ClientError'
 }
 
-/** By its fields, since the client is loaded no sooner than it is needed. */
+/** Checks a field instead of using `instanceof`, because the client package is loaded lazily. */
 function isRefused(error: ClientError): error is RefusedError {
   return 'reason' in error
 }
@@ -57,7 +58,7 @@ export function isRefusedWith(errorName: string, outcome: Outcome<unknown>): boo
   return !outcome.ok && isRefused(outcome.failure) && outcome.failure.errorName === errorName
 }
 
-/** What went wrong with some of the items, told together once the others are done. */
+/** Collects the failures of individual items, to report them together after the other items are done. */
 export class Failures {
   readonly #lines: string[]
 
@@ -73,14 +74,14 @@ export class Failures {
     this.#lines.push(escapeUnprintable(line))
   }
 
-  /** The value, or undefined for an item that failed, which is told at the end. */
+  /** Unwraps a successful outcome. For a failed one, records the failure and returns undefined. */
   take<Value>(what: string, outcome: Outcome<Value>): { readonly value: Value } | undefined {
     if (outcome.ok) return outcome
     this.add(failureText(what, outcome.failure))
     return undefined
   }
 
-  /** Throws `CommandError` with a line for each. */
+  /** Throws a `CommandError` with one line per failure, if there are any. */
   throwAny(): void {
     if (this.#lines.length > 0) throw new CommandError(this.#lines.join('\n'))
   }

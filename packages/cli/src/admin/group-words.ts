@@ -3,14 +3,16 @@ import { type Word, word, words } from '../frame/option.ts'
 
 const look = { option: { name: 'group', short: 'g' }, completes: 'group' } as const
 
-export const groupWords: Word<readonly string[]> = words('GROUP', 'groups by id', look)
+export const groupWords: Word<readonly string[]> = words('GROUP', 'group IDs', look)
 
-export const groupWord: Word<string> = word('GROUP', 'the group', look)
+export const groupWord: Word<string> = word('GROUP', 'the group ID', look)
 
-/** A group that is not among those that there are. */
+/** The error message for an unknown group, with the closest existing name as a hint. */
 export function missingGroup(groupId: string, known: Iterable<string>): string {
   const near = nearestName(groupId, known)
   const hint =
-    near === undefined ? 'samsa group list shows all' : `did you mean ${escapeUnprintable(near)}?`
-  return `there is no group ${groupId} (GROUP_ID_NOT_FOUND): ${hint}`
+    near === undefined
+      ? 'samsa group list shows all groups'
+      : `did you mean ${escapeUnprintable(near)}?`
+  return `group ${groupId} does not exist (GROUP_ID_NOT_FOUND): ${hint}`
 }

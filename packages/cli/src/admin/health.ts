@@ -9,11 +9,11 @@ import type {
 import { counted, sizeText } from '../frame/text.ts'
 import { leaderTimeMs } from './leader-time.ts'
 
-/** A file system that has less left is as good as full: a segment may take a gibibyte. */
+/** A file system with a smaller share of free space is reported as nearly full: one segment can take 1 GiB. */
 const FREE_SHARE_MIN = 0.05
-/** Partitions that a problem names. */
+/** The most partitions that one problem lists by name. */
 const NAMES_MAX = 3
-/** A voter fetches twice a second, news or not. */
+/** A healthy voter fetches twice a second, even if there are no new records. */
 const VOTER_SILENCE_MS_MAX = 5000
 
 export interface VoterHealth {
@@ -24,16 +24,16 @@ export interface VoterHealth {
 export interface GroupLagSum {
   readonly groupId: string
   readonly state: string
-  /** Records to be read still. */
+  /** Records that the group has not consumed yet. */
   readonly lag: number
 }
 
 export interface DirectoryUse {
   readonly nodeId: number
   readonly path: string
-  /** What the partitions take. */
+  /** Total size of the partitions in the directory. */
   readonly usedBytes: number
-  /** Of the file system; null where the broker does not say. */
+  /** Free bytes of the file system; null if the broker does not report them. */
   readonly freeBytes: number | null
   readonly totalBytes: number | null
   readonly isFailed: boolean
@@ -42,43 +42,43 @@ export interface DirectoryUse {
 /** A truncation that may have removed acknowledged records. */
 export interface Truncation {
   readonly nodeId: number
-  /** `orders-0`. */
+  /** The partition's name, such as `orders-0`. */
   readonly partition: string
   readonly firstOffset: number
   /** The log end offset before the truncation. */
   readonly endOffset: number
   readonly timeMs: number
-  /** The file on that broker which has the removed records; empty if none could be written. */
+  /** The file on the broker that holds the removed records; empty if it could not be written. */
   readonly path: string
 }
 
 export interface Health {
   readonly clusterId: string
-  /** Null where no controller answers. */
+  /** Node ID of the active controller; null if no controller responds. */
   readonly controller: number | null
   readonly controllerEpoch: number | null
-  /** Of the metadata quorum; empty where no controller answers. */
+  /** Voters of the KRaft quorum; empty if no controller responds. */
   readonly voters: readonly VoterHealth[]
   readonly brokers: readonly { readonly nodeId: number; readonly address: string }[]
-  /** Without Kafka's own. */
+  /** Number of topics, excluding internal ones. */
   readonly topics: number
   readonly partitions: number
-  /** `orders-0`. */
+  /** Names of the offline partitions, such as `orders-0`. */
   readonly withoutLeader: readonly string[]
   readonly underReplicated: readonly string[]
   readonly directories: readonly DirectoryUse[]
   readonly truncations: readonly Truncation[]
   readonly groups: readonly GroupLagSum[]
-  /** What somebody should look at, a sentence each; empty where all is well. */
+  /** One sentence for each problem that needs attention; empty if the cluster is healthy. */
   readonly problems: readonly string[]
 }
 
 const CLUSTER_AUTHORIZATION_FAILED = 31
-const SEE_BROKER_LOG = "The broker's log names the folder or directory, and the remedy"
+const SEE_BROKER_LOG = "The broker's log names the affected directory and the fix"
 const OVERRIDE =
   '"samsa partition elect --all --unclean" elects leaders now and can lose records; try it with --dry-run first'
 
-/** Everything that says how a cluster is, asked for at once. What cannot be told is a problem itself. */
+/** Collects the cluster's health with concurrent requests. A request that fails is reported as a problem. */
 export async function healthOf(admin: Admin): Promise<Health> {
   const untold: string[] = []
   const orTold = async <Value>(what: string, asked: Promise<Value>): Promise<Value | undefined> => {
@@ -86,7 +86,7 @@ export async function healthOf(admin: Admin): Promise<Health> {
       return await asked
     } catch (error) {
       if (!(error instanceof BrokerError)) throw error
-      // A missing right says nothing about the cluster's health.
+      // An authorization failure says nothing about the cluster's health.
       if ('errorCode' in error && error.errorCode === CLUSTER_AUTHORIZATION_FAILED) throw error
       untold.push(`${what}: ${reasonOf(error)}`)
       return undefined
@@ -95,12 +95,12 @@ export async function healthOf(admin: Admin): Promise<Health> {
   const [cluster, topics, groups, directories] = await Promise.all([
     admin.describeCluster(),
     admin.listTopics(),
-    orTold('the groups cannot be asked for', lagsOf(admin)),
+    orTold('cannot list consumer groups', lagsOf(admin)),
     directoriesOf(admin),
   ])
-  // A broker answers in order: without a controller, whatever comes behind this one waits as long as it does.
+  // Sent last because a broker responds in order: without a controller, later requests would wait for this one.
   const quorum = await orTold(
-    'the metadata quorum needs a majority of its voters, and no controller answers',
+    'no controller responds; the KRaft quorum needs a majority of its voters',
     admin.describeQuorum(),
   )
   const voters = quorum === undefined ? [] : votersOf(quorum)
@@ -132,7 +132,7 @@ export async function healthOf(admin: Admin): Promise<Health> {
       ...awayFrom(topics, alive),
       ...voters
         .filter(({ isAway }) => isAway)
-        .map(({ nodeId }) => `voter ${nodeId} of the metadata quorum is away`),
+        .map(({ nodeId }) => `voter ${nodeId} of the KRaft quorum is offline`),
       ...offlineProblems(withoutLeader, alive),
       ...underReplicatedProblems(underReplicated),
       ...directories.problems,
@@ -152,10 +152,10 @@ export function votersOf(quorum: QuorumDescription): readonly VoterHealth[] {
     .sort((one, other) => one.nodeId - other.nodeId)
 }
 
-/** Addresses and attempts are of no interest on a screen that tells who is away. */
+/** Shortens an error for the status screen, which already lists offline nodes: omits addresses and retry details. */
 function reasonOf({ code, message }: BrokerError): string {
   const isUnanswered = code === 'CLIENT_TIMED_OUT' || code === 'CLIENT_DISCONNECTED'
-  return isUnanswered ? 'no answer in time' : message.replace(/\.$/, '')
+  return isUnanswered ? 'request timed out' : message.replace(/\.$/, '')
 }
 
 interface NamedPartition extends PartitionDescription {
@@ -168,23 +168,24 @@ function missingReplicas({ replicas, inSyncReplicas }: PartitionDescription): re
     .sort((one, other) => one - other)
 }
 
-/** A broker that is away concerns many partitions: they are one problem. */
+/** Groups partitions by their missing replicas, so that one offline broker is reported as one problem. */
 function underReplicatedProblems(underReplicated: readonly NamedPartition[]): readonly string[] {
   const led = underReplicated.filter(({ leaderId }) => leaderId >= 0)
   const behind = Map.groupBy(led, (partition) => missingReplicas(partition).join(', '))
   return [...behind].map(
-    ([nodeIds, partitions]) => `${named(partitions)} not up to date on broker ${nodeIds}`,
+    ([nodeIds, partitions]) =>
+      `${named(partitions, 'under-replicated partition')}: the ISR is missing broker ${nodeIds}`,
   )
 }
 
-/** One problem for each cause. */
+/** Reports one problem per cause of offline partitions. */
 function offlineProblems(
   withoutLeader: readonly NamedPartition[],
   alive: ReadonlySet<number>,
 ): readonly string[] {
   return [...Map.groupBy(withoutLeader, (partition) => offlineCause(partition, alive))].map(
     ([cause, partitions]) =>
-      `${named(partitions)} without a leader can be neither read nor written: ${cause}`,
+      `${named(partitions, 'offline partition')} cannot be read or written: ${cause}`,
   )
 }
 
@@ -202,12 +203,12 @@ export function offlineCause(
       ? [`the replica or its log directory is offline on ${brokers(withoutDisk)}`]
       : []),
   ]
-  const cause = causes.join('; ') || 'the controller is comparing the logs'
+  const cause = causes.join('; ') || "the controller is comparing the replicas' logs"
   if (offlineReplicas.length < replicas.length) return `${cause}. ${OVERRIDE}`
   return down.length > 0 ? cause : `${cause}. ${SEE_BROKER_LOG}`
 }
 
-/** One problem for each broker, with its latest truncation in full. */
+/** Reports one problem per broker, with the details of its latest truncation. */
 function truncationProblems(truncations: readonly Truncation[]): readonly string[] {
   return [...Map.groupBy(truncations, ({ nodeId }) => nodeId)].map(([nodeId, ofBroker]) => {
     const latest = ofBroker.reduce((one, other) => (other.timeMs > one.timeMs ? other : one))
@@ -218,7 +219,7 @@ function truncationProblems(truncations: readonly Truncation[]): readonly string
         : ''
     const advice =
       path === ''
-        ? 'No copy could be kept; restarting the broker clears this problem'
+        ? 'No copy could be saved; restarting the broker clears this problem'
         : `On that broker, read them with "samsa dump --records ${path}"; deleting the file clears this problem`
     return (
       `broker ${nodeId} truncated offsets ${firstOffset} to ${endOffset - 1} of ${partition} at ` +
@@ -227,23 +228,23 @@ function truncationProblems(truncations: readonly Truncation[]): readonly string
   })
 }
 
-/** `2 partitions (orders-0, orders-1)`. */
-function named(partitions: readonly NamedPartition[]): string {
+/** Formats a count with the first few names, such as `2 offline partitions (orders-0, orders-1)`. */
+function named(partitions: readonly NamedPartition[], noun: string): string {
   const names = partitions.slice(0, NAMES_MAX).map(({ name }) => name)
   const others = partitions.length > NAMES_MAX ? ', …' : ''
-  return `${counted(partitions.length, 'partition')} (${names.join(', ')}${others})`
+  return `${counted(partitions.length, noun)} (${names.join(', ')}${others})`
 }
 
-/** Brokers that have replicas and are not there. */
+/** Reports brokers that have replicas but are offline. */
 function awayFrom(topics: readonly TopicDescription[], alive: ReadonlySet<number>): string[] {
   const replicas = topics.flatMap(({ partitions }) => partitions.flatMap((it) => it.replicas))
   return [...new Set(replicas)]
     .filter((nodeId) => !alive.has(nodeId))
     .sort((one, other) => one - other)
-    .map((nodeId) => `broker ${nodeId} is away`)
+    .map((nodeId) => `broker ${nodeId} is offline`)
 }
 
-/** Those that lag most first. */
+/** Returns each group's total lag, highest first. */
 async function lagsOf(admin: Admin): Promise<readonly GroupLagSum[]> {
   const listed = await admin.listGroups()
   const lags = await admin.groupLag(listed.map(({ groupId }) => groupId))
@@ -268,7 +269,7 @@ async function directoriesOf(admin: Admin): Promise<{
     const kept = outcome.ok ? outcome.value.flatMap((directory) => directory.truncations ?? []) : []
     truncations.push(...kept.map((truncation) => ({ nodeId, ...truncation })))
     if (outcome.ok) found.push(...outcome.value.map((directory) => useOf(nodeId, directory)))
-    else problems.push(`broker ${nodeId} does not tell its disks: ${reasonOf(outcome.failure)}`)
+    else problems.push(`broker ${nodeId}: DescribeLogDirs failed: ${reasonOf(outcome.failure)}`)
   }
   return { found, truncations, problems }
 }
@@ -289,8 +290,11 @@ function useOf(
 
 function directoryProblems(directory: DirectoryUse): string[] {
   const { nodeId, path, freeBytes, totalBytes, isFailed } = directory
-  if (isFailed) return [`broker ${nodeId} cannot use ${path}: its log says why`]
+  if (isFailed)
+    return [`log directory ${path} on broker ${nodeId} has failed: see the broker's log`]
   if (freeBytes === null || totalBytes === null) return []
   if (freeBytes >= totalBytes * FREE_SHARE_MIN) return []
-  return [`broker ${nodeId} has ${sizeText(freeBytes)} left of ${sizeText(totalBytes)} for ${path}`]
+  return [
+    `broker ${nodeId} is low on disk space: ${sizeText(freeBytes)} of ${sizeText(totalBytes)} free for ${path}`,
+  ]
 }

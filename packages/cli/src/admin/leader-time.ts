@@ -1,6 +1,6 @@
 import type { QuorumDescription } from '@samsa/client'
 
-/** When the description was made, by the leader's clock, which is in what it says of itself. */
+/** The leader's clock at the time of the description. The leader reports it as its own last fetch time. */
 export function leaderTimeMs({ voters }: QuorumDescription): number {
   return Math.max(...voters.map(({ lastFetchTimestamp }) => lastFetchTimestamp))
 }

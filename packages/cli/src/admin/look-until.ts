@@ -3,10 +3,10 @@ import { CommandError } from '../command-error.ts'
 
 const LOOK_MS = 100
 
-/** The broker that is asked may hear of a start, a stop or a move so much later than its user. */
+/** How long a broker's metadata may lag behind a broker start, a broker stop or a reassignment. */
 export const METADATA_LAG_MS_MAX = 2000
 
-/** Repeats `look` until it has no complaint. Throws the last one as a `CommandError` after `msMax`. */
+/** Repeats `check` until it returns no error message. After `msMax`, throws the last message as a `CommandError`. */
 export async function lookUntil(
   msMax: number,
   look: () => Promise<string | undefined>,

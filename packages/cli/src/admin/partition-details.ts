@@ -2,14 +2,14 @@ import { partitionName } from '@samsa/base'
 import type { Admin, TopicDescription } from '@samsa/client'
 
 export interface PartitionDetails {
-  /** Null where no leader answers. */
+  /** The log start offset; null if no leader responds. */
   readonly startOffset: number | null
   readonly endOffset: number | null
-  /** Of the leader's files; null where its broker does not say. */
+  /** Size of the leader's replica; null if its broker does not report it. */
   readonly sizeBytes: number | null
 }
 
-/** Offsets and sizes of all partitions, asked for at once. */
+/** Fetches the offsets and sizes of all partitions concurrently, and returns a look-up function. */
 export async function partitionDetails(
   admin: Admin,
   topics: readonly TopicDescription[],

@@ -5,7 +5,7 @@ import { UsageError } from '../frame/usage-error.ts'
 import { reasonOf } from '../system-error.ts'
 import type { Failures } from './failures.ts'
 
-/** `orders` for all of its partitions, `orders:0,2` for two of them; as in Kafka's tools. */
+/** A `--topic` value, as in Kafka's tools: `orders` selects all partitions, `orders:0,2` selects two. */
 interface ChosenTopic {
   readonly name: string
   readonly partitions: readonly number[] | undefined
@@ -15,13 +15,13 @@ function chosenTopicOf(text: string): ChosenTopic {
   const [, name = text, partitions] = /^(.+):(\d+(?:,\d+)*)$/.exec(text) ?? []
   if (name.includes(':')) {
     throw new UsageError(
-      `--topic wants a topic, or some of its partitions (orders:0,2), got "${text}".`,
+      `--topic expects a topic, optionally with partitions (orders:0,2), got "${text}".`,
     )
   }
   return { name, partitions: partitions?.split(',').map(Number) }
 }
 
-/** The partitions that are to move: those of `topics`, else all that the group has an offset of. */
+/** Plans resets to `to` for the partitions of `topics` or, without topics, for all that have a committed offset. */
 export async function resetsTo(
   admin: Admin,
   groupId: string,
@@ -31,13 +31,17 @@ export async function resetsTo(
 ): Promise<readonly OffsetMove[]> {
   if (topics.length === 0) {
     const listed = (await admin.listGroupOffsets([groupId])).get(groupId)!
-    const committed = failures.take(`cannot tell the offsets of ${groupId}`, listed)?.value ?? []
+    const committed =
+      failures.take(`cannot fetch the offsets of group ${groupId}`, listed)?.value ?? []
     return committed.map(({ topic, partition }) => ({ topic, partition, to }))
   }
   const chosen = topics.map(chosenTopicOf)
   const described = await admin.describeTopics(chosen.map(({ name }) => name))
   return chosen.flatMap(({ name, partitions }) => {
-    const topic = failures.take(`cannot reset ${name}`, described.get(name)!)?.value
+    const topic = failures.take(
+      `cannot reset offsets for topic ${name}`,
+      described.get(name)!,
+    )?.value
     const all = topic?.partitions.map(({ partition }) => partition) ?? []
     return (topic === undefined ? [] : (partitions ?? all)).map((partition) => ({
       topic: name,
@@ -52,9 +56,9 @@ interface PlannedOffset extends TopicPartition {
 }
 
 /**
- * What a file says: `topic,partition,offset` a line as Kafka's tool exports it (a group before them counts
- * for that group alone), or the JSON that `samsa group reset -o json` prints; of it only `topics`, where there
- * are any. Rejects with `UsageError`, also where nothing is left.
+ * Reads offset resets from a file, limited to `topics` if any are given. The file has either
+ * `topic,partition,offset` lines as Kafka's tool exports them (a line that starts with a group applies only to that
+ * group), or the JSON that `samsa group reset -o json` prints. Rejects with `UsageError`, also if no offsets match.
  */
 export async function resetsFrom(
   path: string,
@@ -62,7 +66,7 @@ export async function resetsFrom(
   topics: readonly string[],
 ): Promise<readonly OffsetMove[]> {
   const text = await readFile(path, 'utf8').catch((error: unknown) => {
-    throw new UsageError(`cannot read ${path}: ${reasonOf(error, 'there is no such file')}.`)
+    throw new UsageError(`cannot read ${path}: ${reasonOf(error, 'no such file')}.`)
   })
   const isJson = /^\s*\[/.test(text)
   const chosen = topics.map(chosenTopicOf)
@@ -79,7 +83,7 @@ export async function resetsFrom(
   }
   const names = planned.map(({ topic, partition }) => partitionName(topic, partition))
   const repeated = names.find((name, index) => names.indexOf(name) !== index)
-  if (repeated !== undefined) throw new UsageError(`${path} names ${repeated} twice.`)
+  if (repeated !== undefined) throw new UsageError(`${path} lists ${repeated} twice.`)
   return planned.map(({ topic, partition, offset }) => ({ topic, partition, to: { offset } }))
 }
 
@@ -88,7 +92,7 @@ function fromJson(text: string, path: string): readonly PlannedOffset[] {
   try {
     content = JSON.parse(text)
   } catch (error) {
-    throw new UsageError(`${path} is no JSON: ${(error as Error).message}.`)
+    throw new UsageError(`${path} is not valid JSON: ${(error as Error).message}.`)
   }
   return (content as readonly unknown[]).map((entry, index) => {
     const { topic, partition, offset } = (entry ?? {}) as Partial<PlannedOffset>
@@ -96,7 +100,7 @@ function fromJson(text: string, path: string): readonly PlannedOffset[] {
       return { topic, partition, offset }
     }
     const wanted = 'topic, partition and offset'
-    throw new UsageError(`${path}: entry ${index + 1} wants ${wanted}: ${JSON.stringify(entry)}.`)
+    throw new UsageError(`${path}: entry ${index + 1} needs ${wanted}: ${JSON.stringify(entry)}.`)
   })
 }
 
@@ -112,7 +116,7 @@ function fromLines(text: string, path: string, groupId: string): readonly Planne
       /^(?:"?([^",]+)"?,)?"?([^",]+)"?,(\d+),(\d+)\s*$/.exec(line) ?? []
     if (topic === '') {
       const where = `${path}, line ${index + 1}`
-      throw new UsageError(`${where} wants topic,partition,offset, got "${line}".`)
+      throw new UsageError(`${where}: expected topic,partition,offset, got "${line}".`)
     }
     if (group === groupId) {
       planned.push({ topic, partition: Number(partition), offset: Number(offset) })

@@ -4,16 +4,16 @@ import type { Terminal } from '../frame/terminal.ts'
 import { troubleTeller } from '../tell-trouble.ts'
 import { withRemedy } from './failures.ts'
 
-/** Hundreds of topics take their time: until then a silent broker may be at work. */
+/** A request for hundreds of topics can be slow. A broker that has not responded is reported only after this long. */
 const SLOW_MS = 10_000
 
-/** Runs `task` with a client of the cluster that the options name. */
+/** Runs `task` with an admin client for the cluster that the options specify. */
 export async function withAdmin<Value>(
   terminal: Terminal,
   options: GivenBroker,
   task: (admin: Admin) => Promise<Value>,
 ): Promise<Value> {
-  // Not before it is needed: help and mistyped options do without.
+  // Loaded lazily, so that `--help` and usage errors stay fast.
   const [client, { clusterOptionsFor, connect }] = await Promise.all([
     import('@samsa/client'),
     import('../connect.ts'),
@@ -22,7 +22,7 @@ export async function withAdmin<Value>(
   const clusterOptions = await clusterOptionsFor(options)
   const admin = new client.Admin({
     ...clusterOptions,
-    onTrouble: (trouble) => {
+    onStall: (trouble) => {
       if (trouble.error !== undefined || trouble.forMs >= SLOW_MS) tellTrouble(trouble)
     },
   })

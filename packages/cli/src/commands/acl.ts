@@ -25,16 +25,16 @@ const json = list(
 )
 
 const words = {
-  principal: word('USER', "alice, User:alice, or '*' for all"),
+  principal: word('USER', "the principal: alice, User:alice, or '*' for all users"),
   operations: word(
     'OPERATIONS',
-    'read, write, describe, create, delete, alter, all, …, with commas',
+    'comma-separated operations: read, write, describe, create, delete, alter, all, …',
   ),
 }
 const options = { ...aclOptions, ...outputOption, ...brokerOptions }
 
 export const aclListCommand: Command = command({
-  words: { principal: optionalWord('USER', 'only the ACLs that name this one') },
+  words: { principal: optionalWord('USER', 'list only the ACLs of this principal') },
   options: { ...outputOption, ...brokerOptions },
   json,
 
@@ -42,7 +42,7 @@ export const aclListCommand: Command = command({
     const filter = principal === undefined ? {} : { principal: principalOf(principal) }
     const found = await withAdmin(terminal, given, (admin) => admin.describeAcls(filter))
     if (found.length === 0)
-      terminal.tell(`There are no ${principal === undefined ? '' : 'such '}ACLs.`)
+      terminal.tell(`No ${principal === undefined ? '' : 'matching '}ACLs found.`)
     const acls = found.toSorted((one, other) => aclText(one).localeCompare(aclText(other)))
     const header = ['PRINCIPAL', 'PERMISSION', 'OPERATION', 'RESOURCE', 'NAME', 'PATTERN', 'HOST']
     await show(terminal, given.output, json, acls, () =>
@@ -78,7 +78,8 @@ export const aclCreateCommand: Command = command({
 export const aclDeleteCommand: Command = command({
   words,
   options,
-  notes: 'Deletes exactly what samsa acl create makes of the same words.',
+  notes:
+    'Deletes exactly the ACLs that samsa acl create creates from the same arguments. Does not ask for confirmation.',
   json,
 
   async run({ words: { principal, operations }, options: given, terminal }) {
@@ -88,7 +89,7 @@ export const aclDeleteCommand: Command = command({
     const deleted = acls.flatMap((acl, at) => {
       const found = failures.take(`cannot delete "${aclText(acl)}"`, outcomes[at]!)?.value
       if (found?.length === 0)
-        failures.add(`there is no ACL "${aclText(acl)}". samsa acl list shows what there is.`)
+        failures.add(`ACL "${aclText(acl)}" does not exist. samsa acl list shows all ACLs.`)
       return found ?? []
     })
     await show(terminal, given.output, json, deleted, () => linesOf('Deleted', deleted))

@@ -18,13 +18,13 @@ import { bytesToCopy, Mover, type SizedMove } from '../moves/mover.ts'
 import { type BrokerChange, planRound } from '../moves/plan-round.ts'
 
 const json = list(
-  'partitions that were moved, or would be',
+  'partitions that were reassigned, or would be with --dry-run',
   object('', {
     topic: string('', 'orders'),
     partition: number('', 0),
-    from: list('its brokers before', number('', 3)),
-    replicas: list('its brokers now', number('', 4)),
-    sizeBytes: number('of one replica', 1_048_576),
+    from: list('replicas before the reassignment', number('', 3)),
+    replicas: list('replicas after the reassignment', number('', 4)),
+    sizeBytes: number('size of one replica', 1_048_576),
   }),
 )
 
@@ -32,7 +32,8 @@ const moveOptions = {
   throttle: integer(
     {
       value: 'BYTES',
-      about: 'a second that each broker sends or gets for it',
+      about:
+        'limit the reassignment traffic that each broker sends or receives, in bytes per second',
       without: 'no limit',
     },
     1,
@@ -42,14 +43,14 @@ const moveOptions = {
   ...brokerOptions,
 }
 
-const NOTES = `Partitions are in use meanwhile, and keep their replication factor and their spread over racks. Ctrl-C takes back
-the moves that are under way; the same command moves the rest.
+const NOTES = `Partitions stay available and keep their replication factor and rack distribution. The command does not ask for
+confirmation. Ctrl-C cancels the reassignments in progress; run the same command again to continue.
 
---throttle replaces the replication throttles of all brokers and of the topics that move, and removes them at the end.
-If the command is killed or its terminal closed, they stay until you remove them.`
+--throttle overwrites the replication throttles of all brokers and of the reassigned topics, and removes them at the
+end. If the command is killed or its terminal is closed, the throttles stay until you remove them.`
 
 export const brokerFillCommand: Command = command({
-  words: { ids: words('ID', 'brokers that are to get partitions') },
+  words: { ids: words('ID', 'IDs of the brokers that receive partitions') },
   options: moveOptions,
   notes: NOTES,
   examples: [{ line: 'samsa broker fill 4 5 --throttle 50000000' }],
@@ -58,11 +59,11 @@ export const brokerFillCommand: Command = command({
 })
 
 export const brokerEmptyCommand: Command = command({
-  words: { ids: words('ID', 'brokers that are to hold nothing; they may be down') },
+  words: { ids: words('ID', 'IDs of the brokers to empty; they may be offline') },
   options: moveOptions,
   notes: `${NOTES}
 
-Only topics that this user may describe are moved. New topics may land on the broker again until it is stopped.`,
+Only topics that this user may describe are reassigned. New topics may be placed on the broker until it is stopped.`,
   examples: [{ line: 'samsa broker empty 3 --dry-run' }, { line: 'samsa broker empty 3' }],
   json,
   run: (given) => run(given, { leaving: given.words.ids.map(nodeIdOf), joining: [] }),
@@ -97,7 +98,7 @@ interface Means {
   readonly bytesPerSecond: number | undefined
 }
 
-/** A broker that leaves is looked at again after each round: topics may have been made meanwhile. */
+/** Plans again after each round if brokers are being emptied, because topics may have been created in the meantime. */
 async function move(admin: Admin, change: BrokerChange, means: Means): Promise<SizedMove[]> {
   const { terminal, failures } = means
   const moved: SizedMove[] = []

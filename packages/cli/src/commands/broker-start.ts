@@ -13,30 +13,30 @@ import { runNode } from '../run-node.ts'
 
 export const brokerStartCommand: Command = command({
   words: {
-    file: word('FILE', "server.properties, with Kafka's names", {
+    file: word('FILE', "the node's server.properties, with Kafka's config keys", {
       option: { name: 'config', short: 'c' },
       completes: 'file',
     }),
   },
   options: {
     ...nodeOptions,
-    format: flag({ about: 'format log directories that are new first' }),
+    format: flag({ about: 'format new log directories before starting' }),
     'cluster-id': text({
       short: 't',
       value: 'ID',
-      about: 'the cluster that --format makes',
-      without: 'a fresh one, for a node that is alone',
+      about: 'the cluster ID that --format uses',
+      without: 'a random ID for a single-node cluster',
       environment: ['CLUSTER_ID'],
     }),
     ...formatOptions,
     'log-level': logLevelOption('info'),
   },
-  notes: `Environment variables KAFKA_LOG_RETENTION_MS and the like count more than the file, less than -o.
+  notes: `Environment variables such as KAFKA_LOG_RETENTION_MS override the file, and -o overrides both.
 
-SIGTERM, Ctrl-C and closing the terminal stop the node cleanly. It ignores SIGUSR1, and SIGHUP if it has no
-terminal, as under nohup.
+SIGTERM, Ctrl-C and closing the terminal stop the node cleanly. The node ignores SIGUSR1. It also ignores SIGHUP if
+it has no terminal, as under nohup.
 
-A file that is enough for a node by itself, with --format:
+A minimal file for a single node, to be started with --format:
 
   process.roles=broker,controller
   node.id=1

@@ -10,13 +10,13 @@ import { counted } from '../frame/text.ts'
 import { readPlacement } from '../moves/read-placement.ts'
 
 export const brokerUnregisterCommand: Command = command({
-  words: { id: word('ID', 'of the broker') },
+  words: { id: word('ID', 'the broker ID') },
   options: {
-    force: flag({ about: 'although it runs, or has replicas' }),
+    force: flag({ about: 'unregister the broker even if it is running or has replicas' }),
     ...brokerOptions,
   },
-  notes: `A broker that is stopped for good but still registered gets replicas of new topics where others are too few, and
-holds back feature levels that it did not support. Started again, it registers anew.`,
+  notes: `A decommissioned broker that is still registered gets replicas of new topics if there are too few other brokers, and
+blocks upgrades to feature levels that it did not support. An unregistered broker registers again when it starts.`,
   examples: [{ line: 'samsa broker unregister 3' }],
 
   async run({ words, options, terminal }) {
@@ -44,8 +44,8 @@ async function complaintAbout(admin: Admin, brokerId: number): Promise<string | 
     ...underWay.filter(({ from }) => from.includes(brokerId)).map(partitionNameOf),
   ])
   if (held.size > 0) {
-    return `broker ${brokerId} has ${counted(held.size, 'replica')}: samsa broker empty ${brokerId} moves them.`
+    return `broker ${brokerId} still has ${counted(held.size, 'replica')}: run samsa broker empty ${brokerId} first.`
   }
   const isRunning = brokers.some(({ nodeId, isFenced }) => nodeId === brokerId && !isFenced)
-  return isRunning ? `broker ${brokerId} runs: stop it first.` : undefined
+  return isRunning ? `broker ${brokerId} is still running: stop it first.` : undefined
 }

@@ -15,24 +15,24 @@ const brokerShape = object('', {
 const replicaShape = object('', {
   nodeId: number('', 1),
   role: string('voter or observer', 'voter'),
-  logEndOffset: number('how much of the metadata log it has', 4711),
+  logEndOffset: number("end offset of the node's metadata log", 4711),
 })
 const featureShape = object('', {
   name: string('', 'metadata.version'),
-  level: number('in effect; 0 is off', 29),
-  levelMax: number('what the broker that was asked could do', 29),
+  level: number('the finalized level; 0 means disabled', 29),
+  levelMax: number('the highest level that the responding broker supports', 29),
 })
 
 const json = object('', {
   clusterId: string('', 'J8dvM2RcQ1y0xGqEgY2a3A'),
-  brokers: list('those that are there now, by id', brokerShape),
-  quorum: object('controllers, which keep the metadata', {
-    leader: number('node id of the active controller', 1),
+  brokers: list('online brokers, sorted by ID', brokerShape),
+  quorum: object('the KRaft quorum', {
+    leader: number('node ID of the active controller', 1),
     leaderEpoch: number('', 4),
-    highWatermark: number('how much of the metadata log is committed', 4711),
+    highWatermark: number('high watermark of the metadata log', 4711),
     replicas: list('', replicaShape),
   }),
-  features: list('by name', featureShape),
+  features: list('sorted by name', featureShape),
 })
 
 type Info = (typeof json)['example']
@@ -85,7 +85,7 @@ function infoText({ clusterId, brokers, quorum, features }: Info): string {
     brokers.map(({ nodeId, host, port, rack }) => [nodeId, `${host}:${port}`, rack]),
   )
   const ofQuorum = table(
-    ['QUORUM', 'ROLE', 'BEHIND'],
+    ['QUORUM', 'ROLE', 'LAG'],
     quorum.replicas.map(({ nodeId, role, logEndOffset }) => [
       nodeId,
       role,

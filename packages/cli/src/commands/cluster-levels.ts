@@ -11,7 +11,7 @@ import { show } from '../frame/show.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
-  'features that were changed, or would be',
+  'features that were changed, or would be with --dry-run',
   object('', {
     name: string('', 'metadata.version'),
     levelBefore: number('', 27),
@@ -25,9 +25,9 @@ const levelOptions = {
   'release-version': text({
     short: 'r',
     value: 'VERSION',
-    about: 'the release of Kafka whose metadata.version is wanted',
+    about: 'set metadata.version to the level of this Kafka release',
   }),
-  feature: texts({ short: 'f', value: 'NAME=LEVEL', about: 'level of another feature' }),
+  feature: texts({ short: 'f', value: 'NAME=LEVEL', about: 'set the level of another feature' }),
   ...careOptions,
   ...outputOption,
   ...brokerOptions,
@@ -35,8 +35,9 @@ const levelOptions = {
 
 export const clusterUpgradeCommand: Command = command({
   options: levelOptions,
-  notes: `Without --release-version and --feature, metadata.version rises to the newest level of the broker that is asked.
-Every registered node has to support the level. Most upgrades cannot be taken back: on a terminal you are asked first.`,
+  notes: `Without --release-version or --feature, raises metadata.version to the highest level of the responding broker.
+Every registered node must support the level. Most upgrades cannot be undone, so on a terminal the command asks for
+confirmation.`,
   examples: [
     { line: 'samsa cluster upgrade' },
     { line: 'samsa cluster upgrade --feature kraft.version=1' },
@@ -48,7 +49,7 @@ Every registered node has to support the level. Most upgrades cannot be taken ba
 export const clusterDowngradeCommand: Command = command({
   options: levelOptions,
   notes:
-    'metadata.version cannot fall below a level that brought new records, nor kraft.version at all.',
+    'metadata.version cannot go below a level that changed the metadata records. kraft.version cannot be downgraded.',
   examples: [{ line: 'samsa cluster downgrade --feature eligible.leader.replicas.version=0' }],
   json,
   run: (given) => run(given, true),
@@ -60,7 +61,7 @@ async function run(
 ): Promise<number> {
   const wanted = levelsOf(options['release-version'], options.feature)
   if (isDowngrade && wanted.size === 0) {
-    throw new UsageError('say what to lower: --release-version or --feature.')
+    throw new UsageError('specify what to downgrade: --release-version or --feature.')
   }
   const validateOnly = options['dry-run']
   const changed = await withAdmin(terminal, options, async (admin) => {

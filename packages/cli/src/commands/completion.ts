@@ -5,12 +5,12 @@ import { UsageError } from '../frame/usage-error.ts'
 
 export const completionCommand: Command = command({
   words: { shell: word('SHELL', 'bash, zsh or fish', { completes: ['bash', 'zsh', 'fish'] }) },
-  notes: `Tab then completes commands, options, files, and the names of topics and groups, for which the broker is
-asked.`,
+  notes: `Tab then completes commands, options, file names, topics and groups. Topic and group names are fetched from the
+broker.`,
   examples: [
     {
       line: "echo 'source <(samsa completion bash)' >> ~/.bashrc",
-      about: 'bash, from the next shell on',
+      about: 'bash; takes effect in new shells',
     },
     { line: "echo 'source <(samsa completion zsh)' >> ~/.zshrc", about: 'zsh' },
     { line: 'samsa completion fish > ~/.config/fish/completions/samsa.fish', about: 'fish' },
@@ -18,7 +18,7 @@ asked.`,
 
   async run({ words: { shell }, terminal }) {
     if (shell !== 'bash' && shell !== 'zsh' && shell !== 'fish') {
-      throw new UsageError(`SHELL is bash, zsh or fish, got "${shell}".`)
+      throw new UsageError(`SHELL must be bash, zsh or fish, got "${shell}".`)
     }
     await terminal.print(completionScripts[shell])
     return ExitCode.done

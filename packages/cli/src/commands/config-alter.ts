@@ -12,28 +12,31 @@ import { show } from '../frame/show.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
-  'what was changed, or would be',
+  'resources that were changed, or would be with --dry-run',
   object('', {
     type: string('topic, broker, broker-logger, group or client-metrics', 'topic'),
-    name: string('empty for what counts for all brokers', 'orders'),
+    name: string('empty for the cluster-wide broker defaults', 'orders'),
     set: map('configs that were set; [hidden] for secrets', 'retention.ms', string('', '3600000')),
-    deleted: list('configs that were taken back', string('', 'cleanup.policy')),
+    deleted: list('configs that were deleted', string('', 'cleanup.policy')),
   }),
 )
 
 export const configAlterCommand: Command = command({
   words: {
-    changes: optionalWords('KEY=VALUE', 'what to set', { option: { name: 'add-config' } }),
+    changes: optionalWords('KEY=VALUE', 'configs to set', { option: { name: 'add-config' } }),
   },
   options: {
     ...resourceOptions,
-    'delete-config': texts({ value: 'KEY', about: 'take back what was set' }),
-    'dry-run': flag({ about: 'let the broker check it, and change nothing' }),
+    'delete-config': texts({
+      value: 'KEY',
+      about: 'delete a config, which reverts it to its default',
+    }),
+    'dry-run': flag({ about: 'validate on the broker without changing anything' }),
     ...outputOption,
     ...brokerOptions,
   },
   notes:
-    'What is not named stays as it is. Changes count at once; samsa config explain KEY says more of a key.',
+    'Other configs are left unchanged. Changes take effect immediately. samsa config explain KEY describes a key.',
   examples: [
     { line: 'samsa config alter --topic orders retention.ms=3600000' },
     { line: 'samsa config alter --topic orders --delete-config retention.ms' },
@@ -43,10 +46,10 @@ export const configAlterCommand: Command = command({
 
   async run({ words, options, terminal }) {
     const resources = resourcesOf(options)
-    const set = configsOf(words.changes, 'a change')
+    const set = configsOf(words.changes, 'a config change')
     const remove = options['delete-config'].flatMap((keys) => keys.split(','))
     if (changesText(set, remove) === '') {
-      throw new UsageError('say what to change: KEY=VALUE or --delete-config.')
+      throw new UsageError('specify what to change: KEY=VALUE or --delete-config.')
     }
     const validateOnly = options['dry-run']
     const changes = resources.map((resource) => ({ ...resource, set, remove }))

@@ -11,9 +11,9 @@ import { counted } from '../frame/text.ts'
 import { propertiesFileOf } from '../properties-file.ts'
 
 const json = object('', {
-  isValid: boolean('whether a node starts with it', true),
+  isValid: boolean('whether a node can start with this configuration', true),
   values: list(
-    'keys that are set, and the defaults of the others that count, by name',
+    'keys that are set, and the defaults of other supported keys, sorted by name',
     object('', {
       key: string('', 'num.partitions'),
       value: nullable(string('null for secrets', '3')),
@@ -24,52 +24,55 @@ const json = object('', {
     }),
   ),
   errors: list(
-    'what keeps a node from starting',
+    'errors that prevent the node from starting',
     object('', {
-      key: string('empty where no key is at fault', 'num.partitions'),
+      key: string('empty if the error is not about one key', 'num.partitions'),
       message: string('', 'Invalid value x for configuration num.partitions: …'),
     }),
   ),
   localProblems: list(
-    'what keeps a node from starting only on this machine or as this user; with --this-machine in errors too',
+    'problems specific to this machine or user; with --this-machine they are also in errors',
     object('', {
       key: string('', 'listeners'),
-      message: string('', '192.0.2.7 is no address of this machine: …'),
+      message: string('', '192.0.2.7 is not an address of this machine: …'),
     }),
   ),
-  unknownKeys: list('set, and ignored since nobody knows them', string('', 'num.partitons')),
-  unusedKeys: list("Kafka's, set, and without effect in Samsa", string('', 'num.io.threads')),
+  unknownKeys: list('unknown keys, which are ignored', string('', 'num.partitons')),
+  unusedKeys: list(
+    'Kafka keys that are set but have no effect in Samsa',
+    string('', 'num.io.threads'),
+  ),
 })
 
 type Checked = (typeof json)['example']
 
 export const configCheckCommand: Command = command({
   words: {
-    file: word('FILE', 'server.properties of a node', {
+    file: word('FILE', "the node's server.properties", {
       option: { name: 'config', short: 'c' },
       completes: 'file',
     }),
   },
   options: {
-    override: texts({ value: 'K=V', about: 'as with -o of samsa broker start' }),
+    override: texts({ value: 'K=V', about: 'override a key, like -o of samsa broker start' }),
     all: flag({
       short: 'a',
-      about: 'the defaults of keys that are not set, too; JSON has them always',
+      about: 'also show the defaults of unset keys (JSON output always has them)',
     }),
     'this-machine': flag({
-      about: 'fail too if the node cannot start on this machine and as this user',
+      about: 'also fail if the node cannot start on this machine as this user',
     }),
     ...outputOption,
   },
-  notes: `Starts and writes nothing. As for a node, environment variables (KAFKA_LOG_RETENTION_MS) override the file.
-Exit code 1 if samsa broker start --format would reject it; keystores and log directories are checked too.
-The file may be meant for another machine, so a listener's host that is not this machine and a log directory
-that this user cannot write to are only warnings, unless --this-machine is given.`,
+  notes: `Does not start a node or write any files. As for a node, environment variables such as KAFKA_LOG_RETENTION_MS override
+the file. Exits with 1 if samsa broker start --format would reject the configuration; keystores and log directories
+are checked too. The file may be meant for another machine, so a listener host that is not this machine and a log
+directory that this user cannot write to are only warnings, unless --this-machine is given.`,
   examples: [{ line: 'samsa config check server.properties' }],
   json,
 
   async run({ words, options, terminal }) {
-    // The tables of keys come with the broker.
+    // Loaded lazily, because the config key definitions are part of the broker package.
     const [
       { checkSecurityFiles, loadStaticConfig, reportConfig },
       { noStartText, toldKeys },
@@ -98,7 +101,7 @@ that this user cannot write to are only warnings, unless --this-machine is given
     for (const { message } of [...report.warnings, ...report.valueWarnings])
       terminal.tell(message.replace('server.properties', path))
     if (checked.unusedKeys.length > 0) {
-      terminal.tell(`Without effect here: ${toldKeys(checked.unusedKeys)}.`)
+      terminal.tell(`No effect in Samsa: ${toldKeys(checked.unusedKeys)}.`)
     }
     if (!checked.isValid) {
       const lines = checked.errors.map(({ message }) => message)
@@ -107,8 +110,8 @@ that this user cannot write to are only warnings, unless --this-machine is given
     for (const { message } of localProblems) terminal.tell(`Warning: ${message}`)
     terminal.tell(
       localProblems.length === 0
-        ? `A node starts with ${path}.`
-        : `${path} is valid, but starts no node on this machine as this user.`,
+        ? `${path} is valid.`
+        : `${path} is valid, but a node cannot start with it on this machine as this user.`,
     )
     return ExitCode.done
   },
@@ -145,6 +148,8 @@ function valuesText({ values }: Checked, isAll: boolean): string {
   const left = values.length - shown.length
   const rows = shown.map(({ key, value, source }) => [key, value ?? '(secret)', source])
   const others =
-    left === 0 ? '' : `${counted(left, 'other key')} with defaults: --all shows them.\n`
-  return `${table(['KEY', 'VALUE', 'FROM'], rows)}${others}`
+    left === 0
+      ? ''
+      : `${counted(left, 'other key')} at the default value: use --all to show them.\n`
+  return `${table(['KEY', 'VALUE', 'SOURCE'], rows)}${others}`
 }

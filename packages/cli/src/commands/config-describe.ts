@@ -11,13 +11,13 @@ import { show } from '../frame/show.ts'
 import { table } from '../frame/table.ts'
 import { counted } from '../frame/text.ts'
 
-/** Kafka's names of where a value comes from, for people. */
+/** Readable labels for Kafka's config sources. */
 const sources: Readonly<Record<ConfigSource, string>> = {
   UNKNOWN: 'unknown',
   DYNAMIC_TOPIC_CONFIG: 'set for the topic',
   DYNAMIC_BROKER_CONFIG: 'set for the broker',
   DYNAMIC_DEFAULT_BROKER_CONFIG: 'set for all brokers',
-  STATIC_BROKER_CONFIG: "the broker's file",
+  STATIC_BROKER_CONFIG: 'static broker config',
   DEFAULT_CONFIG: 'default',
   DYNAMIC_BROKER_LOGGER_CONFIG: 'set for the logger',
   DYNAMIC_CLIENT_METRICS_CONFIG: 'set for the subscription',
@@ -28,14 +28,14 @@ const json = list(
   'in the order of the options',
   object('', {
     type: string('topic, broker, broker-logger, group or client-metrics', 'topic'),
-    name: string('empty for what counts for all brokers', 'orders'),
+    name: string('empty for the cluster-wide broker defaults', 'orders'),
     configs: list(
-      'by name',
+      'sorted by name',
       object('', {
         name: string('', 'retention.ms'),
-        value: nullable(string('null for secrets, and where there is none', '604800000')),
-        source: string("where it comes from, by Kafka's names", 'DEFAULT_CONFIG'),
-        isReadOnly: boolean('whether a change takes a restart', false),
+        value: nullable(string('null for secrets and for keys without a value', '604800000')),
+        source: string("Kafka's name for the source of the value", 'DEFAULT_CONFIG'),
+        isReadOnly: boolean('whether a change requires a restart', false),
       }),
     ),
   }),
@@ -44,10 +44,10 @@ const json = list(
 type Described = (typeof json)['example'][number]
 
 export const configDescribeCommand: Command = command({
-  words: { keys: optionalWords('KEY', 'only these keys') },
+  words: { keys: optionalWords('KEY', 'show only these keys') },
   options: {
     ...resourceOptions,
-    all: flag({ short: 'a', about: 'defaults, too; JSON has them always' }),
+    all: flag({ short: 'a', about: 'also show defaults (JSON output always has them)' }),
     ...outputOption,
     ...brokerOptions,
   },
@@ -76,7 +76,7 @@ export const configDescribeCommand: Command = command({
       }))
       for (const key of words.keys) {
         if (configs.some((config) => config.name === key)) continue
-        failures.add(`${what}: there is no key ${key}. samsa config explain ${key} helps.`)
+        failures.add(`${what}: unknown config key ${key}. See samsa config explain ${key}.`)
       }
       return [{ type, name, configs }]
     })
@@ -98,8 +98,10 @@ function describedText({ type, name, configs }: Described, isAll: boolean): stri
     sources[config.source as ConfigSource],
   ])
   const head = `${resourceName({ type, name })}\n`
-  if (configs.length === 0) return `${head}nothing is set\n`
+  if (configs.length === 0) return `${head}no configs are set\n`
   const others =
-    left === 0 ? '' : `${counted(left, 'other key')} with defaults: --all shows them.\n`
-  return `${head}${rows.length === 0 ? '' : table(['KEY', 'VALUE', 'FROM'], rows)}${others}`
+    left === 0
+      ? ''
+      : `${counted(left, 'other key')} at the default value: use --all to show them.\n`
+  return `${head}${rows.length === 0 ? '' : table(['KEY', 'VALUE', 'SOURCE'], rows)}${others}`
 }

@@ -5,17 +5,20 @@ import { boolean, list, nullable, object, string } from '../frame/shape.ts'
 import { show } from '../frame/show.ts'
 
 const json = list(
-  'the key, of each scope that has it; else all with KEY in their names',
+  'one entry per scope of the key; without an exact match, all keys that contain KEY',
   object('', {
     name: string('', 'retention.ms'),
-    scope: string('what it is set for: topic, broker, group or client metrics', 'topic'),
+    scope: string('topic, broker, group or client metrics', 'topic'),
     meaning: string('', 'Age after which segments are deleted, …'),
-    type: string("Kafka's", 'long'),
-    default: nullable(string('null where there is none', '604800000')),
-    takes: string('allowed values in words', 'a whole number from -1'),
-    update: string('read-only (at the next start), per-broker or cluster-wide', 'cluster-wide'),
-    fallbacks: list("broker keys that count where it isn't set", string('', 'log.retention.ms')),
-    isUsed: boolean('false: accepted, and without effect here', true),
+    type: string("Kafka's config type", 'long'),
+    default: nullable(string('null if there is no default', '604800000')),
+    takes: string('description of the valid values', 'a whole number from -1'),
+    update: string('read-only (requires a restart), per-broker or cluster-wide', 'cluster-wide'),
+    fallbacks: list(
+      'broker keys that apply if this key is not set',
+      string('', 'log.retention.ms'),
+    ),
+    isUsed: boolean('false if the key is accepted but has no effect in Samsa', true),
   }),
 )
 
@@ -23,8 +26,8 @@ export const configExplainCommand: Command = command({
   words: {
     key: optionalWord(
       'KEY',
-      'a key of server.properties, or a config of topics, groups or client metrics; part of a name ' +
-        'lists all keys that have it, and without any KEY all that there are',
+      'a broker, topic, group or client metrics config key; a partial name lists all matching keys, and no ' +
+        'KEY lists all keys',
     ),
   },
   options: outputOption,
@@ -35,7 +38,7 @@ export const configExplainCommand: Command = command({
   json,
 
   async run({ words: { key = '' }, options, terminal }) {
-    // The tables of keys come with the broker.
+    // Loaded lazily, because the config key definitions are part of the broker package.
     const { explained, foundKeys } = await import('../explain-key.ts')
     const found = foundKeys(key)
     const described = found.keys.map((it) => ({

@@ -24,36 +24,36 @@ import { formatWriter, lineWriter, type RecordWriter } from '../records/writers.
 
 const POLL_RECORDS_MAX = 5000
 const STDOUT = 1
-/** Somebody who watches a topic wants to see a partition that is added soon. */
+/** A short metadata refresh interval, so that a user who follows a topic soon sees records from added partitions. */
 const METADATA_MS_MAX = 10_000
 
-const where = 'What is read'
-const how = 'How it is printed'
+const where = 'Records to read'
+const how = 'Output format'
 
 const readingOptions = {
   from: place({
-    value: 'PLACE',
-    about: `where to begin: ${PLACES}`,
+    value: 'POSITION',
+    about: `where to start: ${PLACES}`,
     without: 'beginning',
     section: where,
     elsewhere: ['offset'],
   }),
-  'from-beginning': flag({ about: 'the same as --from beginning', section: where }),
+  'from-beginning': flag({ about: 'same as --from beginning', section: where }),
   until: place({
-    value: 'PLACE',
-    about: 'where to end, without the record that is there',
+    value: 'POSITION',
+    about: 'where to stop (exclusive), in the same form as --from',
     section: where,
   }),
   exit: flag({
     short: 'e',
-    about: 'end at the last record instead of waiting for more',
+    about: 'exit after the last record instead of waiting for more',
     section: where,
   }),
   count: integer(
     {
       short: 'c',
       value: 'N',
-      about: 'end after so many records',
+      about: 'exit after this many records',
       section: where,
       elsewhere: ['max-messages', 'num', 'n'],
     },
@@ -62,21 +62,21 @@ const readingOptions = {
   partition: partitionList({
     short: 'p',
     value: 'N',
-    about: 'only these partitions, such as 0 or 0,2',
+    about: 'read only these partitions, such as 0 or 0,2',
     section: where,
   }),
   group: text({
     short: 'g',
     value: 'GROUP',
     about:
-      'as a member of this group: shares the partitions with the others, goes on where the group has committed, ' +
-      'and commits what is printed',
+      'join this consumer group: share partitions with its members, resume from its committed offsets, and ' +
+      'commit what is printed',
     completes: 'group',
     section: where,
   }),
   'isolation-level': oneOf(['read_uncommitted', 'read_committed'], {
     value: 'LEVEL',
-    about: 'whether records of open and aborted transactions are read',
+    about: 'read_committed skips records of open and aborted transactions',
     fallback: 'read_uncommitted',
     section: where,
   }),
@@ -87,30 +87,30 @@ const printingOptions = {
   format: text({
     short: 'f',
     value: 'TEXT',
-    about: 'each record as this text with tokens, see below; json is the same as -o json',
+    about: 'format string for each record (see the tokens below); json is the same as -o json',
     section: how,
   }),
   'key-delimiter': text({
     short: 'K',
     value: 'TEXT',
-    about: 'keys as well, with this between key and value, such as "\\t"',
+    about: 'also print keys, with this delimiter between key and value, such as "\\t"',
     section: how,
     elsewhere: ['property', 'formatter-property'],
   }),
   delimiter: text({
     short: 'D',
     value: 'TEXT',
-    about: 'what is printed behind each record',
+    about: 'delimiter printed after each record',
     fallback: '\\n',
     section: how,
   }),
   'null-marker': text({
     value: 'TEXT',
-    about: 'what stands for null',
-    without: 'null for a value, nothing for a key and in -f',
+    about: 'text printed for a null key or value',
+    without: '"null" for a value; empty for a key and with -f',
     section: how,
   }),
-  'print-null': flag({ short: 'Z', about: 'the same as --null-marker NULL', section: how }),
+  'print-null': flag({ short: 'Z', about: 'same as --null-marker NULL', section: how }),
 }
 
 type Values<Options> = {
@@ -123,10 +123,13 @@ type Given = Values<typeof readingOptions> & Values<typeof printingOptions> & Gi
 export const consumeCommand: Command = command({
   words: { topics: topicWords },
   options: { ...readingOptions, ...printingOptions, ...brokerOptions },
-  notes: wrapped(`Tokens of -f, as in kcat and rpk: ${TOKENS}`, 100).join('\n'),
+  notes: wrapped(`Tokens for -f, as in kcat and rpk: ${TOKENS}`, 100).join('\n'),
   examples: [
-    { line: 'samsa consume orders -e', about: 'all that is there' },
-    { line: 'samsa consume orders --from -10 -e', about: 'the last 10 records of each partition' },
+    { line: 'samsa consume orders -e', about: 'print all existing records and exit' },
+    {
+      line: 'samsa consume orders --from -10 -e',
+      about: 'print the last 10 records of each partition',
+    },
     { line: "samsa consume orders -f '%t-%p %o %k: %v\\n'" },
     { line: 'samsa consume orders -o json -e | samsa produce copies -f json' },
   ],
@@ -170,17 +173,17 @@ function boundsOf(given: Given): Bounds {
   const { from, until, output, exit, group, partition } = given
   const begin = from ?? output.from ?? { kind: 'beginning' }
   if (given['from-beginning'] && begin.kind !== 'beginning') {
-    throw new UsageError('--from-beginning and --from exclude each other.')
+    throw new UsageError('--from-beginning and --from cannot be used together.')
   }
   if (group !== undefined && partition.length > 0) {
     throw new UsageError(
-      '--partition and --group exclude each other: a group shares out partitions.',
+      '--partition and --group cannot be used together: the group assigns the partitions.',
     )
   }
   if (group !== undefined && begin.kind !== 'beginning' && begin.kind !== 'end') {
-    const remedy = 'samsa group reset moves a group.'
+    const remedy = "Use samsa group reset to change a group's offsets."
     throw new UsageError(
-      `--from with --group is beginning or end, for partitions without a committed offset. ${remedy}`,
+      `With --group, --from must be beginning or end, and applies to partitions without a committed offset. ${remedy}`,
     )
   }
   return { from: begin, until: until ?? output.until, endsAtEnd: exit }
@@ -194,7 +197,7 @@ async function consume(
   terminal: Terminal,
   stop: Stop,
 ): Promise<void> {
-  // Not before they are needed: help and mistyped options do without.
+  // Loaded lazily, so that `--help` and usage errors stay fast.
   const [{ Admin, Consumer }, { clientOptionsFor }, { loadReaderCheck }] = await Promise.all([
     import('@samsa/client'),
     import('../connect.ts'),
@@ -210,7 +213,7 @@ async function consume(
     isolationLevel: given['isolation-level'],
     pollRecordsMax: POLL_RECORDS_MAX,
     metadataMsMax: METADATA_MS_MAX,
-    onTrouble: (trouble) => {
+    onStall: (trouble) => {
       tellTrouble(trouble)
       if (isEndless || trouble.forMs < given.timeout) return
       givenUp = trouble
@@ -245,7 +248,7 @@ async function consume(
       ? joinGroup(consumer, topics, ends, printing)
       : await assignAll(consumer, isWhole ? topics : [], led, bounds, ends)
     await printing.run(isSettled)
-    if (givenUp !== undefined) throw new CommandError(`given up: ${reasonOf(givenUp)}`)
+    if (givenUp !== undefined) throw new CommandError(`timed out: ${reasonOf(givenUp)}`)
     await printing.commit()
     if (stop.reason === undefined) ensureAllRead(leaderless)
   } finally {
@@ -254,7 +257,7 @@ async function consume(
   }
 }
 
-/** Takes part in the group; answers whether its partitions are known. */
+/** Joins the group. The returned function reports whether partitions have been assigned yet. */
 function joinGroup(
   consumer: Consumer,
   topics: readonly string[],
@@ -273,12 +276,12 @@ function joinGroup(
   return () => isSettled
 }
 
-/** Whoever waits for records waits for leaders as well. */
+/** Treats all partitions as having a leader. A consumer that waits for new records also waits for leaders. */
 function everything(partitions: readonly TopicPartition[]): LedPartitions {
   return { led: partitions, leaderless: [] }
 }
 
-/** Reads these partitions; where topics are named, all of theirs, those as well that are added. */
+/** Assigns `partitions` or, if `topics` is not empty, all partitions of those topics, including ones added later. */
 async function assignAll(
   consumer: Consumer,
   topics: readonly string[],

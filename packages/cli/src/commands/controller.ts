@@ -11,16 +11,19 @@ import { command, ExitCode, type Command } from '../frame/command.ts'
 import { word, words } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
-const idWord = word('ID', 'its node id')
+const idWord = word('ID', "the controller's node ID")
 
 export const controllerAddCommand: Command = command({
   words: {
     id: idWord,
-    listeners: words('LISTENER', 'where the other nodes reach it, as NAME://HOST:PORT'),
+    listeners: words(
+      'LISTENER',
+      "the controller's listeners as other nodes reach them: NAME://HOST:PORT",
+    ),
   },
   options: brokerOptions,
-  notes: `The controller has to run, formatted with --no-initial-controllers; it gets its vote once it has caught up. The
-cluster needs kraft.version 1.`,
+  notes: `The controller must be running and formatted with --no-initial-controllers. It becomes a voter once it has caught
+up. The cluster must be at kraft.version 1.`,
   examples: [{ line: 'samsa controller add 4 CONTROLLER://node-4:9093' }],
 
   async run({ words: given, options, terminal }) {
@@ -31,13 +34,13 @@ cluster needs kraft.version 1.`,
       if (quorum.voters.includes(replica)) return idsOf(quorum)
       if (idsOf(quorum).includes(replicaId)) {
         throw new CommandError(
-          `controller ${replicaId} votes with a former directory: samsa controller remove ${replicaId} comes first.`,
+          `controller ${replicaId} is already a voter with a previous directory ID: run samsa controller remove ${replicaId} first.`,
         )
       }
       const add = (): Promise<void> => admin.addRaftVoter({ ...replica, listeners })
       return changed(admin, add, (ids) => ids.includes(replicaId))
     })
-    await terminal.print(`Controller ${replicaId} votes. Voters: ${voters.join(', ')}.\n`)
+    await terminal.print(`Controller ${replicaId} is a voter. Voters: ${voters.join(', ')}.\n`)
     return ExitCode.done
   },
 })
@@ -45,8 +48,8 @@ cluster needs kraft.version 1.`,
 export const controllerRemoveCommand: Command = command({
   words: { id: idWord },
   options: brokerOptions,
-  notes: `The controller may be down. One that runs goes on as an observer, and as a broker where it is one. Refused where
-the voters that are left would have no majority.`,
+  notes: `The controller may be offline. A running controller continues as an observer, and as a broker if it has that role.
+The command fails if the remaining voters would have no majority online.`,
   examples: [{ line: 'samsa controller remove 3' }],
 
   async run({ words: given, options, terminal }) {
@@ -55,14 +58,14 @@ the voters that are left would have no majority.`,
       const quorum = await dynamicQuorum(admin)
       const voter = quorum.voters.find((it) => it.replicaId === replicaId)
       if (voter === undefined) return idsOf(quorum)
-      // A leader that has just been elected has heard from no voter yet.
+      // Retried because a newly elected leader has not received a fetch from any voter yet.
       await lookUntil(METADATA_LAG_MS_MAX, async () =>
         complaintAboutRemoving(await admin.describeQuorum(), replicaId),
       )
       const remove = (): Promise<void> => admin.removeRaftVoter(voter)
       return changed(admin, remove, (ids) => !ids.includes(replicaId))
     })
-    await terminal.print(`Controller ${replicaId} has no vote. Voters: ${voters.join(', ')}.\n`)
+    await terminal.print(`Controller ${replicaId} is not a voter. Voters: ${voters.join(', ')}.\n`)
     return ExitCode.done
   },
 })
@@ -72,7 +75,9 @@ const idsOf = (quorum: QuorumDescription): number[] => votersOf(quorum).map(({ n
 function listenerOf(text: string): NewVoter['listeners'][number] {
   const [, name, address] = /^(\w+):\/\/([^,]+:\d+)$/.exec(text) ?? []
   if (name === undefined || address === undefined) {
-    throw new UsageError(`"${text}" is no listener such as CONTROLLER://node-4:9093.`)
+    throw new UsageError(
+      `"${text}" is not a valid listener; expected a value such as CONTROLLER://node-4:9093.`,
+    )
   }
   return { name: name.toUpperCase(), ...addressesOf(address, 'LISTENER')[0]! }
 }
@@ -81,11 +86,11 @@ async function dynamicQuorum(admin: Admin): Promise<QuorumDescription> {
   const quorum = await admin.describeQuorum()
   if (quorum.voters.every(({ directoryId }) => directoryId !== ZERO_UUID)) return quorum
   throw new CommandError(
-    'the voters are those of controller.quorum.voters. samsa cluster upgrade --feature kraft.version=1 lets them change.',
+    'the quorum is static (controller.quorum.voters). To change voters, run samsa cluster upgrade --feature kraft.version=1.',
   )
 }
 
-/** Resolves once the node with that id has been seen to fetch. */
+/** Waits until the node with this ID fetches from the quorum leader. */
 async function follower(
   admin: Admin,
   replicaId: number,
@@ -96,7 +101,7 @@ async function follower(
   await lookUntil(msMax, async () => {
     quorum = await admin.describeQuorum()
     if (fetchedSince(before, quorum, replicaId) !== undefined) return undefined
-    return `controller ${replicaId} does not follow the metadata log: start it, and see what it logs.`
+    return `controller ${replicaId} is not fetching the metadata log: start it and check its log.`
   })
   return { quorum, replica: fetchedSince(before, quorum, replicaId)! }
 }
@@ -109,7 +114,10 @@ function complaintAboutRemoving(quorum: QuorumDescription, replicaId: number): s
   return `without controller ${replicaId} the quorum would have no majority: first start or remove ${away.join(', ')}.`
 }
 
-/** Resolves with the voters. A change whose answer was lost is refused when it is asked again: the outcome counts. */
+/**
+ * Applies a voter change and returns the voter IDs. If a response is lost, the retry is rejected, so an error is
+ * ignored if the quorum has the intended voters.
+ */
 async function changed(
   admin: Admin,
   change: () => Promise<void>,

@@ -22,10 +22,10 @@ import { runNode } from '../run-node.ts'
 import { runUntilStopped } from '../run-until-stopped.ts'
 
 const HTTP = 'samsa.http.address'
-/** Where Prometheus looks for exporters of the JVM, and boards for Kafka expect it. */
+/** The usual port of Prometheus' JMX exporter, which Kafka dashboards expect. */
 const HTTP_PORT = 9404
 
-/** More of them are no help on one machine. */
+/** More brokers than this are of no use on one machine. */
 const BROKERS_MAX = 9
 
 export const devCommand: Command = command({
@@ -33,13 +33,13 @@ export const devCommand: Command = command({
     port: port({
       short: 'p',
       value: 'N',
-      about: 'port for clients on localhost, 0 for a free one',
+      about: 'client port on localhost; 0 picks a free port',
       fallback: '9092',
     }),
     data: text({
       short: 'd',
       value: 'DIR',
-      about: 'where topics live; made and formatted when it is not there',
+      about: 'data directory; created and formatted if it does not exist',
       fallback: '.samsa',
       completes: 'folder',
     }),
@@ -47,7 +47,7 @@ export const devCommand: Command = command({
       {
         short: 'n',
         value: 'N',
-        about: 'so many nodes that are a cluster, on ports from --port on',
+        about: 'number of nodes in the cluster, on consecutive ports starting at --port',
         fallback: '1',
       },
       1,
@@ -57,34 +57,38 @@ export const devCommand: Command = command({
     'log-level': logLevelOption('warn'),
     tls: flag({
       section: 'Security',
-      about: 'clients need TLS; certificates are made',
+      about: 'require TLS, with generated certificates',
       elsewhere: ['ssl'],
     }),
-    mtls: flag({ section: 'Security', about: 'the same, and each user shows a certificate' }),
-    sasl: flag({ section: 'Security', about: 'users log in with SCRAM or PLAIN' }),
+    mtls: flag({
+      section: 'Security',
+      about: 'require TLS and a client certificate for each user',
+    }),
+    sasl: flag({ section: 'Security', about: 'require SASL authentication with SCRAM or PLAIN' }),
     user: texts({
       section: 'Security',
       value: 'NAME[:PASSWORD]',
-      about: 'a user, in place of admin; implies --sasl, unless it is a bare name with --mtls',
+      about:
+        'create this user instead of admin; implies --sasl, except for a name without a password with --mtls',
     }),
     acls: flag({
       section: 'Security',
-      about: 'the first user may do everything, others what ACLs allow',
+      about: 'enable ACLs, with the first user as super user',
     }),
   },
-  notes: `With an option of security, settings for clients are written into the data folder: client.properties
-for --command-config, client.conf for kcat -F. The authority (ca.pem) and SCRAM users stay over restarts.
-This is for trying clients and protects no data: nodes talk to each other without TLS or logins, on
-other ports of localhost.`,
+  notes: `With any security option, client settings are written to the data directory: client.properties for
+--command-config and client.conf for kcat -F. The CA (ca.pem) and SCRAM users persist across restarts.
+This is for testing clients and does not protect data: the nodes connect to each other on other localhost ports,
+without TLS or authentication.`,
 
   async run({ options }) {
-    // As of a variable that is not set: the current folder would be full of files.
-    if (options.data === '') throw new UsageError('--data is empty: give a folder.')
+    // An unset shell variable gives an empty value, which would fill the current directory with data files.
+    if (options.data === '') throw new UsageError('--data is empty: specify a directory.')
     const logger = createLogger(options['log-level'])
     const logDir = resolve(options.data)
     const { brokers, port: clientPort } = options
     checkClusterFolder(logDir, brokers)
-    // Nodes on free ports may be many: they do not fight for one port of this.
+    // With `--port 0` many nodes may run side by side, so the HTTP port must be a free one too.
     const httpPort = clientPort === 0 ? 0 : HTTP_PORT
     const security = await securityOf(options, logDir)
     if (brokers > 1) return runCluster({ ...options, folder: logDir, httpPort, logger }, security)
@@ -114,12 +118,12 @@ other ports of localhost.`,
       onReady: (node, startupMs) =>
         process.stdout.write(greeting(node, config, startupMs, security)),
       onStopped: () =>
-        process.stdout.write(`Samsa has stopped; the data stays in ${foldersOf(config)}\n`),
+        process.stdout.write(`Samsa has stopped; the data is kept in ${foldersOf(config)}\n`),
     })
   },
 })
 
-/** A node without security loads none of it. */
+/** Loads the security code only if a security option is given. */
 async function securityOf(given: GivenSecurity, folder: string): Promise<DevSecurity | undefined> {
   if (!(given.tls || given.mtls || given.sasl || given.acls || given.user.length > 0))
     return undefined
@@ -154,7 +158,7 @@ async function runCluster(options: ClusterOptions, security?: DevSecurity): Prom
       await readyFile?.remove()
     },
     onStopped: () =>
-      process.stdout.write(`Samsa has stopped; the data stays in ${join(folder, '/')}\n`),
+      process.stdout.write(`Samsa has stopped; the data is kept in ${join(folder, '/')}\n`),
   })
 }
 
@@ -179,25 +183,28 @@ function clusterGreeting(
     tryHeading(samsa),
     `  echo hello | ${samsa} produce greetings ${connection(bootstrap, security)}`,
     `  ${samsa} status ${connection(bootstrap, security)}`,
-    'or any client of Kafka, with the same addresses.',
+    'or connect any Kafka client to the same addresses.',
     '',
-    'Ctrl-C stops all of them; the data stays.',
+    'Press Ctrl-C to stop all nodes. The data is kept.',
     '',
   ].join('\n')
 }
 
-/** The option that leads a command to the nodes, as a shell takes it. */
+/** The connection option for the suggested commands, quoted for the shell. */
 function connection(bootstrap: string | undefined, security: DevSecurity | undefined): string {
   if (security === undefined) return `-b ${bootstrap}`
   const path = security.commandConfig
-  // cmd.exe knows only double quotes, and no Windows path contains one.
+  // cmd.exe supports only double quotes, and a Windows path cannot contain one.
   if (process.platform === 'win32') return `--command-config "${path}"`
   return `--command-config ${/^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`}`
 }
 
-/** In another folder npx would look for the package in a registry, where the name may be somebody else's. */
+/**
+ * In another directory npx would fetch the package from a registry, where the name may belong to a different
+ * package.
+ */
 function tryHeading(samsa: string): string {
-  return `Try, in another terminal${samsa === 'samsa' ? '' : ' in this folder'}:`
+  return `Try this in another terminal${samsa === 'samsa' ? '' : ', in this directory'}:`
 }
 
 function foldersOf({ logDirs }: StaticConfig): string {
@@ -211,28 +218,27 @@ function greeting(
   security?: DevSecurity,
 ): string {
   const address = bootstrapText(node, config)
-  const where =
-    address === undefined ? 'ready, without a listener for clients' : `ready on ${address}`
+  const where = address === undefined ? 'ready, without a client listener' : `ready on ${address}`
   const samsa = calledAs()
   const attempts = [
     '',
     tryHeading(samsa),
     `  echo hello | ${samsa} produce greetings ${connection(address, security)}`,
     `  ${samsa} consume greetings ${connection(address, security)}`,
-    'or kcat, or any other client of Kafka, with the same address.',
+    'or connect kcat or any other Kafka client to the same address.',
   ]
   const { httpAddress } = node
   const watched =
     httpAddress === undefined
       ? []
-      : ['', `Metrics for Prometheus: http://localhost:${httpAddress.port}/metrics`]
+      : ['', `Prometheus metrics: http://localhost:${httpAddress.port}/metrics`]
   return [
     `Samsa is ${where} (${startupMs} ms), data in ${foldersOf(config)}`,
     ...(security?.describe() ?? []),
     ...(address === undefined ? [] : attempts),
     ...watched,
     '',
-    'Ctrl-C stops it; the data stays.',
+    'Press Ctrl-C to stop. The data is kept.',
     '',
   ].join('\n')
 }

@@ -10,9 +10,9 @@ import { object, type Shape, string } from '../frame/shape.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const jsonLines: Shape<unknown> = {
-  ...object('with the fields of its kind, by the names of kafka-dump-log', {
-    file: string('as it was named', '00000000000000000000.log'),
-    kind: string('batch, record (of the batch before it) or entry', 'batch'),
+  ...object('plus the fields of that kind, named as in kafka-dump-log', {
+    file: string('the path as given on the command line', '00000000000000000000.log'),
+    kind: string('batch, record (of the preceding batch) or entry', 'batch'),
   }),
   isOpen: true,
 }
@@ -21,29 +21,29 @@ export const dumpCommand: Command = command({
   words: {
     files: words(
       '[KIND] FILE',
-      'what to read; KIND before it says what the files are, where their names do not tell',
+      'files to read; give KIND first if the file names do not identify their type',
       { completes: 'file' },
     ),
   },
   options: {
     records: flag({
       short: 'r',
-      about: 'the records of each batch too, with keys and values',
+      about: 'also print the records of each batch, with keys and values',
     }),
     ...outputOption,
   },
   jsonLines,
-  notes: `KIND is one of
-  log          a segment: its batches
+  notes: `KIND is one of:
+  log          a log segment
   index, timeindex, txnindex
-  snapshot     the producers of a partition
-  checkpoint   the small text files: offset checkpoints, leader-epoch-checkpoint, partition.metadata,
+  snapshot     a producer state snapshot
+  checkpoint   a small text file: offset checkpoints, leader-epoch-checkpoint, partition.metadata,
                meta.properties, quorum-state, .kafka_cleanshutdown
-  metadata     a segment of __cluster_metadata-0, or a .checkpoint of it: its records, with passwords,
-               keys and SCRAM credentials hidden
+  metadata     a segment or .checkpoint snapshot of __cluster_metadata-0; passwords, keys and
+               SCRAM credentials are hidden
 
-Names are those of kafka-dump-log. Files are read only, also those of a node that runs: the last batch of
-a segment may then be half written. Exit code 1 when a file is damaged; what can be read is printed.`,
+Field names match kafka-dump-log. Files are only read, so the node may be running; the last batch of a segment may
+then be incomplete. If a file is corrupt, the command prints what it can read and exits with 1.`,
 
   async run({ words: given, options, terminal }) {
     const isJson = options.output === 'json'
@@ -77,10 +77,12 @@ function kindAndFiles(given: readonly string[]): {
 function kindOf(path: string): FileKind {
   const kind = kindOfFile(path)
   if (kind !== undefined) return kind
-  throw new UsageError(`The name of ${path} does not say what it is: say KIND before it.`)
+  throw new UsageError(
+    `Cannot detect the file type of ${path} from its name: specify KIND before it.`,
+  )
 }
 
-/** What is wrong with the file, empty when nothing is. */
+/** Prints one file. Returns a description of what is wrong with it, or an empty string. */
 async function dumpOne(
   path: string,
   kind: FileKind | undefined,
@@ -91,7 +93,7 @@ async function dumpOne(
   const tools = createBatchTools(loadNodeAccelerators())
   try {
     if ((await disk.status(path))?.isDirectory === true) {
-      return `${path} is a folder: name files in it, or check all of them with samsa log verify.`
+      return `${path} is a directory: specify files in it, or check all of them with samsa log verify.`
     }
     const dump = await openDump(disk, tools, path, kind ?? kindOf(path), hasRecords)
     try {
@@ -105,7 +107,7 @@ async function dumpOne(
       await dump.close()
     }
   } catch (error) {
-    // The files behind it are told all the same.
+    // Return the error instead of throwing, so that the remaining files are still printed.
     if (error instanceof BrokerError && !(error instanceof UsageError)) return error.message
     throw error
   }

@@ -13,20 +13,20 @@ import { show } from '../frame/show.ts'
 import { counted } from '../frame/text.ts'
 
 const json = list(
-  'groups that were changed, or would be',
+  'groups that were changed, or would be with --dry-run',
   object('', {
     groupId: string('', 'billing'),
-    isDeleted: boolean('false where only offsets go', true),
-    offsets: number('how many are gone', 3),
+    isDeleted: boolean('false if only offsets were deleted', true),
+    offsets: number('number of deleted offsets', 3),
   }),
 )
 
-/** Brokers before Kafka 2.6 tell no state. */
+/** Group states without members. Brokers before Kafka 2.6 report no state. */
 const withoutMembers: readonly string[] = ['Empty', 'Dead', '']
 
 type Deleted = (typeof json)['example'][number]
 
-/** `ask` rejects unless it is meant; undefined for a dry run. */
+/** Asks for confirmation and rejects if the user declines. Undefined for a dry run. */
 type Ask = ((question: string) => Promise<void>) | undefined
 
 export const groupDeleteCommand: Command = command({
@@ -35,20 +35,20 @@ export const groupDeleteCommand: Command = command({
     topic: texts({
       short: 't',
       value: 'TOPIC',
-      about: 'only the offsets of this topic; the group stays',
+      about: "delete only the group's offsets for this topic",
       completes: 'topic',
     }),
     ...careOptions,
     ...outputOption,
     ...brokerOptions,
   },
-  notes: `Groups are deleted with their offsets, once they have no members. Who joins again begins as
-auto.offset.reset says. On a terminal you are asked first.`,
+  notes: `Deletes groups and their offsets. A group must have no members. Consumers that join it later start from
+auto.offset.reset. On a terminal the command asks for confirmation.`,
   examples: [
     { line: 'samsa group delete billing' },
     {
       line: 'samsa group delete billing --topic orders',
-      about: 'forget what it read of one topic',
+      about: 'delete the offsets for one topic',
     },
   ],
   json,
@@ -91,8 +91,8 @@ async function deleteGroups(
     if (state === undefined) failures.add(missingGroup(groupId, listed.keys()))
     else if (!withoutMembers.includes(state)) {
       failures.add(
-        `cannot delete ${groupId}: the group has members (NON_EMPTY_GROUP). Stop them first; ` +
-          `samsa group describe ${groupId} shows them.`,
+        `cannot delete group ${groupId}: it has active members (NON_EMPTY_GROUP). Stop them first; samsa ` +
+          `group describe ${groupId} shows them.`,
       )
     } else return true
     return false
@@ -107,7 +107,7 @@ async function deleteGroups(
   const outcomes = await admin.deleteGroups(there)
   return doomed.filter(
     ({ groupId }) =>
-      failures.take(`cannot delete ${groupId}`, outcomes.get(groupId)!) !== undefined,
+      failures.take(`cannot delete group ${groupId}`, outcomes.get(groupId)!) !== undefined,
   )
 }
 
@@ -120,11 +120,12 @@ async function deleteOffsets(
 ): Promise<readonly Deleted[]> {
   const deleted: Deleted[] = []
   for (const [groupId, outcome] of await admin.listGroupOffsets(groupIds)) {
-    const committed = failures.take(`cannot tell the offsets of ${groupId}`, outcome)?.value ?? []
+    const committed =
+      failures.take(`cannot fetch the offsets of group ${groupId}`, outcome)?.value ?? []
     const partitions = committed.filter(({ topic }) => topics.includes(topic))
     const doomed = { groupId, isDeleted: false, offsets: partitions.length }
     if (partitions.length === 0) {
-      if (outcome.ok) failures.add(`${groupId} has no offsets of ${topics.join(', ')}`)
+      if (outcome.ok) failures.add(`group ${groupId} has no offsets for ${topics.join(', ')}`)
       continue
     }
     await ask?.(`Delete ${deletedText(doomed)}?`)

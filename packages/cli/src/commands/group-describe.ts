@@ -13,32 +13,34 @@ import { facts, table } from '../frame/table.ts'
 const partitionShape = object('', {
   topic: string('', 'orders'),
   partition: number('', 0),
-  committedOffset: nullable(number('of the next record to be read; null without one', 1183)),
-  endOffset: nullable(number('of the next record to be written; null where it is not known', 1200)),
-  lag: nullable(number('records to be read still; null where one of both is', 17)),
-  metadata: string('what the client wrote beside its offset', ''),
-  memberId: nullable(string('member that reads it; null while none does', 'kafkajs-3f2a')),
+  committedOffset: nullable(
+    number('offset of the next record to read; null if none is committed', 1183),
+  ),
+  endOffset: nullable(number('offset of the next record to be written; null if unknown', 1200)),
+  lag: nullable(number('records not consumed yet; null if either offset is null', 17)),
+  metadata: string('metadata that the client committed with the offset', ''),
+  memberId: nullable(string('the assigned member; null if unassigned', 'kafkajs-3f2a')),
 })
 
 const memberShape = object('', {
   memberId: string('', 'kafkajs-3f2a'),
-  groupInstanceId: nullable(string('of a static member', 'billing-1')),
+  groupInstanceId: nullable(string('set for static members', 'billing-1')),
   clientId: string('', 'billing'),
   host: string('', '/10.0.0.7'),
-  partitions: number('how many it reads', 3),
+  partitions: number('number of assigned partitions', 3),
 })
 
 const json = list(
-  'in the order asked for',
+  'in the order of the arguments',
   object('', {
     groupId: string('', 'billing'),
     type: string('classic or consumer', 'classic'),
     state: string('Stable, Empty, PreparingRebalance, …', 'Stable'),
     protocolType: string('', 'consumer'),
-    assignor: string('the one that the members agreed on; empty without members', 'range'),
-    lag: number('records to be read still in all partitions with an offset', 17),
+    assignor: string('the selected assignor; empty if the group has no members', 'range'),
+    lag: number('total lag of all partitions with a committed offset', 17),
     members: list('', memberShape),
-    partitions: list('those with an offset, and those that a member reads', partitionShape),
+    partitions: list('partitions that have a committed offset or are assigned', partitionShape),
   }),
 )
 
@@ -61,7 +63,7 @@ export const groupDescribeCommand: Command = command({
 })
 
 const GROUP_ID_NOT_FOUND = 69
-const notDescribed = 'groups of its type are listed only, so far'
+const notDescribed = 'groups of this type can be listed but not described yet'
 
 async function describe(
   admin: Admin,
@@ -75,15 +77,17 @@ async function describe(
       const known = (await admin.listGroups()).map((group) => group.groupId)
       const isThere = known.includes(groupId)
       failures.add(
-        isThere ? `cannot describe ${groupId}: ${notDescribed}` : missingGroup(groupId, known),
+        isThere
+          ? `cannot describe group ${groupId}: ${notDescribed}`
+          : missingGroup(groupId, known),
       )
-    } else failures.take(`cannot describe ${groupId}`, outcome)
+    } else failures.take(`cannot describe group ${groupId}`, outcome)
   }
   const lags = await admin.groupLag(groups.map(({ groupId }) => groupId))
   return Promise.all(
     groups.map(async (group) => {
       const { groupId } = group
-      const lag = failures.take(`cannot tell the offsets of ${groupId}`, lags.get(groupId)!)
+      const lag = failures.take(`cannot fetch the offsets of group ${groupId}`, lags.get(groupId)!)
       return descriptionOf(group, await withUnread(admin, group, lag?.value ?? []))
     }),
   )
@@ -91,7 +95,7 @@ async function describe(
 
 type Partition = Described['partitions'][number]
 
-/** Also the partitions that a member reads and has committed nothing of yet. */
+/** Adds the partitions that are assigned to a member but have no committed offset yet. */
 async function withUnread(
   admin: Admin,
   { members }: GroupDescription,

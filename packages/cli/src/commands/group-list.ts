@@ -10,22 +10,22 @@ import { table } from '../frame/table.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
-  'by id',
+  'sorted by group ID',
   object('', {
     groupId: string('', 'billing'),
     type: string('classic, consumer, share or streams', 'classic'),
     state: string('Stable, Empty, PreparingRebalance, …', 'Stable'),
-    protocolType: string('consumer; other programs form groups, too, such as connect', 'consumer'),
-    members: nullable(number('null for types of groups that are not described yet', 2)),
+    protocolType: string('consumer, or another protocol such as connect', 'consumer'),
+    members: nullable(number('null for group types that cannot be described yet', 2)),
     lag: nullable(
-      number('records to be read still in all partitions with an offset; null without any', 17),
+      number('total lag of all partitions with a committed offset; null if there are none', 17),
     ),
   }),
 )
 
 type Listed = (typeof json)['example'][number]
 
-/** Of all types of groups, by Kafka's names. */
+/** Kafka's state names for all group types. */
 const knownStates = [
   'Stable',
   'Empty',
@@ -37,14 +37,14 @@ const knownStates = [
   'Dead',
 ]
 
-/** However they are written: a state that nobody knows would be a list without groups. */
+/** Matches states case-insensitively and rejects unknown ones, which would otherwise silently list no groups. */
 const stateOption: Option<readonly string[]> = {
-  ...texts({ value: 'STATE', about: 'only groups in this state', completes: knownStates }),
+  ...texts({ value: 'STATE', about: 'list only groups in this state', completes: knownStates }),
   read: (given, label) =>
     given.map((text) => {
       const state = knownStates.find((known) => known.toLowerCase() === text.toLowerCase())
       if (state !== undefined) return state
-      throw new UsageError(`${label} wants one of ${knownStates.join(', ')}, got "${text}".`)
+      throw new UsageError(`${label} expects one of ${knownStates.join(', ')}, got "${text}".`)
     }),
 }
 
@@ -60,7 +60,7 @@ export const groupListCommand: Command = command({
     const groups = await withAdmin(terminal, options, (admin) => listed(admin, options.state))
     if (groups.length === 0) {
       const states = options.state.length === 0 ? '' : ` in state ${options.state.join(' or ')}`
-      terminal.tell(`There are no groups${states}.`)
+      terminal.tell(`No groups found${states}.`)
     }
     await show(terminal, options.output, json, groups, (all) =>
       all.length === 0

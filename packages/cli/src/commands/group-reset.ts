@@ -19,41 +19,45 @@ import { time } from '../frame/time.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
-  'what --from-file reads again',
+  'can be passed to --from-file',
   object('', {
     topic: string('', 'orders'),
     partition: number('', 0),
-    before: nullable(number('null where none was committed', 1183)),
-    offset: number('where the group goes on', 0),
+    before: nullable(number('the previous offset; null if none was committed', 1183)),
+    offset: number('the new offset', 0),
   }),
 )
 
 type Move = (typeof json)['example'][number]
 
-const section = 'Where to (one of them)'
+const section = 'Reset target (choose one)'
 const targets = {
-  'to-earliest': flag({ section, about: 'to the first record that is kept' }),
-  'to-latest': flag({ section, about: 'behind the last record' }),
-  'to-current': flag({ section, about: 'to where it is; to the end where it has no offset' }),
-  'to-offset': integer({ section, value: 'N', about: 'to this offset' }, 0),
+  'to-earliest': flag({ section, about: 'reset to the log start offset' }),
+  'to-latest': flag({ section, about: 'reset to the end of the log' }),
+  'to-current': flag({
+    section,
+    about: 'keep the committed offset, or reset to the end if there is none',
+  }),
+  'to-offset': integer({ section, value: 'N', about: 'reset to this offset' }, 0),
   'to-datetime': time({
     section,
     value: 'TIME',
-    about: 'to the first record since then: 2026-05-01T09:30 (UTC), or with +02:00 behind it',
+    about:
+      'reset to the first record at or after this time: 2026-05-01T09:30 (UTC) or 2026-05-01T09:30+02:00',
   }),
   'by-duration': duration({
     section,
     value: 'TIME',
-    about: 'to the first record of the last 30m, 12h or 7d',
+    about: 'reset to the first record within this duration before now, such as 30m, 12h or 7d',
   }),
   'shift-by': integer(
-    { section, value: 'N', about: 'so many records on, back with a minus' },
+    { section, value: 'N', about: 'shift the offsets by N; negative values move back' },
     Number.MIN_SAFE_INTEGER,
   ),
   'from-file': text({
     section,
     value: 'FILE',
-    about: 'to the offsets in it: topic,partition,offset a line, or what -o json printed',
+    about: 'reset to the offsets in a file: topic,partition,offset lines, or the output of -o json',
     completes: 'file',
   }),
 }
@@ -65,18 +69,18 @@ export const groupResetCommand: Command = command({
     topic: texts({
       short: 't',
       value: 'TOPIC',
-      about: 'only this topic, or some of its partitions (orders:0,2)',
-      without: 'all that the group has an offset of',
+      about: 'reset only this topic, or some of its partitions (orders:0,2)',
+      without: 'all partitions with a committed offset',
       completes: 'topic',
     }),
-    execute: flag({ about: 'do it without asking' }),
-    yes: flag({ short: 'y', about: 'the same' }),
-    'dry-run': flag({ about: 'say what would happen, and change nothing' }),
+    execute: flag({ about: 'apply the reset without asking for confirmation' }),
+    yes: flag({ short: 'y', about: 'same as --execute' }),
+    'dry-run': flag({ about: 'show what would happen without changing anything' }),
     ...outputOption,
     ...brokerOptions,
   },
-  notes: `The group must have no members. On a terminal you see the new offsets and are asked; elsewhere nothing is
-changed without --execute. Offsets are moved into what a partition holds.`,
+  notes: `The group must have no members. On a terminal the command shows the new offsets and asks for confirmation.
+Without a terminal it changes nothing unless --execute is given. Offsets are clamped to each partition's range.`,
   examples: [
     { line: 'samsa group reset billing --to-earliest' },
     { line: 'samsa group reset billing -t orders --by-duration 1h --execute' },
@@ -93,11 +97,13 @@ changed without --execute. Offsets are moved into what a partition holds.`,
           : await resetsTo(admin, group, options.topic, to, failures)
       const moves = await plan(admin, group, resets, failures)
       await show(terminal, options.output, json, moves, movesText)
-      // All that was asked for, or nothing.
+      // Reset nothing if planning failed for any partition.
       failures.throwAny()
       const isMeant = options.execute || options.yes
       if (moves.length === 0) {
-        terminal.tell(`${escapeUnprintable(group)} has no offsets to move; --topic gives it some.`)
+        terminal.tell(
+          `Group ${escapeUnprintable(group)} has no offsets to reset; use --topic to select partitions.`,
+        )
       } else if (await isWanted(terminal, moves, isMeant, options['dry-run'])) {
         await move(admin, group, moves, failures)
       }
@@ -136,7 +142,7 @@ function targetOf(given: GivenTargets): Target {
   const [target, other] = chosen
   if (target !== undefined && other === undefined) return target
   const names = Object.keys(targets).map((name) => `--${name}`)
-  throw new UsageError(`say where to with one of ${names.join(', ')}.`)
+  throw new UsageError(`specify exactly one reset target: ${names.join(', ')}.`)
 }
 
 async function plan(
@@ -147,7 +153,7 @@ async function plan(
 ): Promise<readonly Move[]> {
   const planned = await admin.resetGroupOffsets(groupId, resets, { validateOnly: true })
   return resets.flatMap(({ topic, partition }, index) => {
-    const what = `cannot move ${groupId} in ${topic}-${partition}`
+    const what = `cannot reset the offset of group ${groupId} for ${topic}-${partition}`
     const moved = failures.take(what, planned[index]!)?.value
     if (moved === undefined) return []
     return [
@@ -167,7 +173,7 @@ function movesText(moves: readonly Move[]): string {
   return table(['TOPIC', 'PARTITION', 'BEFORE', 'NEW-OFFSET'], rows)
 }
 
-/** Kafka's own tool changes nothing unless told to, and scripts rely on that. */
+/** Whether to apply the reset. Kafka's tool changes nothing without `--execute`, and scripts rely on that. */
 async function isWanted(
   terminal: Terminal,
   moves: readonly Move[],
@@ -176,13 +182,14 @@ async function isWanted(
 ): Promise<boolean> {
   if (isDryRun) return false
   if (isMeant) return true
-  const answer = await terminal.ask(`Move ${counted(moves.length, 'offset')}? [y/N] `)
-  if (answer === undefined) terminal.tell('Nothing was changed: --execute does it.')
-  else if (!/^y(es)?$/i.test(answer.trim())) throw new CommandError('nothing was changed.')
+  const answer = await terminal.ask(`Reset ${counted(moves.length, 'offset')}? [y/N] `)
+  if (answer === undefined) terminal.tell('Nothing was changed: use --execute to apply the reset.')
+  else if (!/^y(es)?$/i.test(answer.trim()))
+    throw new CommandError('cancelled; nothing was changed.')
   return answer !== undefined
 }
 
-/** To the very offsets that were shown. */
+/** Commits exactly the offsets that were shown to the user. */
 async function move(
   admin: Admin,
   groupId: string,
@@ -192,6 +199,9 @@ async function move(
   const resets = moves.map(({ topic, partition, offset }) => ({ topic, partition, to: { offset } }))
   const outcomes = await admin.resetGroupOffsets(groupId, resets)
   moves.forEach(({ topic, partition }, index) => {
-    failures.take(`cannot move ${groupId} in ${topic}-${partition}`, outcomes[index]!)
+    failures.take(
+      `cannot reset the offset of group ${groupId} for ${topic}-${partition}`,
+      outcomes[index]!,
+    )
   })
 }

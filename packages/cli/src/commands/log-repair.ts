@@ -19,13 +19,13 @@ import { directoryWord, partitionOption } from '../partition-options.ts'
 import { chosenPartitions, lockStopped } from '../stopped-directory.ts'
 
 const json = object('', {
-  findings: list('what a start does not put right', findingShape),
+  findings: list('problems that startup recovery does not fix', findingShape),
   repaired: list(
-    'partitions, with --yes',
+    'partitions that were repaired (with --yes)',
     object('', {
       partition: string('', 'orders-0'),
-      lostBytes: number('that were taken out', 71),
-      endOffset: number('where it ends now', 1200),
+      lostBytes: number('bytes removed from the log', 71),
+      endOffset: number('log end offset after the repair', 1200),
     }),
   ),
 })
@@ -39,17 +39,17 @@ export const logRepairCommand: Command = command({
     ...outputOption,
     yes: flag({
       short: 'y',
-      about: 'do it; without, nothing is written and you are told what is wrong',
+      about: 'apply the repair; without this option the command only reports problems',
     }),
   },
   json,
-  notes: `Batches that cannot be read are taken out of the log, which keeps its other batches with their offsets;
-consumers step over the hole. Indexes, leader epochs and producer state are rebuilt. If records are lost,
-the next start counts as unclean. Keep a copy first.
+  notes: `Removes unreadable batches from the log. The other batches keep their offsets, and consumers skip the gap.
+Indexes, leader epochs and producer state are rebuilt. If records are lost, the next start is treated as unclean.
+Make a backup first.
 
-Repair only a partition that no other broker has intact: a repaired replica keeps its hole, also as leader.
-If another broker leads the partition, move the damaged folder out of the log directory instead and start
-the node, which then copies the partition from the leader.`,
+Repair a partition only if no other broker has an intact copy: a repaired replica keeps its gap, even as leader.
+If another broker leads the partition, move the corrupt partition directory out of the log directory instead and
+start the node, which then replicates the partition from the leader.`,
 
   async run({ words, options, terminal }) {
     const doors = createNodeDoors()
@@ -63,8 +63,9 @@ the node, which then copies the partition from the leader.`,
       }
       const { findings, repaired, damaged } = await repair(doors, partitions, isMeant, print)
       if (isJson) await show(terminal, 'json', json, { findings, repaired }, () => '')
-      if (damaged.length === 0) terminal.tell('There is nothing to repair.')
-      else if (!isMeant) terminal.tell(`Nothing was written. With --yes: ${damaged.join(', ')}`)
+      if (damaged.length === 0) terminal.tell('Nothing to repair.')
+      else if (!isMeant)
+        terminal.tell(`Nothing was written. Use --yes to repair: ${damaged.join(', ')}`)
       const isLeft = findings.some(({ remedy }) => remedy !== 'repair')
       return isLeft || repaired.length < damaged.length ? ExitCode.failed : ExitCode.done
     } finally {
@@ -74,7 +75,7 @@ the node, which then copies the partition from the leader.`,
   },
 })
 
-/** With the names of all partitions that can be repaired. */
+/** Verifies the partitions and, if confirmed, repairs them. `damaged` names all partitions that can be repaired. */
 async function repair(
   doors: NodeDoors,
   partitions: FoundPartitions,
@@ -104,8 +105,8 @@ async function repair(
   const repaired: Repair['repaired'][number][] = []
   for (const name of isMeant ? damaged : []) {
     const { lostBytes, endOffset } = await repairPartition(dependencies, directory, name)
-    const loss = lostBytes === 0 ? 'nothing was lost' : `${lostBytes} bytes were taken out`
-    print(`${name}: repaired, ${loss}; it ends at offset ${endOffset}.\n`)
+    const loss = lostBytes === 0 ? 'no data lost' : `${lostBytes} bytes removed`
+    print(`${name}: repaired, ${loss}; log end offset ${endOffset}.\n`)
     repaired.push({ partition: name, lostBytes, endOffset })
   }
   return { findings, repaired, damaged }

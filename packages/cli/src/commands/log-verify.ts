@@ -13,8 +13,8 @@ export const logVerifyCommand: Command = command({
   words: { directory: directoryWord },
   options: { partition: partitionOption, ...outputOption },
   jsonLines: findingShape,
-  notes: `Reads every batch, its CRC and its offsets; holds indexes, leader epochs, producers and checkpoints against
-them. Writes nothing. Exit code 1 when something is damaged that the next start does not put right.`,
+  notes: `Checks the CRC and offsets of every batch, and compares indexes, leader epochs, producer state and checkpoints with
+the log. Writes nothing. Exits with 1 if it finds corruption that startup recovery does not fix.`,
 
   async run({ words, options, terminal }) {
     const isJson = options.output === 'json'
@@ -31,7 +31,7 @@ them. Writes nothing. Exit code 1 when something is damaged that the next start 
       const tools = createBatchTools(loadNodeAccelerators())
       const found = await verifyDirectory(disk, tools, partitions, tell)
       const read = `${counted(found.partitions, 'partition')}, ${counted(found.batches, 'batch')}`
-      const verdict = damaged === 0 ? 'sound' : counted(damaged, 'damage')
+      const verdict = damaged === 0 ? 'OK' : counted(damaged, 'problem')
       terminal.tell(`${read}: ${verdict}`)
       return damaged === 0 ? ExitCode.done : ExitCode.failed
     } finally {

@@ -10,11 +10,12 @@ export const operatorInitNodeCommand: Command = command({
   options: {
     'output-dir': text({
       value: 'DIR',
-      about: "where the node's container reads the findings",
+      about: "directory from which the node's container reads the results",
       without: mountPaths.init,
     }),
   },
-  notes: `It runs as the init container kafka-init. NODE_NAME names the pod's Kubernetes Node, RACK_TOPOLOGY_KEY the label that holds the rack, and EXTERNAL_ADDRESS=TRUE asks for the addresses that node ports are reached at.`,
+  notes:
+    "Runs as the init container kafka-init. NODE_NAME is the pod's Kubernetes Node, RACK_TOPOLOGY_KEY is the label that holds the rack, and EXTERNAL_ADDRESS=TRUE also looks up the Node's addresses for NodePort listeners.",
 
   async run({ options, terminal: { environment } }) {
     const nodeName = environment['NODE_NAME']

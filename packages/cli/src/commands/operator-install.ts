@@ -9,16 +9,16 @@ export const operatorInstallCommand: Command = command({
       {
         short: 'n',
         value: 'NS',
-        about: 'where the operator runs',
-        without: "the context's with --apply, else the namespace default",
+        about: 'namespace in which the operator runs',
+        without: 'the context\'s namespace with --apply, otherwise "default"',
       },
       namespaceOf,
     ),
     watch: valued(
       {
         value: 'NS,…',
-        about: "namespaces whose clusters it runs, or '*' for all",
-        without: 'its own',
+        about: "namespaces to watch, or '*' for all",
+        without: "the operator's namespace",
       },
       watchedOf,
     ),
@@ -26,19 +26,19 @@ export const operatorInstallCommand: Command = command({
     apply: flag({ about: 'apply the objects instead of printing them' }),
     kubeconfig: text({
       value: 'FILE',
-      about: 'with --apply: how to reach Kubernetes',
-      without: 'the one that kubectl uses',
+      about: 'with --apply: the kubeconfig file to use',
+      without: 'the same as kubectl',
       completes: 'file',
     }),
     context: text({
       value: 'NAME',
-      about: 'with --apply: a context of that file',
-      without: 'its current one',
+      about: 'with --apply: the kubeconfig context to use',
+      without: 'the current context',
     }),
   },
-  notes: `Prints CRDs, namespace, service account, roles and the Deployment samsa-cluster-operator as YAML. The CRDs
-have Strimzi's names and take the place of Strimzi's own, whose resources stay. Whoever deletes a CRD deletes all
-resources of its kind, and so their clusters.`,
+  notes: `Prints the CRDs, namespace, service account, roles and the samsa-cluster-operator Deployment as YAML. The CRDs have
+Strimzi's names and replace Strimzi's own; existing resources are kept. Deleting a CRD deletes all resources of
+that kind, and with them their clusters.`,
   examples: [
     { line: 'samsa operator install --namespace kafka --apply' },
     { line: "samsa operator install --namespace samsa --watch '*' > operator.yaml" },
@@ -47,7 +47,7 @@ resources of its kind, and so their clusters.`,
   async run({ options, terminal }) {
     const { kubeconfig, context, image, watch } = options
     if (!options.apply && (kubeconfig ?? context) !== undefined) {
-      throw new UsageError('--kubeconfig and --context count only with --apply.')
+      throw new UsageError('--kubeconfig and --context require --apply.')
     }
     const install = await import('@samsa/operator/install')
     if (!options.apply) {
@@ -73,7 +73,7 @@ resources of its kind, and so their clusters.`,
       kube.close()
     }
     terminal.tell(
-      `Installed. To see it start: kubectl -n ${namespace} rollout status deployment/${install.OPERATOR_NAME}`,
+      `Installed. To watch it start: kubectl -n ${namespace} rollout status deployment/${install.OPERATOR_NAME}`,
     )
     return ExitCode.done
   },

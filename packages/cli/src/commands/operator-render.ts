@@ -12,18 +12,24 @@ const FILE_BYTES_MAX = 16 * 1024 * 1024
 
 export const operatorRenderCommand: Command = command({
   words: {
-    files: words('FILE', 'manifests in YAML or JSON; - for stdin', { completes: 'file' }),
+    files: words('FILE', 'YAML or JSON manifests; - for stdin', { completes: 'file' }),
   },
   options: {
     namespace: valued(
-      { short: 'n', value: 'NS', about: 'of resources that name none', fallback: 'default' },
+      {
+        short: 'n',
+        value: 'NS',
+        about: 'namespace for resources that specify none',
+        fallback: 'default',
+      },
       namespaceOf,
     ),
     ...imageOption,
   },
-  notes: `Checks each Kafka, KafkaNodePool, KafkaTopic and KafkaUser against its CRD, and prints what the operator makes
-of each Kafka and its pools. Secrets have no contents, and what only a cluster knows has a placeholder: the output is for
-reading, not for applying. Warnings and refusals go to stderr. Exit code 1 when something is refused.`,
+  notes: `Validates each Kafka, KafkaNodePool, KafkaTopic and KafkaUser against its CRD, and prints the objects that the
+operator would create for each Kafka and its pools. Secrets are empty, and values that require a cluster are
+placeholders: the output is for review, not for applying. Warnings and errors go to stderr. Exits with 1 if a
+resource is rejected.`,
   examples: [
     { line: 'samsa operator render kafka.yaml pools.yaml' },
     { line: 'samsa operator render - --namespace kafka < kafka.yaml' },
@@ -37,7 +43,7 @@ reading, not for applying. Warnings and refusals go to stderr. Exit code 1 when 
     }
     const { objects, remarks, refusals } = install.render(sources, options)
     const manifests = install.manifestsText(objects)
-    // As bytes for kubectl: an escape would change a plain YAML value.
+    // Piped output is printed as bytes, unescaped: escaping would change plain YAML values for kubectl.
     await terminal.print(terminal.columns === undefined ? Buffer.from(manifests) : manifests)
     for (const remark of remarks) terminal.tell(escapeUnprintable(remark))
     if (refusals.length > 0) throw new CommandError(refusals.map(escapeUnprintable).join('\n'))
@@ -48,11 +54,11 @@ reading, not for applying. Warnings and refusals go to stderr. Exit code 1 when 
 async function textOf(file: string, terminal: Terminal): Promise<string> {
   try {
     const bytes = await bytesOf(file === '-' ? terminal.input() : createReadStream(file))
-    // What PowerShell writes for `>`.
+    // PowerShell's `>` writes UTF-16 with a byte order mark.
     const isUtf16 = bytes[0] === 0xff && bytes[1] === 0xfe
     return bytes.toString(isUtf16 ? 'utf16le' : 'utf8')
   } catch (error) {
-    throw new UsageError(`cannot read ${file}: ${reasonOf(error, 'there is no such file')}.`)
+    throw new UsageError(`cannot read ${file}: ${reasonOf(error, 'no such file')}.`)
   }
 }
 
@@ -61,7 +67,7 @@ async function bytesOf(input: Input): Promise<Buffer> {
   let bytes = 0
   for await (const chunk of input) {
     bytes += chunk.length
-    if (bytes > FILE_BYTES_MAX) throw new Error(`it is larger than ${FILE_BYTES_MAX} bytes`)
+    if (bytes > FILE_BYTES_MAX) throw new Error(`the file is larger than ${FILE_BYTES_MAX} bytes`)
     chunks.push(chunk)
   }
   return Buffer.concat(chunks)

@@ -8,19 +8,20 @@ export const operatorRunCommand: Command = command({
     namespace: text({
       short: 'n',
       value: 'NAMES',
-      about: 'the namespaces that are watched, with commas, or * for all',
+      about: 'comma-separated namespaces to watch, or * for all',
       environment: ['STRIMZI_NAMESPACE'],
-      without: "the operator's own",
+      without: "the operator's namespace",
     }),
     image: text({
       value: 'IMAGE',
-      about: "Samsa's image, for nodes and the Entity Operator",
+      about: 'the Samsa image for nodes and the Entity Operator',
       environment: ['SAMSA_IMAGE'],
-      without: "that of the operator's own pod",
+      without: "the image of the operator's pod",
     }),
     ...operatorProcessOptions(8080),
   },
-  notes: `Other settings are the environment variables of Strimzi's Cluster Operator, such as STRIMZI_FULL_RECONCILIATION_INTERVAL_MS and STRIMZI_LEADER_ELECTION_ENABLED. The log names those that have no effect here.`,
+  notes:
+    "Other settings come from the environment variables of Strimzi's Cluster Operator, such as STRIMZI_FULL_RECONCILIATION_INTERVAL_MS and STRIMZI_LEADER_ELECTION_ENABLED. Variables that have no effect in Samsa are logged.",
   examples: [{ line: 'samsa operator run --namespace kafka --image samsa:0.1.0' }],
 
   async run({ options, terminal }) {

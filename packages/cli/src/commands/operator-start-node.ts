@@ -19,14 +19,14 @@ export const operatorStartNodeCommand: Command = command({
   options: {
     'config-dir': text({
       value: 'DIR',
-      about: "where the node's ConfigMap is mounted",
+      about: "directory where the node's ConfigMap is mounted",
       without: mountPaths.config,
     }),
     'log-level': logLevelOption('info'),
     logger: loggerLevelsOption,
   },
-  notes: `It formats volumes that are new, and refuses those of Apache Kafka or of another cluster. Variables that begin
-with KAFKA_ are not read: Kubernetes sets such for services.`,
+  notes: `Formats new volumes, and rejects volumes of Apache Kafka or of another cluster. KAFKA_* environment variables are
+ignored, because Kubernetes sets such variables for Services.`,
 
   async run({ options }) {
     const read = (name: string) =>
@@ -65,7 +65,7 @@ async function formatVolumes(
   } catch (error) {
     if (error instanceof BrokerError) throw error
     const remedy =
-      "Where rights are lacking, set fsGroup in the securityContext of the pod's template."
+      'If permission is denied, set fsGroup in the securityContext of the pod template.'
     throw systemError(error, `cannot prepare the volumes of ${logDirs.join(', ')}`, remedy)
   }
 }

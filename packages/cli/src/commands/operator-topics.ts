@@ -10,16 +10,19 @@ export const operatorTopicsCommand: Command = command({
     namespace: text({
       short: 'n',
       value: 'NAME',
-      about: 'the namespace whose KafkaTopics are watched',
+      about: 'namespace to watch for KafkaTopics',
       environment: ['STRIMZI_NAMESPACE'],
-      without: "the operator's own",
+      without: "the operator's namespace",
     }),
     ...operatorProcessOptions(8080),
     'command-config': brokerOptions['command-config'],
   },
-  notes: `Other settings are the environment variables of Strimzi's Topic Operator, such as STRIMZI_KAFKA_BOOTSTRAP_SERVERS and STRIMZI_RESOURCE_LABELS. The log names those that have no effect here.
+  notes: `Other settings come from the environment variables of Strimzi's Topic Operator, such as
+STRIMZI_KAFKA_BOOTSTRAP_SERVERS and STRIMZI_RESOURCE_LABELS. Variables that have no effect in Samsa are logged.
 
-SAMSA_TLS_TRUSTED_FILE, SAMSA_TLS_CERTIFICATE_FILE and SAMSA_TLS_KEY_FILE name PEM files for mutual TLS; STRIMZI_TLS_TRUSTED_CERTS_SECRET_NAME and STRIMZI_TLS_SECRET_NAME name Secrets for the same. With --command-config, TLS and the login come from that file alone.`,
+For mutual TLS, set SAMSA_TLS_TRUSTED_FILE, SAMSA_TLS_CERTIFICATE_FILE and SAMSA_TLS_KEY_FILE to PEM files, or
+STRIMZI_TLS_TRUSTED_CERTS_SECRET_NAME and STRIMZI_TLS_SECRET_NAME to Secrets. With --command-config, TLS and
+SASL settings come only from that file.`,
   examples: [
     { line: 'samsa operator topics --namespace kafka --command-config client.properties' },
   ],

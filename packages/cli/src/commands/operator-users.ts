@@ -10,18 +10,23 @@ export const operatorUsersCommand: Command = command({
     namespace: text({
       short: 'n',
       value: 'NAME',
-      about: 'the namespace whose KafkaUsers are watched',
+      about: 'namespace to watch for KafkaUsers',
       environment: ['STRIMZI_NAMESPACE'],
-      without: "the operator's own",
+      without: "the operator's namespace",
     }),
     ...operatorProcessOptions(8081),
     'command-config': brokerOptions['command-config'],
   },
-  notes: `Other settings are the environment variables of Strimzi's User Operator, such as STRIMZI_KAFKA_BOOTSTRAP_SERVERS, STRIMZI_LABELS, STRIMZI_CA_CERT_NAME and STRIMZI_CA_KEY_NAME. The log names those that have no effect here.
+  notes: `Other settings come from the environment variables of Strimzi's User Operator, such as
+STRIMZI_KAFKA_BOOTSTRAP_SERVERS, STRIMZI_LABELS, STRIMZI_CA_CERT_NAME and STRIMZI_CA_KEY_NAME. Variables that have
+no effect in Samsa are logged.
 
-Users that have no KafkaUser lose their ACLs, quotas and SCRAM-SHA-512 credential, unless STRIMZI_IGNORED_USERS_PATTERN matches their name.
+Users without a KafkaUser lose their ACLs, quotas and SCRAM-SHA-512 credential, unless their name matches
+STRIMZI_IGNORED_USERS_PATTERN.
 
-SAMSA_TLS_TRUSTED_FILE, SAMSA_TLS_CERTIFICATE_FILE and SAMSA_TLS_KEY_FILE name PEM files for mutual TLS; STRIMZI_CLUSTER_CA_CERT_SECRET_NAME and STRIMZI_EO_KEY_SECRET_NAME name Secrets for the same. With --command-config, TLS and the login come from that file alone.`,
+For mutual TLS, set SAMSA_TLS_TRUSTED_FILE, SAMSA_TLS_CERTIFICATE_FILE and SAMSA_TLS_KEY_FILE to PEM files, or
+STRIMZI_CLUSTER_CA_CERT_SECRET_NAME and STRIMZI_EO_KEY_SECRET_NAME to Secrets. With --command-config, TLS and
+SASL settings come only from that file.`,
   examples: [{ line: 'samsa operator users --namespace kafka --command-config client.properties' }],
 
   async run({ options, terminal }) {

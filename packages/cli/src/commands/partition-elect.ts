@@ -22,27 +22,29 @@ import { counted } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { partitionList } from '../records/partition-list.ts'
 
-/** Well below the 10,000 metadata records that a controller writes for one request. */
+/** Well below the controller's limit of 10,000 metadata records per request. */
 const PARTITIONS_PER_REQUEST_MAX = 1000
 /** How long a broker may take to apply the new leaders. */
 const VISIBLE_MS_MAX = 10_000
 
 const json = list(
-  'the partitions of the named topics; with --all, those that need an election',
+  'partitions of the named topics; with --all, only those that need an election',
   object('', {
     topic: string('', 'orders'),
     partition: number('', 0),
     needsElection: boolean('', true),
-    previousLeader: nullable(number('null if it had none', 3)),
-    leader: nullable(number('after the election, or expected with --dry-run; null for none', 1)),
+    previousLeader: nullable(number('null if the partition had no leader', 3)),
+    leader: nullable(
+      number('the new leader, or the expected one with --dry-run; null if there is none', 1),
+    ),
     replicas: list(
-      'before the election',
+      'replica states before the election',
       object('', {
         nodeId: number('', 1),
         isInSync: boolean('', false),
-        lastEpoch: nullable(number('the last leader epoch in its log; null if unknown', 4)),
+        lastEpoch: nullable(number("last leader epoch in the replica's log; null if unknown", 4)),
         logEndOffset: nullable(number('null if the replica is offline', 200)),
-        hasLostRecords: boolean('its broker found records missing, or has a new disk', false),
+        hasLostRecords: boolean('the broker detected missing records or has a new disk', false),
       }),
     ),
   }),
@@ -53,24 +55,31 @@ type ChosenPartition = PartitionDescription & TopicPartition
 
 export const partitionElectCommand: Command = command({
   words: {
-    topics: optionalWords('TOPIC', 'topics by name', {
+    topics: optionalWords('TOPIC', 'topic names', {
       option: { name: 'topic', short: 't' },
       completes: 'topic',
     }),
   },
   options: {
-    all: flag({ about: 'the partitions of all topics, internal ones included' }),
+    all: flag({ about: 'select all topics, including internal ones' }),
     regex: regexOption,
-    partition: partitionList({ short: 'p', value: 'N', about: 'only these, such as 0 or 0,2' }),
+    partition: partitionList({
+      short: 'p',
+      value: 'N',
+      about: 'select only these partitions, such as 0 or 0,2',
+    }),
     preferred: flag({ about: 'make the first replica the leader if it is in the ISR (default)' }),
-    unclean: flag({ about: 'give offline partitions a leader without waiting; can lose records' }),
+    unclean: flag({
+      about: 'elect leaders for offline partitions without waiting; can lose records',
+    }),
     ...careOptions,
     ...outputOption,
     ...brokerOptions,
   },
   notes: `An unclean election picks the online replica with the most complete log: the highest last leader epoch, then the
-highest log end offset. Records that only offline replicas have are lost. On a terminal you are asked first.
-If the partition's brokers or the controllers include Apache Kafka, or ELR is off, the first online replica is picked.`,
+highest log end offset. Records that exist only on offline replicas are lost, so on a terminal the command asks for
+confirmation. If any of the partition's brokers or the controllers run Apache Kafka, or ELR is disabled, the first
+online replica is picked.`,
   examples: [
     { line: 'samsa partition elect --all' },
     { line: 'samsa partition elect --all --unclean --dry-run' },
@@ -80,8 +89,10 @@ If the partition's brokers or the controllers include Apache Kafka, or ELR is of
 
   async run({ words, options, terminal }) {
     const { all, unclean: isUnclean, 'dry-run': isDryRun } = options
-    if (all === words.topics.length > 0) throw new UsageError('name topics, or give --all.')
-    if (isUnclean && options.preferred) throw new UsageError('give --preferred or --unclean.')
+    if (all === words.topics.length > 0)
+      throw new UsageError('specify either topic names or --all.')
+    if (isUnclean && options.preferred)
+      throw new UsageError('--preferred and --unclean cannot be used together.')
     const failures = new Failures()
     const elections = await withAdmin(terminal, options, async (admin) => {
       const topics = all
@@ -92,7 +103,7 @@ If the partition's brokers or the controllers include Apache Kafka, or ELR is of
       const planned = await planElections(admin, shown, isUnclean)
       const needed = planned.filter((election) => election.needsElection)
       if (isDryRun || needed.length === 0) return planned
-      const question = `Elect unclean leaders for ${counted(needed.length, 'partition')}? Records that only offline replicas have will be lost.`
+      const question = `Elect unclean leaders for ${counted(needed.length, 'partition')}? Records that exist only on offline replicas will be lost.`
       await ensureMeant(terminal, question, options.yes || !isUnclean)
       const leaders = await elect(admin, needed, isUnclean, failures)
       return planned.map((election) => ({
@@ -113,7 +124,9 @@ function choosePartitions(
 ): readonly ChosenPartition[] {
   return topics.flatMap(({ name: topic, partitions }) => {
     for (const missing of numbers.filter((wanted) => wanted >= partitions.length)) {
-      failures.add(`${topic} has no partition ${missing}: it has 0 to ${partitions.length - 1}`)
+      failures.add(
+        `topic ${topic} has no partition ${missing}: its partitions are 0 to ${partitions.length - 1}`,
+      )
     }
     return partitions
       .filter(({ partition }) => numbers.length === 0 || numbers.includes(partition))
@@ -174,7 +187,7 @@ function planElection(
   }
 }
 
-/** Returns the new leaders by partition name, as the metadata has them. */
+/** Runs the elections, waits until the metadata shows them, and returns the leaders by partition name. */
 async function elect(
   admin: Admin,
   needed: readonly Election[],

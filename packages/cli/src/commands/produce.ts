@@ -26,88 +26,91 @@ import { throwUnwritten } from '../records/unwritten.ts'
 import { Writing } from '../records/writing.ts'
 
 const UNKNOWN_TOPIC_OR_PARTITION = 3
-/** Brokers that make topics by themselves have done so by then. */
+/** How long to wait for a broker to auto-create a missing topic. */
 const TOPIC_MS_MAX = 3000
-/** Short records are many: larger batches are fewer requests. A topic that allows less is sent less. */
+/** Large batches save requests when records are small. Batches are split for a topic with a lower limit. */
 const BATCH_BYTES_MAX = 200_000
 const INTERRUPTED = 130
 
-const input = 'How the input is read'
-const records = 'What every record gets'
+const input = 'Input format'
+const records = 'Fields for every record'
 
 const inputOptions = {
   'key-delimiter': text({
     short: 'K',
     value: 'TEXT',
-    about: 'a line is key and value with this between them, such as "\\t"',
+    about: 'split each line into key and value at this delimiter, such as "\\t"',
     section: input,
     elsewhere: ['property', 'reader-property'],
   }),
   delimiter: text({
     short: 'D',
     value: 'TEXT',
-    about: 'what ends a record; "\\r\\n" for files of Windows',
+    about: 'record delimiter; use "\\r\\n" for Windows files',
     fallback: '\\n',
     section: input,
   }),
   format: text({
     short: 'f',
     value: 'TEXT',
-    about: 'json: lines as samsa consume -o json prints them; or text with tokens, see below',
+    about:
+      'json for the output of samsa consume -o json, or a format string (see the tokens below)',
     section: input,
   }),
   'empty-as-null': flag({
     short: 'Z',
-    about: 'an empty key is none, an empty value a tombstone',
+    about: 'send empty keys and values as null (a null value is a tombstone)',
     section: input,
     elsewhere: ['tombstone'],
   }),
   'null-marker': text({
     value: 'TEXT',
-    about: 'so is a key or value that is this',
+    about: 'send keys and values that equal this text as null',
     section: input,
   }),
   lines: flag({
     short: 'l',
-    about: 'each FILE holds records as stdin does, instead of being one value',
+    about: 'read records from each FILE as from stdin, instead of sending it as one value',
     section: input,
   }),
-  count: integer({ short: 'c', value: 'N', about: 'end after so many records', section: input }, 1),
+  count: integer(
+    { short: 'c', value: 'N', about: 'exit after this many records', section: input },
+    1,
+  ),
 }
 
 const recordOptions = {
   key: text({
     short: 'k',
     value: 'TEXT',
-    about: 'its key, unless the input has one',
+    about: 'key for records that have none in the input',
     section: records,
   }),
-  header: texts({ short: 'H', value: 'NAME=VALUE', about: 'a header', section: records }),
+  header: texts({ short: 'H', value: 'NAME=VALUE', about: 'add a header', section: records }),
   partition: valued(
     {
       short: 'p',
       value: 'N',
-      about: 'its partition, or any: the key decides, without a key chance',
-      without: 'any, and what -f json says',
+      about: 'partition number, or "any" to partition by key (randomly if there is no key)',
+      without: "any, or the record's partition with -f json",
       section: records,
     },
     partitionOf,
   ),
-  timestamp: time({ value: 'TIME', about: 'its timestamp', without: 'now', section: records }),
+  timestamp: time({ value: 'TIME', about: 'record timestamp', without: 'now', section: records }),
 }
 
 const sendingOptions = {
   compression: oneOf(['none', 'gzip', 'snappy', 'lz4', 'zstd'], {
     short: 'z',
     value: 'CODEC',
-    about: 'how batches are compressed',
+    about: 'compression codec',
     fallback: 'none',
     elsewhere: ['compression-codec'],
   }),
   acks: oneOf(['all', '1', '0'], {
     value: 'ACKS',
-    about:
-      'who has to have a record before it counts as written: all replicas in sync, the leader, nobody',
+    about: 'acknowledgements to wait for (all in-sync replicas, only the leader, or none)',
     fallback: 'all',
     elsewhere: ['request-required-acks'],
   }),
@@ -119,13 +122,17 @@ type Given = ValuesOf<typeof options>
 
 export const produceCommand: Command = command({
   words: {
-    topic: optionalWord('TOPIC', 'the topic, made where it is missing and brokers make topics', {
-      option: { name: 'topic', short: 't' },
-      completes: 'topic',
-    }),
+    topic: optionalWord(
+      'TOPIC',
+      'the topic; auto-created if it does not exist and the broker allows it',
+      {
+        option: { name: 'topic', short: 't' },
+        completes: 'topic',
+      },
+    ),
     files: optionalWords(
       'FILE',
-      'files whose content is a value each; without one, stdin is read',
+      'files to send, each as one value; without FILE, records are read from stdin',
       {
         completes: 'file',
       },
@@ -133,9 +140,9 @@ export const produceCommand: Command = command({
   },
   options,
   notes: wrapped(
-    'Tokens of -f: %k key, %v or %s value, %h headers as n=v,n=v, %p partition, %T timestamp, %t topic. Each ends ' +
-      'where the text behind it begins, or after as many bytes as %K (key), %S or %R (value) before it says: what ' +
-      'samsa consume printed with a format is read with the same one.',
+    'Tokens for -f: %k key, %v or %s value, %h headers as n=v,n=v, %p partition, %T timestamp, %t topic. A ' +
+      'field ends at the literal text that follows its token, or after the length given by a preceding %K ' +
+      '(key), %S or %R (value). Output of samsa consume -f can be read with the same format.',
     100,
   ).join('\n'),
   examples: [
@@ -144,10 +151,10 @@ export const produceCommand: Command = command({
     { line: 'samsa produce pictures cat.png dog.png -z zstd' },
     { line: 'samsa consume orders -o json -e | samsa produce copies -f json' },
   ],
-  json: object('One line for each record that was written.', {
+  json: object('one line per written record', {
     topic: string('', 'orders'),
     partition: number('', 0),
-    offset: number('-1 where the broker does not say: with --acks 0', 42),
+    offset: number('-1 with --acks 0', 42),
   }),
 
   async run({ words: { topic, files }, options: given, terminal }) {
@@ -165,7 +172,7 @@ export const produceCommand: Command = command({
 function partitionOf(value: string, label: string): number | 'any' {
   if (value === 'any' || value === '-1') return 'any'
   if (/^\d{1,9}$/.test(value)) return Number(value)
-  throw new UsageError(`${label} wants a partition such as 0, or any, got "${value}".`)
+  throw new UsageError(`${label} expects a partition number or "any", got "${value}".`)
 }
 
 async function produce(
@@ -174,7 +181,7 @@ async function produce(
   terminal: Terminal,
   stop: Stop,
 ): Promise<number> {
-  // Not before they are needed: help and mistyped options do without.
+  // Loaded lazily, so that `--help` and usage errors stay fast.
   const [{ Admin, Producer }, { clientOptionsFor }] = await Promise.all([
     import('@samsa/client'),
     import('../connect.ts'),
@@ -185,10 +192,10 @@ async function produce(
   const producer = new Producer({
     ...client,
     ...sendingSettings(given),
-    onTrouble: (trouble) => {
+    onStall: (trouble) => {
       const isMissing = trouble.error?.errorCode === UNKNOWN_TOPIC_OR_PARTITION
       isWithoutTopic ||= isMissing && trouble.forMs > TOPIC_MS_MAX
-      // To go on would not make one.
+      // The broker is not going to create the topic, so retrying is pointless.
       if (isWithoutTopic) producer.abort()
       else if (!isMissing) tellTrouble(trouble)
     },

@@ -8,49 +8,46 @@ import { show } from '../frame/show.ts'
 import { facts, table } from '../frame/table.ts'
 import { counted, sizeText } from '../frame/text.ts'
 
-/** What is ill may not answer at all: then that is what there is to know. */
+/** A short timeout: an unhealthy node may never respond, and that is itself the status to report. */
 const PATIENCE_MS = 5000
-/** So that it stays one screen. */
+/** Limits that keep the output to one screen. */
 const PROBLEMS_SHOWN_MAX = 12
 const GROUPS_SHOWN_MAX = 5
 
 const json = object('', {
   clusterId: string('', 'J8dvM2RcQ1y0xGqEgY2a3A'),
-  isWell: boolean('whether there are no problems', true),
-  problems: list(
-    'a sentence for each thing that somebody should look at',
-    string('', 'broker 2 is away'),
-  ),
-  controller: nullable(number('node id of the active controller; null where none answers', 1)),
+  isWell: boolean('true if there are no problems', true),
+  problems: list('one sentence per problem', string('', 'broker 2 is offline')),
+  controller: nullable(number('node ID of the active controller; null if none responds', 1)),
   controllerEpoch: nullable(number('', 4)),
   voters: list(
-    'of the metadata quorum; empty where no controller answers',
+    'voters of the KRaft quorum; empty if no controller responds',
     object('', {
       nodeId: number('', 1),
-      isAway: boolean('it has not fetched from the leader for 5 s', false),
+      isAway: boolean('true if the voter has not fetched from the leader for 5 s', false),
     }),
   ),
   brokers: list(
-    'those that are there',
+    'online brokers',
     object('', { nodeId: number('', 1), address: string('', 'localhost:9092') }),
   ),
-  topics: number("how many, without Kafka's own", 4),
-  partitions: number('of these topics', 12),
-  withoutLeader: list('partitions', string('', 'orders-0')),
-  underReplicated: list('partitions', string('', 'orders-1')),
+  topics: number('number of topics, excluding internal ones', 4),
+  partitions: number('number of partitions in those topics', 12),
+  withoutLeader: list('offline partitions', string('', 'orders-0')),
+  underReplicated: list('under-replicated partitions', string('', 'orders-1')),
   directories: list(
     'log directories',
     object('', {
       nodeId: number('', 1),
       path: string('', '/var/lib/samsa'),
-      usedBytes: number('by partitions', 83_021),
-      freeBytes: nullable(number('of the file system; null where the broker does not say', 51e9)),
-      totalBytes: nullable(number('of the file system; null where the broker does not say', 62e9)),
+      usedBytes: number('total size of the partitions', 83_021),
+      freeBytes: nullable(number('free space of the file system; null if not reported', 51e9)),
+      totalBytes: nullable(number('size of the file system; null if not reported', 62e9)),
       isFailed: boolean('', false),
     }),
   ),
   truncations: list(
-    'those that may have removed acknowledged records, as long as the broker keeps a copy',
+    'truncations that may have removed acknowledged records; listed while the broker keeps a copy',
     object('', {
       nodeId: number('', 3),
       partition: string('', 'orders-0'),
@@ -58,17 +55,17 @@ const json = object('', {
       endOffset: number('the log end offset before the truncation', 200),
       timeMs: number('milliseconds since 1970', 1_777_627_800_000),
       path: string(
-        'the copy on that broker; empty if none could be written',
+        'the copy of the removed records on that broker; empty if it could not be written',
         '/var/lib/samsa/orders-0.100-200.1777627800000.truncated',
       ),
     }),
   ),
   groups: list(
-    'those that lag most first',
+    'consumer groups, highest lag first',
     object('', {
       groupId: string('', 'billing'),
       state: string('', 'Stable'),
-      lag: number('records to be read still', 17),
+      lag: number('records not consumed yet', 17),
     }),
   ),
 })
@@ -76,7 +73,7 @@ const json = object('', {
 export const statusCommand: Command = command({
   options: { ...outputOption, ...brokerOptions },
   notes:
-    'Exit code 1 when something is not well; a group that lags is shown, and no problem by itself.',
+    'Exits with 1 if the cluster has a problem. Consumer lag is shown but does not count as a problem.',
   json,
 
   async run({ options, terminal }) {
@@ -97,14 +94,14 @@ function statusText(health: Health): string {
   const isWell = problems.length === 0
   const controller =
     health.controller === null
-      ? 'none answers'
+      ? 'not responding'
       : `node ${health.controller}, epoch ${health.controllerEpoch}`
   const told = problems.slice(0, PROBLEMS_SHOWN_MAX).map((problem) => `  ${problem}\n`)
   const left = problems.length - told.length
-  const voters = health.voters.map(({ nodeId, isAway }) => `${nodeId}${isAway ? ' (away)' : ''}`)
+  const voters = health.voters.map(({ nodeId, isAway }) => `${nodeId}${isAway ? ' (offline)' : ''}`)
   const isCluster = voters.length > 1 || brokers.length > 1
   const head = facts([
-    ['status', isWell ? 'well' : counted(problems.length, 'problem')],
+    ['status', isWell ? 'healthy' : counted(problems.length, 'problem')],
     ['cluster', health.clusterId],
     ['controller', controller],
     ...(isCluster && voters.length > 0 ? [['voters', voters.join(', ')] as const] : []),
@@ -112,7 +109,7 @@ function statusText(health: Health): string {
     ['topics', `${topics} with ${counted(partitions, 'partition')}`],
   ])
   const ofDirectories = table(
-    ['BROKER', 'DIRECTORY', '>USED', '>FREE', '>OF'],
+    ['BROKER', 'DIRECTORY', '>USED', '>FREE', '>TOTAL'],
     directories.map(({ nodeId, path, usedBytes, freeBytes, totalBytes, isFailed }) => [
       nodeId,
       path,

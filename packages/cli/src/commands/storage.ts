@@ -12,7 +12,7 @@ import { propertiesFileOf } from '../properties-file.ts'
 const config = text({
   short: 'c',
   value: 'FILE',
-  about: 'server.properties of the node',
+  about: "the node's server.properties",
   isRequired: true,
   completes: 'file',
 })
@@ -20,9 +20,9 @@ const config = text({
 const formattedShape = object('', {
   clusterId: string('', 'J8dvM2RcQ1y0xGqEgY2a3A'),
   formatted: list('log directories that were formatted', string('', '/var/lib/samsa')),
-  alreadyFormatted: list('those that were left as they are', string('', '/mnt/second')),
+  alreadyFormatted: list('directories that were already formatted', string('', '/mnt/second')),
   away: list(
-    'those that had data when the node last ran, and none can be read there now',
+    'directories that had data when the node last ran, but have no readable data now',
     string('', '/mnt/third'),
   ),
 })
@@ -33,12 +33,12 @@ export const storageFormatCommand: Command = command({
     'cluster-id': text({
       short: 't',
       value: 'ID',
-      about: "the cluster's id (samsa storage random-uuid)",
-      without: 'a fresh one, for a node that is alone',
+      about: 'the cluster ID; generate one with samsa storage random-uuid',
+      without: 'a random ID for a single-node cluster',
     }),
     'ignore-formatted': flag({
       short: 'g',
-      about: 'leave directories alone that are formatted already',
+      about: 'skip directories that are already formatted',
     }),
     ...formatOptions,
     ...outputOption,
@@ -57,12 +57,12 @@ export const storageFormatCommand: Command = command({
     })
     const { clusterId, formatted, alreadyFormatted, away = [] } = storage
     const told = { clusterId, formatted, alreadyFormatted, away }
-    const why = 'it had data when the node last ran, and none can be read there now'
+    const why = 'it had data when the node last ran, but has no readable data now'
     await show(terminal, options.output, formattedShape, told, () =>
       [
         ...formatted.map((path) => `Formatted ${path} for cluster ${clusterId}.\n`),
-        ...alreadyFormatted.map((path) => `Left ${path} as it is: formatted already.\n`),
-        ...away.map((path) => `Left ${path} as it is: ${why}. Is its disk mounted?\n`),
+        ...alreadyFormatted.map((path) => `Skipped ${path}: already formatted.\n`),
+        ...away.map((path) => `Skipped ${path}: ${why}. Is its disk mounted?\n`),
       ].join(''),
     )
     const notice = standaloneNotice(node, formatting.initialQuorum)
@@ -73,28 +73,31 @@ export const storageFormatCommand: Command = command({
 
 const storageShape = object('', {
   directories: list(
-    'log directories that are formatted',
+    'formatted log directories',
     object('', {
       path: string('', '/var/lib/samsa'),
       clusterId: string('', 'J8dvM2RcQ1y0xGqEgY2a3A'),
       nodeId: number('', 1),
       directoryId: string('', 'mNoAfBOnSVSpbhZzn2n3cg'),
-      hasMetadataLog: boolean('whether the metadata log lies in it', true),
+      hasMetadataLog: boolean('whether the directory holds the metadata log', true),
     }),
   ),
   metadataLog: nullable(
-    object("this node's copy; null without one", {
-      lastEpoch: number('leader epoch of its last record', 3),
-      endOffset: number('offset after its last record', 1042),
+    object("this node's metadata log; null if it has none", {
+      lastEpoch: number('leader epoch of the last record', 3),
+      endOffset: number('log end offset', 1042),
       voters: nullable(
         string(
-          'as for --initial-controllers; null if they are static',
+          'in the format of --initial-controllers; null for a static quorum',
           '1@localhost:9093:mNoAfBOnSVSpbhZzn2n3cg',
         ),
       ),
     }),
   ),
-  problems: list('what keeps a node from starting', string('', '/mnt/second does not exist.')),
+  problems: list(
+    'problems that prevent the node from starting',
+    string('', '/mnt/second does not exist.'),
+  ),
 })
 
 export const storageInfoCommand: Command = command({

@@ -14,13 +14,13 @@ import { counted } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
-  'those that were changed, or would be',
+  'topics that were changed, or would be with --dry-run',
   object('', {
     name: string('', 'orders'),
-    partitionsBefore: number('how many', 3),
-    partitions: number('how many there are now', 12),
+    partitionsBefore: number('partition count before the change', 3),
+    partitions: number('partition count after the change', 12),
     set: map('configs that were set', 'retention.ms', string('', '3600000')),
-    deleted: list('configs that were taken back', string('', 'cleanup.policy')),
+    deleted: list('configs that were deleted', string('', 'cleanup.policy')),
   }),
 )
 
@@ -38,26 +38,30 @@ export const topicAlterCommand: Command = command({
   words: { topics: topicWords },
   options: {
     partitions: integer(
-      { short: 'p', value: 'N', about: 'how many there are to be in all; never fewer than now' },
+      { short: 'p', value: 'N', about: 'new total number of partitions; cannot be decreased' },
       1,
       2 ** 31 - 1,
     ),
     'replica-assignment': valued(
       {
         value: 'BROKERS',
-        about: 'brokers of the new partitions: 1:2,2:3 for two new ones on two each',
+        about:
+          'brokers for the new partitions, such as 1:2,2:3 for two partitions with two replicas each',
       },
       assignmentOf,
     ),
-    config: texts({ short: 'c', value: 'KEY=VALUE', about: 'a config to set' }),
-    'delete-config': texts({ value: 'KEY', about: "a config to take back to the broker's own" }),
+    config: texts({ short: 'c', value: 'KEY=VALUE', about: 'set a topic config' }),
+    'delete-config': texts({
+      value: 'KEY',
+      about: "delete a topic config, which reverts it to the broker's default",
+    }),
     regex: regexOption,
-    'dry-run': flag({ about: 'let the broker check it, and change nothing' }),
+    'dry-run': flag({ about: 'validate on the broker without changing anything' }),
     ...outputOption,
     ...brokerOptions,
   },
-  notes: `Keyed records go to other partitions once there are more: where consumers rely on the order of a key, make a
-new topic instead.`,
+  notes: `Adding partitions changes which partition a key maps to. If consumers rely on per-key ordering, create a new
+topic instead.`,
   examples: [
     { line: 'samsa topic alter orders --partitions 12' },
     { line: 'samsa topic alter orders -c retention.ms=3600000 --delete-config cleanup.policy' },
@@ -74,11 +78,11 @@ new topic instead.`,
     }
     if (wanted.partitions === undefined && wanted.assignment !== undefined) {
       throw new UsageError(
-        '--replica-assignment needs --partitions: how many there are to be in all.',
+        '--replica-assignment requires --partitions, the new total number of partitions.',
       )
     }
     if (wanted.partitions === undefined && changesText(wanted.set, wanted.remove) === '') {
-      throw new UsageError('say what to change: --partitions, --config or --delete-config.')
+      throw new UsageError('specify what to change: --partitions, --config or --delete-config.')
     }
     const failures = new Failures()
     const altered = await withAdmin(terminal, options, async (admin) => {
@@ -92,7 +96,10 @@ new topic instead.`,
   },
 })
 
-/** Partitions and configs are two requests: of one topic one may be done and the other refused. */
+/**
+ * Partitions and configs are changed by separate requests, so for one topic either may fail while the other
+ * succeeds.
+ */
 async function alter(
   admin: Admin,
   topics: readonly TopicDescription[],
@@ -142,7 +149,7 @@ function alteredText({ name, partitionsBefore, partitions, set, deleted }: Alter
   return [
     partitions === partitionsBefore
       ? ''
-      : `${name}: ${counted(partitions, 'partition')}, before ${partitionsBefore}.\n`,
+      : `${name}: ${counted(partitions, 'partition')}, previously ${partitionsBefore}.\n`,
     changes === '' ? '' : `${name}: ${changes}.\n`,
   ].join('')
 }

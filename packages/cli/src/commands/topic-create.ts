@@ -12,12 +12,12 @@ import { counted } from '../frame/text.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
-  'those that were made, or would be',
+  'topics that were created, or would be with --dry-run',
   object('', {
     name: string('', 'orders'),
-    topicId: string("Kafka's id of the topic", 'vEjRWeJCrze9-3LoJh2VDQ'),
-    partitions: number('how many', 3),
-    replicationFactor: number('replicas of each partition', 1),
+    topicId: string('the topic ID', 'vEjRWeJCrze9-3LoJh2VDQ'),
+    partitions: number('number of partitions', 3),
+    replicationFactor: number('replicas per partition', 1),
   }),
 )
 
@@ -25,7 +25,12 @@ export const topicCreateCommand: Command = command({
   words: { topics: topicWords },
   options: {
     partitions: integer(
-      { short: 'p', value: 'N', about: 'how many', without: 'num.partitions of the broker' },
+      {
+        short: 'p',
+        value: 'N',
+        about: 'number of partitions',
+        without: "the broker's num.partitions",
+      },
       1,
       2 ** 31 - 1,
     ),
@@ -33,8 +38,8 @@ export const topicCreateCommand: Command = command({
       {
         short: 'r',
         value: 'N',
-        about: 'replicas of each partition',
-        without: 'default.replication.factor of the broker',
+        about: 'replicas per partition',
+        without: "the broker's default.replication.factor",
         elsewhere: ['replicas'],
       },
       1,
@@ -43,18 +48,19 @@ export const topicCreateCommand: Command = command({
     'replica-assignment': valued(
       {
         value: 'BROKERS',
-        about: 'in place of both: brokers of each partition, 1:2,2:3 for two on two each',
+        about:
+          'brokers for each partition, instead of -p and -r, such as 1:2,2:3 for two partitions with two replicas each',
       },
       assignmentOf,
     ),
     config: texts({
       short: 'c',
       value: 'KEY=VALUE',
-      about: 'a config of the topic',
+      about: 'set a topic config',
       elsewhere: ['topic-config'],
     }),
-    'if-not-exists': flag({ about: 'leave topics as they are that exist already' }),
-    'dry-run': flag({ about: 'let the broker check it, and make nothing' }),
+    'if-not-exists': flag({ about: 'skip topics that already exist' }),
+    'dry-run': flag({ about: 'validate on the broker without creating anything' }),
     ...outputOption,
     ...brokerOptions,
   },
@@ -68,7 +74,9 @@ export const topicCreateCommand: Command = command({
     const { partitions, 'replication-factor': replicationFactor } = options
     const { 'replica-assignment': assignment, 'dry-run': validateOnly } = options
     if (assignment !== undefined && (partitions ?? replicationFactor) !== undefined) {
-      throw new UsageError('--replica-assignment says how many partitions and replicas there are.')
+      throw new UsageError(
+        '--replica-assignment cannot be used with --partitions or --replication-factor.',
+      )
     }
     const topics = [...new Set(words.topics)].map((name) => ({
       name,
@@ -84,19 +92,19 @@ export const topicCreateCommand: Command = command({
     const made: (typeof json)['example'][number][] = []
     for (const [name, outcome] of outcomes) {
       if (options['if-not-exists'] && isThere(outcome)) {
-        terminal.tell(`Topic ${name} is there already.`)
+        terminal.tell(`Topic ${name} already exists.`)
         continue
       }
-      const created = failures.take(`cannot make topic ${name}`, outcome)
+      const created = failures.take(`cannot create topic ${name}`, outcome)
       if (created !== undefined) made.push({ name, ...created.value })
     }
-    const [done, end] = validateOnly ? ['Would make', '; nothing was made'] : ['Made', '']
+    const [done, end] = validateOnly ? ['Would create', '; nothing was created'] : ['Created', '']
     await show(terminal, options.output, json, made, (all) =>
       all
         .map(
           (topic) =>
-            `${done} topic ${topic.name} with ${counted(topic.partitions, 'partition')} of ` +
-            `${counted(topic.replicationFactor, 'replica')} each${end}.\n`,
+            `${done} topic ${topic.name} with ${counted(topic.partitions, 'partition')} and replication ` +
+            `factor ${topic.replicationFactor}${end}.\n`,
         )
         .join(''),
     )

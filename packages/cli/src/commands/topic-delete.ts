@@ -13,11 +13,11 @@ import { show } from '../frame/show.ts'
 import { counted } from '../frame/text.ts'
 
 const json = list(
-  'those that are gone, or would be',
+  'topics that were deleted, or would be with --dry-run',
   object('', {
     name: string('', 'orders'),
-    partitions: number('how many', 3),
-    records: number('that were in them', 1200),
+    partitions: number('number of partitions', 3),
+    records: number('number of records in the topic', 1200),
   }),
 )
 
@@ -27,12 +27,13 @@ export const topicDeleteCommand: Command = command({
   words: { topics: topicWords },
   options: {
     regex: regexOption,
-    'if-exists': flag({ about: 'a topic that is not there is no error' }),
+    'if-exists': flag({ about: 'ignore topics that do not exist' }),
     ...careOptions,
     ...outputOption,
     ...brokerOptions,
   },
-  notes: 'The records of a deleted topic are gone. On a terminal you are asked first.',
+  notes:
+    'Deleting a topic permanently deletes its records. On a terminal the command asks for confirmation.',
   examples: [
     { line: 'samsa topic delete orders' },
     { line: "samsa topic delete -r 'test-.*' --dry-run" },
@@ -50,7 +51,8 @@ export const topicDeleteCommand: Command = command({
       await ensureMeant(terminal, `Delete ${doomed.map(topicText).join(', ')}?`, options.yes)
       const outcomes = await admin.deleteTopics(doomed.map(({ name }) => name))
       return doomed.filter(
-        ({ name }) => failures.take(`cannot delete ${name}`, outcomes.get(name)!) !== undefined,
+        ({ name }) =>
+          failures.take(`cannot delete topic ${name}`, outcomes.get(name)!) !== undefined,
       )
     })
     await show(terminal, options.output, json, deleted, (all) =>

@@ -14,28 +14,28 @@ import { counted, sizeText } from '../frame/text.ts'
 
 const partitionShape = object('', {
   partition: number('', 0),
-  leader: nullable(number('broker that leads it; null while none does', 1)),
+  leader: nullable(number("the leader's broker ID; null if there is no leader", 1)),
   leaderEpoch: number('', 0),
-  replicas: list('brokers that have it, the preferred leader first', number('', 1)),
-  inSyncReplicas: list('those that have all that is committed', number('', 1)),
-  offlineReplicas: list('those whose broker or disk is away', number('', 2)),
-  startOffset: nullable(number('of the first record that is kept; null without a leader', 0)),
-  endOffset: nullable(number('of the next record; null without a leader', 1200)),
-  sizeBytes: nullable(number("of the leader's files; null where no broker says", 83_021)),
+  replicas: list('broker IDs, with the preferred leader first', number('', 1)),
+  inSyncReplicas: list('the ISR', number('', 1)),
+  offlineReplicas: list('replicas whose broker or log directory is offline', number('', 2)),
+  startOffset: nullable(number('log start offset; null if there is no leader', 0)),
+  endOffset: nullable(number('offset of the next record; null if there is no leader', 1200)),
+  sizeBytes: nullable(number("size of the leader's replica; null if not reported", 83_021)),
 })
 
 const json = list(
-  'by name',
+  'sorted by name',
   object('', {
     name: string('', 'orders'),
-    topicId: string("Kafka's id of the topic", 'vEjRWeJCrze9-3LoJh2VDQ'),
-    isInternal: boolean("one of Kafka's own", false),
+    topicId: string('the topic ID', 'vEjRWeJCrze9-3LoJh2VDQ'),
+    isInternal: boolean('true for internal topics such as __consumer_offsets', false),
     configs: map(
-      'all that count for it, set or not',
+      'all effective configs, including defaults',
       'retention.ms',
       nullable(string('', '604800000')),
     ),
-    setConfigs: list('those that are set for this topic', string('', 'retention.ms')),
+    setConfigs: list('keys that are set on this topic', string('', 'retention.ms')),
     partitions: list('', partitionShape),
   }),
 )
@@ -44,7 +44,7 @@ type Described = (typeof json)['example'][number]
 
 export const topicDescribeCommand: Command = command({
   words: {
-    topics: optionalWords('TOPIC', "topics by name; all but Kafka's own where none is named", {
+    topics: optionalWords('TOPIC', 'topic names; without any, all non-internal topics', {
       option: { name: 'topic', short: 't' },
       completes: 'topic',
     }),
@@ -52,16 +52,19 @@ export const topicDescribeCommand: Command = command({
   options: {
     regex: regexOption,
     'under-replicated-partitions': flag({
-      about: 'only partitions that some replicas are behind in',
+      about: 'show only under-replicated partitions',
     }),
-    'unavailable-partitions': flag({ about: 'only partitions without a leader' }),
+    'unavailable-partitions': flag({ about: 'show only partitions without a leader' }),
     ...outputOption,
     ...brokerOptions,
   },
   json,
   examples: [
     { line: 'samsa topic describe orders' },
-    { line: 'samsa topic describe --under-replicated-partitions', about: 'what is not safe now' },
+    {
+      line: 'samsa topic describe --under-replicated-partitions',
+      about: 'find partitions with replicas outside the ISR',
+    },
   ],
 
   async run({ words, options, terminal }) {
@@ -90,7 +93,7 @@ export const topicDescribeCommand: Command = command({
   },
 })
 
-/** With configs, offsets and sizes. */
+/** Adds configs, offsets and sizes to the topic descriptions. */
 async function describe(
   admin: Admin,
   topics: readonly TopicDescription[],
@@ -103,7 +106,7 @@ async function describe(
   ])
   return topics.map(({ name, topicId, isInternal, partitions }, index) => {
     const entries =
-      failures.take(`cannot describe configs of ${name}`, configs[index]!)?.value ?? []
+      failures.take(`cannot describe the configs of topic ${name}`, configs[index]!)?.value ?? []
     const set = entries.filter(({ source }) => source === 'DYNAMIC_TOPIC_CONFIG')
     return {
       name,
@@ -124,7 +127,7 @@ async function describe(
   })
 }
 
-/** `count` is how many partitions it has, of which not all may have been asked for. */
+/** `count` is the topic's total number of partitions; `partitions` may be a filtered subset. */
 function topicText(
   { name, topicId, configs, setConfigs, partitions }: Described,
   count: number,
@@ -142,7 +145,7 @@ function topicText(
     ['size', sizeText(bytes)],
     ['configs', set === '' ? 'none set' : set],
   ])
-  const titles = ['PARTITION', 'LEADER', 'REPLICAS', 'IN-SYNC', 'START', 'END', '>SIZE']
+  const titles = ['PARTITION', 'LEADER', 'REPLICAS', 'ISR', 'START', 'END', '>SIZE']
   const rows = partitions.map((partition) => [
     partition.partition,
     partition.leader ?? 'none',

@@ -8,19 +8,19 @@ import { show } from '../frame/show.ts'
 import { table } from '../frame/table.ts'
 
 const json = list(
-  'by name',
+  'sorted by name',
   object('', {
     name: string('', 'orders'),
-    topicId: string("Kafka's id of the topic", 'vEjRWeJCrze9-3LoJh2VDQ'),
-    partitions: number('how many', 3),
-    replicationFactor: number('replicas of each partition', 1),
-    isInternal: boolean("one of Kafka's own, such as __consumer_offsets", false),
+    topicId: string('the topic ID', 'vEjRWeJCrze9-3LoJh2VDQ'),
+    partitions: number('number of partitions', 3),
+    replicationFactor: number('replicas per partition', 1),
+    isInternal: boolean('true for internal topics such as __consumer_offsets', false),
   }),
 )
 
 export const topicListCommand: Command = command({
   options: {
-    internal: flag({ short: 'i', about: "Kafka's own topics, too, such as __consumer_offsets" }),
+    internal: flag({ short: 'i', about: 'include internal topics such as __consumer_offsets' }),
     ...outputOption,
     ...brokerOptions,
   },
@@ -37,7 +37,7 @@ export const topicListCommand: Command = command({
         replicationFactor: partitions[0]?.replicas.length ?? 0,
         isInternal,
       }))
-    if (listed.length === 0) terminal.tell('There are no topics.')
+    if (listed.length === 0) terminal.tell('No topics found.')
     await show(terminal, options.output, json, listed, (all) =>
       all.length === 0
         ? ''

@@ -15,7 +15,7 @@ import type { Terminal } from '../frame/terminal.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
 const json = list(
-  'a credential for each user and mechanism',
+  'one credential per user and mechanism',
   object('', {
     user: string('', 'alice'),
     mechanism: string('', 'SCRAM-SHA-512'),
@@ -24,7 +24,7 @@ const json = list(
 )
 
 const mechanisms: readonly ScramChange['mechanism'][] = ['SCRAM-SHA-256', 'SCRAM-SHA-512']
-const name = word('NAME', 'the user')
+const name = word('NAME', 'the user name')
 const PASSWORD_BYTES_MAX = 4096
 
 export const userListCommand: Command = command({
@@ -33,7 +33,7 @@ export const userListCommand: Command = command({
 
   async run({ options, terminal }) {
     const found = await withAdmin(terminal, options, (admin) => admin.describeScramCredentials())
-    if (found.length === 0) terminal.tell('There are no SCRAM users.')
+    if (found.length === 0) terminal.tell('No SCRAM users found.')
     const sorted = found.toSorted((one, other) => one.user.localeCompare(other.user))
     const rows = sorted.map(({ user, mechanism, iterations }) => [user, mechanism, iterations])
     await show(terminal, options.output, json, sorted, () =>
@@ -48,14 +48,18 @@ export const userSetCommand: Command = command({
   options: {
     mechanism: oneOf(mechanisms, {
       value: 'NAME',
-      about: 'only for this mechanism',
+      about: 'set the password only for this mechanism',
       without: 'both',
     }),
-    iterations: integer({ value: 'N', about: 'of the hash', without: '4096' }, 4096, 16_384),
+    iterations: integer(
+      { value: 'N', about: 'SCRAM iteration count', without: '4096' },
+      4096,
+      16_384,
+    ),
     ...outputOption,
     ...brokerOptions,
   },
-  notes: 'The password comes from stdin, so that no list of processes shows it.',
+  notes: 'The password is read from stdin, so that it does not appear in process listings.',
   examples: [{ line: 'samsa user set alice < alice.password' }],
   json,
 
@@ -85,7 +89,8 @@ export const userSetCommand: Command = command({
 export const userDeleteCommand: Command = command({
   words: { name },
   options: { ...careOptions, ...outputOption, ...brokerOptions },
-  notes: "The user's ACLs, quotas and delegation tokens stay, and so do open connections.",
+  notes:
+    "The user's ACLs, quotas and delegation tokens are kept, and existing connections stay open. On a terminal the command asks for confirmation.",
   json,
 
   async run({ words: { name: user }, options, terminal }) {
@@ -94,14 +99,14 @@ export const userDeleteCommand: Command = command({
       const credentials = (await admin.describeScramCredentials()).filter((it) => it.user === user)
       if (credentials.length === 0) {
         throw new CommandError(
-          `there is no user ${escapeUnprintable(user)}. samsa user list shows who there is.`,
+          `user ${escapeUnprintable(user)} does not exist. samsa user list shows all SCRAM users.`,
         )
       }
       if (isDryRun) return credentials
       await ensureMeant(terminal, `Delete user ${user}?`, options.yes)
       await alterEach(
         admin,
-        `cannot delete ${user}`,
+        `cannot delete user ${user}`,
         credentials.map((it) => ({ ...it, password: null })),
       )
       return credentials
@@ -117,7 +122,7 @@ export const userDeleteCommand: Command = command({
   },
 })
 
-/** One request for each: Kafka takes a single change of a user at a time. */
+/** Sends one request per change, because Kafka accepts only one change per user in a request. */
 async function alterEach(
   admin: Admin,
   what: string,
@@ -132,7 +137,7 @@ async function alterEach(
 }
 
 async function passwordFrom(terminal: Terminal): Promise<string> {
-  const wanted = 'Pipe the password in, as one line: samsa user set NAME < FILE.'
+  const wanted = 'Pipe the password to stdin as one line: samsa user set NAME < FILE.'
   if (terminal.isTyped) throw new UsageError(wanted)
   let bytes = Buffer.alloc(0)
   for await (const chunk of terminal.input()) {

@@ -5,9 +5,9 @@ import { show } from '../frame/show.ts'
 import { KAFKA_VERSION, SAMSA_VERSION } from '../versions.ts'
 
 const json = object('', {
-  samsa: string('this program', SAMSA_VERSION),
-  kafka: string('the Apache Kafka whose protocol, files and behaviour it has', KAFKA_VERSION),
-  node: string('Node.js, which runs it', '24.21.0'),
+  samsa: string("Samsa's version", SAMSA_VERSION),
+  kafka: string('the Apache Kafka version that Samsa is compatible with', KAFKA_VERSION),
+  node: string('the Node.js version', '24.21.0'),
 })
 
 export const versionCommand: Command = command({

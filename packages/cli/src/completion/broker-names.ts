@@ -6,10 +6,10 @@ import { parseCommandLine } from '../frame/parse.ts'
 import type { Terminal } from '../frame/terminal.ts'
 import type { Candidate } from './candidates.ts'
 
-/** Whoever pressed Tab does not wait for longer. */
+/** The longest that a user should wait after pressing Tab. */
 const ANSWER_MS_MAX = 700
 
-/** Names of topics or groups that the broker of the command line tells; none where it does not, in time. */
+/** Fetches topic or group names from the broker on the command line. Returns none if the request fails or times out. */
 export async function brokerNames(
   what: 'topic' | 'group',
   options: OptionMap,
@@ -29,7 +29,7 @@ export async function brokerNames(
   const late = cluster.clock.setTimer(ANSWER_MS_MAX, () => admin.close())
   try {
     const names = await namesOf(admin, what)
-    // What would break a line of the answer, or steer the terminal, is typed by hand.
+    // Omit names with control characters, which would break the line-based output or control the terminal.
     return names.filter((value) => !/\p{Cc}/u.test(value)).map((value) => ({ value, about: '' }))
   } catch {
     return []
@@ -44,7 +44,7 @@ async function namesOf(admin: Admin, what: 'topic' | 'group'): Promise<readonly 
   return (await admin.listTopics()).filter((it) => !it.isInternal).map(({ name }) => name)
 }
 
-/** From what is typed so far, of which the rest is of no interest. */
+/** Extracts the connection options from the partial command line and ignores everything else. */
 function givenBroker(words: readonly string[], environment: Terminal['environment']): GivenBroker {
   const typed = [/^(-b|--bootstrap-server)(=|$)/, /^--command-config(=|$)/].flatMap((option) => {
     const at = words.findLastIndex((word) => option.test(word))

@@ -9,10 +9,10 @@ export interface Candidate {
   readonly about: string
 }
 
-/** What can stand at the cursor; `file` and `folder`: the shell's own names of files. */
+/** Completions for the cursor position. `file` and `folder` delegate to the shell's own path completion. */
 export type Candidates = readonly Candidate[] | 'file' | 'folder'
 
-/** `words` stand behind `samsa`, the last one up to the cursor and possibly empty. */
+/** `words` are the arguments after `samsa`. The last one ends at the cursor and may be empty. */
 export async function candidatesFor(
   words: readonly string[],
   environment: Terminal['environment'],
@@ -47,7 +47,7 @@ function matching(candidates: readonly Candidate[], typed: string): readonly Can
   return candidates.filter(({ value }) => value.startsWith(typed))
 }
 
-/** First words of commands, or what follows the words that are there. */
+/** The command or subcommand words that can follow `before`. */
 function commandWords(before: readonly string[]): readonly Candidate[] {
   const next = new Map<string, string[]>()
   for (const { words, summary } of commands) {
@@ -62,11 +62,11 @@ function commandWords(before: readonly string[]): readonly Candidate[] {
 interface Asked {
   readonly option: Option<unknown>
   readonly typed: string
-  /** What stands before the value in the same word: `--topic=`. */
+  /** Text before the value in the same argument, such as `--topic=`. */
   readonly prefix: string
 }
 
-/** The option whose value stands at the cursor. */
+/** Finds the option whose value is at the cursor. */
 function askedAt(
   options: OptionMap,
   before: readonly string[],
@@ -83,7 +83,7 @@ function askedAt(
     : { option, typed: current, prefix: '' }
 }
 
-/** Of `--name`, or `-n` alone. */
+/** Looks up the option for `--name` or a single `-n`. */
 function optionOf(options: OptionMap, text: string): Option<unknown> | undefined {
   if (text.startsWith('--')) {
     const name = text.slice(2)
@@ -95,17 +95,17 @@ function optionOf(options: OptionMap, text: string): Option<unknown> | undefined
     : Object.values(options).find(({ short }) => short === letter)
 }
 
-/** Those that may still be given. */
+/** The options that are repeatable or not on the command line yet. */
 function optionNames(options: OptionMap, before: readonly string[]): readonly Candidate[] {
   const isGiven = (name: string, { short, kind }: Option<unknown>): boolean =>
     kind !== 'many' && before.some((it) => it === `--${name}` || it === `-${short}`)
   const names = Object.entries(options)
     .filter(([name, option]) => !isGiven(name, option))
     .map(([name, { about }]) => ({ value: `--${name}`, about }))
-  return [...names, { value: '--help', about: 'what all of this means' }]
+  return [...names, { value: '--help', about: 'show help' }]
 }
 
-/** What the word at the cursor completes from, by how many stand before it. */
+/** The completion source for the positional argument at the cursor, based on how many precede it. */
 function wordAt(
   { words }: Command,
   options: OptionMap,

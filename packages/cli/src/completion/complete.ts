@@ -4,9 +4,9 @@ import { type Candidates, candidatesFor } from './candidates.ts'
 import { splitLine } from './split-line.ts'
 
 /**
- * What the scripts of `samsa completion` ask with each Tab: `zsh WORD…` and `fish WORD…`, the last one up to the
- * cursor, or `bash BREAKS LINE`. Answers a candidate a line, for zsh and fish with a tab and its meaning behind
- * it; `:file` and `:folder` stand for the shell's own names of files.
+ * Handles the call that the completion scripts make on each Tab: `zsh WORD…` or `fish WORD…` (the last word ends at
+ * the cursor), or `bash BREAKS LINE`. Prints one candidate per line, for zsh and fish followed by a tab and a
+ * description. `:file` and `:folder` request the shell's own path completion.
  */
 export async function complete(argv: readonly string[], terminal: Terminal): Promise<number> {
   const [shell = '', ...rest] = argv
@@ -21,7 +21,10 @@ export async function complete(argv: readonly string[], terminal: Terminal): Pro
   return ExitCode.done
 }
 
-/** Bash takes what stands behind a `=` or `:` for a word of its own, and replaces only that. */
+/**
+ * Length of the prefix that bash keeps: it treats the text after `=` or `:` as a separate word and replaces only
+ * that.
+ */
 function keptLength(current: string, breaks: string): number {
   const marks = ['=', ':'].filter((mark) => breaks.includes(mark))
   return Math.max(0, ...marks.map((mark) => current.lastIndexOf(mark) + 1))

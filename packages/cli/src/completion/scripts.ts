@@ -1,5 +1,5 @@
-/** Nothing that is typed or told by a broker is evaluated in any of them. */
-const bash = `# Completion of samsa in bash: source it, or put it into ~/.local/share/bash-completion/completions/samsa
+/** None of these scripts evaluates text that the user typed or a broker returned. */
+const bash = `# bash completion for samsa: source this script, or save it as ~/.local/share/bash-completion/completions/samsa
 _samsa() {
   local line
   COMPREPLY=()
@@ -15,7 +15,7 @@ complete -F _samsa samsa
 `
 
 const zsh = `#compdef samsa
-# Completion of samsa in zsh: source it, or put it as _samsa into a folder of $fpath.
+# zsh completion for samsa: source this script, or save it as _samsa in a directory on $fpath.
 _samsa() {
   local -a lines candidates
   local line
@@ -37,7 +37,7 @@ else
 fi
 `
 
-const fish = `# Completion of samsa in fish: source it, or put it into ~/.config/fish/completions/samsa.fish
+const fish = `# fish completion for samsa: source this script, or save it as ~/.config/fish/completions/samsa.fish
 function __samsa_complete
   set -l current (commandline -ct)
   set -l before (commandline -opc)

@@ -1,4 +1,7 @@
-/** Words of a line as a shell reads them, without expanding anything; the last one may be open or empty. */
+/**
+ * Splits a line into words as a shell does, without expansion. The last word may be empty or have an unclosed
+ * quote.
+ */
 export function splitLine(line: string): readonly string[] {
   const words: string[] = ['']
   let quote = ''

@@ -5,13 +5,13 @@ import type { Terminal } from './terminal.ts'
 export { ExitCode } from './exit-code.ts'
 
 export interface Example {
-  /** As typed in a shell, beginning with `samsa`. */
+  /** The command line as typed in a shell, starting with `samsa`. */
   readonly line: string
-  /** What it does, where the line does not say so. */
+  /** What the example does, if that is not obvious. */
   readonly about?: string
 }
 
-/** What a command line said. */
+/** A parsed command line. */
 export interface Given<Words, Options> {
   readonly words: Words
   readonly options: Options
@@ -19,20 +19,21 @@ export interface Given<Words, Options> {
 }
 
 /**
- * One command: what it takes, as data from which it is parsed, explained (`--help`, docs/command-line.md) and
- * completed, and what it does. Its module is loaded only when it is called, so that others start fast.
+ * A command: its arguments and options, declared as data, and its `run` function. Parsing, `--help`,
+ * docs/command-line.md and shell completion all derive from the declaration. A command's module is loaded only when
+ * it is called, which keeps startup fast.
  */
 export interface Command {
-  /** What belongs to no option, in its order. */
+  /** The positional arguments, in order. */
   readonly words: WordMap
-  /** By their long names. */
+  /** The options, keyed by long name. */
   readonly options: OptionMap
-  /** Paragraphs behind the options: what has to be known to use it. */
+  /** Usage notes that help prints after the options. */
   readonly notes?: string
   readonly examples?: readonly Example[]
-  /** What `-o json` prints: one document. */
+  /** The shape of the single document that `-o json` prints. */
   readonly json?: Shape<unknown>
-  /** In its place where there may be more than fits into the memory: an object a line. */
+  /** Replaces `json` for output that may not fit in memory: the shape of each line, one object per line. */
   readonly jsonLines?: Shape<unknown>
   /** Resolves with the exit code. Data goes to stdout, everything else to stderr. */
   run(given: Given<Record<string, unknown>, Record<string, unknown>>): Promise<number>
@@ -47,7 +48,7 @@ interface Definition<Words extends WordMap, Options extends OptionMap> extends O
   run(given: Given<ValuesOf<Words>, ValuesOf<Options>>): Promise<number>
 }
 
-/** A command whose `run` gets the values that its words and options are declared to have. */
+/** Defines a command whose `run` receives values typed according to its declared arguments and options. */
 export function command<
   const Words extends WordMap = Record<never, Word<unknown>>,
   const Options extends OptionMap = Record<never, never>,
@@ -57,9 +58,9 @@ export function command<
 
 export interface CommandEntry {
   readonly words: readonly string[]
-  /** First line of its help, and its line in the list. */
+  /** The first line of the command's help, also shown in the list of commands. */
   readonly summary: string
-  /** What other tools call it: whoever types that is told the words here. */
+  /** Names that other tools use for this command. Typing one of them suggests this command. */
   readonly elsewhere?: readonly string[]
   load(): Promise<Command>
 }

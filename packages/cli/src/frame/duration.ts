@@ -10,7 +10,10 @@ const unitMs: Readonly<Record<string, number>> = {
   ms: 1,
 }
 
-/** Milliseconds of `1h30m`, `10s`, `500ms`, of ISO's `PT1H30M`, and of a bare number; undefined for others. */
+/**
+ * Parses a duration to milliseconds: `1h30m`, `10s`, `500ms`, ISO 8601 `PT1H30M` or a bare number. Undefined if
+ * invalid.
+ */
 export function durationMs(text: string): number | undefined {
   if (/^\d+$/.test(text)) return Number(text)
   const plain = /^(?:\d+(?:\.\d+)?(?:ms|[wdhms]))+$/
@@ -22,11 +25,11 @@ export function durationMs(text: string): number | undefined {
   return Math.round(sumMs)
 }
 
-/** An option in milliseconds. */
+/** A duration option, whose value is in milliseconds. */
 export function duration<const Look extends OptionLook>(look: Look): Option<Read<number, Look>> {
   return valued(look, (text, label) => {
     const parsed = durationMs(text)
     if (parsed !== undefined) return parsed
-    throw new UsageError(`${label} wants a duration such as 10s or 1h30m, got "${text}".`)
+    throw new UsageError(`${label} expects a duration such as 10s or 1h30m, got "${text}".`)
   })
 }

@@ -2,19 +2,19 @@ import type { Command, CommandEntry } from './command.ts'
 import type { Option, OptionMap, Word, WordMap } from './option.ts'
 import { optionText } from './parse.ts'
 
-/** Longer lines are hard to read, however wide a terminal is. */
+/** Longer lines are hard to read, even on a wide terminal. */
 const COLUMNS_MAX = 100
-/** In a narrower terminal words would stand alone. */
+/** Wrapping any narrower would leave one word per line. */
 const COLUMNS_MIN = 40
-/** Widest name beside which its meaning still stands; behind a longer one it begins on the next line. */
+/** The longest name whose description starts on the same line. After a longer name it starts on the next line. */
 const NAME_COLUMNS = 34
 
-/** Columns of a line that a terminal of so many does not have to break. */
+/** The line width to use for a terminal with this many columns. */
 function lineColumns(terminalColumns: number | undefined): number {
   return Math.min(Math.max(terminalColumns ?? COLUMNS_MAX, COLUMNS_MIN), COLUMNS_MAX)
 }
 
-/** Two columns, the second one wrapped, each line two columns in and at most `lineWidth` long. */
+/** Formats names and descriptions as two columns, indented by two spaces and wrapped at `lineWidth`. */
 function columns(rows: readonly (readonly [string, string])[], lineWidth: number): string {
   const nameWidth = Math.min(NAME_COLUMNS, Math.floor(lineWidth * 0.4))
   const widths = rows.map(([name]) => name.length).filter((width) => width <= nameWidth)
@@ -31,7 +31,7 @@ function columns(rows: readonly (readonly [string, string])[], lineWidth: number
     .join('')
 }
 
-/** `text` in lines of at most `width`, unless a word is longer. */
+/** Wraps `text` into lines of at most `width` characters. A longer word is not split. */
 export function wrapped(text: string, width: number): readonly string[] {
   const lines: string[] = []
   for (const word of text.split(' ')) {
@@ -42,27 +42,25 @@ export function wrapped(text: string, width: number): readonly string[] {
   return lines
 }
 
-/**
- * What `samsa --help` prints, and `samsa WORD --help` where several commands begin with the word, on a terminal
- * of so many columns.
- */
+/** The output of `samsa --help`, or of `samsa WORD --help` for a group of subcommands, wrapped for the terminal. */
 export function overview(
   commands: readonly CommandEntry[],
   terminalColumns: number | undefined,
   word?: string,
 ): string {
   const name = word === undefined ? 'samsa' : `samsa ${word}`
-  const head = word === undefined ? 'samsa: a Kafka-compatible broker, and its tools\n\n' : ''
+  const head =
+    word === undefined ? 'samsa: a Kafka-compatible broker and its command-line tools\n\n' : ''
   const rows = commands.map(({ words, summary }) => [words.join(' '), summary] as const)
   return `${head}Usage: ${name} COMMAND [options]
 
 Commands:
 ${columns(rows, lineColumns(terminalColumns))}
-${name} COMMAND --help says more about one of them.
+Run ${name} COMMAND --help for details on a command.
 `
 }
 
-/** `samsa storage info -c FILE`: what has to be there, and what there may be. */
+/** A command's usage line with its arguments and required options, such as `samsa storage info -c FILE [options]`. */
 export function usageLine(name: string, { words, options }: Command): string {
   const parts = [`samsa ${name}`, ...Object.values(words).map(wordText)]
   const isOptional = ({ isRequired }: Option<unknown>): boolean => isRequired !== true
@@ -78,7 +76,7 @@ function wordText({ name, isList, isRequired }: Word<unknown>): string {
   return isRequired ? text : `[${text}]`
 }
 
-/** What `samsa NAME --help` prints on a terminal of so many columns. */
+/** The output of `samsa NAME --help`, wrapped for the terminal. */
 export function commandHelp(
   name: string,
   summary: string,
@@ -101,7 +99,7 @@ export function commandHelp(
   return parts.join('\n')
 }
 
-/** Paragraphs in lines of one width; those with lines that stand two columns in are shown as they are. */
+/** Rewraps each paragraph to `width`. A paragraph with lines indented by two spaces is kept as it is. */
 function notesText(notes: string, width: number): string {
   return notes
     .trimEnd()
@@ -125,11 +123,11 @@ export function wordRows(words: WordMap): readonly (readonly [string, string])[]
   return Object.values(words).map(({ name, about, option }) => {
     if (option === undefined) return [name, about]
     const letter = option.short === undefined ? '' : `-${option.short}, `
-    return [name, `${about}; also as ${letter}--${option.name} ${name}`]
+    return [name, `${about}; also accepted as ${letter}--${option.name} ${name}`]
   })
 }
 
-/** Options by their headings, in the order in which these first come. */
+/** Groups options by section, in order of first appearance. */
 export function sectionsOf(
   options: OptionMap,
 ): ReadonlyMap<string, readonly (readonly [string, Option<unknown>])[]> {
@@ -146,7 +144,7 @@ export function optionRows(
   })
 }
 
-/** With all that it takes, and what counts where it is not given. */
+/** An option's help text, including its valid values and its default. */
 function meaningOf(option: Option<unknown>): string {
   const { about, kind, choices, fallback, environment, without = fallback } = option
   const taken = choices?.map((choice) => (choice === fallback ? `${choice} (default)` : choice))
@@ -154,7 +152,7 @@ function meaningOf(option: Option<unknown>): string {
   const meaning = parts.join(': ')
   const times = kind === 'many' ? `${meaning}; may be repeated` : meaning
   if (environment !== undefined) {
-    return `${times} (default: ${environment.join(', else ')} of the environment, else ${without ?? 'none'})`
+    return `${times} (default: ${environment.map((name) => `$${name}`).join(' or ')} if set, otherwise ${without ?? 'none'})`
   }
-  return without === undefined || taken !== undefined ? times : `${times} (default ${without})`
+  return without === undefined || taken !== undefined ? times : `${times} (default: ${without})`
 }

@@ -1,67 +1,67 @@
 import { UsageError } from './usage-error.ts'
 
-/** What the shell offers behind an option or for a word: files, names that a broker knows, or these. */
+/** The source of shell completions for an option or argument: paths, names fetched from a broker, or a fixed list. */
 export type Completes = 'file' | 'folder' | 'topic' | 'group' | readonly string[]
 
-/** What is said of an option. */
+/** An option's declaration: its names, help text and default. */
 export interface OptionLook {
-  /** What it means; its default and what it allows are added where help is printed. */
+  /** The help text. Help appends the default and the valid values. */
   readonly about: string
-  /** One letter. */
+  /** The one-letter alias. */
   readonly short?: string
-  /** Stands for its value in help: `FILE`. */
+  /** The placeholder for the value in help, such as `FILE`. */
   readonly value?: string
-  /** What counts where it is not given, as it would be typed. */
+  /** The default value, as a user would type it. */
   readonly fallback?: string
-  /** The same in words, for help, where no text stands for it. */
+  /** A description of the default for help, if the default is not a literal value. */
   readonly without?: string
-  /** Variables of the environment that count where it is not given, the first one that is set. */
+  /** Environment variables to use if the option is not given. The first one that is set wins. */
   readonly environment?: readonly string[]
   readonly isRequired?: boolean
   readonly completes?: Completes
-  /** Heading in help under which it stands with others; `Options` where absent. */
+  /** The help section that lists the option. Defaults to `Options`. */
   readonly section?: string
-  /** What kcat, rpk and Kafka's own tools call it: whoever types that is told the name here. */
+  /** Names that kcat, rpk and Kafka's tools use for this option. Typing one of them suggests this option. */
   readonly elsewhere?: readonly string[]
 }
 
-/** An option: what is said of it, and how its value is read. */
+/** An option's declaration together with its parser. */
 export interface Option<Value> extends OptionLook {
   readonly kind: 'flag' | 'one' | 'many'
-  /** All that it takes, where that is a list. */
+  /** The valid values, if they are a fixed list. */
   readonly choices?: readonly string[]
-  /** `texts` as typed; `label` names the option in a `UsageError`. */
+  /** Parses the values as typed. `label` names the option in a `UsageError`. */
   read(texts: readonly string[], label: string): Value
 }
 
 export type OptionMap = Readonly<Record<string, Option<unknown>>>
 
-/** What a command is about: a word that belongs to no option. */
+/** A positional argument. */
 export interface Word<Value> {
-  /** Stands for it in help: `TOPIC`. */
+  /** The placeholder in help, such as `TOPIC`. */
   readonly name: string
   readonly about: string
   readonly isRequired: boolean
   readonly isList: boolean
   readonly completes?: Completes
-  /** Long name, and letter, of an option that says the same. */
+  /** An option that may be used instead of the positional argument. */
   readonly option?: { readonly name: string; readonly short?: string }
   read(texts: readonly string[]): Value
 }
 
 export type WordMap = Readonly<Record<string, Word<unknown>>>
 
-/** The values of what a command declares. */
+/** The parsed value types of a command's declared options or arguments. */
 export type ValuesOf<Declared extends OptionMap | WordMap> = {
   readonly [Name in keyof Declared]: ReturnType<Declared[Name]['read']>
 }
 
-/** Undefined is only where neither default nor duty is. */
+/** An option's value type: includes undefined unless the option has a default or is required. */
 export type Read<Value, Look> = Look extends { fallback: string } | { isRequired: true }
   ? Value
   : Value | undefined
 
-/** An option with one value, which `parse` reads or refuses with a `UsageError`. */
+/** An option with a single value. `parse` throws `UsageError` for an invalid one. */
 export function valued<Value, const Look extends OptionLook>(
   look: Look,
   parse: (text: string, label: string) => Value,
@@ -78,7 +78,7 @@ export function valued<Value, const Look extends OptionLook>(
   }
 }
 
-/** There or not. */
+/** A boolean option without a value. */
 export function flag(look: OptionLook): Option<boolean> {
   return { ...look, kind: 'flag', read: (texts) => texts.length > 0 }
 }
@@ -87,7 +87,7 @@ export function text<const Look extends OptionLook>(look: Look): Option<Read<str
   return valued(look, (value) => value)
 }
 
-/** May be given several times. */
+/** A string option that may be repeated. */
 export function texts(look: OptionLook): Option<readonly string[]> {
   return { ...look, kind: 'many', read: (values) => values }
 }
@@ -100,34 +100,34 @@ export function oneOf<Choice extends string, const Look extends OptionLook>(
     const chosen = choices.find((choice) => choice === value)
     if (chosen !== undefined) return chosen
     const wanted = choices.length === 2 ? choices.join(' or ') : `one of ${choices.join(', ')}`
-    throw new UsageError(`${label} wants ${wanted}, got "${value}".`)
+    throw new UsageError(`${label} expects ${wanted}, got "${value}".`)
   }
   return valued(look, parse, choices)
 }
 
-/** A whole number from `min` to `max`; `what` names it where another is given. */
+/** An integer option from `min` to `max`. `what` describes the expected value in the error message. */
 export function integer<const Look extends OptionLook>(
   look: Look,
   min: number,
   max: number = Number.MAX_SAFE_INTEGER,
-  what: string = 'a whole number',
+  what: string = 'an integer',
 ): Option<Read<number, Look>> {
   return valued(look, (value, label) => {
     const number = Number(value)
     if (/^-?\d+$/.test(value) && number >= min && number <= max) return number
-    const range = max === Number.MAX_SAFE_INTEGER ? `from ${min}` : `from ${min} to ${max}`
-    throw new UsageError(`${label} wants ${what} ${range}, got "${value}".`)
+    const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`
+    throw new UsageError(`${label} expects ${what} ${range}, got "${value}".`)
   })
 }
 
-/** A TCP port, 0 for any free one. */
+/** A TCP port option; 0 means any free port. */
 export function port<const Look extends OptionLook>(look: Look): Option<Read<number, Look>> {
   return integer(look, 0, 65_535, 'a port')
 }
 
 type WordLook = Pick<Word<unknown>, 'completes' | 'option'>
 
-/** A word that has to be there. */
+/** A required positional argument. */
 export function word(name: string, about: string, look: WordLook = {}): Word<string> {
   const read = ([value = '']: readonly string[]): string => value
   return { name, about, ...look, isRequired: true, isList: false, read }
@@ -141,12 +141,12 @@ export function optionalWord(
   return { name, about, ...look, isRequired: false, isList: false, read: ([value]) => value }
 }
 
-/** All words that are left, one at least. */
+/** All remaining positional arguments; at least one is required. */
 export function words(name: string, about: string, look: WordLook = {}): Word<readonly string[]> {
   return { name, about, ...look, isRequired: true, isList: true, read: (values) => values }
 }
 
-/** All words that are left; there may be none. */
+/** All remaining positional arguments; there may be none. */
 export function optionalWords(
   name: string,
   about: string,

@@ -9,7 +9,7 @@ import { UsageError } from './usage-error.ts'
 interface OptionToken {
   readonly kind: 'option'
   readonly name: string
-  /** As typed, with its dashes. */
+  /** The option's name as typed, including dashes. */
   readonly rawName: string
   readonly value: string | undefined
   readonly inlineValue: boolean | undefined
@@ -20,7 +20,7 @@ type Token =
   | { readonly kind: 'option-terminator' }
 type Environment = Terminal['environment']
 
-/** What `argv`, the words behind the command's own, says. Throws `UsageError` for what it does not take. */
+/** Parses `argv`, the arguments after the command's name. Throws `UsageError` if they are invalid. */
 export function parseCommandLine(
   command: Command,
   argv: readonly string[],
@@ -41,7 +41,7 @@ export function parseCommandLine(
   }
 }
 
-/** What a word may be said with instead, as `kafka-topics --topic` does. */
+/** The options that may replace positional arguments, such as `--topic` of kafka-topics. */
 export function wordsAsOptions(words: WordMap): OptionMap {
   const options: Record<string, Option<unknown>> = {}
   for (const word of Object.values(words)) {
@@ -72,13 +72,13 @@ function tokensOf(known: OptionMap, argv: readonly string[]): readonly Token[] {
   }).tokens
 }
 
-/** The one that is called so elsewhere, or nearly so here. */
+/** Suggests an option for an unknown name: the one that other tools call so, or the closest spelling. */
 function optionMeantBy(name: string, known: OptionMap): string | undefined {
   const [same] = Object.entries(known).find(([, it]) => it.elsewhere?.includes(name)) ?? []
   return same ?? (name.length > 1 ? nearestName(name, Object.keys(known)) : undefined)
 }
 
-/** The text behind an option; empty for a flag. */
+/** Returns an option's value, or an empty string for a flag. */
 function valueOf(known: OptionMap, token: OptionToken): string {
   const { name, rawName, value, inlineValue } = token
   const option = Object.hasOwn(known, name) ? known[name] : undefined
@@ -91,10 +91,10 @@ function valueOf(known: OptionMap, token: OptionToken): string {
     if (value === undefined) return ''
     throw new UsageError(`${rawName} takes no value, got "${value}".`)
   }
-  // What begins with a dash is the next option, unless it is a number, stdin, or behind a =.
+  // A value that starts with a dash is taken as the next option, unless it is a number, `-` (stdin) or follows `=`.
   if (value !== undefined && (inlineValue === true || !/^-[^\d]/.test(value))) return value
   const isName = value !== undefined && /^-[^-]./.test(value)
-  const hint = isName ? ` If it is "${value}", say --${name}=${value}.` : ''
+  const hint = isName ? ` If the value is "${value}", write --${name}=${value}.` : ''
   throw new UsageError(`${rawName} ${option.value ?? 'VALUE'}: the value is missing.${hint}`)
 }
 
@@ -146,7 +146,7 @@ function readWords(
   )
 }
 
-/** `-c FILE`, as short as it can be typed. */
+/** The shortest way to type an option, such as `-c FILE`. */
 export function optionText(name: string, { short, value }: Option<unknown>): string {
   const text = short === undefined ? `--${name}` : `-${short}`
   return value === undefined ? text : `${text} ${value}`

@@ -5,7 +5,7 @@ import { parseCommandLine } from './parse.ts'
 import type { Terminal } from './terminal.ts'
 import { UsageError } from './usage-error.ts'
 
-/** Resolves with the exit code. `argv` is what follows the command's words. */
+/** Runs a command and resolves with its exit code. `argv` holds the arguments after the command's name. */
 export async function runEntry(
   entry: CommandEntry,
   argv: readonly string[],
@@ -29,8 +29,8 @@ export async function runEntry(
 }
 
 /**
- * Text can contain names and messages that others chose, so no command can send control characters with it. Bytes
- * are data and pass unchanged.
+ * Wraps a terminal so that control characters in text are escaped, since text may contain untrusted names and
+ * messages. Bytes are data and pass through unchanged.
  */
 function escapingControls(terminal: Terminal): Terminal {
   return {
@@ -48,8 +48,8 @@ function escapingControls(terminal: Terminal): Terminal {
 }
 
 /**
- * What the world did is told in one sentence, or a line for each; a bug of ours with its stack. Names in it, which
- * may be anybody's, cannot steer the terminal.
+ * Prints an error and returns the exit code. Expected errors print one line per failure; a bug prints its stack.
+ * Untrusted names in the message are escaped.
  */
 function report(error: unknown, name: string, terminal: Terminal): number {
   if (error instanceof UsageError) {

@@ -1,16 +1,16 @@
 /**
- * What `-o json` prints, as data: docs/command-line.md shows it, the compiler holds the commands to it, and tests
- * their output. Fields are added, never taken away nor given another meaning.
+ * Describes the output of `-o json`. docs/command-line.md is generated from it, the compiler checks commands
+ * against it, and tests check their output. Fields may be added, but never removed or given another meaning.
  */
 export interface Shape<Value> {
   readonly type: 'string' | 'number' | 'boolean' | 'list' | 'object' | 'map'
   readonly about: string
   readonly example: Value
   readonly isNullable?: boolean
-  /** Of an object, which may have others where it is `isOpen`. */
+  /** For an object: whether it may have fields besides `fields`. */
   readonly isOpen?: boolean
   readonly fields?: Readonly<Record<string, Shape<unknown>>>
-  /** Of a list, and of a map, whose keys are data. */
+  /** The shape of a list's items or a map's values. */
   readonly item?: Shape<unknown>
 }
 
@@ -26,7 +26,7 @@ export function boolean(about: string, example: boolean): Shape<boolean> {
   return { type: 'boolean', about, example }
 }
 
-/** `null` where `about` says so. */
+/** Allows `null`. The shape's `about` should say when it occurs. */
 export function nullable<Value>(shape: Shape<Value>): Shape<Value | null> {
   return { ...shape, isNullable: true }
 }

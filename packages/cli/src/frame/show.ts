@@ -1,7 +1,7 @@
 import type { Shape } from './shape.ts'
 import type { Terminal } from './terminal.ts'
 
-/** Prints data as `-o` says: `text` makes what people read. */
+/** Prints `value` in the format that `-o` selects. `text` renders the human-readable form. */
 export async function show<Value>(
   terminal: Terminal,
   output: 'text' | 'json',

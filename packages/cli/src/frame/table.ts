@@ -1,12 +1,12 @@
 import { escapeUnprintable } from '@samsa/base'
 
-/** Text stands left, numbers right; null is nothing to say. */
+/** A table cell. Text is left-aligned, numbers are right-aligned, and null is printed as `-`. */
 export type Cell = string | number | null
 
-/** A title; `>SIZE` has texts that stand right as well. */
+/** A column title. A leading `>`, as in `>SIZE`, right-aligns text cells too. */
 export type Title = string
 
-/** Aligned columns under their titles, two blanks apart. What others wrote cannot steer the terminal. */
+/** Formats aligned columns, two spaces apart. Control characters in cells are escaped. */
 export function table(columns: readonly Title[], rows: readonly (readonly Cell[])[]): string {
   const titles = columns.map((title) => title.replace(/^>/, ''))
   const texts = rows.map((row) => row.map(cellText))
@@ -32,7 +32,7 @@ function cellText(cell: Cell): string {
   return typeof cell === 'number' ? String(cell) : escapeUnprintable(cell)
 }
 
-/** A line for each fact, under each other. */
+/** Formats name-value pairs as aligned lines. */
 export function facts(pairs: readonly (readonly [string, string])[]): string {
   const width = Math.max(...pairs.map(([name]) => name.length))
   return pairs.map(([name, fact]) => `${name.padEnd(width)}  ${cellText(fact)}\n`).join('')

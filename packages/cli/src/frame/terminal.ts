@@ -1,45 +1,45 @@
 import { reasonOf } from '../system-error.ts'
 import { ExitCode } from './exit-code.ts'
 
-/** `unread`: whoever read the output is gone. */
+/** `unread` means that the reader of stdout has closed the pipe. */
 export type StopReason = 'interrupted' | 'unread'
 
 export interface Input extends AsyncIterable<Uint8Array> {
   destroy(): void
 }
 
-/** Where a command speaks and what surrounds it: the process's, or a test's. */
+/** A command's standard streams and environment: the process's own, or a test's. */
 export interface Terminal {
   /**
-   * Data, to stdout. What it returns has to be waited for where it is not undefined, so that a reader that is
-   * slower than we are does not fill the memory.
+   * Writes data to stdout. If it returns a promise, the caller must await it, so that a slow reader does not cause
+   * unbounded buffering.
    */
   print(data: string | Uint8Array): Promise<void> | undefined
-  /** Everything else, to stderr: a line or several, without the last line's end. */
+  /** Writes a message to stderr and appends a newline. */
   tell(text: string): void
-  /** What is piped in or typed. Whoever needs no more of it destroys it: it holds the process. */
+  /** Returns stdin. Destroy it when no more input is needed, or it keeps the process alive. */
   input(): Input
-  /** Of the terminal that data is printed on; undefined where it goes elsewhere. */
+  /** The terminal's width; undefined if stdout is not a terminal. */
   readonly columns?: number | undefined
-  /** Whether somebody types it. */
+  /** Whether stdin is a terminal. */
   readonly isTyped: boolean
   /**
-   * Has Ctrl-C (SIGTERM as well), and a reader of the output that has had enough, call `stop` instead of ending
-   * the process; a second Ctrl-C ends it. Undone by what it returns.
+   * Calls `stop` instead of exiting on Ctrl-C, SIGTERM or a closed stdout. A second Ctrl-C exits the process. The
+   * returned function removes the handler.
    */
   onStop(stop: (reason: StopReason) => void): () => void
-  /** Asks whoever sits at the terminal for a line; undefined where nobody does. */
+  /** Prompts the user for a line. Resolves with undefined if there is no terminal. */
   ask(question: string): Promise<string | undefined>
   readonly environment: Readonly<Record<string, string | undefined>>
 }
 
 const signals = ['SIGINT', 'SIGTERM'] as const
 
-/** The process's own. Whoever reads its output and has enough of it (`| head`) ends the process. */
+/** The process's real terminal. By default the process exits when the reader of stdout closes the pipe (`| head`). */
 export function processTerminal(): Terminal {
   const { stderr, stdin } = process
   const output = new Output()
-  // Nobody is left to tell it to.
+  // An error on stderr cannot be reported anywhere.
   stderr.on('error', () => {})
   return {
     environment: process.env,
@@ -74,19 +74,19 @@ export function processTerminal(): Terminal {
       )
       await Promise.race([asked, closed])
       reader.close()
-      // Ctrl-C and Ctrl-D are an answer, too, on a line of its own.
+      // Ctrl-C and Ctrl-D count as an empty reply. End the prompt's line for them.
       if (answer === undefined) stderr.write('\n')
       return answer ?? ''
     },
   }
 }
 
-/** Who has read enough closes the pipe, or the connection that stands for it: that is no error. */
+/** Whether the reader closed the pipe or socket after reading enough, which is not an error. */
 function isReaderGone({ code }: NodeJS.ErrnoException): boolean {
   return code === 'EPIPE' || code === 'ECONNRESET' || code === 'EOF'
 }
 
-/** What was printed is lost, on a full disk for example: that counts more than how the command ends. */
+/** Output was lost, for example on a full disk, so the process must fail whatever the command returns. */
 function failForOutput(error: NodeJS.ErrnoException): void {
   process.stderr.write(`samsa: cannot write the output: ${reasonOf(error, error.message)}.\n`)
   process.once('exit', () => void (process.exitCode = ExitCode.failed))
@@ -96,7 +96,7 @@ function endProcess(): void {
   process.exit(ExitCode.done)
 }
 
-/** Stdout; nothing is asked of it before something is printed. */
+/** Wraps stdout, without touching the stream until the first write. */
 class Output {
   onUnread: () => void
   #isWatched: boolean

@@ -3,9 +3,9 @@ import { type Option, type OptionLook, type Read, valued } from './option.ts'
 import { UsageError } from './usage-error.ts'
 
 /**
- * Milliseconds since 1970 of `2026-05-01`, `2026-05-01T09:30`, `2026-05-01T09:30:00.000+02:00` and of such a
- * number itself, exact also where somebody counts nanoseconds; without an offset it is UTC, as in Kafka's tools.
- * Undefined for others, such as the 30th of February.
+ * Parses a time to milliseconds since 1970: `2026-05-01`, `2026-05-01T09:30`, `2026-05-01T09:30:00.000+02:00` or a
+ * numeric timestamp, which stays exact even if it is in nanoseconds. A time without a zone is UTC, as in Kafka's
+ * tools. Returns undefined for invalid input, such as 30 February.
  */
 export function timeMs(text: string): number | bigint | undefined {
   if (/^\d{10,15}$/.test(text)) return Number(text)
@@ -15,14 +15,14 @@ export function timeMs(text: string): number | bigint | undefined {
   if (match === null) return undefined
   const [, day = '', time = '00:00', zone = 'Z'] = match
   const midnightMs = Date.parse(`${day}T00:00Z`)
-  // What a month does not have would be a day of the next one.
+  // `Date.parse` would roll a day that the month does not have over into the next month.
   if (Number.isNaN(midnightMs) || !new Date(midnightMs).toISOString().startsWith(day))
     return undefined
   const parsed = Date.parse(`${day}T${time.replace(',', '.')}${zone.toUpperCase()}`)
   return Number.isNaN(parsed) ? undefined : parsed
 }
 
-/** As `timeMs`; behind an `@` any number is a time, and `-1h` an hour ago. */
+/** Like `parseTimeMs`, but also accepts `@` followed by any number or by a relative time: `@-1h` is one hour ago. */
 export function momentMs(text: string, nowMs: number): number | bigint | undefined {
   if (!text.startsWith('@')) return timeMs(text)
   const moment = text.slice(1)
@@ -32,7 +32,7 @@ export function momentMs(text: string, nowMs: number): number | bigint | undefin
   return agoMs === undefined ? undefined : nowMs - agoMs
 }
 
-/** An option in milliseconds since 1970. */
+/** A time option, whose value is in milliseconds since 1970. */
 export function time<const Look extends OptionLook>(
   look: Look,
 ): Option<Read<number | bigint, Look>> {
@@ -40,7 +40,7 @@ export function time<const Look extends OptionLook>(
     const parsed = momentMs(text, Date.now())
     if (parsed !== undefined) return parsed
     throw new UsageError(
-      `${label} wants a time such as 2026-05-01T09:30 (UTC), 2026-05-01T09:30+02:00 or @-1h, got "${text}".`,
+      `${label} expects a time such as 2026-05-01T09:30 (UTC), 2026-05-01T09:30+02:00 or @-1h, got "${text}".`,
     )
   })
 }

@@ -1,6 +1,6 @@
 import { BrokerError } from '@samsa/base'
 
-/** The command line cannot be understood: exit code 2, one sentence, and where help is. */
+/** The command line is invalid: exit code 2. The message is one sentence and is printed with a pointer to `--help`. */
 export class UsageError extends BrokerError {
   override readonly name = 'UsageError'
   readonly code = 'CLI_USAGE'

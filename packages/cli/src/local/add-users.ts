@@ -8,8 +8,9 @@ const SPREAD_MS_MAX = 30_000
 const POLL_MS = 5
 
 /**
- * Gives the users their SCRAM credentials, and resolves when every node has them: a client does not try a refused
- * login again. Formatting would not do, since the folder may be an old one. `nodes` are the plain listeners.
+ * Creates the users' SCRAM credentials and waits until every node has them, because clients do not retry a failed
+ * authentication. This cannot be done by formatting, as the data directory may already exist. `nodes` are the
+ * addresses of the plaintext listeners.
  */
 export async function addUsers(
   { clients }: LocalSecurity,
@@ -26,7 +27,7 @@ export async function addUsers(
       .filter(({ user }) => clients.has(user))
       .map(({ iterations }) => iterations)
   try {
-    // All that a node shows of a credential is its iterations: they set new ones apart from those of an earlier run.
+    // A node reports only a credential's iteration count, so use a count that differs from those of an earlier run.
     const earlier = await iterationsAt(writer)
     let iterations = SCRAM_ITERATIONS_MIN
     while (earlier.includes(iterations)) iterations++
@@ -44,7 +45,9 @@ export async function addUsers(
     for (const admin of admins) {
       while ((await iterationsAt(admin)).filter((each) => each === iterations).length < count) {
         if (clock.monotonicMs() > endMs)
-          throw new CommandError(`a node does not know the users after ${SPREAD_MS_MAX} ms.`)
+          throw new CommandError(
+            `timed out after ${SPREAD_MS_MAX} ms waiting for the SCRAM users to reach every node.`,
+          )
         await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve))
       }
     }

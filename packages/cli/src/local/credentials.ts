@@ -3,13 +3,13 @@ import { loginModules } from '@samsa/security'
 
 export type PasswordMechanism = 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512'
 
-/** What one client needs, whichever library it is. */
+/** One client's security settings, independent of the client library. */
 export interface Credentials {
   readonly protocol: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
-  /** The authority's certificate, as PEM. */
+  /** The CA certificate, as PEM. */
   readonly ca?: string | undefined
   readonly identity?: TlsIdentity | undefined
-  /** Whether the user asked for the login's mechanism. */
+  /** Whether the user chose the SASL mechanism explicitly. */
   readonly isMechanismChosen?: boolean
   readonly login?:
     | {
@@ -40,7 +40,10 @@ export function javaProperties(
   }
 }
 
-/** PLAIN where there is a choice: Kafka 4 refuses the SCRAM of librdkafka before 2.6.1, which many systems have. */
+/**
+ * Uses PLAIN unless a mechanism was chosen: Kafka 4 rejects SCRAM from librdkafka before 2.6.1, which many systems
+ * still have.
+ */
 export function librdkafkaProperties(
   { ca, identity, isMechanismChosen, login, protocol }: Credentials,
   bootstrap: string,
@@ -58,7 +61,7 @@ export function librdkafkaProperties(
   }
 }
 
-/** Inline, so that no file is needed. */
+/** Keystore and truststore properties with inline PEM, so that no file is needed. */
 export function storeProperties(
   ca: string | undefined,
   identity: TlsIdentity | undefined,
@@ -85,7 +88,7 @@ export function jaasValue(
   return `${loginModules[mechanism]} required${texts.join('')};`
 }
 
-/** People read and copy these lines: `=` and `:` in a value need no backslash, and get none. */
+/** Formats a properties file. `=` and `:` in values need no escaping and are left as they are, for readability. */
 export function propertiesText(properties: Properties): string {
   return Object.entries(properties)
     .map(([key, value]) => `${key}=${propertyText(value).replace(/\\([=:])/g, '$1')}\n`)

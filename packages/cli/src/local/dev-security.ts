@@ -17,7 +17,7 @@ import {
 } from './credentials.ts'
 import { localAuthority, LocalSecurity, whyNoUser } from './local-security.ts'
 
-/** Certificate and key in one file, so that they cannot get out of step. */
+/** The CA's certificate and key share one file, so that they always match. */
 const AUTHORITY_FILE = 'ca-private.pem'
 const AUTHORITY_DAYS = 3650
 const CA_FILE = 'ca.pem'
@@ -31,7 +31,10 @@ export interface GivenSecurity {
   readonly override: readonly string[]
 }
 
-/** The security of `samsa dev`, and its files. They lie in the data folder itself: a folder there would be a partition. */
+/**
+ * The security setup of `samsa dev`. Its files go directly in the data directory, where a subdirectory would be
+ * taken for a partition.
+ */
 export class DevSecurity {
   readonly local: LocalSecurity
   readonly #folder: string
@@ -43,10 +46,13 @@ export class DevSecurity {
     this.#authority = authority
   }
 
-  /** Writes nothing yet. Rejects with `UsageError` or `CommandError`. */
+  /**
+   * Validates the options and loads or creates the CA, without writing anything. Rejects with `UsageError` or
+   * `CommandError`.
+   */
   static async prepare(given: GivenSecurity, folder: string): Promise<DevSecurity> {
     const users = new Map(given.user.map(userOf))
-    if (users.size < given.user.length) throw new UsageError('--user names one user twice.')
+    if (users.size < given.user.length) throw new UsageError('--user lists the same user twice.')
     const nowMs = Date.now()
     const authority =
       (await keptAuthority(join(folder, AUTHORITY_FILE))) ??
@@ -66,12 +72,12 @@ export class DevSecurity {
     return new DevSecurity(local, folder, authority)
   }
 
-  /** The first user's. */
+  /** Path of the first user's client properties file. */
   get commandConfig(): string {
     return join(this.#folder, 'client.properties')
   }
 
-  /** Once the nodes run: adds the users and writes the clients' files. */
+  /** Adds the users and writes the client files. Call it once the nodes are running. */
   async finish(nodes: readonly RunningNode[]): Promise<void> {
     const { clients, protocol } = this.local
     const { chain, key } = this.#authority
@@ -89,7 +95,7 @@ export class DevSecurity {
       await this.#writeClient(this.#stemOf(user), credentials, bootstrap)
   }
 
-  /** For the greeting. */
+  /** Lines about the client files, for the startup message. */
   describe(): string[] {
     const { clients, protocol } = this.local
     const rows = [...clients].flatMap(([user, { identity, login }]) => {
@@ -100,11 +106,11 @@ export class DevSecurity {
       ]
     })
     if (protocol.endsWith('SSL'))
-      rows.push([CA_FILE, 'the authority that other clients have to trust'])
+      rows.push([CA_FILE, 'the CA certificate that other clients must trust'])
     const width = Math.max(...rows.map(([name = '']) => name.length))
     return [
       '',
-      `Clients connect with ${protocol}. Their settings are in the data folder:`,
+      `Clients connect with ${protocol}. Their settings are in the data directory:`,
       ...rows.map(([name = '', about]) => `  ${name.padEnd(width)}  ${about}`),
     ]
   }
@@ -116,7 +122,7 @@ export class DevSecurity {
 
   async #writeClient(stem: string, credentials: Credentials, bootstrap: string): Promise<void> {
     await this.#write(`${stem}.properties`, propertiesText(javaProperties(credentials, bootstrap)))
-    // librdkafka's files have no escapes, so they cannot hold PEM.
+    // librdkafka's config files have no escapes, so they cannot hold inline PEM.
     const { ca, identity, ...rest } = credentials
     const properties = librdkafkaProperties(rest, bootstrap)
     if (ca !== undefined) properties['ssl.ca.location'] = await this.#write(CA_FILE, ca, 0o644)
@@ -133,7 +139,7 @@ export class DevSecurity {
     )
   }
 
-  /** Resolves with the path. */
+  /** Writes a file in the data directory atomically and resolves with its path. */
   async #write(name: string, text: string, mode: number = 0o600): Promise<string> {
     const path = join(this.#folder, name)
     try {
@@ -141,7 +147,7 @@ export class DevSecurity {
       await rename(`${path}.tmp`, path)
       return path
     } catch (error) {
-      throw systemError(error, `cannot write ${path}`, 'Choose another folder with --data.')
+      throw systemError(error, `cannot write ${path}`, 'Choose another directory with --data.')
     }
   }
 }
@@ -150,16 +156,16 @@ function userOf(text: string): [name: string, password: string | undefined] {
   const [, name = '', password] = /^([^:]*)(?::(.*))?$/s.exec(text) ?? []
   const complaint = whyNoUser(name, password)
   if (complaint !== undefined)
-    throw new UsageError(`--user wants NAME or NAME:PASSWORD; ${complaint}.`)
+    throw new UsageError(`--user expects NAME or NAME:PASSWORD; ${complaint}.`)
   return [name, password]
 }
 
-/** The authority outlives a restart, so that clients go on trusting. */
+/** Loads the CA of an earlier run, so that clients still trust the nodes after a restart. */
 async function keptAuthority(path: string): Promise<TlsIdentity | undefined> {
-  const remedy = 'Remove it, and a new authority is made.'
+  const remedy = 'Delete it to generate a new CA.'
   const pem = await readFile(path, 'utf8').catch((error: unknown) => {
     if (isNotFound(error)) return undefined
-    throw systemError(error, `cannot read ${path}`, 'Choose another folder with --data.')
+    throw systemError(error, `cannot read ${path}`, 'Choose another directory with --data.')
   })
   if (pem === undefined) return undefined
   try {
@@ -176,7 +182,9 @@ async function keptAuthority(path: string): Promise<TlsIdentity | undefined> {
       }
     }
   } catch {
-    throw new CommandError(`${path} is damaged. ${remedy}`)
+    throw new CommandError(`${path} is corrupt. ${remedy}`)
   }
-  throw new CommandError(`${path} has expired, or is no authority with its key. ${remedy}`)
+  throw new CommandError(
+    `${path} has expired, or is not a CA certificate with its private key. ${remedy}`,
+  )
 }

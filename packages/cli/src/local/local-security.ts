@@ -14,9 +14,12 @@ const HOSTS = ['localhost', '127.0.0.1', '::1']
 
 export interface LocalSecurityOptions {
   readonly tls: boolean | 'mutual'
-  /** What clients are given; the listener offers all three. Users without certificates need SASL anyway. */
+  /**
+   * The mechanism in the client settings; the listener offers all three. SASL is always on for users without
+   * certificates.
+   */
   readonly sasl: boolean | PasswordMechanism
-  /** Passwords by name; a missing one is made up. Without users there is `admin`. */
+  /** Passwords by user name; a missing password is generated. If the map is empty, the only user is `admin`. */
   readonly users: ReadonlyMap<string, string | undefined>
   /** Turns the authorizer on, with the first user as super user. */
   readonly acls: boolean
@@ -26,7 +29,7 @@ export interface LocalSecurityOptions {
 
 interface NodePorts {
   readonly host: string
-  /** For clients. */
+  /** The client listener's port. */
   readonly port: number
   readonly plainPort: number
   readonly controllerPort: number
@@ -36,24 +39,27 @@ export function localAuthority(validity: Validity): TlsIdentity {
   return createAuthority({ subject: { CN: 'Samsa local CA' }, ...validity })
 }
 
-/** A name becomes part of a file's name, a certificate's subject and a JAAS option. The text repeats neither. */
+/**
+ * Returns why a user name or password is invalid, without quoting either. The name is restricted because it becomes
+ * part of a file name, a certificate subject and a JAAS option.
+ */
 export function whyNoUser(name: unknown, password: unknown): string | undefined {
   if (typeof name !== 'string' || !/^[a-z][\w.-]{0,63}$/i.test(name) || name === 'ANONYMOUS') {
-    return 'a name begins with a letter, has up to 64 letters, digits, dots, dashes and underscores, and is not ANONYMOUS'
+    return 'a user name must start with a letter, have at most 64 letters, digits, dots, dashes and underscores, and not be ANONYMOUS'
   }
   if (password === undefined || (typeof password === 'string' && /^\P{Cc}+$/u.test(password)))
     return undefined
-  return 'a password is one line of text, not empty'
+  return 'a password must be one non-empty line of text'
 }
 
 /**
- * Certificates, users and properties for the nodes of `samsa dev` and `startKafka`. It lets clients practise and
- * protects no data: nodes talk to each other in plain text, on other ports of loopback.
+ * Certificates, users and properties for the nodes of `samsa dev` and `startKafka`. This is for testing clients and
+ * does not protect data: the nodes connect to each other in plaintext, on other loopback ports.
  */
 export class LocalSecurity {
-  /** Also the name of the clients' listener. */
+  /** The clients' security protocol, which is also the name of their listener. */
   readonly protocol: Credentials['protocol']
-  /** By user, in the order given. */
+  /** Credentials by user name, in the order given. */
   readonly clients: ReadonlyMap<string, Credentials>
   readonly #properties: Readonly<Record<string, string>>
 
@@ -63,7 +69,7 @@ export class LocalSecurity {
     const protocol = `${hasSasl ? 'SASL_' : ''}${tls ? 'SSL' : 'PLAINTEXT'}` as const
     const names = users.size > 0 ? [...users.keys()] : ['admin']
     const ca = tls ? authority.chain[0] : undefined
-    // Derived from the authority, so that a password lasts as long as that is kept.
+    // Generated passwords derive from the CA's key, so they stay the same as long as the CA is kept.
     const passwordOf = (name: string): string =>
       users.get(name) ?? createHmac('sha256', authority.key).update(name).digest('hex').slice(0, 24)
     const credentialsOf = (name: string): Credentials => ({
@@ -103,13 +109,13 @@ export class LocalSecurity {
       }),
       ...(acls && {
         'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-        // The nodes themselves are anonymous; no client of the secured listener is.
+        // The nodes connect as ANONYMOUS. Clients of the secured listener never do.
         'super.users': `User:ANONYMOUS;User:${names[0]}`,
       }),
     }
   }
 
-  /** Why these properties cannot be laid over the node's; undefined where they can. */
+  /** Returns why these overrides conflict with the generated properties, or undefined if they do not. */
   conflictWith(overrides: readonly string[]): string | undefined {
     const valueOf = (key: string): string | undefined =>
       overrides.findLast((each) => each.split('=')[0]?.trim() === key)
@@ -120,12 +126,12 @@ export class LocalSecurity {
       'super.users' in this.#properties &&
       valueOf('super.users')?.includes('User:ANONYMOUS') === false
     ) {
-      return 'super.users has to include User:ANONYMOUS, which the nodes themselves are'
+      return 'super.users must include User:ANONYMOUS, the principal that the nodes use'
     }
     return undefined
   }
 
-  /** Lines to put behind the `server.properties` of a node without security. */
+  /** Lines to append to the `server.properties` of an unsecured node. */
   nodeProperties({ controllerPort, host, plainPort, port }: NodePorts): string {
     const { protocol } = this
     return propertiesText({

@@ -5,7 +5,10 @@ import { counted } from '../frame/text.ts'
 import { readPlacement } from './read-placement.ts'
 import { newReplicas } from './throttle-changes.ts'
 
-/** The controller lists a move no more whether it has ended or was cancelled. Throws `CommandError` for the latter. */
+/**
+ * Waits until the metadata shows the new replicas. The controller stops listing a reassignment whether it completed
+ * or was cancelled; this throws `CommandError` if it was cancelled.
+ */
 export function awaitArrival(
   admin: Admin,
   moves: readonly PlannedMove[],
@@ -15,13 +18,13 @@ export function awaitArrival(
     const { assignments } = await readPlacement(admin)
     const places = new Map(assignments.map((it) => [partitionNameOf(it), it.replicas]))
     const astray = moves.filter((move) =>
-      // A topic that was deleted meanwhile is no failure.
+      // A topic that was deleted in the meantime is not a failure.
       newReplicas(move).some((id) => places.get(partitionNameOf(move))?.includes(id) === false),
     )
     if (astray.length === 0) return undefined
     return (
-      `the moves of ${counted(astray.length, 'partition')}, such as ${partitionNameOf(astray[0]!)}, were cancelled or changed ` +
-      'by another client. The same command moves the rest.'
+      `the reassignment of ${counted(astray.length, 'partition')}, such as ${partitionNameOf(astray[0]!)}, ` +
+      'was cancelled or changed by another client. Run the same command again to continue.'
     )
   })
 }

@@ -7,13 +7,13 @@ import { counted, sizeText } from '../frame/text.ts'
 import { replicaSizes } from './read-placement.ts'
 import { newReplicas, takenBack, throttleChanges } from './throttle-changes.ts'
 
-/** Moving partitions have more replicas than they need, and Ctrl-C loses what they have copied. */
+/** Limits concurrent reassignments: each one adds temporary replicas, and Ctrl-C discards the data copied so far. */
 const MOVES_AT_ONCE_MAX = 100
 const LOOK_MS = 100
 const PROGRESS_MS = 5000
 
 export interface SizedMove extends PlannedMove {
-  /** Of one replica, when the plan was made. */
+  /** Size of one replica at planning time. */
   readonly sizeBytes: number
 }
 
@@ -21,7 +21,7 @@ export interface MoverOptions {
   readonly admin: Admin
   readonly terminal: Terminal
   readonly failures: Failures
-  /** Those that run. */
+  /** IDs of the online brokers. */
   readonly brokerIds: readonly number[]
   readonly bytesPerSecond: number | undefined
 }
@@ -29,7 +29,7 @@ export interface MoverOptions {
 export const bytesToCopy = (moves: readonly SizedMove[]): number =>
   moves.reduce((sum, move) => sum + move.sizeBytes * newReplicas(move).length, 0)
 
-/** Carries a plan out, some partitions at a time. Ctrl-C takes back those that are under way. */
+/** Executes a reassignment plan in batches. Ctrl-C cancels the reassignments in progress. */
 export class Mover {
   readonly #options: MoverOptions
   readonly #planned: readonly SizedMove[]
@@ -45,7 +45,7 @@ export class Mover {
     this.#toldAtMs = performance.now()
   }
 
-  /** Resolves with the moves that have ended; `failures` has why others have not. */
+  /** Resolves with the reassignments that finished. Failures of the others are added to `failures`. */
   async run(): Promise<readonly SizedMove[]> {
     const { terminal, failures } = this.#options
     const unwatch = terminal.onStop(() => void (this.#isInterrupted = true))
@@ -57,7 +57,7 @@ export class Mover {
     } finally {
       unwatch()
     }
-    if (this.#isInterrupted) failures.add('interrupted. The same command moves the rest.')
+    if (this.#isInterrupted) failures.add('interrupted. Run the same command again to continue.')
     return this.#ended
   }
 
@@ -73,7 +73,10 @@ export class Mover {
     }
   }
 
-  /** A topic that was deleted meanwhile is no failure. */
+  /**
+   * Applies throttle configs and returns whether all succeeded. A topic that was deleted in the meantime is not a
+   * failure.
+   */
   async #configure(what: string, changes: readonly ConfigChange[]): Promise<boolean> {
     const { admin, failures } = this.#options
     const outcomes = await admin.alterConfigs(changes)
@@ -86,23 +89,25 @@ export class Mover {
 
   async #move(moves: readonly SizedMove[]): Promise<void> {
     const { admin, failures } = this.#options
-    // A broker that lags may have described a move that has ended, with old and new replicas as one list.
+    // Guards against stale metadata: a lagging broker may list the old and new replicas of a finished reassignment
+    // together.
     const options = { allowsReplicationFactorChange: false }
     const outcomes = await admin.alterPartitionReassignments(moves, options)
     const begun = moves.filter((move, index) => {
       const outcome = outcomes[index]!
       return (
-        !isOfUnknownTopic(outcome) && failures.take(`cannot move ${partitionNameOf(move)}`, outcome)
+        !isOfUnknownTopic(outcome) &&
+        failures.take(`cannot reassign ${partitionNameOf(move)}`, outcome)
       )
     })
     const unfinished = await this.#waitFor(begun)
     if (unfinished.length > 0) await this.#cancel(unfinished)
     const ended = begun.filter((move) => !unfinished.includes(move))
-    // Where this fails the controller does it within `leader.imbalance.check.interval.seconds`.
+    // If this election fails, the controller runs it within `leader.imbalance.check.interval.seconds`.
     if (ended.length > 0) await admin.electPreferredLeaders(ended)
   }
 
-  /** Resolves with those that Ctrl-C has left unfinished. */
+  /** Waits for the reassignments to finish. Resolves with those still in progress at Ctrl-C. */
   async #waitFor(begun: readonly SizedMove[]): Promise<readonly SizedMove[]> {
     let moving = begun
     while (moving.length > 0) {
@@ -122,7 +127,7 @@ export class Mover {
     const cancels = moves.map(({ topic, partition }) => ({ topic, partition, replicas: null }))
     for (const [index, outcome] of (await admin.alterPartitionReassignments(cancels)).entries()) {
       if (isRefusedWith('NO_REASSIGNMENT_IN_PROGRESS', outcome)) continue
-      failures.take(`cannot take back the move of ${partitionNameOf(moves[index]!)}`, outcome)
+      failures.take(`cannot cancel the reassignment of ${partitionNameOf(moves[index]!)}`, outcome)
     }
   }
 

@@ -8,7 +8,7 @@ import type { SizedMove } from './mover.ts'
 import { type ReadPlacement, readPlacement, replicaSizes } from './read-placement.ts'
 import { newReplicas } from './throttle-changes.ts'
 
-/** One of the two is empty. */
+/** Brokers to empty or to fill. One of the two lists is always empty. */
 export interface BrokerChange {
   readonly leaving: readonly number[]
   readonly joining: readonly number[]
@@ -16,13 +16,13 @@ export interface BrokerChange {
 
 export interface Round {
   readonly moves: readonly SizedMove[]
-  /** The brokers that run. */
+  /** IDs of the online brokers. */
   readonly brokerIds: readonly number[]
 }
 
 /**
- * What is left to move, but for the partitions named in `moved`, which a broker that lags may still show in their
- * old place. Throws `CommandError` where the change cannot be completed.
+ * Plans the remaining reassignments. Skips the partitions in `moved`, for which a lagging broker may still report
+ * the old replicas. Throws `CommandError` if the change cannot be completed.
  */
 export async function planRound(
   admin: Admin,
@@ -34,7 +34,8 @@ export async function planRound(
   let placement!: ReadPlacement
   await lookUntil(METADATA_LAG_MS_MAX, async () => {
     placement = await readPlacement(admin)
-    // A broker that is not registered is known by its replicas alone, and by none once they have moved.
+    // Validate only in the first round: an unregistered broker is known only by its replicas, which later rounds
+    // have moved.
     return moved.size === 0 ? complaintAbout(change, placement) : undefined
   })
   const { leaving, joining } = change
@@ -57,7 +58,7 @@ export async function planRound(
     ([name, move]) => {
       if (moved.has(name)) return []
       if (!placement.leaderless.has(name)) return [move]
-      failures.add(`cannot move ${name}: it has no leader to copy from; samsa status says why.`)
+      failures.add(`cannot reassign ${name}: it has no leader to copy from; see samsa status.`)
       return []
     },
   )
@@ -82,8 +83,8 @@ function complaintAbout(
   const away = joining.find((id) => !running.includes(id))
   if (unknown === undefined && away === undefined) return undefined
   const complaint =
-    unknown === undefined ? `broker ${away} does not run` : `there is no broker ${unknown}`
-  return `${complaint}. Brokers that run: ${running.join(', ')}.`
+    unknown === undefined ? `broker ${away} is offline` : `broker ${unknown} does not exist`
+  return `${complaint}. Online brokers: ${running.join(', ')}.`
 }
 
 function runningOf({ brokers }: ReadPlacement): readonly number[] {

@@ -1,9 +1,9 @@
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { Admin, Assignment, BrokerDescription, PlannedMove } from '@samsa/client'
 
-/** Where the partitions of a cluster are, or will be once the moves under way have ended. */
+/** The cluster's replica assignments as they will be once the reassignments in progress have finished. */
 export interface ReadPlacement {
-  /** All that are registered, fenced ones too. */
+  /** All registered brokers, including fenced ones. */
   readonly brokers: readonly BrokerDescription[]
   readonly assignments: readonly Assignment[]
   readonly underWay: readonly PlannedMove[]
@@ -31,7 +31,10 @@ export async function readPlacement(admin: Admin): Promise<ReadPlacement> {
   return { brokers, assignments, underWay, leaderless }
 }
 
-/** Bytes of each partition's replicas by broker, as far as the brokers that are asked answer. */
+/**
+ * Fetches replica sizes from the given brokers and returns a look-up function, which gives 0 if a broker did not
+ * respond.
+ */
 export async function replicaSizes(
   admin: Admin,
   brokerIds: readonly number[],

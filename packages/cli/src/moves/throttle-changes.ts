@@ -7,7 +7,10 @@ const FOLLOWERS = 'follower.replication.throttled.replicas'
 export const newReplicas = ({ replicas, from }: PlannedMove): readonly number[] =>
   replicas.filter((id) => !from.includes(id))
 
-/** The configs that throttle these moves (KIP-73): any old replica may lead, and the new ones follow. */
+/**
+ * The configs that throttle these reassignments (KIP-73): any old replica may be the leader, and the new ones are
+ * followers.
+ */
 export function throttleChanges(
   moves: readonly PlannedMove[],
   brokerIds: readonly number[],

@@ -8,7 +8,7 @@ const named: Readonly<Record<string, string>> = {
   '\\': '\\',
 }
 
-/** Text as people type it in a shell, `\n`, `\x1f`, as bytes. Throws `UsageError` for other escapes. */
+/** Converts text with escapes such as `\n` and `\x1f` to bytes. Throws `UsageError` for an unknown escape. */
 export function unescaped(text: string, label: string): Uint8Array {
   const pieces: Buffer[] = []
   let plainFrom = 0
@@ -18,8 +18,8 @@ export function unescaped(text: string, label: string): Uint8Array {
     const letter = text[at + 1] ?? ''
     const meant = hex === undefined ? named[letter] : undefined
     if (hex === undefined && meant === undefined) {
-      const known = 'Known are \\n \\r \\t \\0 \\xNN and \\\\.'
-      throw new UsageError(`${label}: "\\${letter}" has no meaning. ${known}`)
+      const known = 'Valid escapes are \\n \\r \\t \\0 \\xNN and \\\\.'
+      throw new UsageError(`${label}: unknown escape "\\${letter}". ${known}`)
     }
     pieces.push(hex === undefined ? Buffer.from(meant!) : Buffer.from(hex, 'hex'))
     plainFrom = at + (hex === undefined ? 2 : 4)

@@ -7,16 +7,16 @@ import type { Stop } from './stop.ts'
 const UNKNOWN_TOPIC_OR_PARTITION = 3
 const WAIT_MS = 500
 
-/** A sentence, with the name that may have been meant. */
+/** The error message for an unknown topic, with the closest existing name as a hint. */
 export async function missingTopicText(admin: Admin, name: string): Promise<string> {
   const known = (await admin.listTopics()).map((topic) => topic.name)
   const near = nearestName(name, known)
-  return `there is no topic ${name}${near === undefined ? '.' : `; did you mean ${near}?`}`
+  return `topic ${name} does not exist${near === undefined ? '.' : `; did you mean ${near}?`}`
 }
 
 /**
- * The topics of these names. One that is not there is waited for where records are waited for as well, until
- * somebody stops it: undefined then.
+ * Describes the named topics. With `isWaiting`, waits for missing topics to be created, and returns undefined if
+ * the command is stopped first.
  */
 export async function findTopics(
   admin: Admin,

@@ -6,7 +6,7 @@ import { InputBuffer } from './input-buffer.ts'
 import type { CommonFields, ReadNull, RecordReader } from './readers.ts'
 import { RecordError } from './record-error.ts'
 
-/** Told before key or value: how many bytes it has, −1 for null. */
+/** Fields that give the length in bytes of the following key or value; -1 means null. */
 const lengthFields: Readonly<Partial<Record<Field, 'key' | 'value'>>> = {
   keyLength: 'key',
   valueLength: 'value',
@@ -14,12 +14,12 @@ const lengthFields: Readonly<Partial<Record<Field, 'key' | 'value'>>> = {
 }
 const BINARY_LENGTH_BYTES = 4
 
-/** What one record is read into. */
+/** A record that is still being parsed. */
 type Draft = { -readonly [Name in keyof ProducerRecord]: ProducerRecord[Name] }
 
 /**
- * Reads what `samsa consume -f` writes with the same format: a field ends where the text behind its token
- * begins, or after as many bytes as a length before it says.
+ * Parses what `samsa consume -f` writes with the same format. A field ends at the literal text after its token, or
+ * after the number of bytes given by a preceding length field.
  */
 export class FormatReader implements RecordReader {
   readonly #parts: readonly FormatPart[]
@@ -27,12 +27,12 @@ export class FormatReader implements RecordReader {
   readonly #common: CommonFields
   readonly #readNull: ReadNull
   readonly #input: InputBuffer
-  /** Gives way whenever it needs more bytes. */
+  /** The parser, as a generator that yields whenever it needs more bytes. */
   readonly #reading: Generator<void, void>
   #records: ProducerRecord[]
   #isEnd: boolean
 
-  /** Throws `UsageError` for a format that says too little to be read. */
+  /** Throws `UsageError` if the format cannot be parsed unambiguously. */
   constructor(
     parts: readonly FormatPart[],
     common: CommonFields,
@@ -72,7 +72,7 @@ export class FormatReader implements RecordReader {
         if (this.#isEnd) return
         yield
       }
-      // Only now: while it was read, other chunks came, each with a list of its own.
+      // Read `#records` only after parsing: chunks that arrive during `#readOne` each replace the list.
       const record = yield* this.#readOne()
       this.#records.push(record)
     }
@@ -108,13 +108,16 @@ export class FormatReader implements RecordReader {
 
   *#take(count: number): Generator<void, Uint8Array> {
     while (this.#input.length < count) {
-      if (this.#isEnd) throw new RecordError('the input ends within it')
+      if (this.#isEnd) throw new RecordError('the input ends in the middle of the record')
       yield
     }
     return this.#input.take(count)
   }
 
-  /** What is before the text, which is taken as well. The end of the input ends the last field, too. */
+  /**
+   * Consumes the input up to and including `text`, and returns the bytes before it. The last field also ends at the
+   * end of the input.
+   */
   *#until(text: Uint8Array | undefined, isLast: boolean): Generator<void, Uint8Array> {
     const input = this.#input
     let searched = 0
@@ -133,18 +136,18 @@ export class FormatReader implements RecordReader {
   }
 
   *#expect(text: Uint8Array): Generator<void, void> {
-    // The last line of a file often has no end.
+    // The last line of a file often has no terminator.
     if (this.#isEnd && this.#input.length === 0) return
     const found = yield* this.#take(text.length)
     if (Buffer.compare(found, text) !== 0) {
-      throw new RecordError(`${quoted(text)} is expected where ${quoted(found)} stands`)
+      throw new RecordError(`expected ${quoted(text)}, got ${quoted(found)}`)
     }
   }
 
   #set(draft: Draft, field: Field, encoding: Encoding, bytes: Uint8Array): void {
     switch (field) {
       case 'topic':
-        // The one that was asked for counts more.
+        // The topic on the command line takes precedence.
         if (draft.topic === '') draft.topic = Buffer.from(bytes).toString()
         return
       case 'partition':
@@ -167,28 +170,29 @@ export class FormatReader implements RecordReader {
       case 'keyLength':
       case 'valueLength':
       case 'valueLengthBinary':
-        // Where it was does not matter where it goes.
+        // These fields describe the source record and do not affect the produced one.
         return
     }
   }
 }
 
-/** Each field needs an end: text behind it, a length before it, or the end of the input. */
+/** Checks that every field has an end: literal text after it, a length before it, or the end of the input. */
 function ensureReadable(parts: readonly FormatPart[], label: string): void {
   const sized = new Set<Field>()
   for (const [index, part] of parts.entries()) {
-    if (part.kind === 'eachHeader') throw new UsageError(`${label}: %h{…} can only be written.`)
+    if (part.kind === 'eachHeader')
+      throw new UsageError(`${label}: %h{…} is supported only for output.`)
     if (part.kind === 'literal') continue
     const next = parts[index + 1]
     const hasEnd = next === undefined || next.kind === 'literal' || sized.has(part.field)
     if (!hasEnd && part.field !== 'valueLengthBinary') {
-      throw new UsageError(`${label}: text is missing between two tokens, to tell them apart.`)
+      throw new UsageError(`${label}: two adjacent tokens need a separator between them.`)
     }
     const target = lengthFields[part.field]
     if (target !== undefined) sized.add(target)
   }
   const hasValue = parts.some((part) => part.kind === 'field' && part.field === 'value')
-  if (!hasValue) throw new UsageError(`${label} lacks %v, the value.`)
+  if (!hasValue) throw new UsageError(`${label} must contain %v, the value.`)
 }
 
 function decoded(bytes: Uint8Array, encoding: Encoding): Uint8Array {
@@ -199,7 +203,7 @@ function decoded(bytes: Uint8Array, encoding: Encoding): Uint8Array {
 function wholeNumber(bytes: Uint8Array): number {
   const text = Buffer.from(bytes).toString()
   if (/^-?\d{1,15}$/.test(text)) return Number(text)
-  throw new RecordError(`a number is expected where ${quoted(bytes)} stands`)
+  throw new RecordError(`expected a number, got ${quoted(bytes)}`)
 }
 
 function timestampOf(text: string): number | bigint {
@@ -209,10 +213,10 @@ function timestampOf(text: string): number | bigint {
   }
   const parsed = timeMs(text)
   if (parsed !== undefined) return parsed
-  throw new RecordError(`a time is expected where "${text}" stands`)
+  throw new RecordError(`expected a timestamp, got "${text}"`)
 }
 
-/** `name=value,name=value`. */
+/** Parses headers in the form `name=value,name=value`. */
 function headersOf(bytes: Buffer): readonly ProducerHeader[] {
   if (bytes.length === 0) return []
   return bytes
@@ -220,7 +224,7 @@ function headersOf(bytes: Buffer): readonly ProducerHeader[] {
     .split(',')
     .map((header) => {
       const at = header.indexOf('=')
-      if (at < 0) throw new RecordError(`a header is name=value, not "${header}"`)
+      if (at < 0) throw new RecordError(`expected a header as name=value, got "${header}"`)
       return {
         key: Buffer.from(header.slice(0, at), 'latin1'),
         value: Buffer.from(header.slice(at + 1), 'latin1'),

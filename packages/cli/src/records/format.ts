@@ -1,7 +1,7 @@
 import { UsageError } from '../frame/usage-error.ts'
 import { unescaped } from './escapes.ts'
 
-/** What a token of a format stands for. */
+/** The record field that a format token refers to. */
 export type Field =
   | 'topic'
   | 'partition'
@@ -15,16 +15,16 @@ export type Field =
   | 'headers'
   | 'headersCount'
 
-/** How it is written, where braces behind the token say so. */
+/** A field's encoding, selected by braces after its token: `%k{hex}`. */
 export type Encoding = 'plain' | 'hex' | 'base64' | 'iso'
 
 export type FormatPart =
   | { readonly kind: 'literal'; readonly bytes: Uint8Array }
   | { readonly kind: 'field'; readonly field: Field; readonly encoding: Encoding }
-  /** Written once for each header: `key` and `value` are the header's. */
+  /** A format that is repeated for each header. Its `key` and `value` fields refer to the header. */
   | { readonly kind: 'eachHeader'; readonly parts: readonly FormatPart[] }
 
-/** As kcat has them; `%v`, `%V`, `%H` and `%d` are rpk's. */
+/** Format tokens, as in kcat. `%v`, `%V`, `%H` and `%d` come from rpk. */
 const fields: Readonly<Record<string, Field>> = {
   t: 'topic',
   p: 'partition',
@@ -48,13 +48,14 @@ const encodings: Readonly<Partial<Record<Field, readonly Encoding[]>>> = {
   timestamp: ['iso'],
 }
 
-/** Help for `-f`. */
+/** Help text for `-f`. */
 export const TOKENS: string =
-  '%t topic, %p partition, %o offset, %T timestamp in ms, %k key, %s or %v value, %h headers as n=v,n=v; ' +
-  '%K %S %H length of key and value, number of headers; %R length of the value in 4 bytes, big endian; %% a percent ' +
-  'sign; \\n \\r \\t \\0 \\xNN. %k{hex}, %v{base64}, %T{iso} and %h{%k=%v;} choose how.'
+  '%t topic, %p partition, %o offset, %T timestamp in ms, %k key, %s or %v value, %h headers as n=v,n=v, ' +
+  '%K key length, %S value length, %H number of headers, %R value length as 4 big-endian bytes, %% a ' +
+  'percent sign. Escapes: \\n \\r \\t \\0 \\xNN. Braces select an encoding: %k{hex}, %v{base64}, %T{iso}, ' +
+  '%h{%k=%v;}.'
 
-/** `text` as typed behind `-f`. Throws `UsageError`. */
+/** Parses the format string of `-f`. Throws `UsageError`. */
 export function parseFormat(text: string, label: string): readonly FormatPart[] {
   const parts: FormatPart[] = []
   let plain = ''
@@ -64,7 +65,7 @@ export function parseFormat(text: string, label: string): readonly FormatPart[] 
   }
   for (let at = 0; at < text.length; at++) {
     if (text[at] === '\\') {
-      // An escaped backslash must not escape what follows it.
+      // Copy both characters, so that an escaped backslash does not escape the next character.
       plain += text.slice(at, at + 2)
       at++
     } else if (text[at] !== '%') plain += text[at]
@@ -74,7 +75,8 @@ export function parseFormat(text: string, label: string): readonly FormatPart[] 
     } else {
       endLiteral()
       const letter = text[at + 1] ?? ''
-      if (letter === '') throw new UsageError(`${label} ends in a single %: a percent sign is %%.`)
+      if (letter === '')
+        throw new UsageError(`${label} ends with a single %: write %% for a percent sign.`)
       const braces = bracesAt(text, at + 2, label)
       parts.push(fieldPart(letter, braces, label))
       at += 1 + (braces === undefined ? 0 : braces.length + 2)
@@ -90,15 +92,15 @@ function fieldPart(letter: string, braces: string | undefined, label: string): F
     const known = Object.keys(fields)
       .map((name) => `%${name}`)
       .join(' ')
-    throw new UsageError(`${label}: there is no %${letter}. Known are ${known} and %%.`)
+    throw new UsageError(`${label}: unknown token %${letter}. Valid tokens are ${known} and %%.`)
   }
   if (braces === undefined) return { kind: 'field', field, encoding: 'plain' }
   if (field === 'headers') return { kind: 'eachHeader', parts: headerParts(braces, label) }
   const encoding = encodings[field]?.find((name) => name === braces)
   if (encoding !== undefined) return { kind: 'field', field, encoding }
   const allowed = encodings[field]?.map((name) => `%${letter}{${name}}`).join(' and ')
-  const hint = allowed === undefined ? 'takes no braces' : `can be ${allowed}`
-  throw new UsageError(`${label}: %${letter}{${braces}} is not known, %${letter} ${hint}.`)
+  const hint = allowed === undefined ? 'takes no braces' : `supports ${allowed}`
+  throw new UsageError(`${label}: unknown encoding %${letter}{${braces}}; %${letter} ${hint}.`)
 }
 
 function headerParts(text: string, label: string): readonly FormatPart[] {
@@ -107,10 +109,10 @@ function headerParts(text: string, label: string): readonly FormatPart[] {
     part.kind === 'literal' ||
     (part.kind === 'field' && ['key', 'value', 'keyLength', 'valueLength'].includes(part.field))
   if (parts.every(isOfHeader)) return parts
-  throw new UsageError(`${label}: %h{…} takes %k and %v of each header, and their lengths.`)
+  throw new UsageError(`${label}: %h{…} supports only a header's %k and %v and their lengths.`)
 }
 
-/** What is between braces that begin there, which may hold braces themselves; undefined where none do. */
+/** Returns the text inside the braces that open at `start`, which may be nested; undefined if none opens there. */
 function bracesAt(text: string, start: number, label: string): string | undefined {
   if (text[start] !== '{') return undefined
   let depth = 0
@@ -118,5 +120,5 @@ function bracesAt(text: string, start: number, label: string): string | undefine
     if (text[at] === '{') depth++
     if (text[at] === '}' && --depth === 0) return text.slice(start + 1, at)
   }
-  throw new UsageError(`${label}: a } is missing behind "${text.slice(start)}".`)
+  throw new UsageError(`${label}: missing } after "${text.slice(start)}".`)
 }

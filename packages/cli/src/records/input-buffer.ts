@@ -1,14 +1,14 @@
 import { RecordError } from './record-error.ts'
 
 const FIRST_BYTES = 131_072
-/** What a broker takes in one request (`socket.request.max.bytes`): no record can be longer. */
+/** The default `socket.request.max.bytes` of a broker. No record can be larger. */
 export const RECORD_BYTES_MAX = 104_857_600
 
 export function tooLong(): RecordError {
-  return new RecordError(`it is longer than the ${RECORD_BYTES_MAX} bytes that brokers take`)
+  return new RecordError(`larger than the brokers' request limit of ${RECORD_BYTES_MAX} bytes`)
 }
 
-/** Bytes that have come and belong to no record yet. What is taken are views, which stay as they are. */
+/** Buffers input bytes that are not part of a record yet. `take` returns views whose contents are never overwritten. */
 export class InputBuffer {
   #bytes: Buffer
   #start: number
@@ -24,13 +24,13 @@ export class InputBuffer {
     return this.#end - this.#start
   }
 
-  /** Throws `RecordError` when more gathers than any record may have. */
+  /** Throws `RecordError` if the buffered bytes exceed the maximum record size. */
   append(chunk: Uint8Array): void {
     if (this.length + chunk.length > RECORD_BYTES_MAX + FIRST_BYTES) {
       throw tooLong()
     }
     if (this.#end + chunk.length > this.#bytes.length) {
-      // The old memory belongs to those who hold views of it.
+      // Allocate new memory instead of compacting, because earlier views still point into the old buffer.
       const needed = Math.max(FIRST_BYTES, 2 * (this.length + chunk.length))
       const grown = Buffer.allocUnsafeSlow(needed)
       grown.set(this.#bytes.subarray(this.#start, this.#end))
@@ -42,13 +42,13 @@ export class InputBuffer {
     this.#end += chunk.length
   }
 
-  /** Where the piece begins, from `from` on; −1 where it is not, or not whole yet. */
+  /** The position of `piece` at or after `from`; -1 if it is absent or still incomplete. */
   indexOf(piece: Uint8Array, from: number = 0): number {
     const at = this.#bytes.subarray(0, this.#end).indexOf(piece, this.#start + from)
     return at < 0 ? -1 : at - this.#start
   }
 
-  /** The next `count` bytes, which have to be there. */
+  /** Consumes the next `count` bytes, which must be available. */
   take(count: number): Uint8Array {
     const taken = this.#bytes.subarray(this.#start, this.#start + count)
     this.#start += count

@@ -7,16 +7,16 @@ import { RECORD_BYTES_MAX, tooLong } from './input-buffer.ts'
 import type { CommonFields, RecordReader } from './readers.ts'
 import { RecordError } from './record-error.ts'
 
-/** Records that came together. */
+/** Records parsed from one chunk of input. */
 export interface RecordBatch {
   readonly records: readonly ProducerRecord[]
-  /** What people find the record at that place of the batch by. */
+  /** A label for the record at this index in error messages, such as `line 3`. */
   nameOf(index: number): string
-  /** The input ends behind them, since what follows is no record. */
+  /** Set if invalid input follows these records. No more batches come after it. */
   readonly error?: CommandError
 }
 
-/** The records of an input that a reader understands; `where` is put before their names. */
+/** Parses an input stream with `reader`. `where` is a prefix for the record labels in error messages. */
 export async function* recordsOf(
   chunks: AsyncIterable<Uint8Array>,
   reader: RecordReader,
@@ -46,10 +46,10 @@ export async function* recordsOf(
 }
 
 function noRecord(name: string, error: RecordError): CommandError {
-  return new CommandError(`${name} is no record: ${error.message}.`, { cause: error })
+  return new CommandError(`${name}: ${error.message}.`, { cause: error })
 }
 
-/** Each file as one value. */
+/** Yields one record per file, with the file's contents as its value. */
 export async function* filesAsValues(
   paths: readonly string[],
   common: CommonFields,
@@ -65,7 +65,7 @@ export async function* filesAsValues(
   }
 }
 
-/** What is in files, one after another. */
+/** Parses records from each file in turn. */
 export async function* recordsInFiles(
   paths: readonly string[],
   newReader: () => RecordReader,
@@ -82,7 +82,7 @@ export async function* recordsInFiles(
 
 function unreadable(path: string): (error: unknown) => never {
   return (error) => {
-    const message = `cannot read ${path}: ${reasonOf(error, 'there is no such file')}.`
+    const message = `cannot read ${path}: ${reasonOf(error, 'no such file')}.`
     throw new CommandError(message, { cause: error })
   }
 }

@@ -5,21 +5,21 @@ import { list, nullable, number, object, type Shape, string } from '../frame/sha
 import type { OutputBuffer } from './output-buffer.ts'
 import { RecordError } from './record-error.ts'
 
-const bytesAbout = 'as text, or {"base64": "…"} where its bytes are no UTF-8'
+const bytesAbout = 'as text, or {"base64": "…"} if it is not valid UTF-8'
 
-/** What `samsa consume -o json` prints for each record, and `samsa produce -f json` reads. */
-export const recordShape: Shape<unknown> = object('One record; each is a line of its own.', {
-  topic: string('Where it is.', 'orders'),
-  partition: number('Where it is.', 0),
-  offset: number('Its place in the partition.', 42),
-  timestamp: number('Milliseconds since 1970; −1 for none.', 1_780_000_000_000),
-  key: nullable(string(`Its key ${bytesAbout}; null for none.`, 'customer-7')),
-  value: nullable(string(`Its value ${bytesAbout}; null is a tombstone.`, '{"total":12}')),
+/** The JSON that `samsa consume -o json` prints for each record and `samsa produce -f json` reads. */
+export const recordShape: Shape<unknown> = object('one line per record', {
+  topic: string('', 'orders'),
+  partition: number('', 0),
+  offset: number('', 42),
+  timestamp: number('milliseconds since 1970; -1 if the record has none', 1_780_000_000_000),
+  key: nullable(string(`the key ${bytesAbout}; null if there is none`, 'customer-7')),
+  value: nullable(string(`the value ${bytesAbout}; null for a tombstone`, '{"total":12}')),
   headers: list(
-    'In their order.',
-    object('A header.', {
-      key: string(`Its name ${bytesAbout}.`, 'trace'),
-      value: nullable(string(`Its value ${bytesAbout}.`, '8f3a')),
+    'in record order',
+    object('', {
+      key: string(`the name ${bytesAbout}`, 'trace'),
+      value: nullable(string(`the value ${bytesAbout}`, '8f3a')),
     }),
   ),
 })
@@ -34,7 +34,7 @@ export function writeJson(record: ConsumedRecord, output: Pick<OutputBuffer, 'te
   output.text(`${bytesText(value)},"headers":[${told.join(',')}]}\n`)
 }
 
-/** For a terminal: JSON itself leaves DEL and the C1 controls as they are. */
+/** `writeJson` for a terminal: also escapes DEL and the C1 control characters, which JSON leaves as they are. */
 export function writeJsonEscaped(record: ConsumedRecord, output: OutputBuffer): void {
   writeJson(record, { text: (text) => output.text(escapeControls(text)) })
 }
@@ -46,21 +46,21 @@ function bytesText(bytes: Uint8Array | null): string {
   return `{"base64":"${buffer.toString('base64')}"}`
 }
 
-/** More digits than a number holds exactly, where a timestamp stands. */
+/** Matches a timestamp with more digits than a double holds exactly. */
 const longTimestamp = /"timestamp"\s*:\s*-?\d{16}/
 
 /**
- * A record as `writeJson` writes it. Only the value has to be there; its offset is of no use any more.
- * Throws `RecordError`.
+ * Parses a record as `writeJson` writes it. Only the value is required, and the offset is ignored. Throws
+ * `RecordError`.
  */
 export function parseJsonRecord(line: Uint8Array): Partial<ProducerRecord> {
   const buffer = Buffer.from(line.buffer, line.byteOffset, line.byteLength)
-  if (!isUtf8(buffer)) throw new RecordError('it is no UTF-8, which JSON is')
-  // Editors on Windows begin a file with a byte order mark.
+  if (!isUtf8(buffer)) throw new RecordError('invalid JSON: not UTF-8')
+  // Windows editors may start a file with a byte order mark.
   const text = buffer.toString().replace(/^\uFEFF/, '')
   const fields = objectOf(text)
   for (const name of Object.keys(fields)) {
-    if (!knownFields.has(name)) throw new RecordError(`there is no field "${name}" in a record`)
+    if (!knownFields.has(name)) throw new RecordError(`unknown field "${name}"`)
   }
   const { topic, partition, timestamp } = fields
   const isSerializing =
@@ -70,7 +70,7 @@ export function parseJsonRecord(line: Uint8Array): Partial<ProducerRecord> {
     ? (JSON.parse(text, keepDigits) as typeof fields)
     : fields
   if (value === undefined)
-    throw new RecordError('the field "value" is missing; null is a tombstone')
+    throw new RecordError('the field "value" is missing; use null for a tombstone')
   return {
     ...(topic === undefined ? {} : { topic: textOf(topic, 'topic') }),
     ...(partition === undefined ? {} : { partition: integerOf(partition, 'partition') }),
@@ -97,24 +97,27 @@ function objectOf(text: string): Readonly<Record<string, unknown>> {
     parsed = longTimestamp.test(text) ? JSON.parse(text, exactly) : JSON.parse(text)
   } catch (error) {
     if (/^\s*[[{]\s*$/.test(text)) {
-      throw new RecordError('it is the first of several of one JSON; jq -c prints each on one line')
+      throw new RecordError('JSON spans several lines; use jq -c to print one object per line')
     }
-    throw new RecordError(`it is no JSON: ${(error as Error).message}`)
+    throw new RecordError(`invalid JSON: ${(error as Error).message}`)
   }
   if (typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed)) {
     return parsed as Record<string, unknown>
   }
-  throw new RecordError('it is no JSON object such as {"key":"k","value":"v"}')
+  throw new RecordError('expected a JSON object such as {"key":"k","value":"v"}')
 }
 
-/** `JSON.parse` gives the text of a number along. */
+/** A `JSON.parse` reviver that reads a large timestamp as a bigint from its source text. */
 function exactly(name: string, value: unknown, context?: { readonly source?: string }): unknown {
   const isInexact =
     name === 'timestamp' && typeof value === 'number' && !Number.isSafeInteger(value)
   return isInexact && /^-?\d+$/.test(context?.source ?? '') ? BigInt(context!.source!) : value
 }
 
-/** A key or value that is JSON other than text, null and `{"base64": "…"}` is written as compact JSON. */
+/**
+ * Whether a key or value is JSON other than a string, null or `{"base64": "…"}`. Such a value is sent as compact
+ * JSON.
+ */
 function needsSerializing(value: unknown): boolean {
   return value !== undefined && value !== null && typeof value !== 'string' && !isBase64(value)
 }
@@ -131,7 +134,7 @@ function isBase64(value: unknown): value is { readonly base64: string } {
   return typeof value.base64 === 'string' && Object.keys(value).length === 1
 }
 
-/** Numbers keep their digits: a double would round a 64-bit id. */
+/** A `JSON.parse` reviver that preserves the digits of numbers, because a double would round a 64-bit ID. */
 function keepDigits(
   _name: string,
   value: unknown,
@@ -143,12 +146,12 @@ function keepDigits(
 
 function textOf(value: unknown, name: string): string {
   if (typeof value === 'string') return value
-  throw new RecordError(`"${name}" is no text`)
+  throw new RecordError(`"${name}" must be a string`)
 }
 
 function integerOf(value: unknown, name: string): number {
   if (Number.isSafeInteger(value)) return value as number
-  throw new RecordError(`"${name}" is no whole number`)
+  throw new RecordError(`"${name}" must be an integer`)
 }
 
 function timestampOf(value: unknown): number | bigint {
@@ -159,20 +162,22 @@ function bytesOf(value: unknown, name: string): Uint8Array | null {
   if (value === null) return null
   if (typeof value === 'string') {
     if (value.isWellFormed()) return Buffer.from(value)
-    throw new RecordError(`"${name}" holds half a character; bytes go as {"base64": "…"}`)
+    throw new RecordError(
+      `"${name}" contains an unpaired surrogate; write binary data as {"base64": "…"}`,
+    )
   }
   if (!isBase64(value)) return Buffer.from(JSON.stringify(value))
   const { base64 } = value
   const bytes = Buffer.from(base64, 'base64')
   if (bytes.toString('base64').replace(/=+$/, '') === base64.replace(/=+$/, '')) return bytes
-  throw new RecordError(`the base64 of "${name}" is damaged`)
+  throw new RecordError(`"${name}" has invalid base64`)
 }
 
 function headersOf(value: unknown): readonly ProducerHeader[] {
-  if (!Array.isArray(value)) throw new RecordError('"headers" is no list')
+  if (!Array.isArray(value)) throw new RecordError('"headers" must be an array')
   return value.map((header: unknown) => {
     if (typeof header !== 'object' || header === null || !('key' in header)) {
-      throw new RecordError('a header is no object with "key" and "value"')
+      throw new RecordError('a header must be an object with "key" and "value"')
     }
     const key = bytesOf(header.key, 'key')
     if (key === null) throw new RecordError('a header has no key')

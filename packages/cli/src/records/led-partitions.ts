@@ -2,19 +2,19 @@ import { partitionName, type TopicPartition } from '@samsa/base'
 import type { Admin, TopicDescription } from '@samsa/client'
 import { CommandError } from '../command-error.ts'
 
-/** An election takes less. */
+/** How long to wait for a leader. An election normally takes less. */
 const ELECTION_MS = 3000
 const LOOK_MS = 500
 
-/** Partitions that can be read, and the names of those that cannot, since they have no leader. */
+/** The partitions that have a leader, and the names of those that do not. */
 export interface LedPartitions {
   readonly led: readonly TopicPartition[]
   readonly leaderless: readonly string[]
 }
 
 /**
- * Tells partitions whose disk or broker is away from the others. Where none has a leader all are taken for led: a
- * node may be about to start.
+ * Separates partitions with a leader from offline ones. If none has a leader, all are treated as readable, because
+ * a node may be about to start.
  */
 export async function ledPartitions(
   admin: Admin,
@@ -39,10 +39,10 @@ export async function ledPartitions(
   }
 }
 
-/** Throws where something was not read. */
+/** Throws `CommandError` if any partition was skipped because it had no leader. */
 export function ensureAllRead(leaderless: readonly string[]): void {
   if (leaderless.length === 0) return
   const [first = ''] = leaderless
   const others = leaderless.length === 1 ? 'was' : `and ${leaderless.length - 1} more were`
-  throw new CommandError(`${first} ${others} not read, without a leader: samsa status says more.`)
+  throw new CommandError(`${first} ${others} not read (no leader): see samsa status.`)
 }

@@ -1,8 +1,8 @@
 const FIRST_BYTES = 65_536
-/** Longer pieces are copied faster by the system's own means. */
+/** Above this length a native copy is faster than a loop. */
 const SHORT_BYTES = 24
 
-/** Gathers what is printed, so that a record does not cost a system call. */
+/** Buffers output, to avoid one system call per record. */
 export class OutputBuffer {
   #bytes: Buffer
   #length: number
@@ -26,19 +26,19 @@ export class OutputBuffer {
     this.#length = at + length
   }
 
-  /** As UTF-8. */
+  /** Appends text as UTF-8. */
   text(text: string): void {
     this.#reserve(text.length * 3)
     this.#length += this.#bytes.write(text, this.#length)
   }
 
-  /** Big endian. */
+  /** Appends a big-endian 32-bit integer. */
   int32(value: number): void {
     this.#reserve(4)
     this.#length = this.#bytes.writeInt32BE(value, this.#length)
   }
 
-  /** What was gathered, in memory that is not used again. */
+  /** Returns the buffered bytes and starts a new buffer, so that the result is never overwritten. */
   take(): Uint8Array {
     const taken = this.#bytes.subarray(0, this.#length)
     this.#bytes = Buffer.allocUnsafeSlow(FIRST_BYTES)

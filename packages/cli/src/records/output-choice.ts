@@ -2,7 +2,7 @@ import type { Option } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 import { type Place, placeOf, PLACES } from './place.ts'
 
-/** What `-o` said; `from` and `until` as kcat means it. */
+/** The parsed values of `-o`: the output format, and kcat-style start and end positions. */
 export interface OutputChoice {
   readonly format: 'text' | 'json'
   readonly from: Place | undefined
@@ -10,14 +10,15 @@ export interface OutputChoice {
 }
 
 /**
- * `-o json`, as everywhere; but hands that know kcat type `-o beginning`, `-o -10`, `-o s@…`. None of these is
- * a format, so both are understood.
+ * The `-o` option of `samsa consume`. Besides `text` and `json` it accepts kcat's offsets (`-o beginning`,
+ * `-o -10`, `-o s@…`), which cannot be confused with a format.
  */
 export const outputChoice: Option<OutputChoice> = {
   kind: 'many',
   short: 'o',
   value: 'FORMAT',
-  about: 'text (default), or json, an object a line; takes where to begin, too, as kcat does',
+  about:
+    'text (default), or json for one object per line; also accepts a start position, as in kcat',
   completes: ['text', 'json'],
   elsewhere: ['json', 'J', 'output-format'],
   read(texts, label) {
@@ -34,7 +35,7 @@ function boundOf(text: string, label: string): Partial<OutputChoice> {
   const bound = /^([se])@/.exec(text)?.[1]
   const place = placeOf(bound === undefined ? text : text.slice(1), Date.now())
   if (place === undefined) {
-    throw new UsageError(`${label} wants text or json, or ${PLACES}; got "${text}".`)
+    throw new UsageError(`${label} expects text, json or a position (${PLACES}), got "${text}".`)
   }
   return bound === 'e' ? { until: place } : { from: place }
 }

@@ -1,7 +1,7 @@
 import type { Option, OptionLook } from '../frame/option.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
-/** Partitions by number: `0`, `0,2`, or the option several times. Empty where it is not given. */
+/** A repeatable option for partition numbers, such as `0` or `0,2`. Its value is empty if it is not given. */
 export function partitionList(look: OptionLook): Option<readonly number[]> {
   return {
     ...look,
@@ -11,7 +11,9 @@ export function partitionList(look: OptionLook): Option<readonly number[]> {
         texts.flatMap((text) =>
           text.split(',').map((number) => {
             if (/^\d{1,9}$/.test(number)) return Number(number)
-            throw new UsageError(`${label} wants partitions such as 0 or 0,2, got "${text}".`)
+            throw new UsageError(
+              `${label} expects partition numbers such as 0 or 0,2, got "${text}".`,
+            )
           }),
         ),
       ),

@@ -2,13 +2,13 @@ import { type Option, type OptionLook, type Read, valued } from '../frame/option
 import { momentMs } from '../frame/time.ts'
 import { UsageError } from '../frame/usage-error.ts'
 
-/** A place in each of the partitions that are read. */
+/** A start or end position that applies to each partition being read. */
 export type Place =
   | { readonly kind: 'beginning' | 'end' }
   | { readonly kind: 'offset'; readonly offset: number }
-  /** So many records before the end. */
+  /** `count` records before the end. */
   | { readonly kind: 'last'; readonly count: number }
-  /** The first record that is not older. */
+  /** The first record at or after the timestamp. */
   | { readonly kind: 'time'; readonly timestampMs: number | bigint }
 
 const names: Readonly<Record<string, Place['kind'] & ('beginning' | 'end')>> = {
@@ -20,9 +20,9 @@ const names: Readonly<Record<string, Place['kind'] & ('beginning' | 'end')>> = {
 }
 
 export const PLACES: string =
-  'beginning, end, an offset, -N (the last N of each partition), or a time such as 2026-05-01T09:30 or @-1h'
+  'beginning, end, an offset, -N for the last N records of each partition, or a time such as 2026-05-01T09:30 or @-1h'
 
-/** `beginning`, `42`, `-10`, `2026-05-01T09:30`, `@1780000000000`, `@-1h`; undefined for others. */
+/** Parses `beginning`, `42`, `-10`, `2026-05-01T09:30`, `@1780000000000` or `@-1h`. Returns undefined if invalid. */
 export function placeOf(text: string, nowMs: number): Place | undefined {
   const named = Object.hasOwn(names, text) ? names[text] : undefined
   if (named !== undefined) return { kind: named }
@@ -39,6 +39,6 @@ export function place<const Look extends OptionLook>(look: Look): Option<Read<Pl
   return valued(look, (text, label) => {
     const parsed = placeOf(text, Date.now())
     if (parsed !== undefined) return parsed
-    throw new UsageError(`${label} wants ${PLACES}; got "${text}".`)
+    throw new UsageError(`${label} expects ${PLACES}; got "${text}".`)
   })
 }

@@ -6,13 +6,16 @@ import type { Ends } from './reading.ts'
 import type { Stop } from './stop.ts'
 import type { RecordWriter } from './writers.ts'
 
-/** How long one look for records waits. */
+/** The timeout of one poll. */
 const POLL_MS = 1000
 const FLUSH_BYTES = 65_536
 const COMMIT_MS = 5000
-/** Then somebody hears why nothing comes. */
+/** After this many polls without an assignment, the user is notified that the group is still rebalancing. */
 const UNSETTLED_POLLS = 4
-/** ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS: what is answered to a commit until a member joins anew. */
+/**
+ * ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID and REBALANCE_IN_PROGRESS: commit errors that last until the member
+ * rejoins.
+ */
 const OUT_OF_GROUP: readonly unknown[] = [22, 25, 27]
 
 export interface PrintingOptions {
@@ -22,19 +25,19 @@ export interface PrintingOptions {
   readonly countMax: number
   readonly terminal: Terminal
   readonly stop: Stop
-  /** Commits what was printed. */
+  /** Whether the consumer is a group member, and so commits the records that it printed. */
   readonly isGroup: boolean
-  /** Whether whoever read the output is gone. */
+  /** Whether the reader of stdout has closed the pipe. */
   readonly isUnread: () => boolean
 }
 
-/** Records on their way from a consumer to the output. */
+/** Polls a consumer and prints its records. */
 export class Printing {
   readonly #options: PrintingOptions
   readonly #output: OutputBuffer
-  /** First records that were polled and not printed, by partition: a commit goes no further. */
+  /** By partition, the first offset that was polled but not printed. Commits never go past it. */
   readonly #left: Map<string, number>
-  /** What is printed, as a group commits it; empty once it is committed. */
+  /** Offsets to commit for the printed records; empty after a commit. */
   #done: readonly OffsetToCommit[]
   #printed: number
   #committedAtMs: number
@@ -48,19 +51,22 @@ export class Printing {
     this.#committedAtMs = performance.now()
   }
 
-  /** Until the count, the ends, or somebody who stops it. `isSettled`: the partitions to read are known. */
+  /**
+   * Prints until the count or the end offsets are reached, or the command is stopped. `isSettled` reports whether
+   * the assignment is known.
+   */
   async run(isSettled: () => boolean): Promise<void> {
     const { consumer, ends, countMax, stop, isGroup, terminal } = this.#options
     let unsettledPolls = 0
     const isAtEnd = (): boolean => isSettled() && ends.areReached(consumer.assignment)
     while (this.#printed < countMax && stop.reason === undefined && !isAtEnd()) {
       const records = await stop.before(consumer.poll(POLL_MS, isAtEnd))
-      // A poll that somebody did not wait for may still move the positions.
+      // Stopped during the poll. The abandoned poll may still advance the consumer's positions.
       if (records === undefined) break
       if (records.length === 0 && this.#options.isUnread()) stop.ask('unread')
       if (!isSettled() && ++unsettledPolls === UNSETTLED_POLLS) {
         terminal.tell(
-          'samsa consume: the group has given out no partitions yet: it waits for members to join, or to come back.',
+          'samsa consume: no partitions assigned yet: the group is waiting for members to join or rejoin.',
         )
       }
       if (records.length > 0) {
@@ -74,7 +80,7 @@ export class Printing {
     }
   }
 
-  /** What was printed so far is done; what nobody has read is not. */
+  /** Commits the printed records, unless stdout was closed and they may not have been read. */
   async commit(): Promise<void> {
     const done = this.#done
     this.#done = []
@@ -85,8 +91,8 @@ export class Printing {
   }
 
   /**
-   * As `commit`, but for a member that was away for too long, as on a machine that slept, the next poll joins
-   * anew: what was printed is committed then, or is another's to read again.
+   * Like `commit`, but tolerates having been removed from the group, for example after the machine slept. The next
+   * poll rejoins; the printed records are then committed, or another member reads them again.
    */
   async commitOnTheWay(): Promise<void> {
     const done = this.#done
@@ -98,7 +104,7 @@ export class Printing {
     }
   }
 
-  /** Its partitions may be another member's by now. */
+  /** Drops the uncommitted offsets, because the partitions may belong to another member by now. */
   forget(): void {
     this.#done = []
     this.#left.clear()

@@ -18,7 +18,7 @@ import {
 
 const CARRIAGE_RETURN = 13
 
-/** Options of `samsa produce` that say what its records are. */
+/** The options of `samsa produce` that determine how input becomes records. */
 export interface GivenInput {
   readonly partition: number | 'any' | undefined
   readonly timestamp: number | bigint | undefined
@@ -32,7 +32,7 @@ export interface GivenInput {
   readonly 'null-marker': string | undefined
 }
 
-/** What is read, and as what; nothing is read yet. Throws `UsageError`. */
+/** Returns a generator of the input's records, without reading anything yet. Throws `UsageError`. */
 export function batchesOf(
   topic: string | undefined,
   files: readonly string[],
@@ -40,10 +40,10 @@ export function batchesOf(
   terminal: Terminal,
 ): AsyncGenerator<RecordBatch, void> {
   const { partition, timestamp, key } = given
-  // Node has read them as UTF-8, and what is none is lost by now.
+  // Node decodes arguments as UTF-8, so invalid bytes have already been replaced with U+FFFD.
   if ([key, ...given.header].some((text) => text?.includes('\uFFFD') === true)) {
-    const remedy = 'Pipe them in: --key-delimiter and --format take any.'
-    throw new UsageError(`--key and --header hold text, not bytes that are no UTF-8. ${remedy}`)
+    const remedy = 'For binary data, use stdin with --key-delimiter or --format.'
+    throw new UsageError(`--key and --header must be valid UTF-8. ${remedy}`)
   }
   const common: CommonFields = {
     topic: topic ?? '',
@@ -55,14 +55,14 @@ export function batchesOf(
   const newReader = readerMaker(common, given, partition === 'any')
   const missing = files.find((path) => !existsSync(path))
   if (missing !== undefined) {
-    const remedy = `Values are piped in: echo ${missing} | samsa produce ${topic ?? 'TOPIC'}`
-    throw new CommandError(`there is no file ${missing}. ${remedy}`)
+    const remedy = `To send it as a value, use stdin: echo ${missing} | samsa produce ${topic ?? 'TOPIC'}`
+    throw new CommandError(`file ${missing} does not exist. ${remedy}`)
   }
   if (files.length > 0 && !given.lines) return filesAsValues(files, common)
-  if (files.length === 0 && given.lines) throw new UsageError('--lines needs a FILE.')
+  if (files.length === 0 && given.lines) throw new UsageError('--lines requires a FILE.')
   if (files.length === 0 && terminal.isTyped) {
     terminal.tell(
-      `Each line is a record; ${process.platform === 'win32' ? 'Ctrl-Z, Enter' : 'Ctrl-D'} ends.`,
+      `Type one record per line; press ${process.platform === 'win32' ? 'Ctrl-Z, Enter' : 'Ctrl-D'} to finish.`,
     )
   }
   const batches = given.lines
@@ -72,13 +72,16 @@ export function batchesOf(
   return remedy === undefined ? batches : warnOfCrlf(batches, remedy, terminal)
 }
 
-/** Undefined unless a bare line feed ends the records. */
+/** Advice for input with CRLF line endings. Undefined unless the record delimiter is a bare line feed. */
 function crlfRemedy({ delimiter, format }: GivenInput): string | undefined {
   if (format === undefined) return /^(\\n|\n)$/.test(delimiter) ? 'add -D "\\r\\n"' : undefined
   return /%[kvs](\\n|\n)$/.test(format) ? 'end --format with \\r\\n' : undefined
 }
 
-/** Bytes are written as they come, but a stray carriage return is invisible, and turns a tombstone into a value. */
+/**
+ * Warns once about a trailing carriage return. Input is sent unchanged, but the character is invisible and turns a
+ * tombstone into a value.
+ */
 async function* warnOfCrlf(
   batches: AsyncGenerator<RecordBatch, void>,
   remedy: string,
@@ -126,10 +129,10 @@ function readerMaker(common: CommonFields, given: GivenInput, isAny: boolean): (
   return () => new PieceReader(end, parse)
 }
 
-/** `name=value` as kcat has it, or `name:value` as rpk does; a name alone has null. */
+/** Parses a header: `name=value` as in kcat, or `name:value` as in rpk. A bare name gets a null value. */
 function headerOf(header: string): ProducerHeader {
   const at = header.includes('=') ? header.indexOf('=') : header.indexOf(':')
   if (at < 0 && header !== '') return { key: header, value: null }
   if (at > 0) return { key: header.slice(0, at), value: header.slice(at + 1) }
-  throw new UsageError(`--header wants NAME=VALUE, got "${header}".`)
+  throw new UsageError(`--header expects NAME=VALUE, got "${header}".`)
 }

@@ -5,31 +5,31 @@ import { RecordError } from './record-error.ts'
 
 const LINE_END = 10
 
-/** What every record of an input gets that does not say otherwise. */
+/** Record fields from the command line, which apply to every record of an input. */
 export type CommonFields = Omit<ProducerRecord, 'value'>
 
-/** Makes records of bytes that come in chunks. */
+/** Parses records from a stream of chunks. */
 export interface RecordReader {
-  /** What people find the record of that number by, the first one being 1: `line 3`. */
+  /** A label for the record with this 1-based number in error messages, such as `line 3`. */
   nameOf(number: number): string
-  /** Adds the records that end in this chunk. Throws `RecordError` at one that is none. */
+  /** Appends the records that end in this chunk to `records`. Throws `RecordError` at the first invalid one. */
   push(chunk: Uint8Array, records: ProducerRecord[]): void
-  /** Adds what the end of the input ends. */
+  /** Appends the record that the end of the input terminates, if there is one. */
   end(records: ProducerRecord[]): void
 }
 
-/** Null, where the bytes stand for it. */
+/** Returns null if the bytes represent null, otherwise the bytes. */
 export type ReadNull = (bytes: Uint8Array) => Uint8Array | null
 
-/** A record between delimiters; undefined for one that is none. */
+/** Parses the bytes between two delimiters. Returns undefined to skip them. */
 export type ParsePiece = (piece: Uint8Array) => ProducerRecord | undefined
 
-/** One record to each delimiter, and one behind the last, if there is something. */
+/** Reads one record per delimiter, plus one for any bytes after the last delimiter. */
 export class PieceReader implements RecordReader {
   readonly #delimiter: Uint8Array
   readonly #parse: ParsePiece
   readonly #input: InputBuffer
-  /** How many records were before each piece that was none. */
+  /** For each skipped piece, the number of records before it. Used to compute line numbers. */
   readonly #skipped: number[]
   #recordsCount: number
 
@@ -49,7 +49,7 @@ export class PieceReader implements RecordReader {
   push(chunk: Uint8Array, records: ProducerRecord[]): void {
     const input = this.#input
     const { length } = this.#delimiter
-    // What came before has been looked through, but for a delimiter that it began.
+    // The buffered bytes were already searched, except for a delimiter that spans the chunk boundary.
     let from = Math.max(0, input.length - length + 1)
     input.append(chunk)
     for (;;) {
@@ -76,7 +76,7 @@ export class PieceReader implements RecordReader {
   }
 }
 
-/** The piece is the value, or key and value where a delimiter divides them. */
+/** Parses a piece as a value or, if it contains the key delimiter, as a key and a value. */
 export function lineParser(
   common: CommonFields,
   keyDelimiter: Uint8Array | undefined,
@@ -102,7 +102,7 @@ export function lineParser(
   }
 }
 
-/** Empty bytes where those stand for null, and what equals the marker. */
+/** Creates a `ReadNull` that maps the marker, and with `isEmptyNull` also empty bytes, to null. */
 export function nullReader(isEmptyNull: boolean, marker: Uint8Array | undefined): ReadNull {
   if (!isEmptyNull && marker === undefined) return (bytes) => bytes
   return (bytes) => {
@@ -111,13 +111,14 @@ export function nullReader(isEmptyNull: boolean, marker: Uint8Array | undefined)
   }
 }
 
-/** The JSON lines of `samsa consume -o json`; what `common` says counts more. Blank lines are no records. */
+/** Parses the JSON lines of `samsa consume -o json`. Fields in `common` take precedence. Blank lines are skipped. */
 export function jsonParser(common: CommonFields, isAnyPartition: boolean): ParsePiece {
   return (piece) => {
     if (piece.every((byte) => byte === 32 || (byte >= 9 && byte <= 13))) return undefined
     const record = parseJsonRecord(piece)
     const topic = common.topic === '' ? record.topic : common.topic
-    if (topic === undefined) throw new RecordError('it names no "topic", and neither did you')
+    if (topic === undefined)
+      throw new RecordError('the record has no "topic" field, and no TOPIC argument was given')
     return {
       topic,
       partition: isAnyPartition ? undefined : (common.partition ?? record.partition),

@@ -4,19 +4,19 @@ import type { Place } from './place.ts'
 
 export interface Bounds {
   readonly from: Place
-  /** The record there is not read any more. */
+  /** The end position, exclusive. */
   readonly until: Place | undefined
-  /** Ends where the partitions end now. */
+  /** Whether to stop at the partitions' current end offsets. */
   readonly endsAtEnd: boolean
 }
 
-/** Seeks to where reading shall begin; the partitions are assigned. */
+/** Seeks the partitions, which must be assigned, to the start position. */
 export async function seekTo(
   consumer: Consumer,
   partitions: readonly TopicPartition[],
   from: Place,
 ): Promise<void> {
-  // A consumer begins at either by itself.
+  // The consumer's offset reset policy already handles these two.
   if (from.kind === 'beginning' || from.kind === 'end') return
   const [starts, ends, offsets] = await Promise.all([
     consumer.beginningOffsets(partitions),
@@ -29,12 +29,12 @@ export async function seekTo(
   }
 }
 
-/** Where partitions are left, by their names. */
+/** Tracks the offset at which reading stops in each partition. */
 export class Ends {
   readonly #consumer: Consumer
   readonly #bounds: Bounds
   readonly #offsets: Map<string, number>
-  /** Places that a partition has only once that time has come. */
+  /** If `until` is a time, the end offsets cannot be known before that time. */
   readonly #knownAtMs: number | bigint
 
   constructor(consumer: Consumer, bounds: Bounds) {
@@ -44,12 +44,13 @@ export class Ends {
     this.#knownAtMs = bounds.until?.kind === 'time' ? bounds.until.timestampMs : 0
   }
 
-  /** Finds out where these end, those that are to end; again where that could not be known yet. */
+  /** Looks up the end offsets that are still unknown. Call it repeatedly, as a future time cannot be resolved yet. */
   async find(partitions: readonly TopicPartition[]): Promise<void> {
     const { until, endsAtEnd } = this.#bounds
     const unknown = partitions.filter((partition) => !this.#offsets.has(partitionNameOf(partition)))
     if (unknown.length === 0 || (until === undefined && !endsAtEnd)) return
-    // Some timestamps are ahead of the clock, by years where they count nanoseconds.
+    // With `endsAtEnd`, resolve even a future time: record timestamps can be ahead of the clock, by years if they
+    // are in nanoseconds.
     const isKnown = until !== undefined && (endsAtEnd || Date.now() >= this.#knownAtMs)
     if (!isKnown && !endsAtEnd) return
     const [ends, wanted] = await Promise.all([
@@ -58,7 +59,7 @@ export class Ends {
     ])
     for (const [index, partition] of unknown.entries()) {
       const [end, offset] = [ends[index]!, wanted?.[index] ?? Number.POSITIVE_INFINITY]
-      // What is not there yet is waited for, unless only what is there was asked for.
+      // Wait for offsets that do not exist yet, unless `endsAtEnd` limits reading to the existing records.
       this.#offsets.set(partitionNameOf(partition), endsAtEnd ? Math.min(end, offset) : offset)
     }
   }
@@ -68,7 +69,10 @@ export class Ends {
     return offset >= (this.#offsets.get(partitionName(topic, partition)) ?? Infinity)
   }
 
-  /** Whether everything is read. Whoever waits for more does so without partitions, too: a group may give it some. */
+  /**
+   * Whether all partitions are read to their end. Never true without an end, even with no partitions: the group may
+   * assign some later.
+   */
   areReached(partitions: readonly TopicPartition[]): boolean {
     const { until, endsAtEnd } = this.#bounds
     if (until === undefined && !endsAtEnd) return false

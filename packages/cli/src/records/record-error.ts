@@ -1,4 +1,4 @@
 import { CommandError } from '../command-error.ts'
 
-/** What is wrong with one record of the input. The message is half a sentence: whoever reads says where. */
+/** An invalid input record. The message is a sentence fragment, to which the caller adds the record's location. */
 export class RecordError extends CommandError {}

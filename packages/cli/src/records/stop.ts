@@ -1,9 +1,9 @@
 import type { StopReason, Terminal } from '../frame/terminal.ts'
 
-/** Whether somebody has asked to stop: with Ctrl-C, or by reading no further. */
+/** Tracks whether the command should stop, because of Ctrl-C or a closed stdout. */
 export class Stop {
   reason: StopReason | undefined
-  /** Ends the wait that is under way. */
+  /** Ends the current wait in `race`. */
   #endWait: (() => void) | undefined
   readonly #undo: () => void
 
@@ -18,9 +18,12 @@ export class Stop {
     this.endWait()
   }
 
-  /** What the promise gives; undefined as soon as somebody asks to stop. One wait at a time. */
+  /**
+   * Resolves with the promise's value, or with undefined as soon as a stop is requested. Supports one wait at a
+   * time.
+   */
   before<Value>(promise: Promise<Value>): Promise<Value | undefined> {
-    // No race against one long promise: it would remember every wait.
+    // Avoids `Promise.race` with a long-lived promise, which would retain every wait.
     return new Promise((resolve, reject) => {
       this.#endWait = () => resolve(undefined)
       promise.then(resolve, reject)
@@ -28,12 +31,12 @@ export class Stop {
     })
   }
 
-  /** For other reasons to look up from a wait. */
+  /** Ends the current wait without requesting a stop. */
   endWait(): void {
     this.#endWait?.()
   }
 
-  /** From now on a signal ends the process again. */
+  /** Removes the handlers, so that a signal exits the process again. */
   end(): void {
     this.#undo()
   }

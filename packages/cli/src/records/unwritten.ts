@@ -8,7 +8,7 @@ const UNKNOWN_TOPIC_OR_PARTITION = 3
 const MESSAGE_TOO_LARGE = 10
 const INVALID_RECORD = 87
 
-/** What was not written, why, and how much was. */
+/** Throws a `CommandError` if any record failed. It says which ones, why, and how many were written. */
 export async function throwUnwritten(
   writing: Writing,
   isWithoutTopic: boolean,
@@ -24,7 +24,7 @@ export async function throwUnwritten(
   for (const [{ count, first }, outcome] of outcomes) {
     if (first === undefined) continue
     const reason = isWithoutTopic
-      ? `${await missingTopicText(admin, first.topic)} samsa topic create makes one.`
+      ? `${await missingTopicText(admin, first.topic)} Create it with samsa topic create.`
       : await reasonOf(first, admin)
     lines.push(`${first.name}${count === 1 ? '' : ` and ${count - 1} more`} ${outcome}: ${reason}`)
   }
@@ -35,24 +35,24 @@ export async function throwUnwritten(
   if (unwritten.count > 0) totals.push(`${unwritten.count} ${were(unwritten.count)} not`)
   lines.push(`${totals.join(', ')}.`)
   if (unconfirmed.count > 0)
-    lines.push('Check the topic before you send them again: they could be written twice.')
+    lines.push('Check the topic before you resend them, or they could be duplicated.')
   throw new CommandError(lines.join('\n'))
 }
 
 async function reasonOf(unwritten: Unwritten, admin: Admin): Promise<string> {
   const { topic, sizeBytes, hasKeys, error } = unwritten
   if (error.errorCode === UNKNOWN_TOPIC_OR_PARTITION && error.code === 'CLIENT_REFUSED') {
-    return `${error.message} With -p any the key decides.`
+    return `${error.message} Use -p any to partition by key.`
   }
   if (error.errorCode === MESSAGE_TOO_LARGE) {
     const limit = await configOf(admin, topic, 'max.message.bytes')
     if (limit === undefined) return error.message
-    return `its ${sizeBytes} bytes are more than the ${limit} that ${topic} takes (max.message.bytes).`
+    return `its size of ${sizeBytes} bytes exceeds the limit of ${limit} for topic ${topic} (max.message.bytes).`
   }
   if (error.errorCode === INVALID_RECORD && !hasKeys) {
     const policy = await configOf(admin, topic, 'cleanup.policy')
     if (policy?.includes('compact') !== true) return error.message
-    return `${topic} is compacted and takes no record without a key: --key gives one, --key-delimiter reads them.`
+    return `topic ${topic} is compacted and requires a key: set one with --key, or read keys with --key-delimiter.`
   }
   return error.message
 }

@@ -3,22 +3,22 @@ import type { ConsumedRecord } from '@samsa/client'
 import type { Encoding, Field, FormatPart } from './format.ts'
 import type { OutputBuffer } from './output-buffer.ts'
 
-/** Adds one record to what is printed. */
+/** Appends one record to the output. */
 export type RecordWriter = (record: ConsumedRecord, output: OutputBuffer) => void
 
 export interface LineStyle {
-  /** Behind each record. */
+  /** Printed after each record. */
   readonly delimiter: Uint8Array
-  /** Between key and value; without it keys are not printed. */
+  /** Printed between key and value. If undefined, keys are not printed. */
   readonly keyDelimiter: Uint8Array | undefined
-  /** Stands for a value that is null. */
+  /** Printed for a null value. */
   readonly nullValue: Uint8Array
   readonly nullKey: Uint8Array
-  /** Control characters in records are escaped. Output to a pipe or a file is byte-exact. */
+  /** On a terminal, control characters in records are escaped. Output to a pipe or a file is byte-exact. */
   readonly isTerminal?: boolean
 }
 
-/** Only a record's own bytes are escaped: a format may contain colours, and lengths are those in the log. */
+/** Escapes only the record's own bytes: the format may contain colour codes, and lengths must match the log. */
 function escaping(write: RecordWriter): RecordWriter {
   const escape = (bytes: Uint8Array): Uint8Array =>
     Buffer.from(escapeControls(Buffer.from(bytes).toString()))
@@ -32,7 +32,7 @@ function escaping(write: RecordWriter): RecordWriter {
   }
 }
 
-/** The value, or key and value. */
+/** Creates a writer that prints the value, or the key and the value. */
 export function lineWriter(style: LineStyle): RecordWriter {
   const { delimiter, keyDelimiter, nullValue, nullKey } = style
   const write: RecordWriter = ({ key, value }, output) => {
@@ -46,7 +46,7 @@ export function lineWriter(style: LineStyle): RecordWriter {
   return style.isTerminal === true ? escaping(write) : write
 }
 
-/** `nullBytes` stands for keys and values that are null. */
+/** Creates a writer for a format string. `nullBytes` is printed for null keys and values. */
 export function formatWriter(
   parts: readonly FormatPart[],
   nullBytes: Uint8Array,
@@ -107,7 +107,7 @@ function fieldWriter(field: Field, encoding: Encoding, nullBytes: Uint8Array): R
 
 const NULL = Buffer.from('NULL')
 
-/** `name=value,name=value`, with NULL for null as kcat has it. */
+/** Writes headers as `name=value,name=value`, with NULL for a null value as in kcat. */
 function writeHeaders(
   headers: ConsumedRecord['headers'],
   output: OutputBuffer,
@@ -127,12 +127,12 @@ function encoded(bytes: Uint8Array | null, encoding: Encoding): Uint8Array | nul
   return Buffer.from(Buffer.from(buffer, byteOffset, byteLength).toString(encoding))
 }
 
-/** −1 for null. */
+/** Returns -1 for null. */
 function lengthOf(bytes: Uint8Array | null): number {
   return bytes === null ? -1 : bytes.length
 }
 
-/** Times that no calendar has stay numbers. */
+/** Formats a timestamp as ISO 8601, or as a number if it is outside the range of `Date`. */
 function isoOf(timestampMs: number): string {
   const date = new Date(timestampMs)
   return Number.isNaN(date.getTime()) ? String(timestampMs) : date.toISOString()

@@ -3,16 +3,16 @@ import type { CommandError } from '../command-error.ts'
 import type { RecordBatch } from './inputs.ts'
 import type { Stop } from './stop.ts'
 
-/** Batches of the input under way before more is read. */
+/** Reading pauses while this many input batches are in flight. */
 const UNDER_WAY_MAX = 8
 
-/** A record that was read and not acknowledged. */
+/** A record that was read but not acknowledged. */
 export interface Unwritten {
-  /** `line 3`. */
+  /** The record's label in error messages, such as `line 3`. */
   readonly name: string
   readonly topic: string
   readonly sizeBytes: number
-  /** Of all that were sent with it. */
+  /** Whether all records in the same input batch have keys. */
   readonly hasKeys: boolean
   readonly error: ClientError
 }
@@ -26,19 +26,19 @@ export interface WritingOptions {
   readonly producer: Producer
   readonly countMax: number
   readonly stop: Stop
-  /** Told of every record that was written, in the order of the input. */
+  /** Called with the positions of the written records, in input order. */
   readonly onWritten: (positions: readonly RecordPosition[]) => Promise<void> | undefined
 }
 
-/** Records on their way from an input to the cluster. The first one that fails ends the reading. */
+/** Sends an input's records to the cluster. Stops reading at the first failure. */
 export class Writing {
   readonly #options: WritingOptions
   #readCount: number
   writtenCount: number
   readonly unwritten: FailedRecords
-  /** The leader may have appended these before the failure. */
+  /** Failed records that the leader may have appended before the failure. */
   readonly unconfirmed: FailedRecords
-  /** What was no record. */
+  /** The parse error that ended the input, if any. */
   inputError: CommandError | undefined
 
   constructor(options: WritingOptions) {
@@ -50,7 +50,7 @@ export class Writing {
     this.inputError = undefined
   }
 
-  /** Resolves when it is known of every record that was read what became of it. */
+  /** Resolves once every record that was read has been acknowledged or has failed. */
   async run(batches: AsyncGenerator<RecordBatch, void>): Promise<void> {
     const { producer, countMax, stop } = this.#options
     const underWay: Promise<void>[] = []
@@ -61,7 +61,7 @@ export class Writing {
       const batch = this.#cut(next.value, countMax - this.#readCount)
       this.#readCount += batch.records.length
       const sending = producer.sendAll(batch.records)
-      // Whoever waits for it looks at the error.
+      // `#onSent` handles the error later. This only prevents an unhandled rejection.
       sending.catch(() => {})
       last = last.then(() => this.#onSent(batch, sending))
       underWay.push(last)
@@ -91,7 +91,7 @@ export class Writing {
         records.count++
         records.first ??= unwrittenOf(batch, failed)
       }
-      // Nobody waits for more of the input.
+      // Stop waiting for more input.
       this.#options.stop.endWait()
       await this.#options.onWritten(written)
     }
@@ -106,7 +106,7 @@ function unwrittenOf(batch: RecordBatch, failed: DeliveryError['failed'][number]
   return { name: batch.nameOf(index), topic, sizeBytes, hasKeys, error }
 }
 
-/** By its name, since the client is loaded no sooner than it is needed. */
+/** Checks the name instead of using `instanceof`, because the client package is loaded lazily. */
 function isDeliveryError(error: unknown): error is DeliveryError {
   return error instanceof Error && error.name === 'DeliveryError'
 }

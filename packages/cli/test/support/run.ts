@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream'
 import { runCommand } from '../../src/run-command.ts'
 
-/** What a command said, and how it ended. */
+/** A command's exit code and output. */
 export interface Ended {
   readonly code: number
   readonly stdout: string
@@ -9,9 +9,9 @@ export interface Ended {
 }
 
 /**
- * Runs `samsa` in this process; `answers` is what somebody at the terminal types, without which nobody is there,
- * `input` what is piped in, in these chunks, and `ctrlC` when Ctrl-C is pressed. With `COLUMNS` in the
- * environment, stdout is a terminal.
+ * Runs `samsa` in this process. `replies` are typed at prompts; without them there is no terminal to prompt on.
+ * `input` is stdin, in these chunks. `ctrlC` resolves when Ctrl-C is pressed. If `environment` has `COLUMNS`,
+ * stdout is a terminal.
  */
 export async function run(
   argv: readonly string[],

@@ -1,19 +1,19 @@
 import type { Shape } from '../../src/frame/shape.ts'
 
-/** Where a value differs from its documented shape: types, fields that miss, fields that nobody documented. */
+/** Lists how a value differs from its documented shape: wrong types, missing fields and undocumented fields. */
 export function shapeFaults(shape: Shape<unknown>, value: unknown, path: string = '$'): string[] {
   if (value === null) return shape.isNullable === true ? [] : [`${path} is null`]
   switch (shape.type) {
     case 'list':
-      if (!Array.isArray(value)) return [`${path} is no list`]
+      if (!Array.isArray(value)) return [`${path} is not a list`]
       return value.flatMap((item, index) => shapeFaults(shape.item!, item, `${path}[${index}]`))
     case 'map':
-      if (typeof value !== 'object') return [`${path} is no map`]
+      if (typeof value !== 'object') return [`${path} is not a map`]
       return Object.entries(value).flatMap(([key, item]) =>
         shapeFaults(shape.item!, item, `${path}.${key}`),
       )
     case 'object': {
-      if (typeof value !== 'object') return [`${path} is no object`]
+      if (typeof value !== 'object') return [`${path} is not an object`]
       const fields = shape.fields ?? {}
       const names = new Set([...Object.keys(fields), ...Object.keys(value)])
       return [...names].flatMap((name) => {

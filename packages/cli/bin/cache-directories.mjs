@@ -2,21 +2,24 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** Where a package that everybody uses may not be written to, its compiled code is kept for each user. */
-function userCacheFolder() {
+/** The package directory may be shared and read-only. Compiled code is then cached per user. */
+function userCacheDirectory() {
   const { XDG_CACHE_HOME, LOCALAPPDATA } = process.env
   if (process.platform === 'win32') return LOCALAPPDATA ?? join(homedir(), 'AppData/Local')
   if (process.platform === 'darwin') return join(homedir(), 'Library/Caches')
   return XDG_CACHE_HOME || join(homedir(), '.cache')
 }
 
-/** For `runBundle`: beside the program at this URL, else the user's own. */
-export function codeFolders(url) {
+/**
+ * Code cache directories for `runBundle`, in order of preference: next to the program at `url`, then the user's
+ * cache.
+ */
+export function cacheDirectories(url) {
   const beside = fileURLToPath(new URL('code', url))
   try {
-    return [beside, join(userCacheFolder(), 'samsa/code')]
+    return [beside, join(userCacheDirectory(), 'samsa/code')]
   } catch {
-    // The user of a container may have no home.
+    // A container's user may have no home directory.
     return [beside]
   }
 }
