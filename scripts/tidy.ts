@@ -9,10 +9,11 @@ import { fenceRule } from './tidy/fences.ts'
 import { linkRule } from './tidy/links.ts'
 import { packageRule } from './tidy/packages.ts'
 import { readTree, type TidyRule } from './tidy/tree.ts'
-import { wordRules } from './tidy/words.ts'
+import { avoidedWordRule, wordRules } from './tidy/words.ts'
 
 const rules: readonly TidyRule[] = [
   ...wordRules,
+  avoidedWordRule,
   linkRule,
   fenceRule,
   packageRule,

@@ -1,4 +1,4 @@
-import { linesMatching, type Problem, type TidyRule, type Tree } from './tree.ts'
+import { linesMatching, type Problem, type TextFile, type TidyRule, type Tree } from './tree.ts'
 
 interface WordRule {
   readonly name: string
@@ -78,8 +78,54 @@ function check({ files, except, pattern, message }: WordRule, tree: Tree): Probl
   return problems
 }
 
-/** What no line may say. */
+/** Patterns that no line may contain. */
 export const wordRules: readonly TidyRule[] = words.map((rule) => ({
   name: rule.name,
   check: (tree) => check(rule, tree),
 }))
+
+/** Words that readers of a Kafka broker do not expect, and the terms to use instead. */
+const avoidedWords: readonly (readonly [pattern: RegExp, replacement: string])[] = [
+  [/^(un)?told$/, 'reported, logged or sent'],
+  [/^whoever$/, 'the caller or the client'],
+  [/^anew$/, 'again, reload or recreate'],
+  [/^complaints?$/, 'validation error'],
+  [/^verdicts?$/, 'result'],
+  [/^patience$/, 'timeout'],
+  [/^fates?$/, 'outcome'],
+  [/^mend(s|ed|er|ing)?$/, 'repair'],
+]
+
+/**
+ * How many avoided words a package or top-level directory still has. A count may only fall, and any other place,
+ * a new package included, has none.
+ */
+const avoidedWordCounts: Readonly<Record<string, number>> = {}
+
+/** Splits identifiers too: `isCommitUntold` and `PATIENCE_MS` each contain an avoided word. */
+const WORD = /[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g
+
+function findAvoidedWords({ path, text }: TextFile): Problem[] {
+  if (!/told|whoever|anew|complaint|verdict|patience|fate|mend/i.test(text)) return []
+  return text.split('\n').flatMap((content, index) =>
+    (content.match(WORD) ?? []).flatMap((word) => {
+      const avoided = avoidedWords.find(([pattern]) => pattern.test(word.toLowerCase()))
+      return avoided ? [{ path, line: index + 1, message: `${word}: write ${avoided[1]}` }] : []
+    }),
+  )
+}
+
+export const avoidedWordRule: TidyRule = {
+  name: 'avoided words',
+  check(tree) {
+    const files = tree.files.filter(({ path }) => path !== 'scripts/tidy/words.ts')
+    const byPlace = Map.groupBy(files, ({ path }) => /^(packages\/)?[^/]+/.exec(path)![0])
+    return [...byPlace].flatMap(([place, filesOfPlace]) => {
+      const found = filesOfPlace.flatMap(findAvoidedWords)
+      const allowed = avoidedWordCounts[place] ?? 0
+      if (found.length >= allowed) return found.length > allowed ? found : []
+      const message = `lower the count of ${place} from ${allowed} to ${found.length}`
+      return [{ path: 'scripts/tidy/words.ts', line: 0, message }]
+    })
+  },
+}

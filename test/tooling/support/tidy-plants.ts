@@ -95,6 +95,14 @@ function inLog(
 
 const wordViolations: readonly Violation[] = [
   inLog(
+    'avoided words in comments and inside identifiers, but not inside other words',
+    'avoided',
+    word('const isCommitUn', 'to', 'ld = PATI', 'ENCE_MS // We recommend to me', 'nd it.'),
+    /avoided\.ts:2: Un\w+: write reported.*\(avoided words\)/,
+    /avoided\.ts:2: PATI\w+: write timeout/,
+    /avoided\.ts:2: me\w+: write repair/,
+  ),
+  inLog(
     'comments that switch the linter off',
     'lint',
     word('// oxlint-', 'disable'),
