@@ -40,7 +40,7 @@ describe.each([
     cluster.compose('exec', '--no-TTY', first, 'samsa', ...words)
   /** The command fails for as long as anything is amiss: a replica that is behind, a broker that is away. */
   const isWell = (): Promise<void> =>
-    expect.poll(() => samsa('status').catch(String), { interval: 500 }).toMatch(/^status +well/)
+    expect.poll(() => samsa('status').catch(String), { interval: 500 }).toMatch(/^status +healthy/)
 
   beforeAll(async () => {
     if (reason !== undefined) return
@@ -83,7 +83,7 @@ describe.each([
     const counting = cluster.onHost(['count', 'numbers'], (process) => (producer = process))
     await cluster.onHost(['read', 'numbers', '1'])
     await cluster.compose('kill', second)
-    await expect.poll(() => samsa('status').catch(String)).toContain('is away')
+    await expect.poll(() => samsa('status').catch(String)).toContain('is offline')
     // One in three goes to a partition that the killed broker led: this ends once another leads it.
     producer!.stdin!.end()
     const count = Number(await counting)

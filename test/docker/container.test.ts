@@ -44,7 +44,7 @@ test('the broker is not root, and healthy by its own answer', async () => {
   expect(await node.docker('exec', container, 'id', '--user')).toBe('1000')
   const health = await node.docker('inspect', '--format', '{{json .State.Health}}', container)
   expect(JSON.parse(health)).toMatchObject({ Status: 'healthy', FailingStreak: 0 })
-  expect(health).toContain('localhost:9092 answers')
+  expect(health).toContain('localhost:9092 responded')
 })
 
 test('monitors of the host find the metrics of the node', async () => {

@@ -235,7 +235,7 @@ test('a node that somebody unregisters serves nobody, stops in order, and is bac
     expect((await before.ask(describeClusterApi, describeClusterRequest())).brokers).toEqual([])
     before.close()
     expect(await broker.stop()).toBe(0)
-    expect(broker.stderr).not.toContain('goodbye')
+    expect(broker.stderr).not.toContain('without controlled shutdown')
     await broker.startAgain()
     const after = await open()
     await after.leading(topic, 0)

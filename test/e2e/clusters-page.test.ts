@@ -42,7 +42,7 @@ test('three terminals with the lines of docs/clusters.md are a cluster', async (
     const { stdout } = spawnSync(process.execPath, [programs.bundle, ...asked], {
       encoding: 'utf8',
     })
-    expect(stdout).toMatch(/^status +well$/m)
+    expect(stdout).toMatch(/^status +healthy$/m)
     expect(stdout).toContain(`3 at localhost:${ports[2]}`)
   } finally {
     await Promise.all(nodes.map((node) => endProcess(node, 'SIGTERM')))

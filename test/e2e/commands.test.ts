@@ -108,7 +108,7 @@ test('dev tells the address and folder that the overrides choose, and its end', 
   expect(said).toContain(`Samsa is ready on localhost:${port} (`)
   expect(said).toContain(`data in ${folder}/elsewhere/\n`)
   const command = 'npx -y pnpm@12 samsa'
-  expect(said).toContain('\nTry, in another terminal in this folder:\n')
+  expect(said).toContain('\nTry this in another terminal, in this directory:\n')
   expect(said).toContain(`\n  echo hello | ${command} produce greetings -b localhost:${port}\n`)
   expect(said).toContain(`\n  ${command} consume greetings -b localhost:${port}\n`)
   expect(existsSync(join(folder, 'unused'))).toBe(false)
@@ -118,13 +118,13 @@ test('dev tells the address and folder that the overrides choose, and its end', 
   })
   expect(another.status).toBe(1)
   expect(another.stderr.toString()).toContain(
-    `process ${dev.pid} is using this directory. Stop it, or give this node a directory of its own: --data DIR --port N.`,
+    `process ${dev.pid} is using this directory. Stop it, or give this node its own directory: --data DIR --port N.`,
   )
 
   dev.kill('SIGINT')
   const [code] = (await once(dev, 'close')) as [number]
   expect(code).toBe(0)
-  expect(said.endsWith(`Samsa has stopped; the data stays in ${folder}/elsewhere/\n`)).toBe(true)
+  expect(said.endsWith(`Samsa has stopped; the data is kept in ${folder}/elsewhere/\n`)).toBe(true)
   expect(existsSync(path)).toBe(false)
 })
 
@@ -172,6 +172,6 @@ test('directories of two clusters: the message names both', () => {
   expect(status).toBe(1)
   expect(stderr.toString()).toContain(
     'samsa broker start: b was formatted for cluster cluster-b, not cluster-a. Point log.dirs at ' +
-      'the right directory, or correct the configuration. The other id is that of a/meta.properties.',
+      'the right directory, or correct the configuration. The expected ID comes from a/meta.properties.',
   )
 })

@@ -54,14 +54,14 @@ test(
       expect(samsa('dev -n 3 -p 0')).toMatch(/^samsa dev: cannot lock .*--data DIR --port N\.\n$/)
     })
     rmSync(join(cwd, '.samsa/node-1'), { recursive: true })
-    expect(samsa('dev -p 0')).toContain('has the data of 3 nodes')
-    expect(samsa('dev -p 0 -d .samsa/node-2')).toContain('has the data of one node of 3')
+    expect(samsa('dev -p 0')).toContain('holds the data of 3 nodes')
+    expect(samsa('dev -p 0 -d .samsa/node-2')).toContain('holds the data of one node of a 3-node cluster')
     await withCluster((address) => {
       expect(samsa(`consume greetings -e -b ${address}`)).toContain('hello\n')
       expect(samsa(`status -b ${address}`)).toMatch(/^voters +1, 2, 3$/m)
     })
     rmSync(join(cwd, '.samsa/node-3'), { recursive: true })
-    expect(samsa('dev -n 2 -p 0')).toContain('has the data of 3 nodes')
+    expect(samsa('dev -n 2 -p 0')).toContain('holds the data of 3 nodes')
   },
 )
 
@@ -70,6 +70,6 @@ test('where the port of the last node is in use no folder is made', async () => 
   await once(other, 'listening')
   const said = samsa(`dev -n 3 -d new -p ${(other.address() as AddressInfo).port - 2}`)
   other.close()
-  expect(said).toContain('is in use: stop the other program, or choose another with --port.')
+  expect(said).toContain('is already in use: stop the other program, or choose another one with --port.')
   expect(existsSync(join(cwd, 'new'))).toBe(false)
 })

@@ -83,7 +83,7 @@ test.each(Object.entries(boards))(
   '%s finds its series, or reads what they wait for',
   async (_, series) => {
     const page = await readFile('docs/metrics.md', 'utf8')
-    const waiting = page.slice(page.indexOf('## What is not there'))
+    const waiting = page.slice(page.indexOf('## Missing metrics'))
     const isThere = ({ labels = [], name }: BoardSeries): boolean =>
       samples.some((sample) => sample.name === name && labels.every((it) => it in sample.labels))
     const missing = series.filter((one) => !isThere(one) && !waiting.includes(`\`${one.name}\``))
@@ -104,7 +104,7 @@ test('traffic is counted by topic; the sum keeps what a deleted topic had', asyn
 
 test('an address that this machine does not have ends a start with one sentence that says so', async () => {
   await expect(start('192.0.2.1:9404', silentLogger, true)).rejects.toThrow(
-    /^samsa\.http\.address: 192\.0\.2\.1 is no address of this machine\. Set one of its own, or the port alone/,
+    /^samsa\.http\.address: 192\.0\.2\.1 is not an address of this machine\. Use an address of this machine, or only the port/,
   )
 })
 
@@ -121,7 +121,7 @@ test('a port that is taken ends a start with the name of its key, or is done wit
   expect(node.httpAddress).toBeUndefined()
   expect(lines).toEqual([
     expect.stringMatching(
-      `WARN  no metrics and probes: port ${port} on 127.0.0.1 is in use; samsa.http.address sets another$`,
+      `WARN  metrics and health probes are disabled: port ${port} on 127.0.0.1 is in use; set samsa.http.address to another port$`,
     ),
   ])
 })

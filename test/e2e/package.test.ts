@@ -97,7 +97,7 @@ test.each(['22.14.0', '23.3.0'])('Node %s is rejected in one sentence', async (v
       await import(entry).catch(({ message }) => console.log(message))`
   writeFileSync(join(shell.cwd, 'old.mjs'), program)
   const { stdout } = await run(shell, [process.execPath, 'old.mjs'])
-  expect(stdout.match(/samsa needs Node 22\.15 or later .+ 23\.8 .+, this is .+/g)).toHaveLength(2)
+  expect(stdout.match(/samsa needs Node 22\.15 or later .+ 23\.8 .+, but this is .+/g)).toHaveLength(2)
 })
 
 test.each([1, 3])(

@@ -116,14 +116,14 @@ test('without its broker a producer says what it tries and where, then what was 
   await broker.kill()
   command.child.stdin.write('c\nd\n')
   const port = broker.bootstrap.split(':')[1]
-  await command.says('trying on.')
-  expect(command.stderr).toMatch(new RegExp(`^samsa produce: .*:${port}: .* Tried for \\d+ s`))
+  await command.says('Still retrying after')
+  expect(command.stderr).toMatch(new RegExp(`^samsa produce: .*:${port}: .* Still retrying after \\d+ s`))
   expect(await command.ended()).toBe(1)
   expect(command.stderr).toMatch(
-    /line 3 and 1 more (were not|may have been) written: Produce to gone-0: not within 4000 ms.*\nsamsa produce: 2 records were written, 2 (were not|may have been)\.\n/,
+    /line 3 and 1 more (were not|may have been) written: Produce to gone-0: timed out after 4000 ms.*\nsamsa produce: 2 records were written, 2 (were not|may have been)\.\n/,
   )
   // Who waits for something that has an end does not wait for ever.
   if (reader.child.exitCode === null) await reader.ended()
   expect(reader.child.exitCode).toBe(1)
-  expect(reader.stderr).toMatch(new RegExp(`^samsa consume: given up: .*:${port}`, 'm'))
+  expect(reader.stderr).toMatch(new RegExp(`^samsa consume: timed out: .*:${port}`, 'm'))
 })

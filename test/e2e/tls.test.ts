@@ -214,7 +214,7 @@ test('plain text and HTTP are closed at once, and logged once', async () => {
     socket.write(bytes)
     await closed(socket)
   }
-  expect([logged('speaks plain text'), logged('speaks HTTP')]).toEqual([1, 1])
+  expect([logged('closed a plaintext connection'), logged('closed an HTTP connection')]).toEqual([1, 1])
 })
 
 test('TLS 1.1 is refused with an alert', async () => {
@@ -283,7 +283,7 @@ test('a subject with a comma is one principal, and one that no rule matches is r
 test.each([
   ['ssl.keystore.location', join(folder, 'absent'), 'does not exist'],
   ['ssl.keystore.location', file('expired.pem', pemOf(expired)), 'expired'],
-  ['ssl.keystore.location', file('foreign.pem', pemOf(foreign)), 'no authority in the truststore'],
+  ['ssl.keystore.location', file('foreign.pem', pemOf(foreign)), 'not signed by any CA in the truststore'],
   [
     'ssl.keystore.location',
     file('dn.pem', pemOf(issued({ subject: { CN: 'b' } }))),
@@ -367,6 +367,6 @@ test('a broker does not start with a foreign certificate on the listener between
   const key = 'listener.name.inner.ssl.keystore.location'
   await expect(start(3, [`${key}=${join(folder, 'foreign.pem')}`], [])).rejects.toThrow(
     `${key}: brokers could not connect to each other on listener INNER with this and ssl.truststore.location, ` +
-      'because the certificate "CN=node" is signed by no authority in the truststore',
+      'because the certificate "CN=node" is not signed by any CA in the truststore',
   )
 })

@@ -130,8 +130,8 @@ export const operationsMutants: readonly Mutant[] = [
   {
     name: 'silent-new-voter-bars-all-changes',
     file: changeVoters,
-    find: 'which kraft.version it can run.`\n    return endChange(',
+    find: 'its supported kraft.version range.`\n    return endChange(',
     replace:
-      "which kraft.version it can run.`\n    setChange(turn, { ...change, stage: 'appending' })\n    return answerChange(",
+      "its supported kraft.version range.`\n    setChange(turn, { ...change, stage: 'appending' })\n    return answerChange(",
   },
 ]

@@ -197,7 +197,7 @@ test(
     const starting = world.start('b4', settings)
     await world.pass(3000)
     expect(
-      world.logged.filter((line) => /^b4: .*denies ClusterAction.*super\.users/.test(line)),
+      world.logged.filter((line) => /^b4: .*denied ClusterAction.*super\.users/.test(line)),
     ).toHaveLength(1)
     await controller.stop()
     await world.start('c1', `${settings}\nsuper.users=User:ANONYMOUS`)

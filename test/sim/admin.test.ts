@@ -148,7 +148,7 @@ test('offsets are found by end, age and time, and records deleted up to one', as
       'UNKNOWN_TOPIC_OR_PARTITION',
     ])
     expect(found.at(-1)).toMatchObject({
-      failure: { message: expect.stringMatching(/^ListOffsets of (orders-7|missing-0)\b/) },
+      failure: { message: expect.stringMatching(/^ListOffsets for (orders-7|missing-0)\b/) },
     })
     const deleted = await admin.deleteRecords([
       { ...partition, beforeOffset: 2 },
@@ -266,7 +266,7 @@ test('offsets are reset to ends, offsets, times and by steps, within what a part
     const planned = await admin.resetGroupOffsets('new', resets, { validateOnly: true })
     expect(planned.map((it) => (it.ok ? it.value : it.failure.message))).toEqual([
       { before: 4, after: 1 },
-      'new has no offset of orders-1 to shift from.',
+      'group new has no committed offset for orders-1 to shift from.',
       expect.stringContaining('UNKNOWN_TOPIC_OR_PARTITION'),
     ])
     const committed = allOf(await admin.listGroupOffsets(['new'])).get('new')

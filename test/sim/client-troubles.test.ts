@@ -26,7 +26,7 @@ test.each([
       const producer = new Producer({
         ...world.options(),
         deliveryMsMax: 20_000,
-        onTrouble: (trouble) => void troubles.push(trouble),
+        onStall: (trouble) => void troubles.push(trouble),
       })
       await producer.send({ topic: TOPIC, value: 'a' })
       await pass(world.clock, 5000)
@@ -44,7 +44,7 @@ test.each([
       const error = (await sending) as DeliveryError
       expect(error).toBeInstanceOf(DeliveryError)
       expect(error.message).toMatch(
-        /^3 of 3 records were not (written|acknowledged, and may have been written)\. Produce to story-0: not within 20000 ms/,
+        /^3 of 3 records were not (written|acknowledged, and may have been written)\. Produce to story-0: timed out after 20000 ms/,
       )
       expect(error.failed.map(({ index }) => index)).toEqual([0, 1, 2])
       // A dead process closes the connection before the send; after a power cut the request is sent.
@@ -67,7 +67,7 @@ test('a record that expires because its topic is gone says so', async () => {
     // Its first record asks for metadata: that the topic is gone is known before anything is sent there.
     await producer.send({ topic: 'other', value: 'c' })
     expect(((await sending) as Error).message).toMatch(
-      /not within 20000 ms; .*UNKNOWN_TOPIC_OR_PARTITION/,
+      /timed out after 20000 ms; .*UNKNOWN_TOPIC_OR_PARTITION/,
     )
     await producer.close()
   }
@@ -81,7 +81,7 @@ test('a consumer whose broker is gone says so, and reads on when it is back', as
     const consumer = new Consumer({
       ...world.options(),
       offsetReset: 'earliest',
-      onTrouble: (trouble) => void troubles.push(trouble),
+      onStall: (trouble) => void troubles.push(trouble),
     })
     await consumer.assign(await consumer.partitionsOf(TOPIC))
     expect(await consumer.poll(10_000)).toEqual([])
@@ -110,7 +110,7 @@ test('a consumer that is closed tries nothing any more, also where a partition i
       offsetReset: 'earliest',
       // It could make the topic anew before the test does.
       allowsTopicCreation: false,
-      onTrouble: (trouble) => void troubles.push(trouble),
+      onStall: (trouble) => void troubles.push(trouble),
     })
     await consumer.assign(await consumer.partitionsOf(TOPIC))
     expect(await consumer.poll(1000)).toEqual([])

@@ -269,7 +269,7 @@ test('without a committed offset and without a rule poll says so, until somebody
       code: 'CLIENT_NO_OFFSET',
       message:
         'group readers has no committed offset for work-0, and offsetReset is ' +
-        "'none': seek, or choose 'earliest' or 'latest'.",
+        "'none': call seek, or use 'earliest' or 'latest'.",
     }
     await expect(consumer.poll(10_000)).rejects.toMatchObject(refusal)
     await expect(consumer.poll(10_000)).rejects.toMatchObject(refusal)

@@ -89,7 +89,7 @@ test(
     const waited = cluster.pass(15_000).then(() => 'no leader')
     expect(await Promise.race([...start(), waited])).toBe('no leader')
     expect(cluster.logged).toContainEqual(
-      expect.stringContaining('no voter that it knows has a copy'),
+      expect.stringContaining('no known voter has a copy'),
     )
   }),
 )

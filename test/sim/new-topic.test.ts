@@ -129,7 +129,7 @@ test('clients that start together ask for the same topic, and nobody is warned o
     for (const connection of connections) connection.close()
     await node.stop()
   })
-  expect(lines.filter((line) => line.includes('made a topic'))).toHaveLength(1)
+  expect(lines.filter((line) => line.includes('auto-created topic'))).toHaveLength(1)
   expect(lines.filter((line) => line.includes(' WARN '))).toEqual([])
 })
 
@@ -148,7 +148,7 @@ test('why a topic cannot be made is told once a minute, however often clients as
     connection.close()
     await node.stop()
   })
-  expect(lines.filter((line) => line.includes('cannot make a topic'))).toHaveLength(1)
+  expect(lines.filter((line) => line.includes('failed to auto-create topic'))).toHaveLength(1)
 })
 
 test(

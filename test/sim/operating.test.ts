@@ -86,7 +86,7 @@ test('a voter of three that names only itself is refused, and joins with the rig
   operate(async (site) => {
     await site.start(IDS)
     await site.stop([3])
-    await expect(site.start([3], voters([3]))).rejects.toThrow('leaves out 1, 2')
+    await expect(site.start([3], voters([3]))).rejects.toThrow('omits 1, 2')
     await site.start([3])
   }))
 
@@ -102,7 +102,7 @@ test('two new nodes of three name the one that they wait for', () =>
   operate(async (site) => {
     const starting = site.start([1, 3])
     await site.pass(21_000)
-    expect(site.said('only after it has heard from node 2 at n2:9093')).toHaveLength(4)
+    expect(site.said('until it has had contact with node 2 at n2:9093')).toHaveLength(4)
     await Promise.all([starting, site.start([2])])
   }))
 
@@ -129,7 +129,7 @@ test('a node with a voter too many says so', () =>
     await site.stop([3])
     await site.start([3], voters([1, 2, 3, 4]))
     await site.pass(11_000)
-    expect(site.said('3: controller.quorum.voters names 1, 2, 3, 4')).toHaveLength(1)
+    expect(site.said('3: controller.quorum.voters lists 1, 2, 3, 4')).toHaveLength(1)
   }))
 
 test('nodes that join a standalone controller say that they have no vote', () =>
@@ -137,7 +137,7 @@ test('nodes that join a standalone controller say that they have no vote', () =>
     await site.start([1], ...WITHOUT_VOTERS)
     await site.start([2, 3])
     await site.pass(11_000)
-    expect(site.said('the metadata log gives a vote to 1,')).toHaveLength(2)
+    expect(site.said('the metadata log defines the voters as 1,')).toHaveLength(2)
   }))
 
 test('a node that lacks a finalized feature level names it', () =>

@@ -121,7 +121,7 @@ test('our producer and consumer keep to their byte rates without timeouts or tro
     const { admin, clock } = world
     await limit(admin, ANY_USER, { producer_byte_rate: BYTE_RATE, consumer_byte_rate: BYTE_RATE })
     const troubles: unknown[] = []
-    const options = { ...world.options(), onTrouble: (it: unknown) => void troubles.push(it) }
+    const options = { ...world.options(), onStall: (it: unknown) => void troubles.push(it) }
     await using producer = new Producer({ ...options, batchBytesMax: RECORD_BYTES })
     const record = { topic: 't', key: null, value: Buffer.alloc(RECORD_BYTES) }
     await expectRunTime(clock, () =>

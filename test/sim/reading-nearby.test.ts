@@ -185,6 +185,6 @@ test('our consumer reads in its rack, and from the leader once that replica is g
 test('a node with a selector of another class starts, and warns', () => {
   const { warnings } = configOf(1, 3, [`${KEY}=com.example.Nearest`])
   expect(warnings).toMatchObject([
-    { key: KEY, message: expect.stringContaining('no Java classes') },
+    { key: KEY, message: expect.stringContaining('does not load Java classes') },
   ])
 })

@@ -116,7 +116,7 @@ describe('a voter with metadata that the restored majority has lost', () => {
       return it.play(async () => {
         const { stale } = await it.fork(role)
         const message =
-          /stored node \d as its leader.*restored from an older copy.*move this folder/
+          /stored node \d as its leader.*restored from an older backup.*move this directory/
         expect(await it.failureOfStart(stale)).toMatch(message)
         expect(await it.failureOfStart(stale)).toMatch(message)
         await it.diskOf(stale).rename(METADATA, '/saved')
@@ -157,7 +157,7 @@ describe('a voter with metadata that the restored majority has lost', () => {
     const it = new Restore()
     return it.play(async () => {
       const { stale } = await it.fork('follower', 'skips the epoch')
-      expect(await it.failureOfStart(stale)).toMatch(/is committed.*restored from an older copy/)
+      expect(await it.failureOfStart(stale)).toMatch(/is committed.*restored from an older backup/)
       await it.diskOf(stale).rename(METADATA, '/saved')
       await it.serve(stale)
       expect(await it.settledRecords()).toEqual(it.acknowledged)

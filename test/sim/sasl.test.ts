@@ -79,7 +79,7 @@ async function expectRefused(world: SaslWorld, login: SaslLogin, words: string):
   const fromMs = world.simulation.nowMs
   await expect(world.connect(login)).rejects.toMatchObject({
     errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED,
-    message: `node:9094: cannot log in with ${login.mechanism}: ${words}.`,
+    message: `node:9094: ${login.mechanism} authentication failed: ${words}.`,
   })
   expect(world.simulation.nowMs - fromMs).toBeGreaterThanOrEqual(100)
 }
@@ -135,7 +135,7 @@ describe('before a login', () => {
       ).toEqual(['closed'])
       expect(await sendRaw(world, versions)).toEqual([18, 'open'])
       expect((await sendRaw(world, versions, versions)).at(-1)).toBe('closed')
-      expect(world.logged.join()).toContain('Metadata came before a login')
+      expect(world.logged.join()).toContain('received Metadata before SASL authentication')
     }),
   )
 
@@ -269,7 +269,7 @@ describe('a login', () => {
           world.login(SCRAM, 'unknown', password, 'tokenauth=true'),
           SCRAM_WORDS,
         )
-        expect(world.logged.join()).toContain("delegation.token.secret.key is not the controller's")
+        expect(world.logged.join()).toContain("delegation.token.secret.key differs from the controller's")
         const connection = await world.connect(login)
         await world.pass(10_000)
         expect(await isServed(connection)).toBe(false)
@@ -294,7 +294,7 @@ describe('a login', () => {
         set('plain.sasl.jaas.config', `${loginModules.PLAIN} required user_a="\${env:A}";`),
       ).rejects.toThrow('config provider')
       await expect(set('sasl.enabled.mechanisms', 'OAUTHBEARER')).rejects.toThrow('oauthbearer')
-      await expect(world.connect(login)).rejects.toThrow('the listener offers PLAIN')
+      await expect(world.connect(login)).rejects.toThrow('the listener supports only PLAIN')
       await set(jaas, `${loginModules.OAUTHBEARER} required unsecuredLoginStringClaim_sub=node;`)
       await set('sasl.enabled.mechanisms', 'OAUTHBEARER')
       expect(await isServed(await world.connect(login))).toBe(true)
@@ -399,7 +399,7 @@ describe('a failed login is answered late, and in the same words', () => {
     ['an unknown user', /n=alice/, 'n=carol', 'unknown user'],
     ['an empty user', /n=alice/, 'n=', 'malformed first'],
     ["another user's authorization id (CVE-2017-12610)", /^n,,/, 'n,a=bob,', 'malformed first'],
-    ['a changed nonce (CVE-2024-56128)', /biws,r=/, '$&x', 'the nonce is not'],
+    ['a changed nonce (CVE-2024-56128)', /biws,r=/, '$&x', 'the nonce does not match'],
     ['a repeated nonce', /biws,r=(.{36})/, '$&$1', 'librdkafka before 2.6.1'],
     ['a huge nonce', /alice,r=/, `$&${'x'.repeat(20_000)}`, 'malformed first'],
     ['a short proof', /,p=..../, ',p=', 'malformed final'],
@@ -528,7 +528,7 @@ test(
     }
     expect(world.simulation.nowMs - fromMs).toBeLessThan(2000)
     await expect(world.connect(world.login(SCRAM), 9092)).rejects.toThrow(
-      'the listener has no SASL',
+      'the listener does not use SASL',
     )
   }),
 )

@@ -38,6 +38,6 @@ test(
     expect(said).toContain('copied from their leader')
     await other!.stop()
     await cluster.create('b4', 'own')
-    expect(await startWiped()).toContain('given up with samsa.lost.log.dirs=')
+    expect(await startWiped()).toContain('discard their records by setting samsa.lost.log.dirs=')
   }),
 )

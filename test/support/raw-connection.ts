@@ -79,7 +79,7 @@ export class RawConnection {
 
   async #until(holds: () => boolean, what: string): Promise<void> {
     while (!holds()) {
-      if (this.#hasEnded) throw new Error(`the connection ended while waiting for ${what}`)
+      if (this.#hasEnded) throw new Error(`the connection was closed while waiting for ${what}`)
       await this.#change(what)
     }
   }

@@ -21,7 +21,7 @@ export const differences: readonly Difference[] = [
     command: /upgrade --dry-run --feature kraft\.version=1/,
     why: 'kraft.version 1 needs registered controllers',
     apache: /can be upgraded/,
-    samsa: /needs metadata.version 15/,
+    samsa: /requires metadata.version 15/,
     isRefusedBySamsa: true,
   },
   ...['UnsupportedVersion', 'Timeout', 'DuplicateVoter', 'VoterNotFound'].map((error) => ({

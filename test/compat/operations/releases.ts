@@ -34,7 +34,7 @@ export const releases: readonly Step[] = [
   refused(features('disable --feature metadata.version')),
   shows(
     features('upgrade --dry-run --feature kraft.version=1'),
-    /can be upgraded|raise that first/,
+    /can be upgraded|Upgrade metadata.version first/,
   ),
   ...climb(7, 19),
   done(features('upgrade --release-version 3.8')),
