@@ -1,42 +1,42 @@
 /**
- * Settings of one partition's log. Names are Kafka's topic configs in camel case; what the log does
- * not use itself (message.format, min.insync.replicas, …) is not here.
+ * Settings of one partition's log. The names are Kafka's topic configs in camel case. Configs that the log does not
+ * use (message.format, min.insync.replicas, …) are omitted.
  */
 export interface LogConfig {
-  /** `segment.bytes`: a roll happens before an append would pass it. */
+  /** `segment.bytes`: the log rolls before an append would exceed this size. */
   readonly segmentBytes: number
-  /** `segment.ms`: a roll happens when first and newest timestamp are further apart. */
+  /** `segment.ms`: the log rolls when a segment's first and newest timestamps are further apart than this. */
   readonly segmentMs: number
-  /** `segment.jitter.ms`: each segment rolls up to so much earlier, at random. */
+  /** `segment.jitter.ms`: each segment rolls early by a random amount up to this. */
   readonly segmentJitterMs: number
-  /** `segment.index.bytes`: room of one index file. */
+  /** `segment.index.bytes`: maximum size of one index file. */
   readonly segmentIndexBytes: number
   /** `index.interval.bytes`: log bytes between two index entries. */
   readonly indexIntervalBytes: number
-  /** `retention.ms`; −1 for ever. */
+  /** `retention.ms`; −1 for no time limit. */
   readonly retentionMs: number
-  /** `retention.bytes`; −1 without bound. */
+  /** `retention.bytes`; −1 for no size limit. */
   readonly retentionBytes: number
-  /** `cleanup.policy`: old segments are deleted, old values of keys are, or both. */
+  /** `cleanup.policy`: delete, compact, or both. */
   readonly isDeleted: boolean
   readonly isCompacted: boolean
-  /** `preallocate`: a new `.log` file has `segmentBytes` at once, and gives back what is left at its end. */
+  /** `preallocate`: a new `.log` file is created with `segmentBytes`, and trimmed when the segment is complete. */
   readonly preallocate: boolean
-  /** `min.cleanable.dirty.ratio`: share of a log that must be new before it is cleaned. */
+  /** `min.cleanable.dirty.ratio`: fraction of the log that must be dirty before it is cleaned. */
   readonly minCleanableDirtyRatio: number
-  /** `min.compaction.lag.ms`: younger records are not cleaned away. */
+  /** `min.compaction.lag.ms`: records younger than this are not compacted. */
   readonly minCompactionLagMs: number
-  /** `max.compaction.lag.ms`: a log with older ones that were never cleaned is cleaned in any case. */
+  /** `max.compaction.lag.ms`: a log with dirty records older than this is cleaned regardless of its dirty ratio. */
   readonly maxCompactionLagMs: number
-  /** `delete.retention.ms`: how long tombstones stay once all that is older of their keys is gone. */
+  /** `delete.retention.ms`: how long a tombstone is kept after the older records of its key are removed. */
   readonly deleteRetentionMs: number
-  /** `flush.messages`: a sync at least each so many records. */
+  /** `flush.messages`: maximum number of records between two fsyncs. */
   readonly flushMessages: number
-  /** `flush.ms`: a sync at most so long after a write. */
+  /** `flush.ms`: maximum time between a write and its fsync. */
   readonly flushMs: number
-  /** `file.delete.delay.ms`: between the rename to `.deleted` and the removal. */
+  /** `file.delete.delay.ms`: delay between renaming a file to `.deleted` and removing it. */
   readonly fileDeleteDelayMs: number
-  /** `producer.id.expiration.ms` of the broker. */
+  /** The broker's `producer.id.expiration.ms`. */
   readonly producerIdExpirationMs: number
 }
 

@@ -23,11 +23,11 @@ import { LogMetrics } from './metrics.ts'
 import { defaultLogLimits, type LogDependencies, type LogLimits } from './options.ts'
 import { AppendGathering } from './partition/append-gathering.ts'
 
-/** What the logs of one node share; made once, by `createLogEnvironment`. */
+/** Resources shared by all logs of a node. Created once by `createLogEnvironment`. */
 export interface LogEnvironment {
   readonly clock: Clock
   readonly compute: Compute
-  /** Waits where too many files are open. */
+  /** Disk whose calls wait and retry when too many files are open. */
   readonly disk: Disk
   readonly random: Random
   readonly memory: MemoryPool
@@ -40,10 +40,10 @@ export interface LogEnvironment {
   readonly files: FileTable
   readonly shortage: FileShortage
   readonly fullDisks: FullDiskLog
-  /** Segments that readers wait for: fewer files than stay open whatever the cap. */
+  /** Limits how many segments are opened for readers at once, to fewer files than the file table always keeps open. */
   readonly openings: Slots
   readonly readPace: Pace
-  /** Of files that the system sends: the peer's side of a connection is served in the same call. */
+  /** Budget for zero-copy sends, whose system call also does the work of the receiving side of the connection. */
   readonly sendPace: Pace
   readonly writePace: Pace
   readonly appendLoad: AppendLoad
@@ -53,19 +53,22 @@ export interface LogEnvironment {
   readonly jobs: JobRunner
   readonly gathering: AppendGathering
   readonly wheel: Wheel
-  /** Whether `close` of the logs closes the wheel too. */
+  /** Whether closing the logs also closes the timer wheel. */
   readonly ownsWheel: boolean
-  /** For looking at batch headers in one synchronous stretch; never kept. */
+  /** Scratch buffer for reading batch headers. Its contents are valid only within one synchronous call. */
   readonly headerScratch: Uint8Array
 }
 
-/** Room for the headers of one index interval at its default. */
+/** Large enough for the batch headers of one index interval at the default setting. */
 const HEADER_SCRATCH_BYTES = 65_536
 
-/** Side by side. More, and they close each other's files before anybody has read them. */
+/** Maximum concurrent segment opens. With more, they would evict each other's files before those are read. */
 const OPENINGS_MAX = 64
 
-/** A mebibyte takes 0.3 ms from the page cache, 0.5 ms into it; a disk's answer more than this. */
+/**
+ * Thresholds for slow I/O. Reading 1 MiB from the page cache takes 0.3 ms and writing it 0.5 ms; a physical disk
+ * access takes longer than these limits.
+ */
 const SLOW_READ_MS = 2
 const SLOW_WRITE_MS = 5
 const SLOW_SEND_MS = 5

@@ -1,6 +1,6 @@
 import { BrokerError } from '@samsa/base'
 
-/** A directory of this name belongs to another topic: one that was deleted and made again. */
+/** The partition directory belongs to an earlier topic of the same name, which was deleted and recreated. */
 export class LogTopicIdMismatchError extends BrokerError {
   override readonly name = 'LogTopicIdMismatchError'
   readonly code = 'LOG_TOPIC_ID_MISMATCH'
@@ -8,14 +8,14 @@ export class LogTopicIdMismatchError extends BrokerError {
 
   constructor(path: string, found: string, wanted: string) {
     super(
-      `${path} belongs to topic id ${found}, not ${wanted}: the topic was deleted and made again. ` +
-        'Delete the old partition first.',
+      `${path} belongs to topic id ${found}, not ${wanted}: the topic was deleted and recreated. Delete ` +
+        'the old partition first.',
     )
     this.path = path
   }
 }
 
-/** A small file of a log directory is not what its format says. */
+/** A checkpoint or other small file in a log directory is malformed. */
 export class LogFileFormatError extends BrokerError {
   override readonly name = 'LogFileFormatError'
   readonly code = 'LOG_FILE_FORMAT'
@@ -24,14 +24,14 @@ export class LogFileFormatError extends BrokerError {
 
   constructor(path: string, why: string) {
     super(
-      `${path} cannot be read: ${why}. Restore it from a copy, or remove it to start without it.`,
+      `${path} cannot be read: ${why}. Restore it from a backup, or remove it to start without it.`,
     )
     this.path = path
     this.why = why
   }
 }
 
-/** `meta.properties` is not what its format says: without it nobody knows whose the directory is. */
+/** `meta.properties` is malformed, so it is unknown which cluster and node the log directory belongs to. */
 export class MetaPropertiesError extends BrokerError {
   override readonly name = 'MetaPropertiesError'
   readonly code = 'LOG_META_PROPERTIES'
@@ -39,14 +39,15 @@ export class MetaPropertiesError extends BrokerError {
 
   constructor(path: string, why: string) {
     super(
-      `${path} cannot be read: ${why}. Restore it from a copy, or move it away and run samsa storage ` +
-        'format: where there is data it formats nothing, and tells what the file should say.',
+      `${path} cannot be read: ${why}. Restore it from a backup, or move it elsewhere and run samsa ` +
+        'storage format: if the directory has data, that command formats nothing and prints what the file ' +
+        'should contain.',
     )
     this.path = path
   }
 }
 
-/** `meta.properties` names another cluster or node than the configuration. */
+/** `meta.properties` has a different cluster ID or node ID than the configuration. */
 export class LogDirectoryIdentityError extends BrokerError {
   override readonly name = 'LogDirectoryIdentityError'
   readonly code = 'LOG_DIRECTORY_IDENTITY'
@@ -61,7 +62,7 @@ export class LogDirectoryIdentityError extends BrokerError {
   }
 }
 
-/** A log directory without `meta.properties`. */
+/** A log directory has no `meta.properties`. */
 export class LogDirectoryUnformattedError extends BrokerError {
   override readonly name = 'LogDirectoryUnformattedError'
   readonly code = 'LOG_DIRECTORY_UNFORMATTED'
@@ -73,23 +74,23 @@ export class LogDirectoryUnformattedError extends BrokerError {
   }
 }
 
-/** A log directory is empty, and was not when the node last ran. */
+/** A log directory that was in use when the node last ran is now empty or missing. */
 export class LogDirectoryAwayError extends BrokerError {
-  override readonly name = 'LogDirectoryAwayError'
+  override readonly name = 'LogDirectoryMissingError'
   readonly code = 'LOG_DIRECTORY_AWAY'
   readonly path: string
 
   constructor(path: string, directoryId: string) {
     super(
-      `${path} was a log directory when the node last ran, and is empty or missing: its partitions stay ` +
-        'offline. Mount its disk and start the node again. What is lost for good is given up with ' +
-        `samsa.lost.log.dirs=${directoryId}`,
+      `${path} was a log directory when the node last ran, but is now empty or missing: its partitions ` +
+        'stay offline. Mount its disk and restart the node. If the disk is permanently lost, start the node ' +
+        `with samsa.lost.log.dirs=${directoryId}`,
     )
     this.path = path
   }
 }
 
-/** Batches of magic 0 or 1, which Samsa does not read: cutting them off would lose them. */
+/** The log has batches with magic 0 or 1. Samsa cannot read them, and truncating them would lose data. */
 export class LogOldFormatError extends BrokerError {
   override readonly name = 'LogOldFormatError'
   readonly code = 'LOG_OLD_FORMAT'
@@ -97,31 +98,31 @@ export class LogOldFormatError extends BrokerError {
 
   constructor(path: string, position: number, magic: number) {
     super(
-      `${path} holds a message of format ${magic} at byte ${position}; only format 2 (Kafka 0.11 ` +
-        'and later) is read. Copy the topic with a Kafka broker first.',
+      `${path} contains a message in format ${magic} at byte ${position}; only format 2 (Kafka 0.11 and ` +
+        'later) is supported. Copy the topic with a Kafka broker first.',
     )
     this.path = path
   }
 }
 
-/** The log is closed, deleted, or its directory is lost. */
+/** The log is closed or deleted, or its log directory has failed. */
 export class LogOfflineError extends BrokerError {
   override readonly name = 'LogOfflineError'
   readonly code = 'LOG_OFFLINE'
 
   constructor(partition: string, why: string, options?: ErrorOptions) {
-    super(`${partition} is offline: ${why}. Mend the disk and restart the node.`, options)
+    super(`${partition} is offline: ${why}. Repair the disk and restart the node.`, options)
   }
 }
 
-/** A folder that is in use is not there any more. */
+/** A directory that is in use no longer exists. */
 export class LogFolderGoneError extends LogOfflineError {
   constructor(path: string, options?: ErrorOptions) {
-    super(path, 'it was removed, or its disk unmounted, while the node was running', options)
+    super(path, 'it was removed, or its disk was unmounted, while the node was running', options)
   }
 }
 
-/** What one of several logs of a partition holds. */
+/** Offset range and size of one of several logs found for the same partition. */
 export interface LogExtent {
   readonly path: string
   readonly logStartOffset: number
@@ -133,39 +134,43 @@ function extentText({ path, logStartOffset, logEndOffset, sizeBytes }: LogExtent
   return `${path} (offsets ${logStartOffset} to ${logEndOffset - 1}, ${sizeBytes} bytes)`
 }
 
-/** A replica stays offline because no folder is known to be it. The log manager has logged that at start. */
+/**
+ * A replica stays offline because it is unclear which directory holds its data. The log manager has already logged
+ * this at startup.
+ */
 export abstract class LogWithheldError extends BrokerError {}
 
-/** Several log directories have a folder of one partition, and the metadata does not decide between them. */
+/** A partition exists in several log directories, and the metadata does not identify the right one. */
 export class LogRivalsError extends LogWithheldError {
-  override readonly name = 'LogRivalsError'
+  override readonly name = 'LogDuplicateDirectoriesError'
   readonly code = 'LOG_RIVALS'
 
   constructor(partition: string, logs: readonly LogExtent[]) {
     super(
-      `${partition} is offline: it has several folders, ${logs.map(extentText).join(' and ')}. If other ` +
-        'brokers have replicas of it, start them, and it is copied from their leader. Otherwise stop the node, ' +
-        'move all folders but one out of the log directories, and start it again.',
+      `${partition} is offline: it exists in several directories, ${logs.map(extentText).join(' and ')}. ` +
+        'If other brokers have replicas of it, start them, and it will be copied from the leader. Otherwise ' +
+        'stop the node, move all but one of these out of the log directories, and restart the node.',
     )
   }
 }
 
-/** A partition's folder is not here, and its records may be somewhere else. */
+/** A partition's directory is missing, and its records may exist elsewhere. */
 export class LogFolderMissingError extends LogWithheldError {
-  override readonly name = 'LogFolderMissingError'
+  override readonly name = 'PartitionDirectoryMissingError'
   readonly code = 'LOG_FOLDER_MISSING'
 
-  /** `paths` are strays and future logs. */
+  /** `paths` are the partition's stray and future directories. */
   static leftover(partition: string, paths: readonly string[]): LogFolderMissingError {
     return new LogFolderMissingError(
-      `${partition} is offline: it has no folder, but records of it are in ${paths.join(' and ')}, which may ` +
-        'be outdated or incomplete. If other brokers have the partition, start them, and it is copied from ' +
-        `their leader. Otherwise stop the node and rename the folder to ${partition} to serve those records, ` +
-        'or move it out of the log directories to start empty.',
+      `${partition} is offline: its directory is missing, but there are records of it in ` +
+        `${paths.join(' and ')}, which may be outdated or incomplete. If other brokers have the partition, ` +
+        'start them, and it will be copied from the leader. Otherwise stop the node and rename that ' +
+        `directory to ${partition} to serve those records, or move it out of the log directories to start ` +
+        'empty.',
     )
   }
 
-  /** `paths` are folders of the partition in other directories. */
+  /** `paths` are the partition's directories in other log directories. */
   static away(
     partition: string,
     directory: string,
@@ -174,69 +179,69 @@ export class LogFolderMissingError extends LogWithheldError {
   ): LogFolderMissingError {
     const others = paths.length === 0 ? '' : ` ${paths.join(' and ')} may lack records.`
     return new LogFolderMissingError(
-      `${partition} is offline: it may be in ${directory}, which is away.${others} Put that directory back ` +
-        'into log.dirs and start the node again. If it is permanently lost, start the node once with ' +
-        `samsa.lost.log.dirs=${directoryId}`,
+      `${partition} is offline: it may be in ${directory}, which is unavailable.${others} Put that ` +
+        'directory back into log.dirs and restart the node. If it is permanently lost, start the node once ' +
+        `with samsa.lost.log.dirs=${directoryId}`,
     )
   }
 }
 
-/** A partition cannot be copied to another log directory; it stays in use where it lies. */
+/** A partition cannot be copied to another log directory. It stays in use in its current directory. */
 export class LogCopyError extends BrokerError {
   override readonly name = 'LogCopyError'
   readonly code = 'LOG_COPY_FAILED'
 
   constructor(partition: string, to: string, why: string) {
     super(
-      `${partition} is not copied to ${to} for now: ${why}. It is tried again; order it back to where ` +
-        'it lies to give up.',
+      `failed to copy ${partition} to ${to}: ${why}. The copy will be retried; to cancel it, move the ` +
+        'partition back to its current log directory.',
     )
   }
 }
 
-/** Work that has to wait for something that the disk is not to blame for; nothing was lost. */
+/** An operation must be retried later, for a reason that is not a disk fault. No data was lost. */
 export abstract class LogPostponedError extends BrokerError {}
 
-/** There is no room for what should be written. */
+/** A write failed because the disk is full. */
 export class LogDiskFullError extends LogPostponedError {
   override readonly name = 'LogDiskFullError'
   readonly code = 'LOG_DISK_FULL'
 
   constructor(what: string, options?: ErrorOptions) {
     super(
-      `${what} has to wait, the disk is full. What was acknowledged is kept; free some space and it ` +
-        'goes on by itself.',
+      `${what} is delayed because the disk is full. Acknowledged records are safe; free some space and it ` +
+        'will resume automatically.',
       options,
     )
   }
 }
 
-/** The process or the machine has as many files open as it may. */
+/** The process or the machine has reached its open file limit. */
 export class LogTooManyFilesError extends LogPostponedError {
   override readonly name = 'LogTooManyFilesError'
   readonly code = 'LOG_TOO_MANY_FILES'
 
   constructor(what: string, options?: ErrorOptions) {
     super(
-      `${what} has to wait, too many files are open. It is tried again; allow the process more of them ` +
-        '(ulimit -n) if this comes back.',
+      `${what} is delayed because too many files are open. It will be retried; if this happens again, ` +
+        'raise the open file limit (ulimit -n).',
       options,
     )
   }
 }
 
-/** Where a partition's folder should be lies something else, which is left alone. */
+/** The path of a partition's directory is occupied by something else, which Samsa does not touch. */
 export class LogPlaceTakenError extends LogPostponedError {
-  override readonly name = 'LogPlaceTakenError'
+  override readonly name = 'LogPathOccupiedError'
   readonly code = 'LOG_PLACE_TAKEN'
   readonly path: string
 
-  /** `twin` is the name that the file system takes for the same. */
+  /** `twin` is an existing name that a case-insensitive file system treats as the same. */
   constructor(path: string, twin?: string) {
     super(
       twin === undefined
-        ? `${path} is no partition's folder, and stands where one should be. Move it away; the partition is ` +
-            'then made by itself.'
+        ? `${path} exists but is not a partition directory. Move it elsewhere; the partition will then be ` +
+            'created automatically.'
         : `${path} cannot be created: the file system ignores case, and ${twin} exists. Delete the topic and ` +
             'use a name that differs in more than case, or put log.dirs on a case-sensitive file system.',
     )
@@ -244,20 +249,20 @@ export class LogPlaceTakenError extends LogPostponedError {
   }
 }
 
-/** A node cannot go on without its metadata log, nor without any place for its partitions. */
+/** A fatal failure: the node has lost its metadata log directory or its last log directory. */
 export class LogDirectoriesLostError extends BrokerError {
   override readonly name = 'LogDirectoriesLostError'
   readonly code = 'LOG_DIRECTORIES_LOST'
   readonly path: string
 
   constructor(path: string, holdsMetadata: boolean, cause: Error) {
-    const which = holdsMetadata ? 'which holds the metadata log' : 'the last of the log directories'
-    super(`${path}, ${which}, is lost: ${cause.message}`, { cause })
+    const which = holdsMetadata ? 'which holds the metadata log' : 'the last online log directory'
+    super(`${path}, ${which}, has failed: ${cause.message}`, { cause })
     this.path = path
   }
 }
 
-/** A batch that does not hold what its header says. */
+/** A batch's contents do not match its header. */
 export class LogCorruptBatchError extends BrokerError {
   override readonly name = 'LogCorruptBatchError'
   readonly code = 'LOG_CORRUPT_BATCH'
@@ -266,8 +271,8 @@ export class LogCorruptBatchError extends BrokerError {
 
   constructor(path: string, position: number, why: string, options?: ErrorOptions) {
     super(
-      `${path}: the batch at byte ${position} is corrupt (${why}). Fetch the partition again from a ` +
-        'copy, or stop the node and take the batch out: samsa log repair',
+      `${path}: the batch at byte ${position} is corrupt (${why}). Restore the partition from a replica or ` +
+        'backup, or stop the node and remove the batch with: samsa log repair',
       options,
     )
     this.path = path
@@ -275,17 +280,17 @@ export class LogCorruptBatchError extends BrokerError {
   }
 }
 
-/** Another replica does not give what a log with a corrupt batch needs; the log is as it was. */
+/** A corrupt batch could not be repaired with the data from another replica. The log is unchanged. */
 export class LogMendError extends BrokerError {
-  override readonly name = 'LogMendError'
+  override readonly name = 'LogRepairError'
   readonly code = 'LOG_CORRUPT_BATCH'
 
   constructor(partition: string, why: string) {
-    super(`${partition} keeps its corrupt batch, and is tried again later: ${why}`)
+    super(`failed to repair the corrupt batch in ${partition}, will retry later: ${why}`)
   }
 }
 
-/** A bad batch within the metadata log, before whole ones: cutting it off would lose what was committed. */
+/** The metadata log has a corrupt batch followed by complete ones. Truncating there would lose committed metadata. */
 export class MetadataLogDamagedError extends BrokerError {
   override readonly name = 'MetadataLogDamagedError'
   readonly code = 'METADATA_LOG_DAMAGED'
@@ -294,8 +299,8 @@ export class MetadataLogDamagedError extends BrokerError {
 
   constructor(path: string, position: number, why: string) {
     super(
-      `${path} is damaged at byte ${position} (${why}), and committed metadata follows. Restore the ` +
-        `file from a copy, or give up all topics and settings from there on: truncate -s ${position} ` +
+      `${path} is damaged at byte ${position} (${why}), and committed metadata follows. Restore the file ` +
+        `from a backup, or discard all topics and settings from that point on with: truncate -s ${position} ` +
         `${path}`,
     )
     this.path = path

@@ -84,5 +84,5 @@ export {
   readMetaProperties,
   writeMetaProperties,
 } from './meta/meta-properties.ts'
-// Here as well: what else `inspect` has takes every schema, which a node that starts does not need.
+// Also exported here because importing `inspect` loads every schema, which a starting node does not need.
 export { partitionsIn } from './inspect/partitions-in.ts'

@@ -1,6 +1,6 @@
 import type { Counter, Gauge, Histogram, Metrics } from '@samsa/base'
 
-/** What the log counts, for the node as a whole. */
+/** Node-wide log metrics. */
 export class LogMetrics {
   readonly appendedBytes: Counter
   readonly appendGroups: Counter
@@ -12,9 +12,9 @@ export class LogMetrics {
   readonly checkedBytes: Counter
   readonly corruptBatches: Counter
   readonly flushMs: Histogram
-  /** At start: logs that were found. */
+  /** Number of logs found at startup. */
   readonly logsFound: Gauge
-  /** Those of them that are not open yet. */
+  /** Number of logs found at startup that are not loaded yet. */
   readonly logsToLoad: Gauge
 
   constructor(metrics: Metrics) {

@@ -4,30 +4,30 @@ import type { CleanerConfig } from './clean/cleaner-config.ts'
 import type { CheckConfig } from './check/check-config.ts'
 import type { LogDirectory } from './types.ts'
 
-/** Bounds of the log's work, with their defaults in `defaultLogLimits`. */
+/** Limits of the log layer. The defaults are in `defaultLogLimits`. */
 export interface LogLimits {
-  /** One write to a partition takes at most so many bytes and entries of its queue. */
+  /** Maximum bytes and queue entries in one write to a partition. */
   readonly appendGroupBytesMax: number
   readonly appendGroupPiecesMax: number
-  /** Beyond it `append` says false. */
+  /** `append` returns false once a partition's queue exceeds this size. */
   readonly partitionAppendQueueBytesMax: number
-  /** Groups up to this size are written synchronously, unless that has been slow lately. */
+  /** Append groups up to this size are written synchronously, unless such writes have recently been slow. */
   readonly writeNowBytesMax: number
-  /** Appends of all partitions gather until the turn of the event loop ends, or are so many bytes. */
+  /** Appends to all partitions are buffered until the event loop turn ends or they reach this size. */
   readonly gatheredBytesMax: number
-  /** Reads up to this size are synchronous, unless that has been slow lately. */
+  /** Reads up to this size are synchronous, unless such reads have recently been slow. */
   readonly readNowBytesMax: number
-  /** From this size on, what is read to be sent stays in its file until it is. */
+  /** Reads of at least this size that are destined for a socket stay in their file until they are sent. */
   readonly spanBytesMin: number
-  /** Memory of the node's tail cache; 0 switches it off. */
+  /** Memory for the node's tail cache; 0 disables it. */
   readonly tailCacheBytesMax: number
-  /** A partition that nobody has read at its end for so long is not cached. */
+  /** A partition is no longer cached once it has had no tail reads for this long. */
   readonly tailCacheIdleMsMax: number
-  /** Pages of index files kept in memory, for the node. */
+  /** Node-wide memory for cached index pages. */
   readonly indexCacheBytesMax: number
-  /** Files of segments and indexes open at once, for the node. */
+  /** Node-wide limit on open segment and index files. */
   readonly openFilesMax: number
-  /** Partitions loaded side by side at start. */
+  /** Number of partitions loaded concurrently at startup. */
   readonly loadConcurrencyMax: number
 }
 
@@ -46,11 +46,11 @@ export const defaultLogLimits: LogLimits = {
   loadConcurrencyMax: 16,
 }
 
-/** How often the manager's one timer does what; Kafka's broker configs. */
+/** Intervals of the log manager's periodic tasks, from Kafka's broker configs. */
 export interface LogIntervals {
   /**
-   * `log.initial.task.delay.ms`: the first retention and the first checkpoints come so long after the
-   * start, unless their own intervals are shorter.
+   * `log.initial.task.delay.ms`: delay before the first retention run and the first checkpoints, unless their own
+   * intervals are shorter.
    */
   readonly initialDelayMs: number
   /** `log.retention.check.interval.ms` */
@@ -74,11 +74,11 @@ export const defaultLogIntervals: LogIntervals = {
   producerExpiryCheckMs: 600_000,
 }
 
-/** Bounds that may change while the node runs: they are asked for each time. */
+/** Limits that can change while the node runs. They are read on every use. */
 export interface LiveLogLimits {
-  /** `num.recovery.threads.per.data.dir`: logs of one directory that are recovered side by side. */
+  /** `num.recovery.threads.per.data.dir`: logs recovered concurrently per log directory. */
   recoveriesMax(): number
-  /** `replica.alter.log.dirs.io.max.bytes.per.second`: of all copies between directories together. */
+  /** `replica.alter.log.dirs.io.max.bytes.per.second`: limit for all moves between log directories combined. */
   copiedBytesPerSecondMax(): number
 }
 
@@ -87,39 +87,42 @@ export const defaultLiveLogLimits: LiveLogLimits = {
   copiedBytesPerSecondMax: () => Number.MAX_SAFE_INTEGER,
 }
 
-/** What every log of a node shares. */
+/** Dependencies shared by all logs of a node. */
 export interface LogDependencies {
   readonly doors: Doors
-  /** Where buffers for reads come from. */
+  /** The pool that read buffers come from. */
   readonly memory: MemoryPool
   readonly checksum: Checksum
-  /** For look-ups by time in compressed batches. */
+  /** Used for timestamp lookups in compressed batches. */
   readonly compression: Compression
   readonly logger: Logger
   readonly metrics: Metrics
   readonly limits?: Partial<LogLimits>
-  /** Asked each time it counts, so that changes take effect. */
+  /** Called on every use, so that config changes take effect. */
   readonly checks?: () => CheckConfig
-  /** The node's timeouts; where absent the logs have a wheel of their own. */
+  /** The node's timer wheel. If absent, the logs create their own. */
   readonly wheel?: Wheel
 }
 
 export interface LogManagerOptions extends LogDependencies {
-  /** `log.dirs`. One that the disk does not give is lost, the others are locked and read. */
+  /** `log.dirs`. A directory with a disk fault goes offline; the others are locked and read. */
   readonly directories: readonly string[]
-  /** Where the metadata log lies, one of `directories` or not; the first of them by default. */
+  /** Directory of the metadata log, which need not be one of `directories`. Defaults to the first of them. */
   readonly metadataDirectory?: string
-  /** Log directories that are empty although they had data, with their `directory.id`: lost for now. */
+  /** Log directories that used to have data but are now empty, with their `directory.id`. They stay offline. */
   readonly away?: ReadonlyMap<string, Uuid>
-  /** Checked against `meta.properties`: a directory of another cluster or node is refused. */
+  /** Checked against `meta.properties`. A directory of another cluster or node is rejected. */
   readonly clusterId: string
   readonly nodeId: number
   readonly intervals?: Partial<LogIntervals>
   readonly liveLimits?: Partial<LiveLogLimits>
-  /** `num.replica.alter.log.dirs.threads`: partitions copied side by side; one for each directory. */
+  /**
+   * `num.replica.alter.log.dirs.threads`: partitions copied concurrently. Defaults to the number of log
+   * directories.
+   */
   readonly movesMax?: number
-  /** Told once of each directory that is lost, the first time while this is being opened. */
+  /** Called once for each log directory that fails, possibly before `openLogManager` has returned. */
   readonly onDirectoryLost?: (directory: LogDirectory, error: BrokerError) => void
-  /** Asked whenever it counts, so that changes take effect; Apache Kafka's defaults where absent. */
+  /** Called on every use, so that config changes take effect. Defaults to Apache Kafka's settings. */
   readonly cleaner?: () => CleanerConfig
 }

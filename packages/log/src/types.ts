@@ -14,135 +14,136 @@ import type { LogDirectoriesLostError } from './errors.ts'
 import type { AbortedTransaction } from './index/aborted-transaction.ts'
 
 /**
- * Who made the batches, which decides what is checked and what is assigned.
+ * The source of the batches, which determines what is validated and what is assigned.
  *
- * | origin | offsets and leader epoch | sequence rules | control batches |
+ * | origin | offsets and leader epoch | sequence checks | control batches |
  * | --- | --- | --- | --- |
- * | `client` | assigned here | yes | refused before (validation) |
- * | `coordinator` | assigned here | epoch only | allowed |
- * | `raft` | refused anywhere but where it was made for | none | allowed |
- * | `replication` | kept as they are | none, state is learned | allowed |
+ * | `client` | assigned by the log | yes | already rejected by validation |
+ * | `coordinator` | assigned by the log | epoch only | allowed |
+ * | `raft` | the base offset must equal the log end offset | none | allowed |
+ * | `replication` | kept unchanged | none, but producer state is updated | allowed |
  */
 export type AppendOrigin = 'client' | 'coordinator' | 'replication' | 'raft'
 
-/** What to append: one batch or several, back to back, already validated. */
+/** The data of one append: one or more consecutive batches, already validated. */
 export interface AppendEntry {
   readonly origin: AppendOrigin
   /** Patched into every batch, unless the origin is `replication`. */
   readonly leaderEpoch: LeaderEpoch
   /**
-   * Whole v2 batches. They belong to the log from `append` until `done`: base offset and leader epoch
-   * are patched in place, and nobody else may change or reuse them. The caller keeps the lease.
+   * Whole v2 batches. The log owns them from `append` until `done`: it patches base offset and leader epoch in
+   * place, and no other code may change or reuse them. The caller keeps the memory lease.
    */
   readonly bytes: Uint8Array
   /**
-   * Of commit and abort markers from a coordinator: the level of `transaction.version` that the
-   * transaction had, which decides which epoch its marker must have. 0 when left out.
+   * For commit and abort markers from a coordinator: the transaction's `transaction.version`, which determines the
+   * producer epoch that its marker must have. Defaults to 0.
    */
   readonly transactionVersion?: number
 }
 
-/** What became of an entry. All offsets are −1 when `errorCode` is not 0. */
+/** The result of an append. The base and last offsets are −1 if `errorCode` is not NONE. */
 export interface AppendOutcome {
   /** NONE, KAFKA_STORAGE_ERROR (56), OUT_OF_ORDER_SEQUENCE_NUMBER (45), INVALID_PRODUCER_EPOCH (47), … */
   readonly errorCode: number
-  /** Offset of the entry's first record; for a duplicate, that of the first time. */
+  /** Offset of the entry's first record. For a duplicate, the offset of the original append. */
   readonly baseOffset: Offset
   readonly lastOffset: Offset
-  /** −1 with CreateTime; for a duplicate, the batch's max timestamp as it was stored. */
+  /** −1 with CreateTime. For a duplicate, the stored max timestamp of the original batch. */
   readonly logAppendTimeMs: number
   readonly logStartOffset: Offset
-  /** An idempotent producer sent this batch before; nothing was written. */
+  /** Whether an idempotent producer had already sent this batch. Nothing was written in that case. */
   readonly isDuplicate: boolean
 }
 
 export type AppendDone = (outcome: AppendOutcome) => void
 
 export interface ReadOptions {
-  /** Bytes wanted at most; a first batch that is larger is given whole when `minOneBatch`. */
+  /** Maximum bytes to return. With `minOneBatch`, a larger first batch is still returned whole. */
   readonly maxBytes: number
-  /** First offset that must not be given: high watermark, last stable offset or log end offset. */
+  /** First offset that must not be returned: the high watermark, last stable offset or log end offset. */
   readonly upTo: Offset
-  /** KIP-74: at least one batch, however large. */
+  /** Whether to return at least one batch, however large (KIP-74). */
   readonly minOneBatch: boolean
-  /** The reader sends the batches on unread: they may be given as `span`. */
+  /** Whether the caller sends the batches without reading them, so that they may be returned as a `span`. */
   readonly isToBeSent?: boolean
-  /** The reader wants committed records only: it is told which transactions were aborted. */
+  /** Whether this is a read_committed read, whose result includes the aborted transactions. */
   readonly isCommitted?: boolean
 }
 
 /**
- * Whole batches, in order. The first one may begin below the offset asked for (clients skip), the
- * last one ends below `upTo`. `release` once the pieces are written out; exactly once, also when
- * there are none or `errorCode` is set.
+ * The result of a read: whole batches, in order. The first may start below the requested offset (clients skip those
+ * records), and the last ends below `upTo`. Call `release` exactly once after the pieces are sent, even if there
+ * are none or `errorCode` is set.
  */
 export interface LogRead {
   /** NONE, OFFSET_OUT_OF_RANGE (1), CORRUPT_MESSAGE (2) or KAFKA_STORAGE_ERROR (56). */
   readonly errorCode: number
   readonly pieces: readonly Uint8Array[]
-  /** Instead of pieces: where the batches lie in their file, unread. */
+  /** Set instead of `pieces` if the batches were not read: their location in the file. */
   readonly span: FileSpan | undefined
   readonly sizeBytes: number
-  /** Base offset of the first batch; −1 when nothing was read. */
+  /** Base offset of the first batch; −1 if nothing was read. */
   readonly baseOffset: Offset
   /**
-   * Where a sequential reader goes on; the offset asked for when nothing was read. With CORRUPT_MESSAGE
-   * where one goes on that can do without the batch, unless its size is wrong too: the offset asked for.
+   * The offset at which a sequential reader continues; the requested offset if nothing was read. With
+   * CORRUPT_MESSAGE, it is the offset after the corrupt batch, or the requested offset if the batch's size is
+   * corrupt too.
    */
   readonly nextOffset: Offset
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
-  /** Those with records in it, by rising marker; none unless they were asked for (`isCommitted`). */
+  /** Aborted transactions with records in this read, in marker order. Empty unless `isCommitted` was set. */
   abortedTransactions: readonly AbortedTransaction[]
   release(): void
 }
 
 export type ReadDone = (read: LogRead) => void
 
-/** A record found by time. */
+/** The result of a timestamp lookup. */
 export interface TimestampOffset {
-  /** Exact: a bigint beyond 2^53, where some count nanoseconds. */
+  /** The exact timestamp. It is a bigint above 2^53, which occurs if producers use nanoseconds. */
   readonly timestamp: number | bigint
   readonly offset: Offset
-  /** Epoch in which that offset was written; −1 when not known. */
+  /** Leader epoch in which the offset was written; −1 if unknown. */
   readonly leaderEpoch: LeaderEpoch
 }
 
-/** Answer to OffsetForLeaderEpoch: largest epoch ≤ the one asked for, and where it ends. */
+/** The result for OffsetForLeaderEpoch: the largest epoch ≤ the requested one, and its end offset. */
 export interface EpochEndOffset {
-  /** −1 when the log knows no such epoch. */
+  /** −1 if the log has no such epoch. */
   readonly leaderEpoch: LeaderEpoch
-  /** First offset of the next epoch, or the log end offset; −1 when not known. */
+  /** First offset of the next epoch, or the log end offset; −1 if unknown. */
   readonly endOffset: Offset
 }
 
-/** One idempotent producer as the log knows it (DescribeProducers). */
+/** The log's state for one idempotent producer, as returned by DescribeProducers. */
 export interface ActiveProducer {
   readonly producerId: ProducerId
   readonly producerEpoch: number
-  /** −1 when none. */
+  /** −1 if the producer has no batch in its current epoch. */
   readonly lastSequence: number
   readonly lastTimestamp: number
-  /** −1 when none. */
+  /** −1 if no transaction marker was written for the producer. */
   readonly coordinatorEpoch: number
-  /** First offset of its open transaction; −1 when none. */
+  /** First offset of the producer's open transaction; −1 if there is none. */
   readonly currentTransactionFirstOffset: Offset
 }
 
 /**
- * Told once per change, after the log's state has changed and before the `done`s of the appends that
- * changed it. May be called inside `append`.
+ * Notified once per change, after the log's state has changed and before the `done` callbacks of the appends that
+ * changed it. May be called from within `append`.
  */
 export interface LogListener {
   onEndOffset?(log: PartitionLog): void
   onStartOffset?(log: PartitionLog): void
-  /** The directory is lost: from now on every call answers KAFKA_STORAGE_ERROR. */
+  /** The log directory has failed. From now on, every call returns KAFKA_STORAGE_ERROR. */
   onOffline?(log: PartitionLog, error: BrokerError): void
 }
 
 /**
- * One partition on disk. Single owner, single queue. Callbacks (`done`) may be called inside the call
- * that was given them, when the work was small enough to be done at once.
+ * The log of one partition, with a single owner and a single append queue. A `done` callback may be called
+ * synchronously if the work is small enough.
  */
 export interface PartitionLog {
   readonly topic: string
@@ -150,90 +151,93 @@ export interface PartitionLog {
   /** `topic-partition`. */
   readonly name: string
   readonly topicId: Uuid
-  /** Path of the partition's own directory. */
+  /** Path of the partition directory. */
   readonly path: string
-  /** `directory.id` of the log directory it lives in. */
+  /** `directory.id` of the log directory that contains the partition. */
   readonly directoryId: Uuid
   readonly config: LogConfig
 
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
-  /** Everything below it is known to be on the platter. */
+  /** Everything below this offset is known to be durable. */
   readonly recoveryPoint: Offset
-  /** Compaction has applied the records below it; −1 if it never has. */
+  /** Records below this offset are compacted; −1 if the log was never compacted. */
   readonly firstDirtyOffset: Offset
-  /** At load the log ended before its cleaner checkpoint: older values may be gone together with their successors. */
+  /**
+   * Whether the log ended before its cleaner checkpoint when it was loaded. Older values may then be lost, along
+   * with the records that superseded them.
+   */
   readonly hasLostCleanedRecords: boolean
-  /** −1 when nothing was ever written. */
+  /** −1 if nothing was ever written. */
   readonly latestLeaderEpoch: LeaderEpoch
-  /** Of all segments, `.log` files only. */
+  /** Total size of the segments' `.log` files. */
   readonly sizeBytes: number
   readonly segmentCount: number
   readonly isOffline: boolean
-  /** Batches that were found corrupt since it was opened; the first ones. */
+  /** The first few corrupt batches found since the log was opened. */
   readonly corruptBatches: readonly CorruptBatch[]
 
-  /** Bytes given to `append` and not done. */
+  /** Bytes passed to `append` that have not completed yet. */
   readonly appendQueueBytes: number
-  /** `partitionAppendQueueBytesMax`: more of them, and whoever sends them should wait. */
+  /** `partitionAppendQueueBytesMax`: the queue size above which callers should apply backpressure. */
   readonly appendQueueBytesMax: number
   /**
-   * Appends in order of the calls. False: it was taken, but more than `partitionAppendQueueBytesMax`
-   * now waits; read no more from that connection until fewer do.
+   * Appends in call order. Returns false if the entry was accepted but the queue now exceeds
+   * `partitionAppendQueueBytesMax`; the caller should stop reading from that connection until it drains.
    */
   append(entry: AppendEntry, done: AppendDone): boolean
 
   read(startOffset: Offset, options: ReadOptions, done: ReadDone): void
 
-  /** Earliest record with a timestamp ≥ `timestamp` and an offset < `upTo`; null when there is none. */
+  /** Finds the earliest record with a timestamp ≥ `timestamp` and an offset < `upTo`; null if there is none. */
   offsetForTimestamp(timestamp: number | bigint, upTo: Offset): Promise<TimestampOffset | null>
-  /** The record with the largest timestamp (ListOffsets −3), the earliest such; null when empty. */
+  /** Finds the earliest record with the largest timestamp (ListOffsets −3); null if the log is empty. */
   maxTimestampOffset(): Promise<TimestampOffset | null>
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEndOffset
-  /** Epoch in which `offset` was written; −1 when not known. */
+  /** Returns the leader epoch in which `offset` was written, or −1 if unknown. */
   epochForOffset(offset: Offset): LeaderEpoch
-  /** A new leader's epoch begins at `startOffset`; the checkpoint file follows. */
+  /** Records that a new leader's epoch starts at `startOffset`. The checkpoint file is written later. */
   assignEpochStartOffset(epoch: LeaderEpoch, startOffset: Offset): void
 
   /**
-   * Moves the log start offset up to `offset` (never down, never past the end); resolves with it once
-   * it is on disk. Whole segments below it go at the next retention tick.
+   * Advances the log start offset to `offset`, but never lowers it or moves it past the log end. Resolves with the
+   * new start offset once it is durable. Segments entirely below it are deleted by the next retention run.
    */
   deleteRecordsBefore(offset: Offset): Promise<Offset>
-  /** Drops everything at and above `offset` (a follower's or a raft log's truncation). */
+  /** Removes everything at and above `offset`. Used by followers and the Raft log. */
   truncateTo(offset: Offset): Promise<void>
-  /** Drops all, and starts again at `offset` (a snapshot was fetched). */
+  /** Removes all records and restarts the log at `offset`, for example after a snapshot was fetched. */
   truncateFullyAndStartAt(offset: Offset): Promise<void>
   /**
-   * One pass of retention: whole segments that are below the log start offset, too old or too much go,
-   * none at or above the high watermark. Rejects with the failure that took the directory offline.
+   * Runs retention once: deletes whole segments that are below the log start offset or exceed the time or size
+   * limit, but none at or above the high watermark. Rejects with the failure that took the directory offline.
    */
   applyRetention(highWatermark: Offset, nowMs: number): Promise<void>
   /**
-   * Whether it is compacted, a closed segment of it has a corrupt batch, all of those are committed, and
-   * nothing else is at work on them.
+   * Whether `repair` can run: the log is compacted, a closed segment has a corrupt batch, all closed segments are
+   * committed, and no other operation is using them.
    */
   canBeMended(highWatermark: Offset): boolean
   /**
-   * Takes all closed segments anew from another replica, right after `canBeMended`. Appends and reads go on.
-   * Rejects as `copy` does, or where the log is needed for something else; it has lost nothing then.
+   * Replaces all closed segments with batches from another replica. Call it right after `canBeRepaired`. Appends
+   * and reads continue. Rejects with the errors of `copy`, or if another operation aborts it; no data is lost in
+   * that case.
    */
   mend(copy: SoundCopy): Promise<void>
-  /** Closes the active segment and begins a new one at the log end offset; nothing when it is empty. */
+  /** Closes the active segment and starts a new one at the log end offset. Does nothing if it is empty. */
   roll(): Promise<void>
-  /** Brings all that is appended now to the platter; resolves with the new recovery point. */
+  /** Makes everything appended so far durable. Resolves with the new recovery point. */
   flush(syncClass: SyncClass): Promise<Offset>
 
   activeProducers(): readonly ActiveProducer[]
   /**
-   * Where a reader of committed records has to stop while this is the high watermark: at the first
-   * record whose transaction is open, or was ended by a marker that is not committed yet. To be told
-   * every new high watermark, which never falls.
+   * Returns the last stable offset for this high watermark: the first offset whose transaction is open, or whose
+   * marker is not yet below the high watermark. Call it with every new high watermark, which must never decrease.
    */
   lastStableOffset(highWatermark: Offset): Offset
   /**
-   * The transactions that were aborted and have records in [from, upTo), by rising marker. At once
-   * where their index is open; rejects with the failure that took the directory offline.
+   * Returns the aborted transactions with records in [from, upTo), in marker order. The result is synchronous if
+   * their indexes are open. Rejects with the failure that took the directory offline.
    */
   abortedTransactions(
     from: Offset,
@@ -243,22 +247,22 @@ export interface PartitionLog {
 }
 
 /**
- * Whole batches of another replica with CRCs that hold, in order, from the one that holds `from` or follows it.
- * Undefined: it has waited for a quota, and is to be asked again.
+ * Fetches whole, CRC-checked batches from another replica, in order, starting with the one that contains or follows
+ * `from`. Resolves to undefined after waiting for a quota; the caller then calls again.
  */
 export type SoundCopy = (from: Offset) => Promise<Uint8Array | undefined>
 
-/** A log that was opened by itself (`openPartitionLog`), not by a manager. */
+/** A log opened on its own by `openPartitionLog`, not by a log manager. */
 export interface OwnedPartitionLog extends PartitionLog {
-  /** A clean stop: all synced, producer snapshot taken, files closed. */
+  /** Closes the log cleanly: syncs everything, takes a producer snapshot and closes the files. */
   close(): Promise<void>
-  /** Lets go of the files as a crash would. */
+  /** Closes the files without flushing, as a crash would. */
   abandon(): Promise<void>
 }
 
-/** What a clean stop left behind (`.kafka_cleanshutdown`, KIP-966). */
+/** The marker left by a clean shutdown (`.kafka_cleanshutdown`, KIP-966). */
 export interface CleanShutdownMarker {
-  /** −1 when the marker has none (written by an older release). */
+  /** −1 if the marker has no broker epoch because an older release wrote it. */
   readonly brokerEpoch: number
 }
 
@@ -269,33 +273,34 @@ export interface MetaProperties {
   readonly directoryId: Uuid
 }
 
-/** One log directory as found at start. */
+/** A log directory as found at startup. */
 export interface LogDirectory {
   readonly path: string
-  /** What clients are told, and name it by. */
+  /** The path by which clients see and refer to the directory. */
   readonly absolutePath: string
-  /** With a directory id of zero where it could not be read. */
+  /** The directory ID is zero if `meta.properties` could not be read. */
   readonly meta: MetaProperties
-  /** Null after an unclean stop. */
+  /** Null after an unclean shutdown. */
   readonly cleanShutdown: CleanShutdownMarker | null
   readonly isOffline: boolean
 }
 
-/** Where a partition's log is to be made, if there is none. */
+/** Determines whether and where a partition's log is created if it does not exist. */
 export interface LogPlacement {
   /**
-   * False where it should be there: it is refused while a directory is lost, since an empty log must not
-   * take its place.
+   * False if the log should already exist. It is then not created while a log directory is offline, because an
+   * empty log must not replace it.
    */
   readonly isNew: boolean
-  /** The partition has replicas on other brokers. */
+  /** Whether the partition has replicas on other brokers. */
   readonly isReplicated?: boolean
   /**
-   * Other nodes have all that it held: it is not waited for where its directory has been replaced. One that
-   * is here and has failed may be back with the next start.
+   * Whether other brokers have all of the replica's records. If so, it is recreated after its log directory was
+   * replaced. It is not recreated while a configured directory is offline, because that may be back at the next
+   * start.
    */
   readonly isHeldElsewhere?: boolean
-  /** `directory.id` that the metadata names. */
+  /** The `directory.id` that the metadata assigns the replica to. */
   readonly directoryId?: Uuid
 }
 
@@ -304,101 +309,111 @@ export interface PlacedPartition {
   readonly topic: string
   readonly topicId: Uuid
   readonly partition: number
-  /** `directory.id` of a log directory, or one of the ids that Kafka reserves (KIP-858). */
+  /** `directory.id` of a log directory, or one of Kafka's reserved IDs (KIP-858). */
   readonly directoryId: Uuid
-  /** Other brokers are in the ISR, and this one is in neither ISR nor ELR. */
+  /** Whether other brokers are in the ISR while this one is in neither the ISR nor the ELR. */
   readonly isHeldElsewhere: boolean
-  /** No other broker has a replica, except those that a reassignment is still adding. */
+  /** Whether no other broker has a replica, apart from those that a reassignment is still adding. */
   readonly isOnlyReplica: boolean
 }
 
-/** What the metadata says of this broker's partitions and directories when their logs are loaded. */
+/** This broker's partitions and log directories according to the metadata, at the time its logs are loaded. */
 export interface PartitionPlaces {
   all(): Iterable<PlacedPartition>
   /** Undefined if this broker has no such partition. */
   byName(topic: string, partition: number): PlacedPartition | undefined
-  /** False for a log directory that this broker has not registered: its folders are not renamed. */
+  /**
+   * Whether this broker has registered the log directory. Partitions in an unregistered one are not renamed to
+   * strays.
+   */
   knows(directoryId: Uuid): boolean
-  /** Directories of partitions that are neither here nor given up, with their last known path. */
+  /**
+   * Log directories with assigned partitions that are neither present nor declared lost, with their last known
+   * paths.
+   */
   readonly missing: ReadonlyMap<Uuid, string>
-  /** The same for the directories of the broker's last registration. */
+  /**
+   * Log directories of the broker's last registration that are neither present nor declared lost, with their last
+   * known paths.
+   */
   readonly dropped: ReadonlyMap<Uuid, string>
 }
 
-/** A replica that is offline although the metadata does not show it. */
+/** A replica that is offline on this broker, although the metadata does not show it as offline. */
 export interface WithheldReplica {
   readonly topicId: Uuid
   readonly partition: number
-  /** The absent directory that may have it, if one is known. */
+  /** The missing log directory that may hold the replica, if one is known. */
   readonly directoryId: Uuid | undefined
-  /** It has only strays or future logs, so no folder can return as the replica. */
+  /** Whether the partition has only strays or future logs, so no directory can come back as the replica. */
   readonly hasOnlyLeftovers: boolean
 }
 
-/** A replica of this node that has fewer records than its checkpoints say it had. */
+/** A local replica that has fewer records than its checkpoints say it had. */
 export interface LogLoss {
   readonly topic: string
   readonly partition: number
   /** The larger of the checkpointed high watermark and recovery point. */
   readonly expectedEndOffset: Offset
-  /** Undefined if the partition has no folder. */
+  /** Undefined if the partition has no directory. */
   readonly logEndOffset: Offset | undefined
 }
 
-/** What the node knows and the manager writes down. */
+/** Node state that the log manager writes to its checkpoints and markers. */
 export interface LogSources {
-  /** For the clean-shutdown marker; −1 when never registered. */
+  /** The broker epoch for the clean shutdown marker; −1 if the broker never registered. */
   brokerEpoch(): number
-  /** For `replication-offset-checkpoint`; undefined leaves the partition out. */
+  /** The high watermark for `replication-offset-checkpoint`; undefined if it is not known. */
   highWatermark(log: PartitionLog): Offset | undefined
   /**
-   * A future log has caught up: asks the controller to assign the replica to its directory (KIP-858). Called
-   * again and again until it returns true for a committed assignment; only then are the folders swapped.
+   * Called once a future log has caught up, to request that the controller assign the replica to its directory
+   * (KIP-858). It is polled until it returns true for a committed assignment; only then are the directories
+   * swapped.
    */
   assignMove?(log: PartitionLog, directoryId: Uuid): boolean
-  /** A move has completed, failed or been cancelled: the replica is in the log's directory. */
+  /** Called when a move has completed, failed or been cancelled. The replica is now in `log`'s directory. */
   onMoveEnded?(log: PartitionLog): void
 }
 
 /**
- * All partitions of one node. Opened in three steps, since the metadata log lives in the same
- * directory and has to be read before the topics' configs are known: `openLogManager` (lock, identity,
- * marker read and deleted), `openMetadataLog`, then `load`.
+ * Manages all partition logs of a node. It opens in three steps, because the metadata log shares the log
+ * directories and must be read before the topic configs are known: `openLogManager` (lock, check identity, consume
+ * the clean shutdown marker), `openMetadataLog`, then `load`.
  */
 export interface LogManager {
   readonly directories: readonly LogDirectory[]
-  /** Where the metadata log lies, one of `directories` or not. */
+  /** Directory of the metadata log, which need not be one of `directories`. */
   readonly metadataDirectory: LogDirectory
-  /** Why no node can do with what is left of the directories; undefined where it can. */
+  /** The fatal error if the metadata directory or all log directories have failed; otherwise undefined. */
   readonly unusable: LogDirectoriesLostError | undefined
-  /** From now on these log directories get no new partitions while there are others (KIP-1066). */
+  /** Sets the log directories that get no new partitions while others are available (KIP-1066). */
   cordon(paths: ReadonlySet<string>): void
-  /** The paths of the last `cordon`. */
+  /** The paths passed to the last `cordon` call. */
   readonly cordoned: ReadonlySet<string>
-  /** Room on the volume that a log directory lies on. Rejects with `DiskError`, after 5 s at the latest. */
+  /** Returns the space on a log directory's volume. Rejects with `DiskError`, including after a 5 s timeout. */
   volumeOf(directory: LogDirectory): Promise<VolumeStatus>
-  /** High watermarks as they stood in `replication-offset-checkpoint` at start; −1 when not known. */
+  /** Returns the high watermark that `replication-offset-checkpoint` had at startup, or −1 if unknown. */
   checkpointedHighWatermark(topic: string, partition: number): Offset
-  /** `__cluster_metadata-0`, in `metadataDirectory`; not one of `all()`. */
+  /** Opens `__cluster_metadata-0` in `metadataDirectory`. It is not included in `all()`. */
   openMetadataLog(config: LogConfig): Promise<PartitionLog>
   /**
-   * Loads every partition found on disk, recovering those that need it, all directories at a time; copies
-   * that a stop has interrupted go on. With `places` only what the metadata knows is loaded: the rest is
-   * renamed to `…-stray` and kept. `decideReplica` chooses among the folders of a partition. Rejects with `LogDirectoriesLostError`
-   * or `LogOldFormatError`.
+   * Loads the partitions on disk, all log directories concurrently, recovering logs as needed and resuming
+   * interrupted moves. With `assignments`, only partitions in the metadata are loaded; the others are renamed to
+   * `…-stray` and kept. `decideReplica` chooses among several directories of a partition. Rejects with
+   * `LogDirectoriesLostError` or `LogOldFormatError`.
    */
   load(configOf: (topic: string) => LogConfig, places?: PartitionPlaces): Promise<void>
   /**
-   * Found by `load`, among the partitions of its `places`. The checkpoints are rewritten afterwards, so the next
-   * start does not find the same losses again.
+   * Losses that `load` found among the assigned partitions. The checkpoints are rewritten afterwards, so the next
+   * start does not report them again.
    */
   readonly lossesAtLoad: readonly LogLoss[]
 
   get(topic: string, partition: number): PartitionLog | undefined
   /**
-   * Rejects with `LogTopicIdMismatchError` when a directory of that name belongs to another topic id,
-   * with `LogOfflineError` when its log may be in a directory that is lost, with `LogWithheldError` when
-   * its records may be in another folder, and with `LogPostponedError` where there is no room for it now.
+   * Returns a partition's log, creating it if needed. Rejects with `LogTopicIdMismatchError` if its directory
+   * belongs to another topic ID, `LogOfflineError` if the log may be in a failed log directory, `LogWithheldError`
+   * if its records may be in another directory, and `LogPostponedError` if it cannot be created right now.
    */
   getOrCreate(
     topic: string,
@@ -408,39 +423,39 @@ export interface LogManager {
     placement?: LogPlacement,
   ): Promise<PartitionLog>
   all(): Iterable<PartitionLog>
-  /** Copies of partitions on their way to another directory, as far as they are. */
+  /** The future logs of partitions that are moving to another log directory. */
   futures(): Iterable<PartitionLog>
   /** Replicas that `load` left offline, to be reported to the controller. */
   withheld(): Iterable<WithheldReplica>
   /**
-   * A partition that is there is to lie in this directory: it is copied in the background and serves on,
-   * until the copy takes its place. A later order changes an earlier one; an order for where it lies ends
-   * it. Resolves once there is a place for the copy. Rejects with `DiskError`.
+   * Moves an existing partition to another log directory. It is copied in the background and keeps serving until
+   * the copy replaces it. A later call overrides an earlier one, and a move to the current directory cancels it.
+   * Resolves once the future log exists. Rejects with `DiskError`.
    */
   move(topic: string, partition: number, to: LogDirectory): Promise<void>
-  /** Renamed at once to `…-delete`, removed after `file.delete.delay.ms`. */
+  /** Renames the partition directory to `…-delete` immediately, and removes it after `file.delete.delay.ms`. */
   delete(topic: string, partition: number): Promise<void>
   /**
-   * For a partition that the metadata does not place here: renamed to `…-stray`, said in the log, and
-   * kept until somebody removes it by hand, since it may be the metadata that is wrong.
+   * Renames a partition that the metadata does not assign to this broker to `…-stray`, and logs that. The directory
+   * is kept until an operator removes it, because the metadata may be wrong.
    */
   moveStrayAside(topic: string, partition: number): Promise<void>
   updateConfig(topic: string, config: LogConfig): void
 
-  /** Begins the periodic work (retention, checkpoints, flush.ms, producer expiry): one timer in all. */
+  /** Starts the periodic tasks (retention, checkpoints, flush.ms, producer expiry), all on one timer wheel. */
   start(sources: LogSources): void
-  /** One pass now, as the timer does; tests and admin tools. */
+  /** Runs retention once, now. Used by tests and admin tools. */
   runRetention(): Promise<void>
-  /** Compacts until no log is dirty enough any more. */
+  /** Compacts until no log is dirty enough. */
   runCleaner(): Promise<void>
-  /** The cleaner's configuration has changed: it looks at once whether there is something to do. */
+  /** Makes the cleaner check for work immediately. Call it after the cleaner's configuration changes. */
   wakeCleaner(): void
   writeCheckpoints(): Promise<void>
   /**
-   * A clean stop: appends refused, logs flushed, snapshots, checkpoints and last the marker, for each
-   * directory that is fully loaded and not offline; then the locks.
+   * Shuts down cleanly. Rejects further appends, flushes the logs, writes snapshots and checkpoints, and then
+   * writes the clean shutdown marker of each fully loaded, online directory. Finally releases the locks.
    */
   close(): Promise<void>
-  /** Lets go without a marker, as a crash would: descriptors and locks only. */
+  /** Releases file descriptors and locks without writing a marker, as a crash would. */
   abandon(): Promise<void>
 }

@@ -23,7 +23,7 @@ async function identityOf(workshop: Workshop): Promise<{ clusterId: string; node
   return { clusterId: meta!.clusterId, nodeId: meta!.nodeId }
 }
 
-/** A copy of the directory, opened as a node would. */
+/** Copies a sample log directory and opens it as a node would. */
 async function openCopy(workshop: Workshop, node: SampleNode): Promise<LogManager> {
   cpSync(node.data, workshop.directory, { recursive: true })
   const manager = await workshop.openManager(await identityOf(workshop))
@@ -37,14 +37,14 @@ function logOf(manager: LogManager, name: string): PartitionLog {
   return manager.get(name.slice(0, dash), Number(name.slice(dash + 1)))!
 }
 
-/** What a consumer would see of a partition. */
+/** Returns the records of a partition that a consumer would see. */
 async function visibleRecords(log: PartitionLog) {
   const bytes = await readAll(log, log.logStartOffset, 4096)
   return recordsOf(bytes, tools.compression, log.logStartOffset)
 }
 
 describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) => {
-  test('is opened with the very records that a Java consumer read', async () => {
+  test('opens with exactly the records that a Java consumer read', async () => {
     await using workshop = new Workshop()
     const manager = await openCopy(workshop, node)
     const hadMarker = existsSync(join(node.data, '.kafka_cleanshutdown'))
@@ -54,7 +54,7 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
       const expected = expectedRecords(node, name)
       if (expected === undefined || isDamaged(node, name)) continue
       const seen = await visibleRecords(logOf(manager, name))
-      // A killed broker has written more since the consumer read.
+      // A killed broker wrote more records after the consumer had read.
       const shown = node.isKilled ? seen.slice(0, expected.length) : seen
       expect([name, shown]).toEqual([name, expected])
       compared += 1
@@ -62,7 +62,7 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
     expect(compared).toBeGreaterThan(0)
   })
 
-  test('has the starts that Apache Kafka told, and its ends or, after a kill, more', async () => {
+  test('has the start offsets that Apache Kafka reported, and the same end offsets or, after a kill, later ones', async () => {
     await using workshop = new Workshop()
     const manager = await openCopy(workshop, node)
     const expected = expectedPartitions(node)
@@ -78,7 +78,7 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
     expect(compared).toBeGreaterThan(0)
   })
 
-  test('shows those who want committed records what it showed a Java consumer', async () => {
+  test('returns the same read_committed records that a Java consumer got', async () => {
     await using workshop = new Workshop()
     const manager = await openCopy(workshop, node)
     const expected = expectedPartitions(node)
@@ -89,7 +89,7 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
       const log = logOf(manager, name)
       const seen = await readCommitted(log, log.logStartOffset, log.logEndOffset)
       const offsets = offsetsIn(ranges)
-      // A killed broker has written more since the consumer read.
+      // A killed broker wrote more records after the consumer had read.
       const shown = node.isKilled ? seen.slice(0, offsets.length) : seen
       expect([name, shown]).toEqual([name, offsets])
       const { end, last_stable: stable } = expected[name]!
@@ -102,7 +102,7 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
     expect(compared).toBeGreaterThan(0)
   })
 
-  test('is the same after a clean stop and another start by us', async () => {
+  test('is unchanged after Samsa shuts down cleanly and restarts', async () => {
     await using workshop = new Workshop()
     const manager = await openCopy(workshop, node)
     const before = new Map<string, unknown>()
@@ -118,7 +118,7 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
     expect([...again.all()].length).toBe(before.size)
   })
 
-  test('answers look-ups by time with the first record that is late enough', async () => {
+  test('timestamp lookups return the first record at or after the timestamp', async () => {
     await using workshop = new Workshop()
     const manager = await openCopy(workshop, node)
     for (const log of manager.all()) {
@@ -128,7 +128,7 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
         const first = seen.find((record) => record.timestamp >= timestamp)!
         const found = await log.offsetForTimestamp(timestamp, log.logEndOffset)
         if (found!.offset === first.offset) continue
-        // Markers are records too, which a consumer does not see.
+        // Transaction markers are records too, but a consumer does not see them.
         const before = seen.filter((record) => record.offset === found!.offset)
         expect([log.name, timestamp, before]).toEqual([log.name, timestamp, []])
         expect(found!.offset).toBeLessThan(first.offset)
@@ -139,10 +139,10 @@ describe.each(sampleNodes())('$sample/$node, written by Apache Kafka', (node) =>
 
 const withTransactions = sampleNodes().filter(({ sample }) => sample.startsWith('single-'))
 
-test.each(withTransactions)('$sample has its transaction indexes made again', async (node) => {
+test.each(withTransactions)('$sample has its transaction indexes rebuilt', async (node) => {
   await using workshop = new Workshop()
   cpSync(node.data, workshop.directory, { recursive: true })
-  // Where the cleaner has taken a transaction's records, its marker ends nothing any more.
+  // If the cleaner has removed a transaction's records, its marker no longer ends a transaction.
   const partitions = partitionsOf(node).filter((name) => !name.startsWith('compacted-'))
   const indexes = partitions.flatMap((partition) =>
     readdirSync(join(node.data, partition))
@@ -161,14 +161,14 @@ test.each(withTransactions)('$sample has its transaction indexes made again', as
   }
 })
 
-test('producers go on from where they stood on Apache Kafka, open transactions included', async ({
+test('producer state from Apache Kafka is restored, including open transactions', async ({
   skip,
 }) => {
   skip(samplesMissing !== undefined, samplesMissing)
   const node = sampleNodes().find((candidate) => candidate.sample === 'single-clean')!
   const expected = expectedPartitions(node)
   await using workshop = new Workshop()
-  // Those that write no more are forgotten after a day.
+  // Idle producers expire after a day.
   const times = Object.values(expected).flatMap(({ producers = [] }) => producers)
   workshop.clock.setWallMs(Math.max(...times.map(({ last_timestamp }) => last_timestamp)) + 1000)
   const manager = await openCopy(workshop, node)
@@ -195,7 +195,7 @@ test('producers go on from where they stood on Apache Kafka, open transactions i
 
 const orNull = (value: number): number | null => (value < 0 ? null : value)
 
-/** `0-2,6` → 0 1 2 6; nothing of nothing. */
+/** Expands ranges: `0-2,6` → 0 1 2 6. An empty string gives an empty list. */
 function offsetsIn(ranges: string): number[] {
   if (ranges === '') return []
   return ranges.split(',').flatMap((range) => {
@@ -212,7 +212,7 @@ async function openCopyAgain(workshop: Workshop, closed: LogManager): Promise<Lo
   return manager
 }
 
-test('a killed directory is recovered to the offsets that Apache Kafka recovered it to', async ({
+test('a directory of a killed broker is recovered to the same offsets as by Apache Kafka', async ({
   skip,
 }) => {
   skip(samplesMissing !== undefined, samplesMissing)
@@ -226,7 +226,7 @@ test('a killed directory is recovered to the offsets that Apache Kafka recovered
   >
   const recovered: Record<string, unknown> = {}
   for (const log of manager.all()) {
-    // Apache's own coordinators wrote to it between recovery and the look.
+    // Apache Kafka's coordinators wrote to the internal topics between recovery and the offset query.
     if (expected[log.name] === undefined || log.topic.startsWith('__')) continue
     recovered[log.name] = { end: log.logEndOffset, log_start: log.logStartOffset }
   }

@@ -18,7 +18,7 @@ import {
 } from './support/samples.ts'
 import { tools } from './support/workshop.ts'
 
-/** Files of one kind, with what kafka-dump-log printed of them. */
+/** Returns the files with a suffix, each with its kafka-dump-log output. */
 function filesOf(node: SampleNode, suffix: string) {
   const files: { path: string; base: number; dump: string[] }[] = []
   for (const partition of [...partitionsOf(node), '__cluster_metadata-0']) {
@@ -33,7 +33,7 @@ function filesOf(node: SampleNode, suffix: string) {
   return files
 }
 
-/** Numbers behind `name: ` in the lines that match. */
+/** Returns the numbers that `pattern` captures in each matching line. */
 function numbersIn(lines: readonly string[], pattern: RegExp): number[][] {
   return lines
     .map((line) => pattern.exec(line))
@@ -45,7 +45,7 @@ function byFirst(rows: readonly number[][]): number[][] {
   return rows.toSorted((a, b) => a[0]! - b[0]!)
 }
 
-test('data directories of Apache Kafka are there to be read', ({ skip }) => {
+test('the sample data directories of Apache Kafka are available', ({ skip }) => {
   skip(samplesMissing !== undefined, samplesMissing)
   expect(sampleNodes().length).toBeGreaterThanOrEqual(8)
 })

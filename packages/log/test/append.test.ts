@@ -9,10 +9,10 @@ import { tools, Workshop } from './support/workshop.ts'
 
 const LOG = '00000000000000000000.log'
 
-/** Everything is written on the pool, so that groups gather. */
+/** All writes use the thread pool, so that appends form groups. */
 const pooled = { limits: { writeNowBytesMax: 0 } }
 
-/** Appends without waiting; what became of each entry, in order of the answers. */
+/** Appends without waiting in between, and resolves with the outcomes in completion order. */
 function appendAll(log: PartitionLog, batches: readonly Uint8Array[]): Promise<AppendOutcome[]> {
   const outcomes: AppendOutcome[] = []
   return new Promise((resolve) => {
@@ -25,7 +25,7 @@ function appendAll(log: PartitionLog, batches: readonly Uint8Array[]): Promise<A
   })
 }
 
-test('offset and leader epoch are patched into the batch, and its CRC stays good', async () => {
+test('offset and leader epoch are patched into the batch, and its CRC stays valid', async () => {
   await using workshop = new Workshop()
   const log = await workshop.open()
   await append(log, batchOf({ count: 4 }))
@@ -41,7 +41,7 @@ test('offset and leader epoch are patched into the batch, and its CRC stays good
   expect(log.latestLeaderEpoch).toBe(6)
 })
 
-test('entries that come while a write is under way go out together in the next one', async () => {
+test('entries that arrive during a write are written together in the next one', async () => {
   await using workshop = new Workshop(pooled)
   const log = await workshop.open()
   await append(log, batchOf())
@@ -58,7 +58,7 @@ test('entries that come while a write is under way go out together in the next o
   expect(workshop.disk.writes).toBe(2)
 })
 
-test('the log end moves only once the write has resolved', async () => {
+test('the log end offset advances only once the write has completed', async () => {
   await using workshop = new Workshop(pooled)
   const log = await workshop.open()
   await append(log, batchOf())
@@ -76,7 +76,7 @@ test('the log end moves only once the write has resolved', async () => {
   expect(seen).toEqual([2, 3])
 })
 
-test('what is appended in one turn is one write, done when the turn ends', async () => {
+test('the appends of one event loop turn become one write at the end of the turn', async () => {
   await using workshop = new Workshop()
   workshop.clock.stop()
   const log = await workshop.open()
@@ -92,7 +92,7 @@ test('what is appended in one turn is one write, done when the turn ends', async
   expect([workshop.disk.writes, doneCount]).toEqual([1, 3])
 })
 
-test('what has gathered is written before the turn ends once it is much', async () => {
+test('gathered appends are written before the turn ends once they reach the size limit', async () => {
   const batch = batchOf()
   await using workshop = new Workshop({ limits: { gatheredBytesMax: 3 * batch.length } })
   const log = await workshop.open()
@@ -104,7 +104,7 @@ test('what has gathered is written before the turn ends once it is much', async 
   await Promise.all([one, other])
 })
 
-test('an append that is called from within an answer keeps its place in the order', async () => {
+test('an append from within an append callback keeps its order', async () => {
   await using workshop = new Workshop()
   const log = await workshop.open()
   await append(log, batchOf())
@@ -123,8 +123,8 @@ test('an append that is called from within an answer keeps its place in the orde
 })
 
 test.each([
-  ['at once', {}],
-  ['on the pool', pooled],
+  ['inline', {}],
+  ['on the thread pool', pooled],
 ])('short writes %s are continued to the last byte', async (_how, options) => {
   await using workshop = new Workshop(options)
   const log = await workshop.open()
@@ -138,25 +138,28 @@ test.each([
 })
 
 test.each([
-  ['at once', {}],
-  ['on the pool', pooled],
-])('a write that fails %s leaves nothing behind, and the log goes on', async (_how, options) => {
-  await using workshop = new Workshop(options)
-  const log = await workshop.open()
-  await append(log, sequenced(0))
-  const sizeBytes = statSync(workshop.path(LOG)).size
-  workshop.disk.bytesLeft = 30
-  const failed = await append(log, sequenced(1))
-  expect(failed.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
-  expect(statSync(workshop.path(LOG)).size).toBe(sizeBytes)
-  expect([log.logEndOffset, log.isOffline]).toEqual([1, false])
+  ['inline', {}],
+  ['on the thread pool', pooled],
+])(
+  'a write that fails %s leaves no partial data, and the log keeps working',
+  async (_how, options) => {
+    await using workshop = new Workshop(options)
+    const log = await workshop.open()
+    await append(log, sequenced(0))
+    const sizeBytes = statSync(workshop.path(LOG)).size
+    workshop.disk.bytesLeft = 30
+    const failed = await append(log, sequenced(1))
+    expect(failed.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
+    expect(statSync(workshop.path(LOG)).size).toBe(sizeBytes)
+    expect([log.logEndOffset, log.isOffline]).toEqual([1, false])
 
-  workshop.disk.bytesLeft = Number.POSITIVE_INFINITY
-  const again = await append(log, sequenced(1))
-  expect([again.errorCode, again.baseOffset]).toEqual([ErrorCode.NONE, 1])
-})
+    workshop.disk.bytesLeft = Number.POSITIVE_INFINITY
+    const again = await append(log, sequenced(1))
+    expect([again.errorCode, again.baseOffset]).toEqual([ErrorCode.NONE, 1])
+  },
+)
 
-test('a failed write answers the storage error to the whole group, and to no more', async () => {
+test('a failed write returns KAFKA_STORAGE_ERROR to its whole group and to no other append', async () => {
   await using workshop = new Workshop(pooled)
   const log = await workshop.open()
   await append(log, batchOf())
@@ -173,7 +176,7 @@ test('a failed write answers the storage error to the whole group, and to no mor
   expect((await append(log, batchOf())).baseOffset).toBe(2)
 })
 
-test('when the failed write cannot be cut off, the directory goes offline', async () => {
+test('the directory goes offline if a failed write cannot be truncated', async () => {
   await using workshop = new Workshop()
   const log = await workshop.open()
   await append(log, batchOf())
@@ -188,7 +191,7 @@ test('when the failed write cannot be cut off, the directory goes offline', asyn
   expect((await append(log, batchOf())).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
 })
 
-test('a failed sync takes the directory offline, and is not tried again', async () => {
+test('a failed sync takes the directory offline and is not retried', async () => {
   await using workshop = new Workshop()
   const log = await workshop.open()
   await append(log, batchOf())
@@ -200,7 +203,7 @@ test('a failed sync takes the directory offline, and is not tried again', async 
   expect(workshop.disk.syncs).toEqual([])
 })
 
-test('append says when more than the bound waits, and takes the entry all the same', async () => {
+test('append returns false when the queue exceeds its limit, but still accepts the entry', async () => {
   await using workshop = new Workshop({
     limits: { writeNowBytesMax: 0, partitionAppendQueueBytesMax: 3000 },
   })
@@ -237,7 +240,7 @@ test('a full segment rolls, and the old one is synced with its indexes and a sna
   expect(batchRanges(await readAll(log, 0)).length).toBe(8)
 })
 
-test('a roll that lacks room refuses what waits and changes nothing', async () => {
+test('a roll on a full disk rejects the queued appends and changes nothing', async () => {
   await using workshop = new Workshop({ config: { segmentBytes: 200 } })
   const log = await workshop.open()
   await append(log, batchOf({ valueBytes: 80 }))
@@ -249,7 +252,7 @@ test('a roll that lacks room refuses what waits and changes nothing', async () =
   expect([taken.errorCode, taken.baseOffset, log.segmentCount]).toEqual([0, 1, 2])
 })
 
-test('a roll that the disk refuses takes its directory offline with the first append that needs it', async () => {
+test('a disk fault during a roll takes the directory offline at the first append that needs the roll', async () => {
   await using workshop = new Workshop({ config: { segmentBytes: 200 } })
   const log = await workshop.open()
   await append(log, batchOf({ valueBytes: 80 }))
@@ -261,7 +264,7 @@ test('a roll that the disk refuses takes its directory offline with the first ap
   expect([refused.errorCode, log.isOffline, heard]).toEqual([56, true, ['LOG_OFFLINE']])
 })
 
-test('flush.messages holds the answer back until the records are on the platter', async () => {
+test('flush.messages delays the append result until the records are synced', async () => {
   await using workshop = new Workshop({ config: { flushMessages: 3 } })
   const log = await workshop.open()
   await append(log, batchOf())
@@ -272,14 +275,14 @@ test('flush.messages holds the answer back until the records are on the platter'
   expect(log.recoveryPoint).toBe(3)
 })
 
-test('flush.ms syncs a little after a write, by itself', async () => {
+test('flush.ms triggers a sync shortly after a write', async () => {
   await using workshop = new Workshop({ config: { flushMs: 5 } })
   const log = await workshop.open()
   await append(log, batchOf())
   await expect.poll(() => log.recoveryPoint).toBe(offset(1))
 })
 
-test('bytes that are no whole batch are a bug of the caller, not data', async () => {
+test('appending an incomplete batch fails an assertion in the caller', async () => {
   await using workshop = new Workshop()
   const log = await workshop.open()
   await append(log, batchOf())
@@ -288,7 +291,7 @@ test('bytes that are no whole batch are a bug of the caller, not data', async ()
   expect(() => log.append(cut, () => {})).toThrow(/whole, validated batches/)
 })
 
-test('a bug under a write takes its directory offline, answers all that waits, and ends no process', async () => {
+test('an unexpected error in a write takes the directory offline and fails all queued appends without crashing', async () => {
   await using workshop = new Workshop()
   const log = await workshop.open()
   await append(log, batchOf())
@@ -306,7 +309,7 @@ test('a bug under a write takes its directory offline, answers all that waits, a
   expect((await append(log, batchOf())).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
 })
 
-test('a bug under a write on the pool, likewise', async () => {
+test('an unexpected error after a thread pool write takes the directory offline too', async () => {
   await using workshop = new Workshop(pooled)
   const log = await workshop.open()
   await append(log, batchOf())
@@ -322,7 +325,7 @@ test('a bug under a write on the pool, likewise', async () => {
   expect(heard).toEqual(['LOG_OFFLINE'])
 })
 
-test('a bug in one answer harms neither the log nor the next answer', async () => {
+test('an exception in one append callback affects neither the log nor the next callback', async () => {
   await using workshop = new Workshop()
   const log = await workshop.open()
   await append(log, batchOf())

@@ -13,7 +13,7 @@ const small = { config: { segmentBytes: 600, indexIntervalBytes: 1 } }
 
 const timeOf = (index: number): number => 1000 + index * 10
 
-/** Every batch is synced before the next one comes: a roll finds the recovery point at the end. */
+/** Every batch is synced before the next one, so each roll finds the recovery point at the log end. */
 async function fill(log: PartitionLog): Promise<void> {
   for (let index = 0; index < BATCHES; index += 1) {
     await append(log, batchOf({ timestamp: timeOf(index) }))
@@ -31,13 +31,13 @@ function indexesOf(workshop: Workshop): Record<string, string> {
   return files
 }
 
-/** What a walk over all batches makes of the indexes. */
+/** Returns the indexes as rebuilt by a full recovery. */
 async function madeAgain(workshop: Workshop): Promise<Record<string, string>> {
   await (await workshop.open()).close()
   return indexesOf(workshop)
 }
 
-test('segments that were synced batch by batch have whole indexes after a clean stop', async () => {
+test('segments that were synced batch by batch have complete indexes after a clean shutdown', async () => {
   await using workshop = new Workshop(small)
   const log = await workshop.open()
   await fill(log)
@@ -46,7 +46,7 @@ test('segments that were synced batch by batch have whole indexes after a clean 
   expect(left).toEqual(await madeAgain(workshop))
 })
 
-test('a flush writes the indexes of a segment that it closed, without waiting for the stop', async () => {
+test('a flush writes the indexes of a closed segment without waiting for shutdown', async () => {
   await using workshop = new Workshop(small)
   const log = await workshop.open()
   await append(log, batchOf({ timestamp: 5 }))
@@ -60,7 +60,7 @@ test('a flush writes the indexes of a segment that it closed, without waiting fo
   expect(sizes).toEqual([8, 12])
 })
 
-test('indexes that lost their last entries are made again before a look-up by time', async () => {
+test('indexes that lost their last entries are rebuilt before a timestamp lookup', async () => {
   await using workshop = new Workshop(small)
   const written = await workshop.open()
   await fill(written)

@@ -33,7 +33,7 @@ async function startWithLog(directories: Directories): Promise<LogManager> {
 }
 
 const changes: Record<string, (paths: readonly string[]) => void> = {
-  'its folder was moved to another log directory': ([from, to]) =>
+  'its directory was moved to another log directory': ([from, to]) =>
     renameSync(join(from!, 't-0'), join(to!, 't-0')),
   'its checkpoints were deleted': ([path]) => {
     for (const name of [RECOVERY_POINTS, FIRST_DIRTY_OFFSETS]) rmSync(join(path!, name))

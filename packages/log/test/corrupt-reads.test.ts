@@ -11,7 +11,7 @@ const VALUE_BYTES = 100_000
 const LAST_OFFSET_DELTA_AT = 23
 const LOG = '00000000000000000000.log'
 
-/** A log that was closed, and whose batch at offset 3 has one wrong byte since. */
+/** Creates a closed log whose batch at offset 3 has one corrupt byte. */
 async function damaged(shop: Workshop, at: number = VALUE_BYTES / 2): Promise<void> {
   const log = await shop.open()
   let position = 0
@@ -43,7 +43,7 @@ function offsetsIn({ pieces }: LogRead): number[] {
 }
 
 test.each([true, false])(
-  'readers get what is before a corrupt batch, then CORRUPT_MESSAGE, and the log stays online (sent on: %s)',
+  'readers get the records before a corrupt batch, then CORRUPT_MESSAGE, and the log stays online (isToBeSent: %s)',
   async (isToBeSent) => {
     await using shop = new Workshop()
     await damaged(shop)
@@ -63,12 +63,14 @@ test.each([true, false])(
     expect(log.corruptBatches.map((batch) => [batch.offset, batch.path])).toEqual([
       [3, shop.path(LOG)],
     ])
-    expect(shop.logger.lines.filter((line) => line === 'error a batch is corrupt')).toHaveLength(1)
+    expect(shop.logger.lines.filter((line) => line === 'error found a corrupt batch')).toHaveLength(
+      1,
+    )
     expect(log.isOffline).toBe(false)
   },
 )
 
-test('a batch that says it reaches beyond the log is corrupt, and not one to wait for', async () => {
+test('a batch that claims to end beyond the log end is corrupt, and readers do not wait for it', async () => {
   await using shop = new Workshop()
   await damaged(shop, LAST_OFFSET_DELTA_AT)
   const log = await shop.open({ isCleanStop: true })
@@ -77,7 +79,7 @@ test('a batch that says it reaches beyond the log is corrupt, and not one to wai
   found.release()
 })
 
-test('what was checked once is sent unread from then on, and what was just written at once', async () => {
+test('data that was checked once or just written is sent straight from the file', async () => {
   await using shop = new Workshop({ limits: { tailCacheBytesMax: 0 } })
   await damaged(shop)
   const log = await shop.open({ isCleanStop: true })
@@ -96,7 +98,7 @@ test('what was checked once is sent unread from then on, and what was just writt
   expect(kinds).toEqual([false, true, true])
 })
 
-test('who switches the checks off is given the bytes as they lie', async () => {
+test('with CRC checks disabled, reads return corrupt bytes unchanged', async () => {
   await using shop = new Workshop()
   await damaged(shop)
   const checks = (): typeof defaultCheckConfig => ({ ...defaultCheckConfig, isOnRead: false })

@@ -7,7 +7,7 @@ import { Workshop } from './support/workshop.ts'
 const isContiguous = true
 const FIRST = '00000000000000000000.log'
 
-/** Ten batches of one size, every one synced; the bytes of each. */
+/** Writes ten synced batches of equal size and returns that size. */
 async function written(workshop: Workshop): Promise<number> {
   const log = await workshop.open({ isContiguous })
   for (let index = 0; index < 10; index += 1) {
@@ -35,23 +35,26 @@ test.each([
   ['its offset', 7],
   ['its magic', 16],
   ['its CRC', 18],
-])('a bad batch before whole ones is refused, and nothing is cut: a byte of %s', async (_, at) => {
-  await using workshop = new Workshop()
-  const batchBytes = await written(workshop)
-  change(workshop, 4 * batchBytes + at, flip)
-  const before = readFileSync(workshop.path(FIRST))
-  const opening = workshop.open({ isContiguous })
-  await expect(opening).rejects.toMatchObject({
-    code: 'METADATA_LOG_DAMAGED',
-    position: 4 * batchBytes,
-    path: workshop.path(FIRST),
-  })
-  expect(readFileSync(workshop.path(FIRST)).equals(before)).toBe(true)
-  truncateSync(workshop.path(FIRST), 4 * batchBytes)
-  expect((await workshop.open({ isContiguous })).logEndOffset).toBe(4)
-})
+])(
+  'a corrupt batch before valid ones fails the load, and nothing is truncated: a byte of %s',
+  async (_, at) => {
+    await using workshop = new Workshop()
+    const batchBytes = await written(workshop)
+    change(workshop, 4 * batchBytes + at, flip)
+    const before = readFileSync(workshop.path(FIRST))
+    const opening = workshop.open({ isContiguous })
+    await expect(opening).rejects.toMatchObject({
+      code: 'METADATA_LOG_DAMAGED',
+      position: 4 * batchBytes,
+      path: workshop.path(FIRST),
+    })
+    expect(readFileSync(workshop.path(FIRST)).equals(before)).toBe(true)
+    truncateSync(workshop.path(FIRST), 4 * batchBytes)
+    expect((await workshop.open({ isContiguous })).logEndOffset).toBe(4)
+  },
+)
 
-test('so is one at the end of a segment that others follow', async () => {
+test('a corrupt batch at the end of a segment fails the load if other segments follow', async () => {
   await using workshop = new Workshop({ config: { segmentBytes: 500 } })
   await written(workshop)
   const { length } = readFileSync(workshop.path(FIRST))
@@ -59,14 +62,14 @@ test('so is one at the end of a segment that others follow', async () => {
   await expect(workshop.open({ isContiguous })).rejects.toThrow(/committed metadata follows/)
 })
 
-test('a torn end is cut', async () => {
+test('a torn tail is truncated', async () => {
   await using workshop = new Workshop()
   const batchBytes = await written(workshop)
   change(workshop, 9 * batchBytes + 70, flip)
   expect((await workshop.open({ isContiguous })).logEndOffset).toBe(9)
 })
 
-test('a write that a power cut lost is the end, though a later one of its group was kept', async () => {
+test('the log ends at a write lost in a power failure, even if a later write of its group survived', async () => {
   await using workshop = new Workshop()
   const batchBytes = await written(workshop)
   change(workshop, 8 * batchBytes, (bytes) => bytes.fill(0, 0, batchBytes))

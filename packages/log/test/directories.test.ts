@@ -13,7 +13,7 @@ import { config, Directories } from './support/directories.ts'
 import { append, read } from './support/log-calls.ts'
 import { TOPIC_ID } from './support/workshop.ts'
 
-/** `t-0` to `t-2`, one in each directory. */
+/** Creates `t-0` to `t-2`, one in each log directory. */
 async function makeThree(manager: LogManager): Promise<PartitionLog[]> {
   const logs: PartitionLog[] = []
   for (const [partition, { meta }] of manager.directories.entries()) {
@@ -23,7 +23,7 @@ async function makeThree(manager: LogManager): Promise<PartitionLog[]> {
   return logs
 }
 
-test('a directory that fails goes offline alone, and is told once', async () => {
+test('only the failing directory goes offline, and it is reported once', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const logs = await makeThree(manager)
@@ -50,7 +50,7 @@ test.each([
   ['listed', /\/b$/],
   ['read', /\/b\/t-1\/.*\.log$/],
 ])(
-  'a directory that cannot be %s at start is lost, and nothing takes its place',
+  'a directory that cannot be %s at startup goes offline, and its partitions are not recreated',
   async (_how, path) => {
     await using directories = await Directories.make()
     const first = await directories.open()
@@ -61,7 +61,7 @@ test.each([
     expect(manager.directories.map(({ isOffline }) => isOffline)).toEqual([false, true, false])
     expect(manager.get('t', 0)!.logEndOffset).toBe(1)
     const asked = manager.getOrCreate('t', TOPIC_ID, 1, config, { isNew: false })
-    await expect(asked).rejects.toThrow(/it may lie in .*\/b, which is lost/)
+    await expect(asked).rejects.toThrow(/it may be in the failed log directory .*\/b/)
     await manager.close()
     mend()
     const again = await directories.open()
@@ -69,7 +69,7 @@ test.each([
   },
 )
 
-test('a directory that is removed while it is in use is told of in one line, whatever it held', async () => {
+test('a directory that is removed while in use is logged once, however many partitions it held', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const { lines } = directories.workshop.logger
@@ -83,29 +83,29 @@ test('a directory that is removed while it is in use is told of in one line, wha
   await manager.writeCheckpoints().catch(() => undefined)
   await manager.close()
   expect(lines.slice(before)).toEqual([
-    `error log directory ${path} is lost: ${path} is offline: it was removed, or its disk unmounted, ` +
-      'while the node was running. Mend the disk and restart the node.',
+    `error log directory ${path} has failed: ${path} is offline: it was removed, or its disk was unmounted, ` +
+      'while the node was running. Repair the disk and restart the node.',
   ])
 })
 
-test('without the metadata directory, or without any, a node cannot go on', async () => {
+test('a node cannot continue without the metadata directory or without any log directory', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const logs = await makeThree(manager)
   directories.failing.fail(['writev', 'writevNow'], /\/a\//)
   await append(logs[0]!, batchOf())
   expect(manager.unusable).toMatchObject({ code: 'LOG_DIRECTORIES_LOST' })
-  expect(manager.unusable!.message).toMatch(/\/a, which holds the metadata log, is lost: /)
+  expect(manager.unusable!.message).toMatch(/\/a, which holds the metadata log, has failed: /)
   await manager.close()
   const metadataDirectory = directories.paths[2]!
   const [only] = directories.paths
   const small = await directories.open({ directories: [only!], metadataDirectory })
   const log = await small.getOrCreate('t', TOPIC_ID, 0, config)
   await append(log, batchOf())
-  expect(small.unusable!.message).toMatch(/\/a, the last of the log directories, is lost: /)
+  expect(small.unusable!.message).toMatch(/\/a, the last online log directory, has failed: /)
 })
 
-test('the metadata log may lie in a directory of its own', async () => {
+test('the metadata log can have a dedicated directory', async () => {
   await using directories = await Directories.make()
   const [first, second, third] = directories.paths
   const options = { directories: [first!, second!], metadataDirectory: third! }
@@ -117,7 +117,7 @@ test('the metadata log may lie in a directory of its own', async () => {
   await expect(directories.open()).resolves.toBeDefined()
 })
 
-test('a full disk keeps what was acknowledged, refuses the rest, and goes on once there is room', async () => {
+test('a full disk keeps acknowledged records, rejects new ones, and recovers once space is freed', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const log = await directories.make(manager)
@@ -143,7 +143,7 @@ test('a full disk keeps what was acknowledged, refuses the rest, and goes on onc
   expect(directories.lost).toEqual([])
 })
 
-test('where too many files are open things wait, and no directory is lost', async () => {
+test('operations wait while too many files are open, and no directory goes offline', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const log = await directories.make(manager)
@@ -160,7 +160,7 @@ test('where too many files are open things wait, and no directory is lost', asyn
   expect(await (await directories.open()).get('t', 0)!.flush('flush')).toBe(60)
 })
 
-test('deleting a topic makes room on a full disk, and what it was is forgotten before its name is used', async () => {
+test('deleting a topic frees space on a full disk, and its checkpoint entries are removed before its name is reused', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const log = await directories.make(manager)
@@ -178,7 +178,7 @@ test('deleting a topic makes room on a full disk, and what it was is forgotten b
   expect((await directories.open()).get('t', 0)!.logStartOffset).toBe(0)
 })
 
-test('a node starts on a full disk after a crash, though a topic was deleted', async () => {
+test('a node starts on a full disk after a crash, even if a topic was deleted', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   for (const partition of [0, 1]) {
@@ -196,11 +196,11 @@ test('a node starts on a full disk after a crash, though a topic was deleted', a
   expect((await append(again.get('t', 0)!, sequenced(5))).baseOffset).toBe(5)
 })
 
-test('retention makes room on a disk that has none left for anything else', async () => {
+test('retention frees space on a completely full disk', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const log = await directories.make(manager)
-  // Appends still find room, the snapshots and indexes of closed segments do not.
+  // Appends still succeed, but writing the snapshots and indexes of closed segments fails.
   const free = directories.failing.fail(['writev'], /\/t-0\//, 'DISK_FULL')
   for (let index = 0; index < 60; index += 1) await append(log, sequenced(index))
   expect([log.segmentCount > 1, log.recoveryPoint]).toEqual([true, 0])
@@ -211,7 +211,7 @@ test('retention makes room on a disk that has none left for anything else', asyn
   expect(await log.flush('flush')).toBe(60)
 })
 
-test('a stop on a full disk is not called clean', async () => {
+test('a shutdown on a full disk is not marked clean', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const log = await directories.make(manager)
@@ -224,7 +224,7 @@ test('a stop on a full disk is not called clean', async () => {
   expect(again.get('t', 0)!.activeProducers()).toMatchObject([{ lastSequence: 0 }])
 })
 
-test('a sync that failed for want of room is a failed sync, and is never made again', async () => {
+test('a sync that fails on a full disk takes the directory offline and is never retried', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const log = await directories.make(manager)
@@ -234,7 +234,7 @@ test('a sync that failed for want of room is a failed sync, and is never made ag
   expect(directories.lost).toEqual(['a LOG_OFFLINE'])
 })
 
-test('a volume that does not answer is asked once, and whoever asks is told in time', async () => {
+test('an unresponsive volume is queried once, and every caller times out', async () => {
   await using directories = await Directories.make()
   const { clock, dependencies, disk } = directories.workshop
   let asked = 0
@@ -245,12 +245,12 @@ test('a volume that does not answer is asked once, and whoever asks is told in t
   const wheel = new Wheel(clock)
   const volumes = new Volumes({ ...dependencies.doors, wheel }, 20)
   const answers = [volumes.of('/a'), volumes.of('/a')]
-  for (const answer of answers) await expect(answer).rejects.toThrow(/no answer in 20 ms/)
+  for (const answer of answers) await expect(answer).rejects.toThrow(/timed out after 20 ms/)
   expect(asked).toBe(1)
   wheel.close()
 })
 
-test('a segment with preallocated room gives back what is left when it is closed, or recovered', async () => {
+test('a preallocated segment is trimmed when it is closed or recovered', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const log = await directories.make(manager)
@@ -274,7 +274,7 @@ test('a segment with preallocated room gives back what is left when it is closed
   expect(sizeOf(3)).toBe(0)
 })
 
-test('a start that takes long says every few seconds how far it is', () => {
+test('a slow startup logs its progress every few seconds', () => {
   let nowMs = 0
   const due: { atMs: number; run: () => void }[] = []
   const told: [string, LogFields?][] = []
@@ -297,7 +297,7 @@ test('a start that takes long says every few seconds how far it is', () => {
   expect([metrics.logsToLoad.value, due.length]).toEqual([2, 1])
 })
 
-test('as much runs side by side as the bound says now', async () => {
+test('the concurrency limiter follows changes of its limit', async () => {
   let countMax = 2
   const slots = new Slots(() => countMax)
   const ends: (() => void)[] = []

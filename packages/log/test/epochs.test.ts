@@ -11,7 +11,7 @@ function cacheOf(...pairs: readonly [number, number][]): LeaderEpochCache {
 const pairsOf = (cache: LeaderEpochCache): number[][] =>
   cache.entries.map((entry) => [entry.epoch, entry.startOffset])
 
-test('an epoch keeps its first start, and later entries that contradict a new one give way', () => {
+test('an epoch keeps its first start offset, and entries that conflict with a new one are removed', () => {
   expect(pairsOf(cacheOf([1, 0], [1, 5], [3, 10]))).toEqual([
     [1, 0],
     [3, 10],
@@ -29,23 +29,23 @@ test('an epoch keeps its first start, and later entries that contradict a new on
 
 test.each([
   ['the newest epoch ends at the log end', 7, { leaderEpoch: 7, endOffset: 90 }],
-  ['an older one where the next begins', 4, { leaderEpoch: 4, endOffset: 50 }],
+  ['an older one ends where the next starts', 4, { leaderEpoch: 4, endOffset: 50 }],
   ['one in between ends with the epoch below it', 5, { leaderEpoch: 4, endOffset: 50 }],
-  ['one before all ends where the first begins', 1, { leaderEpoch: 1, endOffset: 20 }],
-  ['one after all is not known', 8, { leaderEpoch: -1, endOffset: -1 }],
-  ['one below 0 is before all', -5, { leaderEpoch: -5, endOffset: 20 }],
-  ['none is not known', -1, { leaderEpoch: -1, endOffset: -1 }],
+  ['one before all epochs ends where the first starts', 1, { leaderEpoch: 1, endOffset: 20 }],
+  ['one after all known epochs is unknown', 8, { leaderEpoch: -1, endOffset: -1 }],
+  ['any other negative one precedes all epochs', -5, { leaderEpoch: -5, endOffset: 20 }],
+  ['epoch −1 is unknown', -1, { leaderEpoch: -1, endOffset: -1 }],
 ])('end of an epoch: %s', (_what, asked, expected) => {
   const cache = cacheOf([2, 20], [4, 30], [7, 50])
   expect(cache.endOffsetFor(leaderEpoch(asked), offset(90))).toEqual(expected)
 })
 
-test('the epoch of an offset is the last that began at or below it', () => {
+test('the epoch of an offset is the last one that started at or below it', () => {
   const cache = cacheOf([2, 20], [4, 30])
   expect([19, 20, 29, 30, 99].map((at) => cache.epochFor(offset(at)))).toEqual([-1, 2, 2, 4, 4])
 })
 
-test('entries go with the end and with the start of the log', () => {
+test('epoch entries are truncated from the end and from the start of the log', () => {
   const cut = cacheOf([2, 20], [4, 30], [7, 50])
   cut.truncateFromEnd(offset(30))
   expect(pairsOf(cut)).toEqual([[2, 20]])
@@ -57,7 +57,7 @@ test('entries go with the end and with the start of the log', () => {
   ])
 })
 
-test('only what has records is worth a write', () => {
+test('only an epoch with records needs a checkpoint write', () => {
   const cache = cacheOf([2, 0])
   expect([cache.needsWrite(offset(0)), cache.needsWrite(offset(1))]).toEqual([false, true])
   cache.noteWritten(cache.entries)

@@ -27,7 +27,7 @@ const vectors = readFileSync(fileURLToPath(new URL('golden/files.jsonl', import.
   .filter((vector) => vector.kind === 'log')
 
 for (const vector of vectors) {
-  test(`a closed log has the very files that Apache Kafka writes: ${vector.case}`, async () => {
+  test(`a closed log has exactly the files that Apache Kafka writes: ${vector.case}`, async () => {
     const config = vector.topicConfig
     await using workshop = new Workshop({
       config: {
@@ -49,7 +49,7 @@ for (const vector of vectors) {
   })
 }
 
-/** With LogAppendTime the validator has stamped the batch: the stored bytes say how. */
+/** With LogAppendTime the validator has stamped the batch, so take the stamped bytes from the stored file. */
 function stampedTime(vector: LogVector, hex: string): Uint8Array {
   const bytes = Buffer.from(hex, 'hex')
   if (vector.topicConfig['message.timestamp.type'] !== 'LogAppendTime') return bytes
@@ -80,7 +80,7 @@ function expectedFiles(vector: LogVector): Record<string, string> {
   return files
 }
 
-/** Producer snapshots list producers in the order of a Java hash map: compared as a set. */
+/** Producer snapshots list producers in Java hash map order, so compare them as a set. */
 function comparable(name: string, bytes: Buffer): string {
   if (!name.endsWith('.snapshot')) return bytes.toString('hex')
   const entries: string[] = []

@@ -26,7 +26,7 @@ function newIndexes(workshop: Workshop) {
   }
 }
 
-test('an index of many pages finds what a list finds, whatever has reached the disk', async () => {
+test('lookups in a multi-page index match a plain list, however much of it is on disk', async () => {
   await using workshop = new Workshop()
   await using indexes = newIndexes(workshop)
   const { offsets } = indexes
@@ -47,7 +47,7 @@ test('an index of many pages finds what a list finds, whatever has reached the d
   expect(statSync(join(workshop.directory, 'a.index')).size).toBe(24_000)
 })
 
-test('cut anywhere, an index holds what is below and grows on from there', async () => {
+test('an index truncated at any point keeps the earlier entries and can be appended to', async () => {
   await using workshop = new Workshop()
   const run = async (count: number, flushAt: number, cutAt: number): Promise<void> => {
     await using indexes = newIndexes(workshop)
@@ -79,7 +79,7 @@ test('cut anywhere, an index holds what is below and grows on from there', async
   await expect(fc.assert(property, { numRuns: 40 })).resolves.toBeUndefined()
 })
 
-test('a time index takes only larger times, and finds the batch to begin at', async () => {
+test('a time index accepts only larger timestamps, and finds the batch to start from', async () => {
   await using workshop = new Workshop()
   await using indexes = newIndexes(workshop)
   const { times } = indexes
@@ -95,7 +95,7 @@ test('a time index takes only larger times, and finds the batch to begin at', as
   expect([4, 5, 8, 9, 99].map((time) => times.lookup(time) - BASE)).toEqual([0, 1, 1, 4, 4])
 })
 
-test('a timestamp beyond what a number holds exactly stays positive on disk', async () => {
+test('a timestamp above 2^53 stays positive on disk', async () => {
   await using workshop = new Workshop()
   await using indexes = newIndexes(workshop)
   const { times } = indexes
@@ -105,7 +105,7 @@ test('a timestamp beyond what a number holds exactly stays positive on disk', as
   expect(bytes.readBigInt64BE(0)).toBe(9_223_372_036_854_775_807n)
 })
 
-test('pages of the node stay within their bound, however many indexes are looked into', async () => {
+test('the index page cache stays within its limit, however many pages are read', async () => {
   await using workshop = new Workshop({ limits: { indexCacheBytesMax: 65_536 } })
   await using indexes = newIndexes(workshop)
   const { environment, offsets } = indexes

@@ -8,7 +8,7 @@ import { Workshop } from './support/workshop.ts'
 const GIBIBYTE = 1_073_741_824
 const INTERVAL_BYTES = 4096
 
-/** A clean directory whose only segment has a gigabyte of batches with so many bytes of value. */
+/** Opens a cleanly closed log whose only segment has 1 GiB of equal batches. */
 async function openHuge(workshop: Workshop) {
   const disk = workshop.disk as HugeSegmentDisk
   mkdirSync(workshop.path('.'))
@@ -29,7 +29,7 @@ const hugeDisk = (valueBytes: number) => ({
 })
 
 test.each([50, 1000, 20_000])(
-  'a clean start reads no more of a 1 GiB log than its tail (values of %i bytes)',
+  'a clean start reads only the tail of a 1 GiB log (values of %i bytes)',
   async (valueBytes) => {
     await using workshop = new Workshop(hugeDisk(valueBytes))
     const { log, disk } = await openHuge(workshop)
@@ -39,7 +39,7 @@ test.each([50, 1000, 20_000])(
 )
 
 test.each([50, 1000, 20_000])(
-  'a look-up in a 1 GiB segment reads at most two index intervals and a batch (values of %i bytes)',
+  'a lookup in a 1 GiB segment reads at most two index intervals and a batch (values of %i bytes)',
   async (valueBytes) => {
     await using workshop = new Workshop(hugeDisk(valueBytes))
     const { log, disk } = await openHuge(workshop)
@@ -55,7 +55,7 @@ test.each([50, 1000, 20_000])(
   },
 )
 
-test('a look-up by time reads an index interval and the batch that has the record', async () => {
+test('a timestamp lookup reads one index interval and the batch that has the record', async () => {
   await using workshop = new Workshop(hugeDisk(1000))
   const { log, disk } = await openHuge(workshop)
   const found = await log.offsetForTimestamp(1000, log.logEndOffset)

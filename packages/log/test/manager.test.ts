@@ -25,12 +25,12 @@ async function start(workshop: Workshop): Promise<LogManager> {
   return manager
 }
 
-test('a directory that was never formatted is refused in one sentence', async () => {
+test('an unformatted directory is rejected with a clear error', async () => {
   await using workshop = new Workshop()
   await expect(workshop.openManager()).rejects.toThrow(/is not formatted/)
 })
 
-test('a directory of another cluster or node is refused, and can be opened by its owner', async () => {
+test('a directory of another cluster or node is rejected, but its owner can open it', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   await expect(workshop.openManager({ clusterId: 'other' })).rejects.toThrow(/for cluster/)
@@ -38,7 +38,7 @@ test('a directory of another cluster or node is refused, and can be opened by it
   await expect(start(workshop)).resolves.toBeDefined()
 })
 
-test('a directory in use is refused, and free again after a stop', async () => {
+test('a directory in use is rejected, and can be opened after a shutdown', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   const first = await start(workshop)
@@ -61,7 +61,7 @@ test('records that were deleted stay deleted when a node crashes twice', async (
   expect((await start(workshop)).get('orders', 3)?.logStartOffset).toBe(2)
 })
 
-test('a clean stop leaves marker and checkpoints; the next start takes the marker away', async () => {
+test('a clean shutdown writes the marker and checkpoints, and the next start removes the marker', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   const manager = await start(workshop)
@@ -86,7 +86,7 @@ test('a clean stop leaves marker and checkpoints; the next start takes the marke
   expect(found.activeProducers()).toMatchObject([{ lastSequence: 3 }])
 })
 
-test('without the marker every log is recovered, and what was acknowledged is there', async () => {
+test('without the marker every log is recovered, and keeps its acknowledged records', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   const manager = await start(workshop)
@@ -110,7 +110,7 @@ test('deleted records stay deleted after a kill', async () => {
   expect(again.get('orders', 0)!.logStartOffset).toBe(6)
 })
 
-test('a partition is made once, however many ask for it at the same time', async () => {
+test('concurrent requests for a partition create it only once', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   const manager = await start(workshop)
@@ -119,7 +119,7 @@ test('a partition is made once, however many ask for it at the same time', async
   expect([...manager.all()].length).toBe(1)
 })
 
-test('a directory of another topic id is not taken for the new topic', async () => {
+test('a directory with another topic ID is not used for a new topic', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   const manager = await start(workshop)
@@ -132,7 +132,7 @@ test('a directory of another topic id is not taken for the new topic', async () 
   expect(made.topicId).toBe(other)
 })
 
-test('a deleted partition is gone at once, its folder a little later, and not loaded again', async () => {
+test('a deleted partition disappears immediately, its directory is removed later, and it is not loaded again', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   const manager = await start(workshop)
@@ -156,7 +156,7 @@ test('a deleted partition is gone at once, its folder a little later, and not lo
   await expect.poll(folders).toEqual([])
 })
 
-test('the metadata log lives in the directory and is not one of the partitions', async () => {
+test('the metadata log is in the log directory but is not listed as a partition', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   const manager = await workshop.openManager()
@@ -170,7 +170,7 @@ test('the metadata log lives in the directory and is not one of the partitions',
   expect((await again.openMetadataLog(config)).logEndOffset).toBe(1)
 })
 
-test('a folder without partition.metadata gets the id of the topic that asks for it', async () => {
+test('a directory without partition.metadata gets the ID of the topic that requests it', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   mkdirSync(workshop.path('.'))
@@ -180,7 +180,7 @@ test('a folder without partition.metadata gets the id of the topic that asks for
   expect(readFileSync(workshop.path('partition.metadata'), 'utf8')).toContain(TOPIC_ID)
 })
 
-test('checkpoint files that cannot be read make the logs be checked from their beginning', async () => {
+test('malformed checkpoint files cause the logs to be recovered from their start', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   const manager = await start(workshop)
@@ -194,11 +194,11 @@ test('checkpoint files that cannot be read make the logs be checked from their b
   const again = await start(workshop)
   expect(again.get('t', 0)!.logEndOffset).toBe(1)
   expect(
-    workshop.logger.lines.filter((line) => /checkpoint file is ignored/.test(line)).length,
+    workshop.logger.lines.filter((line) => /ignoring malformed checkpoint file/.test(line)).length,
   ).toBe(2)
 })
 
-test('a new config counts from the next append on', async () => {
+test('a new config applies from the next append', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   const manager = await start(workshop)
@@ -210,7 +210,7 @@ test('a new config counts from the next append on', async () => {
   expect(log.segmentCount).toBe(4)
 })
 
-test('after a failed sync there is no clean stop, and the lock is given back', async () => {
+test('after a failed sync the shutdown is not clean, and the lock is released', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   const manager = await start(workshop)
@@ -224,7 +224,7 @@ test('after a failed sync there is no clean stop, and the lock is given back', a
   expect(again.get('t', 0)!.logEndOffset).toBe(1)
 })
 
-test('retention runs by itself at its interval', async () => {
+test('retention runs automatically at its interval', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   const manager = await workshop.openManager({ intervals: { retentionCheckMs: 5 } })
@@ -235,7 +235,7 @@ test('retention runs by itself at its interval', async () => {
   await expect.poll(() => log.logStartOffset).toBe(offset(1))
 })
 
-test('the first retention does not wait for a whole interval', async () => {
+test('the first retention run does not wait for a whole interval', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   const first = await start(workshop)
@@ -249,7 +249,7 @@ test('the first retention does not wait for a whole interval', async () => {
   await expect.poll(() => manager.get('t', 0)!.logStartOffset).toBe(offset(1))
 })
 
-test('a producer that was idle for long enough is forgotten, and may begin anywhere', async () => {
+test('an idle producer expires, and may then start at any sequence number', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   const manager = await workshop.openManager({ intervals: { producerExpiryCheckMs: 5 } })
@@ -264,7 +264,7 @@ test('a producer that was idle for long enough is forgotten, and may begin anywh
   expect((await append(log, sequenced(7))).errorCode).toBe(0)
 })
 
-test('new partitions go to the directory with the fewest that is not cordoned', async () => {
+test('new partitions go to the uncordoned directory with the fewest partitions', async () => {
   await using workshop = new Workshop()
   const directories = ['a', 'b', 'c'].map((name) => join(workshop.directory, name))
   for (const directory of directories) {
@@ -295,7 +295,7 @@ test('new partitions go to the directory with the fewest that is not cordoned', 
   expect(counts()).toEqual([3, 4, 2])
 })
 
-test('periodic work that ends while the logs close is waited for, and is the last', async () => {
+test('close waits for a running periodic task, and no further one starts', async () => {
   await using workshop = new Workshop()
   await format(workshop)
   const wheel = new Wheel(workshop.clock)
@@ -318,7 +318,7 @@ test('periodic work that ends while the logs close is waited for, and is the las
   wheel.close()
 })
 
-test('two nodes in one process know nothing of each other', async () => {
+test('two nodes in one process share no state', async () => {
   await using one = new Workshop()
   await using two = new Workshop()
   await format(one)

@@ -6,7 +6,7 @@ import { findingsIn } from './support/findings.ts'
 import { command, type Command, LogModel, type ModelHost } from './support/model.ts'
 import { Workshop } from './support/workshop.ts'
 
-/** The log of the manager, which offers retention. */
+/** Casts to the implementation, which exposes retention. */
 const asLog = (log: PartitionLog): Log => log as Log
 
 function hostOf(workshop: Workshop): ModelHost {
@@ -41,13 +41,13 @@ async function play(commands: readonly Command[], limits: Partial<LogLimits>): P
 const bounds = { numRuns: 25, interruptAfterTimeLimit: 25_000, markInterruptAsFailure: true }
 
 test.each([
-  ['in memory and at once', {}],
+  ['with the tail cache and inline I/O', {}],
   [
     'on the pool, without a cache',
     { writeNowBytesMax: 0, readNowBytesMax: 0, tailCacheBytesMax: 0 },
   ],
   ['with few open files', { openFilesMax: 3 }],
-])('a log does what a list of batches does, %s', async (_how, limits) => {
+])('a log behaves like a list of batches, %s', async (_how, limits) => {
   const commands = fc.array(command, { minLength: 5, maxLength: 60 })
   const property = fc.asyncProperty(commands, (steps) => play(steps, limits))
   await expect(fc.assert(property, bounds)).resolves.toBeUndefined()

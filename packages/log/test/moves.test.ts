@@ -16,7 +16,7 @@ import { compactedConfig, contentOf, logOf, write } from './support/compacted.ts
 import { config, Directories, placesOf } from './support/directories.ts'
 import { append, batchRanges, readAll } from './support/log-calls.ts'
 
-/** So slow that a copy of more than some bytes does not end. */
+/** A throttle so low that no sizable copy completes. */
 const slowly = { liveLimits: { copiedBytesPerSecondMax: () => 100 } }
 
 async function fill(log: PartitionLog, count: number, from: number = 0): Promise<void> {
@@ -59,7 +59,7 @@ test('a partition moves to another directory while it is written to and read, an
   expect(again.activeProducers()).toMatchObject([{ lastSequence: count }])
 })
 
-test('a later order takes the place of an earlier one, and one for where it lies ends it', async () => {
+test('a later move replaces an earlier one, and a move to the current directory cancels it', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open(slowly)
   const log = await directories.make(manager)
@@ -77,7 +77,7 @@ test('a later order takes the place of an earlier one, and one for where it lies
   expect((await append(log, sequenced(60))).errorCode).toBe(0)
 })
 
-test('a copy that a stop or a kill has interrupted goes on at the next start', async () => {
+test('a move interrupted by a shutdown or a kill resumes at the next start', async () => {
   await using directories = await Directories.make()
   const held = await directories.open(slowly)
   const log = await directories.make(held)
@@ -95,7 +95,7 @@ test('a copy that a stop or a kill has interrupted goes on at the next start', a
   await expect.poll(() => directories.folders()).toEqual(['b t-0'])
 })
 
-test('folders are swapped only after the controller has committed the new directory', async () => {
+test('directories are swapped only after the controller has committed the new assignment', async () => {
   await using directories = await Directories.make()
   const requests: string[] = []
   let isCommitted = false
@@ -116,7 +116,7 @@ test('folders are swapped only after the controller has committed the new direct
   expect(batchRanges(await readAll(log, 0)).length).toBe(25)
 })
 
-test('a future log is promoted only if the metadata names its directory and no directory is away', async () => {
+test('a future log is promoted only if the metadata names its directory and no directory is unavailable', async () => {
   await using directories = await Directories.make()
   const first = await directories.open({}, { assignMove: () => false })
   await fill(await directories.make(first), 20)
@@ -136,7 +136,7 @@ test('a future log is promoted only if the metadata names its directory and no d
   expect(
     await endWith(others, placesOf({ directoryId: target, dropped: [source] })),
   ).toBeUndefined()
-  // The source was given up, and the future log has the only copy.
+  // The source directory was declared lost, and the future log has the only copy.
   expect(await endWith(others, placesOf({ directoryId: source }))).toBeUndefined()
   expect(directories.folders()).toEqual(['a t-0', 'b t-0.*-future'])
   rmSync(join(directories.paths[0]!, 't-0'), { recursive: true })
@@ -146,7 +146,7 @@ test('a future log is promoted only if the metadata names its directory and no d
   expect(directories.folders()).toEqual(['b t-0'])
 })
 
-test('a partition that is deleted takes its copy with it', async () => {
+test('deleting a partition also deletes its future log', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open(slowly)
   await fill(await directories.make(manager), 60)
@@ -156,7 +156,7 @@ test('a partition that is deleted takes its copy with it', async () => {
   await expect.poll(() => directories.folders()).toEqual([])
 })
 
-test('deleted records stay deleted in the new directory, after a kill too', async () => {
+test('deleted records stay deleted in the new directory, also after a kill', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const log = await directories.make(manager)
@@ -169,7 +169,7 @@ test('deleted records stay deleted in the new directory, after a kill too', asyn
   expect([again.logStartOffset, again.logEndOffset]).toEqual([30, 60])
 })
 
-test('a log that starts within a batch is moved with the whole of it', async () => {
+test('a log that starts in the middle of a batch is moved with the whole batch', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const log = await directories.make(manager)
@@ -186,7 +186,7 @@ test('a log that starts within a batch is moved with the whole of it', async () 
   ])
 })
 
-test('offsets that compaction left without records at the end are not given out again', async () => {
+test('offsets in a compaction gap at the log end are not assigned again', async () => {
   await using directories = await Directories.make()
   const first = await directories.open()
   const log = await directories.make(first)
@@ -209,7 +209,7 @@ test('offsets that compaction left without records at the end are not given out 
   expect((await append(again, batchOf())).baseOffset).toBe(20)
 })
 
-test('a move that a full disk refuses leaves no copy for the next start to go on with', async () => {
+test('a move rejected by a full disk leaves no future log for the next start to resume', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open(slowly)
   await directories.make(manager)
@@ -218,7 +218,7 @@ test('a move that a full disk refuses leaves no copy for the next start to go on
   expect(directories.folders()).toEqual(['a t-0'])
 })
 
-test('a log that found no room leaves no folder in the way of a later move', async () => {
+test('a log that could not be created on a full disk leaves no directory that blocks a later move', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   directories.failing.fail(['writev', 'writevNow'], /\/t-0\//, 'DISK_FULL')
@@ -226,7 +226,7 @@ test('a log that found no room leaves no folder in the way of a later move', asy
   expect(directories.folders()).toEqual([])
 })
 
-test('where the new directory fails the partition stays, and serves on', async () => {
+test('if the new directory fails, the partition stays in place and keeps serving', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open(slowly)
   const log = await directories.make(manager)
@@ -239,7 +239,7 @@ test('where the new directory fails the partition stays, and serves on', async (
   expect((await append(log, sequenced(60))).errorCode).toBe(0)
 })
 
-test('where the old directory fails in the last step the partition is in the new one, whole', async () => {
+test('if the old directory fails in the last step, the partition is complete in the new one', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const log = await directories.make(manager)
@@ -256,7 +256,7 @@ test('where the old directory fails in the last step the partition is in the new
   expect(directories.folders()).toEqual(['a t-0.*-stray', 'b t-0'])
 })
 
-test('a new size of segments does not stop a copy of larger batches', async () => {
+test('a smaller segment.bytes does not prevent copying larger batches', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const log = await directories.make(manager)
@@ -267,7 +267,7 @@ test('a new size of segments does not stop a copy of larger batches', async () =
   expect(log.logEndOffset).toBe(1)
 })
 
-/** Two partitions, of which the second serves as the copy of the first. */
+/** Creates two partitions; the second serves as the copy of the first. */
 async function copying(directories: Directories) {
   const manager = await directories.open()
   const [log, copy] = [await directories.make(manager), await directories.make(manager, 1)]
@@ -278,7 +278,7 @@ async function copying(directories: Directories) {
   return { log, copy, copier, complete }
 }
 
-test('a copy that looks at its log while that is being cut loses the same records', async () => {
+test('a copy that reads its source during a truncation drops the same records', async () => {
   await using directories = await Directories.make()
   const { complete, copier, copy, log } = await copying(directories)
   for (const seed of [1, 2, 3]) await append(log, batchOf({ seed }))
@@ -294,20 +294,20 @@ test('a copy that looks at its log while that is being cut loses the same record
   expect(await readAll(copy, 0)).toEqual(await readAll(log, 0))
 })
 
-test('a copy takes nothing behind a batch that it has refused', async () => {
+test('a copy appends nothing after a batch that it rejected', async () => {
   await using directories = await Directories.make()
   const { copier, copy, log } = await copying(directories)
   const large = { ...config, segmentBytes: 1_000_000 }
   for (const each of [log, copy]) (each as Log).setConfig(large)
   await copier.step()
   await append(copy, batchOf())
-  // The first batch overlaps the end of the copy, and each is written by itself.
+  // The first batch overlaps the end of the copy, and each batch is written separately.
   for (const count of [2, 1]) await append(log, batchOf({ count, valueBytes: 40_000 }))
-  await expect(copier.step()).rejects.toThrow('a write gave error')
+  await expect(copier.step()).rejects.toThrow('writing failed with error code')
   expect(copy.logEndOffset).toBe(1)
 })
 
-test('two replicas agree up to the end of the last epoch that both know', () => {
+test('two replicas agree up to the end of their last common epoch', () => {
   const replica = (logEndOffset: number, ...starts: readonly [epoch: number, start: number][]) => ({
     latestLeaderEpoch: (starts.at(-1)?.[0] ?? -1) as never,
     logEndOffset: offset(logEndOffset),
@@ -329,7 +329,7 @@ test('two replicas agree up to the end of the last epoch that both know', () => 
   expect(end(replica(7), replica(5))).toBe(5)
 })
 
-test('a partition that is on its way is not cleaned until it has arrived', async () => {
+test('a partition is not cleaned while it is being moved', async () => {
   await using directories = await Directories.make()
   let bytesPerSecondMax = 100
   const manager = await directories.open({
@@ -357,7 +357,7 @@ test('a partition that is on its way is not cleaned until it has arrived', async
   expect(checkpoints).toEqual(['0\n0\n', '0\n1\nt 0 80\n'])
 })
 
-test('a copy that was away while its log was cleaned begins anew', async () => {
+test('a copy starts over if its log was cleaned while the copy was offline', async () => {
   await using directories = await Directories.make()
   const cleaner = () => ({ ...defaultCleanerConfig, isEnabled: false })
   const held = await directories.open({ ...slowly, cleaner })
@@ -377,7 +377,7 @@ test('a copy that was away while its log was cleaned begins anew', async () => {
   expect(await contentOf(last.get('t', 0) as Log)).toEqual([['78 a', '79 b']])
 })
 
-test('the copy of a compacted log starts again if that log was dropped and fetched again', async () => {
+test('the copy of a compacted log starts over if that log was discarded and fetched again', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const [log, copy] = [await logOf(manager), await logOf(manager, {}, 1)]

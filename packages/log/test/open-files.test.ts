@@ -13,13 +13,13 @@ import { append } from './support/log-calls.ts'
 import { Workshop } from './support/workshop.ts'
 
 const SEGMENTS = 300
-/** In each of them, so that its index has entries. */
+/** Batches per segment, enough for its index to have entries. */
 const BATCHES = 4
 const OPEN_FILES_MAX = 16
-/** Files that were used a moment ago stay open beyond the cap, and one may be on its way. */
+/** Recently used files stay open beyond the limit, and one more may be opening. */
 const RECENT = 300
 
-/** The most files that were open at a time. */
+/** Tracks the peak number of open files. */
 class OpenFiles {
   most = 0
   #count = 0
@@ -51,7 +51,7 @@ function read(log: PartitionLog, from: number): Promise<LogRead> {
   return new Promise((resolve) => log.read(offset(from), options, resolve))
 }
 
-test('hundreds of old segments are read at once with few files open', async () => {
+test('hundreds of old segments are read concurrently with few open files', async () => {
   const files = new OpenFiles()
   await using shop = new Workshop({
     diskOn: (below) => countingDisk(files.watch(below)),
@@ -76,7 +76,7 @@ test('hundreds of old segments are read at once with few files open', async () =
   expect(files.most).toBeLessThan(OPEN_FILES_MAX + RECENT)
 })
 
-test('files that are needed together stay open until then, whatever others open', async () => {
+test('pinned files stay open, however many other files are opened', async () => {
   await using shop = new Workshop()
   const table = new FileTable(shop.disk, shop.logger, 1)
   const [kept, ...others] = Array.from(
@@ -95,14 +95,14 @@ test('files that are needed together stay open until then, whatever others open'
   for (const file of others) await table.close(file)
 })
 
-/** More than may be open, so that those of others are closed. */
+/** Opens more files than the limit, so that other files are evicted. */
 async function openMany({ environment, identity }: LogCore): Promise<void> {
   for (let count = 0; count < RECENT; count += 1) {
     await environment.files.open(new LogFile(`${identity.path}/${count}`), 'create')
   }
 }
 
-/** Between the first step of a job and the others, many files are opened. */
+/** A job runner that opens many files between a job's first step and the rest. */
 class InterruptedJobs extends JobRunner {
   readonly #interrupt: () => Promise<void>
 
@@ -119,7 +119,7 @@ class InterruptedJobs extends JobRunner {
   }
 }
 
-test('producers are learnt from the whole log, however many files others open meanwhile', async () => {
+test('producer state is replayed from the whole log, however many other files are opened meanwhile', async () => {
   await using shop = new Workshop({ limits: { openFilesMax: OPEN_FILES_MAX } })
   const log = await shop.open()
   const { environment, segments, config } = (log as Log).core
@@ -131,7 +131,7 @@ test('producers are learnt from the whole log, however many files others open me
   expect(state.list()).toMatchObject([{ producerId: 7, lastSequence: 2999 }])
 })
 
-test('a record is found by its time when the time index was closed to make room', async () => {
+test('a timestamp lookup works after the time index was evicted', async () => {
   await using shop = new Workshop({
     limits: { openFilesMax: OPEN_FILES_MAX },
     config: { indexIntervalBytes: 80 },

@@ -37,7 +37,7 @@ test('a block that a reader holds is not recycled, and nothing is cached when al
   expect(chunks.indexOf(9)).toBeGreaterThanOrEqual(0)
 })
 
-test('what has been recycled, skipped or never cached is not found', () => {
+test('batches that were recycled, skipped or never cached are not found', () => {
   const cache = new TailCache(TAIL_BLOCK_BYTES)
   const [one, other] = [new TailChunks(), new TailChunks()]
   const most = new Uint8Array(TAIL_BLOCK_BYTES - 10)
@@ -50,7 +50,7 @@ test('what has been recycled, skipped or never cached is not found', () => {
   expect(other.length).toBe(0)
 })
 
-test('cached blocks that became old are given up, unless a reader holds them', () => {
+test('idle cache blocks are freed unless a reader holds them', () => {
   let pass = (): void => {}
   const cache = new TailCache(4 * TAIL_BLOCK_BYTES, (callback) => (pass = callback))
   const [old, held, fresh] = [new TailChunks(), new TailChunks(), new TailChunks()]
@@ -70,7 +70,7 @@ test('cached blocks that became old are given up, unless a reader holds them', (
   expect(cache.bytes).toBe(0)
 })
 
-test('open files stay near their bound; those used a moment ago are kept', async () => {
+test('the number of open files stays near its limit, and recently used files are kept', async () => {
   await using workshop = new Workshop()
   const table = new FileTable(workshop.disk, workshop.logger, 100)
   const files: LogFile[] = []
@@ -89,7 +89,7 @@ test('open files stay near their bound; those used a moment ago are kept', async
   expect(table.openCount).toBe(0)
 })
 
-test('while operations are slow they take the pool, and one a second tries again', () => {
+test('slow operations use the thread pool, and one per second is tried inline again', () => {
   const clock = new SettableClock()
   const pace = new Pace(clock, 100, 1_000_000)
   const operate = (tookMs: number): boolean => {
@@ -108,7 +108,7 @@ test('while operations are slow they take the pool, and one a second tries again
   expect([operate(101), operate(0)]).toEqual([true, true])
 })
 
-test('many operations in one turn do not add up to a long stretch', async () => {
+test('many inline operations in one event loop turn do not block it for long', async () => {
   const clock = new SettableClock()
   const pace = new Pace(clock, 100, 5)
   let done = 0
@@ -131,7 +131,7 @@ function* counting(steps: number, seen: string[], name: string): Job<string> {
   return name
 }
 
-test('jobs run side by side, let other work in, and tell how they ended', async () => {
+test('jobs run round-robin, yield to other work, and report their result or error', async () => {
   const runner = new JobRunner(new SettableClock())
   const seen: string[] = []
   const both = [runner.run(counting(3, seen, 'a')), runner.run(counting(3, seen, 'b'))]
@@ -145,7 +145,7 @@ test('jobs run side by side, let other work in, and tell how they ended', async 
   await expect(runner.run(failing())).rejects.toThrow('the disk broke')
 })
 
-test('a long job gives the turn away between its steps', async () => {
+test('a long job yields to the event loop between its steps', async () => {
   const runner = new JobRunner(new SettableClock())
   let turns = 0
   const count = (): void => {
@@ -158,7 +158,7 @@ test('a long job gives the turn away between its steps', async () => {
   expect(turns).toBeGreaterThan(3)
 })
 
-test('a queue gives its entries back in order, and forgets their bytes', () => {
+test('the append queue returns entries in order and releases their bytes', () => {
   const queue = new AppendQueue()
   const taken: number[] = []
   let pushed = 0
@@ -173,17 +173,17 @@ test('a queue gives its entries back in order, and forgets their bytes', () => {
   while (queue.length > 0) taken.push(queue.shift().leaderEpoch)
   expect(taken).toEqual(Array.from({ length: pushed }, (_, index) => index))
   expect(queue.entries.every((entry) => entry?.bytes.length === 0)).toBe(true)
-  expect(() => queue.shift()).toThrow(/empty queue/)
+  expect(() => queue.shift()).toThrow(/queue is empty/)
 })
 
-test('the rest of a short write begins at the very byte', () => {
+test('the rest of a short write starts at the first unwritten byte', () => {
   const pieces = [Buffer.from('abc'), Buffer.from('de'), Buffer.from('fghi')]
   for (let bytes = 0; bytes < 9; bytes += 1) {
     expect(Buffer.concat(piecesAfter(pieces, bytes)).toString()).toBe('abcdefghi'.slice(bytes))
   }
 })
 
-test('eight readers are told apart, and the oldest gives way to a ninth', () => {
+test('read hints track eight readers, and a ninth evicts the oldest', () => {
   const hints = new ReadHints()
   const segment = {} as Segment
   for (let reader = 0; reader < 8; reader += 1) hints.note(-1, reader * 100, segment, reader)
@@ -197,7 +197,7 @@ test('eight readers are told apart, and the oldest gives way to a ninth', () => 
   ])
 })
 
-test('at most so many run side by side, and the first failure is told once all have ended', async () => {
+test('concurrency is limited, and the first failure is thrown once all running work has ended', async () => {
   let running = 0
   let most = 0
   const ended: number[] = []
@@ -215,7 +215,7 @@ test('at most so many run side by side, and the first failure is told once all h
   expect(ended.length).toBeLessThan(12)
 })
 
-test('checkpoint writes that wait become one, and content that has not changed is not written', async () => {
+test('queued checkpoint writes are merged, and unchanged content is not rewritten', async () => {
   await using workshop = new Workshop()
   let at = 1
   const collect = () => [{ topic: 't', partition: 0, offset: offset(at) }]

@@ -22,7 +22,7 @@ const OTHER_ID = uuid('vZkpshDwT8WYDQSkk0Bg5A')
 const known = placesOf()
 const unknown = placesOf({ isAssigned: false })
 
-/** `t-0` with so many records, in the first directory, by a node that has stopped. */
+/** Writes `count` records to `t-0` in the first directory, and stops the node. */
 async function written(directories: Directories, count: number): Promise<void> {
   const manager = await directories.open()
   const log = await directories.make(manager)
@@ -33,18 +33,18 @@ async function written(directories: Directories, count: number): Promise<void> {
 const ends = (manager: LogManager): unknown[] =>
   [...manager.all()].map(({ name, logEndOffset }) => [name, logEndOffset])
 
-/** Moves a folder from one log directory to another, or copies it. */
+/** Moves or copies the directory of `t-0` from one log directory to another. */
 function put(directories: Directories, how: 'copy' | 'move', from: number, to: number): void {
   const [source, target] = [from, to].map((index) => join(directories.paths[index]!, 't-0'))
   if (how === 'copy') cpSync(source!, target!, { recursive: true })
   else renameSync(source!, target!)
 }
 
-/** As the replica manager asks for a partition that the metadata had at start. */
+/** Requests the partition as the replica manager does for one that was in the metadata at startup. */
 const reopen = (manager: LogManager, isHeldElsewhere: boolean = false): Promise<PartitionLog> =>
   manager.getOrCreate('t', TOPIC_ID, 0, config, { isNew: false, isHeldElsewhere })
 
-/** Five records, of which `a` has a stray. Returns its path. */
+/** Leaves five records in a stray directory in `a`, and returns its path. */
 async function strayed(directories: Directories): Promise<string> {
   await written(directories, 5)
   await (await directories.open({}, {}, unknown)).close()
@@ -56,7 +56,7 @@ async function strayed(directories: Directories): Promise<string> {
   )
 }
 
-/** `a` has ten records, and `b` one other, written while the folder in `a` was gone. */
+/** Leaves ten records in `a`, and a different one in `b` that was written while the directory in `a` was missing. */
 async function diverged(directories: Directories): Promise<void> {
   const [place, away] = [directories.paths[0]!, directories.workshop.directory].map((path) =>
     join(path, 't-0'),
@@ -79,7 +79,7 @@ test('a partition that has only a stray is offline until the stray is renamed as
   ])
   await expect(reopen(manager)).rejects.toMatchObject({ code: 'LOG_FOLDER_MISSING' })
   await manager.close()
-  const advice = /records of it are in (\S+), .* rename the folder to (\S+) /
+  const advice = /records of it in (\S+), .* rename that directory to (\S+) /
   const [, from, name] = advice.exec(directories.workshop.logger.lines.join())!
   expect(from).toBe(stray)
   renameSync(from!, join(directories.paths[0]!, name!))
@@ -87,7 +87,7 @@ test('a partition that has only a stray is offline until the stray is renamed as
   expect([ends(restored), [...restored.withheld()]]).toEqual([[['t-0', 5]], []])
 })
 
-test('a partition starts empty once its stray is moved away, or if the stray is of another topic', async () => {
+test('a partition starts empty once its stray is removed, or if the stray belongs to another topic', async () => {
   await using directories = await Directories.make()
   const stray = await strayed(directories)
   const other = await directories.open({}, {}, placesOf({ topicId: OTHER_ID }))
@@ -97,7 +97,7 @@ test('a partition starts empty once its stray is moved away, or if the stray is 
   expect((await reopen(await directories.open({}, {}, known))).logEndOffset).toBe(0)
 })
 
-test('a replica that other brokers hold starts empty beside its stray, at start or later', async () => {
+test('a replica that other brokers hold starts empty next to its stray, at startup or later', async () => {
   await using directories = await Directories.make()
   await strayed(directories)
   const held = await directories.open({}, {}, placesOf({ isHeldElsewhere: true }))
@@ -108,7 +108,7 @@ test('a replica that other brokers hold starts empty beside its stray, at start 
   expect(directories.folders()).toEqual(['a t-0', 'a t-0.*-stray'])
 })
 
-test('a stray beside the only replica is logged and not used', async () => {
+test('a stray next to the only replica is logged and not used', async () => {
   await using directories = await Directories.make()
   const stray = await strayed(directories)
   await written(directories, 0)
@@ -116,7 +116,7 @@ test('a stray beside the only replica is logged and not used', async () => {
   expect(directories.workshop.logger.lines.join()).toContain(`which is not used: ${stray}`)
 })
 
-test('a renamed folder becomes a stray, and its partition does not start empty', async () => {
+test('a renamed directory becomes a stray, and its partition does not start empty', async () => {
   await using directories = await Directories.make()
   await written(directories, 5)
   renameSync(join(directories.paths[0]!, 't-0'), join(directories.paths[1]!, 't-old-0'))
@@ -125,7 +125,7 @@ test('a renamed folder becomes a stray, and its partition does not start empty',
   expect(directories.folders()).toEqual(['b t-old-0.*-stray'])
 })
 
-test('a new replica never adopts a folder that was not loaded, even one of its own topic', async () => {
+test('a new replica never adopts a directory that was not loaded, even one of its own topic', async () => {
   await using directories = await Directories.make()
   await written(directories, 5)
   const foreign = await directories.open(
@@ -138,7 +138,7 @@ test('a new replica never adopts a folder that was not loaded, even one of its o
   expect([made.logEndOffset, directories.folders()]).toEqual([0, ['a t-0', 'a t-0.*-stray']])
 })
 
-test('of two folders the one in the named directory is used, with its own high watermark', async () => {
+test('of two directories, the one in the assigned log directory is used, with its own high watermark', async () => {
   await using directories = await Directories.make()
   await written(directories, 5)
   put(directories, 'copy', 0, 1)
@@ -148,7 +148,7 @@ test('of two folders the one in the named directory is used, with its own high w
   expect(manager.checkpointedHighWatermark('t', 0)).toBe(2)
 })
 
-test('the only replica is offline while another folder has records that the named one lacks', async () => {
+test('the only replica is offline while another directory has records that the assigned one lacks', async () => {
   await using directories = await Directories.make()
   await diverged(directories)
   const manager = await directories.open({}, {}, placesOf({ directoryId: directories.idOf(1) }))
@@ -163,7 +163,7 @@ test('the only replica is offline while another folder has records that the name
   expect(ends(chosen)).toEqual([['t-0', 10]])
 })
 
-test('with other replicas the named directory decides, whatever the other folder has', async () => {
+test('with other replicas, the assigned directory is used whatever the other one contains', async () => {
   await using directories = await Directories.make()
   await diverged(directories)
   const places = placesOf({ directoryId: directories.idOf(1), isOnlyReplica: false })
@@ -171,7 +171,7 @@ test('with other replicas the named directory decides, whatever the other folder
   expect([ends(manager), manager.lossesAtLoad]).toEqual([[['t-0', 1]], []])
 })
 
-test('two folders of which none is named are offline until other brokers hold the partition', async () => {
+test('two directories, neither of them assigned, stay offline until other brokers hold the partition', async () => {
   await using directories = await Directories.make()
   await diverged(directories)
   const manager = await directories.open({}, {}, placesOf({ isOnlyReplica: false }))
@@ -180,7 +180,7 @@ test('two folders of which none is named are offline until other brokers hold th
   expect(directories.folders()).toEqual(['a t-0', 'a t-0.*-stray', 'b t-0.*-stray'])
 })
 
-test('a replica that a reassignment adds after the start uses none of the earlier folders', async () => {
+test('a replica that a reassignment adds after startup uses none of the earlier directories', async () => {
   await using directories = await Directories.make()
   await written(directories, 5)
   const manager = await directories.open(
@@ -195,7 +195,7 @@ test('a replica that a reassignment adds after the start uses none of the earlie
   expect([added.logEndOffset, directories.folders()]).toEqual([0, ['a t-0', 'a t-0.*-stray']])
 })
 
-test('deleting an offline partition deletes all of its folders', async () => {
+test('deleting an offline partition deletes all of its directories', async () => {
   await using directories = await Directories.make()
   await diverged(directories)
   const manager = await directories.open({}, {}, known)
@@ -204,7 +204,7 @@ test('deleting an offline partition deletes all of its folders', async () => {
   await expect.poll(() => directories.folders()).toEqual(['a t-0'])
 })
 
-test('an old folder does not stand in for a directory that is away, unless that is given up', async () => {
+test('an old directory does not substitute for an unavailable log directory unless that is declared lost', async () => {
   await using directories = await Directories.make()
   await written(directories, 5)
   for (let start = 0; start < 2; start += 1) {
@@ -220,7 +220,7 @@ test('an old folder does not stand in for a directory that is away, unless that 
   expect(ends(givenUp)).toEqual([['t-0', 5]])
 })
 
-test('a folder that was moved by hand off a directory that is now gone is used', async () => {
+test('a partition that was moved by hand out of a now missing log directory is used', async () => {
   await using directories = await Directories.make()
   await written(directories, 5)
   put(directories, 'move', 0, 1)
@@ -237,7 +237,7 @@ test('a metadata directory whose meta.properties was rewritten with a new id kee
   expect(ends(await directories.open({}, {}, places))).toEqual([['t-0', 5]])
 })
 
-test('after a swap that the controller never learned of, the partition is whole or offline, never empty', async () => {
+test('after a swap that the controller never learned of, the partition is complete or offline, never empty', async () => {
   await using directories = await Directories.make()
   const first = await directories.open()
   const log = await directories.make(first)
@@ -264,7 +264,7 @@ test('a partition whose directory is missing is not created, but a new one is', 
   }
 })
 
-test('a partition whose folder was removed is reported as a loss, once', async () => {
+test('a partition whose directory was removed is reported as a loss, once', async () => {
   await using directories = await Directories.make()
   await written(directories, 5)
   rmSync(join(directories.paths[0]!, 't-0'), { recursive: true })
@@ -287,7 +287,7 @@ test('a log that ends before its checkpoints is reported as a loss', async () =>
   ])
 })
 
-test('a crash in the middle of a truncation is no loss', async () => {
+test('a crash in the middle of a truncation is not reported as a loss', async () => {
   await using directories = await Directories.make()
   await written(directories, 5)
   const manager = await directories.open({}, {}, known)
@@ -299,7 +299,7 @@ test('a crash in the middle of a truncation is no loss', async () => {
   expect([ends(again), again.lossesAtLoad]).toEqual([[['t-0', 2]], []])
 })
 
-test('a topic that was deleted and created again has lost nothing', async () => {
+test('a deleted and recreated topic is not reported as a loss', async () => {
   await using directories = await Directories.make()
   await written(directories, 5)
   const recreated = placesOf({ topicId: OTHER_ID })
@@ -314,7 +314,7 @@ test('a topic that was deleted and created again has lost nothing', async () => 
   expect((await directories.open({}, {}, known)).lossesAtLoad).toEqual([])
 })
 
-test('a folder that comes from a node that has crashed is checked, wherever it is put', async () => {
+test('a partition copied from a crashed node is recovered, whichever log directory it is put in', async () => {
   await using directories = await Directories.make()
   const crashed = await directories.open()
   const log = await directories.make(crashed)
@@ -333,7 +333,7 @@ test('a folder that comes from a node that has crashed is checked, wherever it i
   expect(end).toBeLessThan(60)
 })
 
-test('a folder that is the topic of an earlier day is not taken for that of today', async () => {
+test('a directory of an earlier topic with the same name is not used for the current one', async () => {
   await using directories = await Directories.make()
   await written(directories, 5)
   put(directories, 'move', 0, 1)
@@ -345,7 +345,7 @@ test('a folder that is the topic of an earlier day is not taken for that of toda
   expect([ends(again), directories.folders()]).toEqual([[['t-0', 1]], ['a t-0', 'b t-0.*-stray']])
 })
 
-test('a partition that other nodes have begins anew where its directory was replaced, not where it failed', async () => {
+test('a partition that other nodes hold is recreated if its directory was replaced, but not if it failed', async () => {
   await using directories = await Directories.make()
   const away = placesOf({ directoryId: OTHER_ID, missing: [OTHER_ID] })
   const manager = await directories.open({}, {}, away)
@@ -356,10 +356,10 @@ test('a partition that other nodes have begins anew where its directory was repl
   mkdirSync(join(directories.paths[1]!, 'meta.properties'))
   const broken = await directories.open({}, {}, away)
   const asked = broken.getOrCreate('t', TOPIC_ID, 1, config, placement)
-  await expect(asked).rejects.toThrow(/it may lie in .*, which is lost/)
+  await expect(asked).rejects.toThrow(/it may be in the failed log directory .*/)
 })
 
-test("empty folders that nobody knows are nobody's partitions", async () => {
+test('unknown empty directories are not treated as partitions', async () => {
   await using directories = await Directories.make()
   mkdirSync(join(directories.paths[0]!, 'backup-1'))
   const manager = await directories.open({}, {}, unknown)

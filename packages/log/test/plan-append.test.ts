@@ -5,7 +5,7 @@ import { learn, planOf, planState, producer7 } from './support/plan-state.ts'
 
 const SEQUENCE_MAX = 0x7fffffff
 
-test('entries get consecutive offsets from the log end on', () => {
+test('entries get consecutive offsets from the log end offset', () => {
   const plan = planOf(planState({ logEndOffset: 40 }), [batchOf({ count: 3 }), batchOf()])
   expect(plan.outcomes.map((outcome) => [outcome.baseOffset, outcome.lastOffset])).toEqual([
     [40, 42],
@@ -15,7 +15,7 @@ test('entries get consecutive offsets from the log end on', () => {
   expect(plan.takenCount).toBe(2)
 })
 
-test('planning touches neither the batches nor the state', () => {
+test('planning modifies neither the batches nor the state', () => {
   const state = planState({ logEndOffset: 40 })
   const batch = sequenced(0, 3)
   const before = Buffer.from(batch)
@@ -24,7 +24,7 @@ test('planning touches neither the batches nor the state', () => {
   expect(state.producers.size).toBe(0)
 })
 
-test('replicated batches keep their offsets, gaps included, and may not go back', () => {
+test('replicated batches keep their offsets, including gaps, and must not go backwards', () => {
   const state = planState({ logEndOffset: 40 })
   const plan = planOf(
     state,
@@ -38,7 +38,7 @@ test('replicated batches keep their offsets, gaps included, and may not go back'
   expect(plan.endOffset).toBe(46)
 })
 
-test('batches of a quorum are taken where they were made for, and nowhere else', () => {
+test('Raft batches are accepted only at their preassigned offset', () => {
   const batches = [40, 43, 42].map((baseOffset) => batchOf({ baseOffset, count: 2 }))
   const plan = planOf(planState({ logEndOffset: 40 }), batches, 'raft')
   expect(plan.outcomes.map((outcome) => [outcome.errorCode, outcome.baseOffset])).toEqual([
@@ -48,7 +48,7 @@ test('batches of a quorum are taken where they were made for, and nowhere else',
   ])
 })
 
-test('a group ends before its bytes or pieces pass the bound, but holds one entry at least', () => {
+test('a group stays within its byte and piece limits, but holds at least one entry', () => {
   const batch = batchOf({ valueBytes: 500 })
   const bytes = { groupBytesMax: batch.length * 2 + 1 }
   expect(planOf(planState(bytes), [batch, batch, batch]).takenCount).toBe(2)
@@ -56,12 +56,12 @@ test('a group ends before its bytes or pieces pass the bound, but holds one entr
   expect(planOf(planState({ groupBytesMax: 10 }), [batch, batch]).takenCount).toBe(1)
 })
 
-test('a producer without state may begin with any sequence', () => {
+test('a producer without state may start with any sequence number', () => {
   const plan = planOf(planState(), [sequenced(4711)])
   expect(plan.outcomes[0]!.errorCode).toBe(ErrorCode.NONE)
 })
 
-test('a producer goes on at the next sequence, and at no other', () => {
+test('a producer must continue with the next sequence number', () => {
   const state = planState()
   learn(state, sequenced(7, 8))
   const codes = (sequence: number): number =>
@@ -71,7 +71,7 @@ test('a producer goes on at the next sequence, and at no other', () => {
   expect(codes(14)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
 })
 
-test('the last five batches of a producer are known when they come again', () => {
+test("duplicates of a producer's last five batches are detected", () => {
   const state = planState()
   for (let index = 0; index < 6; index += 1) {
     const batch = sequenced(index * 2, 2, { timestamp: 5000 + index })
@@ -92,7 +92,7 @@ test('the last five batches of a producer are known when they come again', () =>
   expect(forgotten.errorCode).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
 })
 
-test('a repeat within one group is answered with the offsets of the first', () => {
+test('a duplicate within one group gets the offsets of the original', () => {
   const plan = planOf(planState({ logEndOffset: 9 }), [sequenced(0, 2), sequenced(0, 2)])
   expect(plan.outcomes[1]).toMatchObject({ baseOffset: 9, lastOffset: 10, isDuplicate: true })
   expect(plan.pieces.length).toBe(1)
@@ -109,7 +109,7 @@ test('sequences wrap from the largest int32 to zero', () => {
   expect(planOf(across, [sequenced(SEQUENCE_MAX - 1, 4)]).outcomes[0]!.isDuplicate).toBe(true)
 })
 
-test('a newer epoch begins at sequence zero and forgets the older batches', () => {
+test('a newer producer epoch starts at sequence zero and discards the older batches', () => {
   const state = planState()
   learn(state, sequenced(0, 2))
   const bumped = (sequence: number): Uint8Array => sequenced(sequence, 2, { producerEpoch: 1 })
@@ -130,18 +130,18 @@ test('an older epoch is fenced', () => {
   expect(outcome.errorCode).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
 })
 
-test('a plain write inside an open transaction is refused', () => {
+test('a non-transactional write during an open transaction returns INVALID_TXN_STATE', () => {
   const state = planState()
   learn(state, sequenced(0, 1, { isTransactional: true }))
   const codeOf = (bytes: Uint8Array): number => planOf(state, [bytes]).outcomes[0]!.errorCode
   expect(codeOf(sequenced(1))).toBe(ErrorCode.INVALID_TXN_STATE)
-  // Its place in the order is looked at first.
+  // The sequence number is checked first.
   expect(codeOf(sequenced(5))).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER)
   const inside = planOf(state, [sequenced(1, 1, { isTransactional: true })])
   expect(inside.outcomes[0]!.errorCode).toBe(ErrorCode.NONE)
 })
 
-test('what followers copy is learned without being judged', () => {
+test('replicated batches update the producer state without validation', () => {
   const state = planState()
   learn(state, sequenced(0))
   const plan = planOf(state, [sequenced(90, 1, { baseOffset: 5 })], 'replication')
@@ -150,7 +150,7 @@ test('what followers copy is learned without being judged', () => {
   expect(state.producers.get(producer7)!.lastSequence).toBe(90)
 })
 
-test('a refused entry leaves no trace in the entries behind it', () => {
+test('a rejected entry does not affect the entries after it', () => {
   const state = planState({ logEndOffset: 5 })
   learn(state, sequenced(0))
   const plan = planOf(state, [sequenced(3), sequenced(1), batchOf()])
@@ -161,7 +161,7 @@ test('a refused entry leaves no trace in the entries behind it', () => {
   ])
 })
 
-test('an entry larger than a segment is refused', () => {
+test('an entry larger than a segment returns RECORD_LIST_TOO_LARGE', () => {
   const plan = planOf(planState({ segmentBytes: 100 }), [batchOf({ valueBytes: 200 }), batchOf()])
   expect(plan.outcomes[0]!.errorCode).toBe(ErrorCode.RECORD_LIST_TOO_LARGE)
   expect(plan.outcomes[1]!.errorCode).toBe(ErrorCode.NONE)
@@ -181,14 +181,14 @@ test.each([
   expect([plan.rollsFirst, plan.takenCount]).toEqual([true, 0])
 })
 
-test('a group ends where the next entry needs a roll', () => {
+test('a group ends before an entry that needs a roll', () => {
   const batch = batchOf()
   const state = planState({ segmentSizeBytes: 100, segmentBytes: 100 + batch.length * 2 })
   const plan = planOf(state, [batch, batch, batch])
   expect([plan.rollsFirst, plan.takenCount]).toEqual([false, 2])
 })
 
-test('an index entry is made before the batch that follows more than an interval', () => {
+test('an index entry is added for the first batch after more than one index interval', () => {
   const batch = batchOf({ valueBytes: 2000 })
   const plan = planOf(planState(), [batch, batch, batch, batch, batch, batch, batch])
   const size = batch.length
@@ -199,14 +199,14 @@ test('an index entry is made before the batch that follows more than an interval
   ])
 })
 
-test('a time index entry names the last offset of the first batch with the largest time', () => {
+test('a time index entry has the last offset of the first batch with the largest timestamp', () => {
   const batch = (timestamp: number): Uint8Array =>
     batchOf({ valueBytes: 2000, count: 2, timestamp })
   const plan = planOf(planState(), [batch(50), batch(90), batch(70), batch(90)])
   expect(plan.indexEntries.at(-1)).toMatchObject({ maxTimestamp: 91, maxTimestampOffset: 3 })
 })
 
-test('a new leader epoch is noted where its first batch lies', () => {
+test('a new leader epoch is recorded at the offset of its first batch', () => {
   const state = planState({ logEndOffset: 10, latestLeaderEpoch: 3 })
   const batches = [
     batchOf({ baseOffset: 10, leaderEpoch: 3 }),

@@ -6,7 +6,7 @@ import { batchOf } from './support/batches.ts'
 import { append, batchRanges, read, readAll } from './support/log-calls.ts'
 import { Workshop } from './support/workshop.ts'
 
-/** A log of `count` single batches of 100 bytes and more, without a tail cache. */
+/** Creates a log of `count` batches with two records each. */
 async function filledLog(workshop: Workshop, count: number, valueBytes: number = 100) {
   const log = await workshop.open()
   for (let index = 0; index < count; index += 1) {
@@ -15,7 +15,7 @@ async function filledLog(workshop: Workshop, count: number, valueBytes: number =
   return log
 }
 
-test('a read begins with the batch that holds the offset and ends at a batch border', async () => {
+test('a read starts with the batch that contains the offset and ends at a batch boundary', async () => {
   await using workshop = new Workshop()
   const log = await filledLog(workshop, 10)
   const size = batchOf({ count: 2, valueBytes: 100 }).length
@@ -28,7 +28,7 @@ test('a read begins with the batch that holds the offset and ends at a batch bor
   expect([got.baseOffset, got.nextOffset]).toEqual([4, 10])
 })
 
-test('nothing at or above the bound is given, and no part of a batch that crosses it', async () => {
+test('a read returns nothing at or above upTo, and no part of a batch that crosses it', async () => {
   await using workshop = new Workshop()
   const log = await filledLog(workshop, 4)
   expect(batchRanges((await read(log, 0, { upTo: offset(4) })).bytes)).toEqual([
@@ -40,7 +40,7 @@ test('nothing at or above the bound is given, and no part of a batch that crosse
   expect([beyond.errorCode, beyond.bytes.length, beyond.nextOffset]).toEqual([0, 0, 4])
 })
 
-test('a first batch larger than the bound is given whole, but only when asked for', async () => {
+test('a first batch larger than maxBytes is returned whole, but only with minOneBatch', async () => {
   await using workshop = new Workshop()
   const log = await filledLog(workshop, 3, 5000)
   const whole = await read(log, 2, { maxBytes: 100 })
@@ -49,7 +49,7 @@ test('a first batch larger than the bound is given whole, but only when asked fo
   expect([none.errorCode, none.bytes.length, none.nextOffset]).toEqual([0, 0, 2])
 })
 
-test('offsets outside the log are out of range, its very end is an empty answer', async () => {
+test('offsets outside the log return OFFSET_OUT_OF_RANGE, and the log end offset returns an empty read', async () => {
   await using workshop = new Workshop()
   const log = await filledLog(workshop, 3)
   await log.deleteRecordsBefore(offset(2))
@@ -61,7 +61,7 @@ test('offsets outside the log are out of range, its very end is an empty answer'
   ])
 })
 
-test('reading on from segment to segment gives every batch once', async () => {
+test('reading across segments returns every batch once', async () => {
   await using workshop = new Workshop({ config: { segmentBytes: 1000 } })
   const log = await filledLog(workshop, 40)
   expect(log.segmentCount).toBeGreaterThan(8)
@@ -69,7 +69,7 @@ test('reading on from segment to segment gives every batch once', async () => {
   expect(ranges).toEqual(Array.from({ length: 40 }, (_, index) => [index * 2, index * 2 + 1]))
 })
 
-test('a reader that follows in order costs one file read a call', async () => {
+test('a sequential reader costs one file read per call', async () => {
   await using workshop = new Workshop({ limits: { tailCacheBytesMax: 0 } })
   const log = await filledLog(workshop, 100)
   await read(log, 0, { maxBytes: 1000 })
@@ -85,7 +85,7 @@ test('a reader that follows in order costs one file read a call', async () => {
   expect(workshop.disk.count('.index').reads).toBe(0)
 })
 
-test('several readers at different places each keep to one read a call', async () => {
+test('several readers at different offsets each cost one file read per call', async () => {
   await using workshop = new Workshop({ limits: { tailCacheBytesMax: 0 } })
   const log = await filledLog(workshop, 100)
   const readers = [0, 40, 80]
@@ -101,7 +101,7 @@ test('several readers at different places each keep to one read a call', async (
   expect(workshop.disk.count('.log').reads).toBe(15)
 })
 
-test('what was written while somebody reads at the end is given from memory', async () => {
+test('data written while a reader is at the log end is served from the tail cache', async () => {
   await using workshop = new Workshop()
   const log = await filledLog(workshop, 5)
   await read(log, log.logEndOffset)
@@ -116,7 +116,7 @@ test('what was written while somebody reads at the end is given from memory', as
   expect(workshop.disk.count('.log').reads).toBe(0)
 })
 
-test('what the tail cache gives is what the file has', async () => {
+test('the tail cache returns the same bytes as the file', async () => {
   await using workshop = new Workshop()
   const log = await workshop.open()
   await read(log, 0)
@@ -132,7 +132,7 @@ test('what the tail cache gives is what the file has', async () => {
   expect(Buffer.compare(fromFile.subarray(0, cached.length), cached)).toBe(0)
 })
 
-test('a log that nobody has read at its end for a while is not cached', async () => {
+test('a log without recent tail reads is not cached', async () => {
   await using workshop = new Workshop()
   const log = await filledLog(workshop, 2)
   await read(log, log.logEndOffset)
@@ -143,7 +143,7 @@ test('a log that nobody has read at its end for a while is not cached', async ()
   expect(workshop.disk.count('.log').reads).toBeGreaterThan(0)
 })
 
-test('pieces of a read keep their bytes until it is released, whatever is written', async () => {
+test('the pieces of a read stay unchanged until it is released, whatever is written', async () => {
   await using workshop = new Workshop({ limits: { tailCacheBytesMax: 2_097_152 } })
   const log = await workshop.open()
   await read(log, 0)
@@ -157,10 +157,10 @@ test('pieces of a read keep their bytes until it is released, whatever is writte
   }
   expect(Buffer.compare(Buffer.concat(held.pieces), before)).toBe(0)
   held.release()
-  expect(() => held.release()).toThrow(/released once/)
+  expect(() => held.release()).toThrow(/released twice/)
 })
 
-test('a batch damaged on disk is an error of its read, not wrong data and not a loop', async () => {
+test('a batch damaged on disk returns CORRUPT_MESSAGE, not wrong data or an endless loop', async () => {
   await using workshop = new Workshop({ limits: { tailCacheBytesMax: 0 } })
   const log = await filledLog(workshop, 4)
   const file = await workshop.disk.open(workshop.path('00000000000000000000.log'), 'write')
@@ -169,7 +169,7 @@ test('a batch damaged on disk is an error of its read, not wrong data and not a 
   expect((await read(log, 0)).errorCode).toBe(ErrorCode.CORRUPT_MESSAGE)
 })
 
-test('large reads far from the end go through the pool and give the same bytes', async () => {
+test('large reads far from the log end use the thread pool and return the same bytes', async () => {
   await using workshop = new Workshop({
     limits: { readNowBytesMax: 100, tailCacheBytesMax: 0 },
   })

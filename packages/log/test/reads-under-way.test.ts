@@ -6,7 +6,7 @@ import { compactedConfig, logOf, openCompacted, write } from './support/compacte
 import { config, Directories } from './support/directories.ts'
 import { append } from './support/log-calls.ts'
 
-/** All reads of files take the disk's pool. */
+/** All file reads use the disk's thread pool. */
 const limits = { readNowBytesMax: 0, tailCacheBytesMax: 0 }
 const LOGS = /\.log$/
 
@@ -15,7 +15,7 @@ function read(log: PartitionLog, from: number): Promise<LogRead> {
   return new Promise((resolve) => log.read(offset(from), options, resolve))
 }
 
-test('a read that its partition moves away from goes on in the new directory', async () => {
+test('an in-flight read continues in the new directory when its partition moves', async () => {
   await using directories = await Directories.make({ limits })
   const manager = await directories.open()
   const log = await directories.make(manager)
@@ -33,13 +33,13 @@ test('a read that its partition moves away from goes on in the new directory', a
   found.release()
 })
 
-test('a reader of segments that compaction replaces finds what is behind them', async () => {
+test('a reader of segments that compaction replaces finds the records after them', async () => {
   await using directories = await Directories.make({ limits })
   const { workshop, failing, paths } = directories
   const manager = await openCompacted(workshop, { directories: paths.slice(0, 1) })
   const log = await logOf(manager)
   while (log.segmentCount < 5) await write(log, ['a', `${log.logEndOffset}`])
-  // All of them become one.
+  // Let compaction merge all segments into one.
   manager.updateConfig('t', { ...compactedConfig, segmentBytes: 10_000 })
   const [, second, third] = log.core.segments.baseOffsets
   const held = failing.hold(['read'], LOGS)

@@ -8,7 +8,7 @@ import { CountingDisk } from './support/counting-disk.ts'
 import { append, batchRanges, read, readAll } from './support/log-calls.ts'
 import { Workshop } from './support/workshop.ts'
 
-/** Records are of about this time: older producers are forgotten at a start. */
+/** Record timestamps are close to this time, because older producers expire at startup. */
 const NOW = 2000
 
 const small = { config: { segmentBytes: 600, indexIntervalBytes: 100 } }
@@ -16,7 +16,7 @@ const small = { config: { segmentBytes: 600, indexIntervalBytes: 100 } }
 const segmentName = (base: number, suffix: string): string =>
   String(base).padStart(20, '0') + suffix
 
-/** 30 batches of a producer over several segments, abandoned as by a crash. */
+/** Writes 30 batches of one producer over several segments, then abandons the log as a crash would. */
 async function crashedLog(workshop: Workshop) {
   workshop.clock.setWallMs(NOW)
   const log = await workshop.open()
@@ -44,7 +44,7 @@ function filesOf(workshop: Workshop): Record<string, string> {
   return files
 }
 
-test('after a crash all that was written is there, with indexes and producers as before', async () => {
+test('after a crash all written records are present, with the same indexes and producer state', async () => {
   await using workshop = new Workshop(small)
   const { all } = await crashedLog(workshop)
   const log = await workshop.open()
@@ -56,7 +56,7 @@ test('after a crash all that was written is there, with indexes and producers as
   expect((await append(log, sequenced(31))).errorCode).toBe(45)
 })
 
-test('what is checked of a long segment is counted as it is read, not at its end', async () => {
+test('the recovered bytes metric grows while a long segment is read, not only at its end', async () => {
   const metrics = createMetrics()
   const checked = metrics.counter('samsa_log_recovered_bytes')
   const seen = new Set<number>()
@@ -79,7 +79,7 @@ test('what is checked of a long segment is counted as it is read, not at its end
 })
 
 test.each([1, 20, 60, 61, 100])(
-  'a tail torn after %i bytes of a batch is cut off',
+  'a tail torn after %i bytes of a batch is truncated',
   async (left) => {
     await using workshop = new Workshop(small)
     const { bases, all } = await crashedLog(workshop)
@@ -94,7 +94,7 @@ test.each([1, 20, 60, 61, 100])(
   },
 )
 
-test('at the first bad batch the log is cut, and all later segments are removed', async () => {
+test('the log is truncated at the first invalid batch, and all later segments are removed', async () => {
   await using workshop = new Workshop(small)
   const { bases } = await crashedLog(workshop)
   const damaged = workshop.path(segmentName(bases[1]!, '.log'))
@@ -109,10 +109,10 @@ test('at the first bad batch the log is cut, and all later segments are removed'
   expect(log.segmentCount).toBe(2)
   expect(readdirSync(workshop.path('.')).filter((name) => name.endsWith('.log')).length).toBe(2)
   expect(log.activeProducers()).toMatchObject([{ lastSequence: lastGood }])
-  expect(workshop.logger.lines.join()).toMatch(/cut at its first bad batch/)
+  expect(workshop.logger.lines.join()).toMatch(/truncated at its first invalid batch/)
 })
 
-test('below the recovery point nothing is walked', async () => {
+test('segments below the recovery point are not scanned', async () => {
   await using workshop = new Workshop(small)
   const { bases } = await crashedLog(workshop)
   const old = workshop.path(segmentName(bases[0]!, '.log'))
@@ -133,7 +133,7 @@ test('recovering twice changes nothing the second time', async () => {
   expect(filesOf(workshop)).toEqual(once)
 })
 
-test('the leader epochs of the lost tail go with it, those of the batches come back', async () => {
+test('leader epochs of the lost tail are dropped, and those of the remaining batches are restored', async () => {
   await using workshop = new Workshop()
   const log = await workshop.open()
   for (const epoch of [1, 1, 4, 6]) await append(log, batchOf(), { leaderEpoch: epoch })
@@ -145,7 +145,7 @@ test('the leader epochs of the lost tail go with it, those of the batches come b
   expect(again.endOffsetForEpoch(leaderEpoch(5))).toEqual({ leaderEpoch: 4, endOffset: 3 })
 })
 
-test('a log without records may have an empty file of leader epochs, as Apache Kafka leaves it', async () => {
+test('a log without records may have an empty leader epoch checkpoint, as Apache Kafka leaves it', async () => {
   await using workshop = new Workshop()
   await (await workshop.open()).close()
   writeFileSync(workshop.path('leader-epoch-checkpoint'), '')
@@ -154,7 +154,7 @@ test('a log without records may have an empty file of leader epochs, as Apache K
   expect(workshop.logger.lines).toEqual([])
 })
 
-/** A message of format 1: no key, 100 bytes of value. */
+/** Builds a message in format 1, with no key and a 100-byte value. */
 function oldMessage(): Buffer {
   const message = Buffer.alloc(134)
   message.writeInt32BE(122, 8)
@@ -165,17 +165,17 @@ function oldMessage(): Buffer {
   return message
 }
 
-test('a segment of an old message format is refused, not cut to nothing', async () => {
+test('a segment in an old message format is rejected, not truncated', async () => {
   await using workshop = new Workshop()
   await (await workshop.open()).abandon()
   const old = oldMessage()
   writeFileSync(workshop.path('00000000000000000000.log'), old)
-  await expect(workshop.open()).rejects.toThrow(/message of format 1/)
+  await expect(workshop.open()).rejects.toThrow(/message in format 1/)
   expect(readFileSync(workshop.path('00000000000000000000.log')).length).toBe(old.length)
 })
 
-describe('damaged companions of a cleanly closed log', () => {
-  /** 30 batches, closed; the bases of the segments. */
+describe('damaged files of a cleanly closed log', () => {
+  /** Writes 30 batches, closes the log and returns the segments' base offsets. */
   async function closedLog(workshop: Workshop) {
     workshop.clock.setWallMs(NOW)
     const log = await workshop.open()
@@ -188,7 +188,7 @@ describe('damaged companions of a cleanly closed log', () => {
       .map((name) => parseInt(name, 10))
   }
 
-  test('a last batch with a whole header and a damaged body is truncated', async () => {
+  test('a last batch with an intact header and a damaged body is truncated', async () => {
     await using workshop = new Workshop(small)
     const path = workshop.path(segmentName((await closedLog(workshop)).at(-1)!, '.log'))
     const bytes = readFileSync(path)
@@ -202,41 +202,38 @@ describe('damaged companions of a cleanly closed log', () => {
     ['empty', (path) => writeFileSync(path, '')],
     ['one entry of zeros', (path) => writeFileSync(path, Buffer.alloc(24))],
     ['allocated and never written', (path) => writeFileSync(path, Buffer.alloc(10_485_720))],
-    ['cut inside an entry', (path) => truncateSync(path, readFileSync(path).length - 3)],
+    ['truncated inside an entry', (path) => truncateSync(path, readFileSync(path).length - 3)],
   ]
 
   for (const suffix of ['.index', '.timeindex']) {
-    test.each(damages)(
-      `every ${suffix} %s: look-ups and rolls go on as before`,
-      async (_how, hurt) => {
-        await using workshop = new Workshop(small)
-        const bases = await closedLog(workshop)
-        for (const base of bases) hurt(workshop.path(segmentName(base, suffix)))
-        const log = await workshop.open({ isCleanStop: true })
-        expect(log.logEndOffset).toBe(30)
-        for (let at = 0; at < 30; at += 1) {
-          expect((await read(log, at, { maxBytes: 1 })).baseOffset).toBe(at)
-          const found = await log.offsetForTimestamp(1000 + at, log.logEndOffset)
-          expect(found).toMatchObject({ offset: at, timestamp: 1000 + at })
-        }
-        for (let index = 30; index < 50; index += 1) {
-          const outcome = await append(
-            log,
-            sequenced(index, 1, { valueBytes: 40, timestamp: 1000 + index }),
-          )
-          expect(outcome.errorCode).toBe(ErrorCode.NONE)
-        }
-        await log.close()
-        for (const base of bases) {
-          const bytes = readFileSync(workshop.path(segmentName(base, suffix))).length
-          expect(bytes % (suffix === '.index' ? 8 : 12)).toBe(0)
-          expect(bytes).toBeLessThan(600)
-        }
-      },
-    )
+    test.each(damages)(`every ${suffix} %s: lookups and rolls still work`, async (_how, hurt) => {
+      await using workshop = new Workshop(small)
+      const bases = await closedLog(workshop)
+      for (const base of bases) hurt(workshop.path(segmentName(base, suffix)))
+      const log = await workshop.open({ isCleanStop: true })
+      expect(log.logEndOffset).toBe(30)
+      for (let at = 0; at < 30; at += 1) {
+        expect((await read(log, at, { maxBytes: 1 })).baseOffset).toBe(at)
+        const found = await log.offsetForTimestamp(1000 + at, log.logEndOffset)
+        expect(found).toMatchObject({ offset: at, timestamp: 1000 + at })
+      }
+      for (let index = 30; index < 50; index += 1) {
+        const outcome = await append(
+          log,
+          sequenced(index, 1, { valueBytes: 40, timestamp: 1000 + index }),
+        )
+        expect(outcome.errorCode).toBe(ErrorCode.NONE)
+      }
+      await log.close()
+      for (const base of bases) {
+        const bytes = readFileSync(workshop.path(segmentName(base, suffix))).length
+        expect(bytes % (suffix === '.index' ? 8 : 12)).toBe(0)
+        expect(bytes).toBeLessThan(600)
+      }
+    })
   }
 
-  test('a snapshot of many megabytes costs no log directory', async () => {
+  test('a very large producer snapshot does not take the log directory offline', async () => {
     await using workshop = new Workshop(small)
     await closedLog(workshop)
     truncateSync(workshop.path(segmentName(30, '.snapshot')), 70_000_000)
@@ -244,7 +241,7 @@ describe('damaged companions of a cleanly closed log', () => {
     expect(log.activeProducers()).toMatchObject([{ producerId: 7, lastSequence: 29 }])
   })
 
-  test('a corrupt snapshot is removed, and the state is made from an older one', async () => {
+  test('a corrupt snapshot is removed, and the state is rebuilt from an older one', async () => {
     await using workshop = new Workshop(small)
     await closedLog(workshop)
     const newest = workshop.path(segmentName(30, '.snapshot'))
@@ -256,7 +253,7 @@ describe('damaged companions of a cleanly closed log', () => {
     expect(readdirSync(workshop.path('.'))).not.toContain(segmentName(30, '.snapshot'))
   })
 
-  test('stray files of interrupted work are finished or removed', async () => {
+  test('leftover files of interrupted operations are completed or removed', async () => {
     await using workshop = new Workshop(small)
     const bases = await closedLog(workshop)
     const second = readFileSync(workshop.path(segmentName(bases[1]!, '.log')))
@@ -275,8 +272,8 @@ describe('damaged companions of a cleanly closed log', () => {
   })
 })
 
-describe('segments that end before the next one begins', () => {
-  /** As compaction leaves them: the second one without its last batch, the third one empty. */
+describe('segments that end before the next one starts', () => {
+  /** Leaves gaps as compaction does: the second segment loses its last batch, and the third is empty. */
   async function withHoles(workshop: Workshop): Promise<number[]> {
     const { bases } = await crashedLog(workshop)
     const second = readFileSync(workshop.path(segmentName(bases[1]!, '.log')))
@@ -289,7 +286,7 @@ describe('segments that end before the next one begins', () => {
     return Array.from({ length: 30 }, (_, at) => at).filter((at) => !gone.includes(at))
   }
 
-  test('are kept after a crash, with all that follows them', async () => {
+  test('are kept after a crash, along with all later segments', async () => {
     await using workshop = new Workshop(small)
     const left = await withHoles(workshop)
     const log = await workshop.open()
@@ -303,7 +300,7 @@ describe('segments that end before the next one begins', () => {
     expect((await append(log, sequenced(30))).baseOffset).toBe(30)
   })
 
-  test('are the end of a log that is never compacted', async () => {
+  test('end a log that is never compacted', async () => {
     await using workshop = new Workshop(small)
     const left = await withHoles(workshop)
     const firstHole = left.findIndex((base, index) => base !== index)

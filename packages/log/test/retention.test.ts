@@ -21,7 +21,7 @@ async function filled(workshop: Workshop, count: number): Promise<Log> {
 
 const small = { segmentBytes: 600 }
 
-test('segments whose newest record is older than retention.ms go, younger ones stay', async () => {
+test('segments whose newest record is older than retention.ms are deleted, and newer ones are kept', async () => {
   await using workshop = new Workshop({ config: { ...small, retentionMs: 20_000 } })
   const log = await filled(workshop, 50)
   await log.applyRetention(log.logEndOffset, NOW)
@@ -31,7 +31,7 @@ test('segments whose newest record is older than retention.ms go, younger ones s
   expect((await read(log, log.logStartOffset - 1)).errorCode).toBe(1)
 })
 
-test('an active segment that is old altogether is rolled and goes too', async () => {
+test('a fully expired active segment is rolled and deleted too', async () => {
   await using workshop = new Workshop({ config: { ...small, retentionMs: 20_000 } })
   const log = await filled(workshop, 10)
   await log.applyRetention(log.logEndOffset, NOW + 60_000)
@@ -39,7 +39,7 @@ test('an active segment that is old altogether is rolled and goes too', async ()
   expect((await append(log, batchOf())).baseOffset).toBe(10)
 })
 
-test('beyond retention.bytes the oldest segments go, never below that size', async () => {
+test('above retention.bytes the oldest segments are deleted, but never to below that size', async () => {
   await using workshop = new Workshop({
     config: { ...small, retentionMs: -1, retentionBytes: 2000 },
   })
@@ -49,7 +49,7 @@ test('beyond retention.bytes the oldest segments go, never below that size', asy
   expect(log.sizeBytes).toBeLessThan(2000 + 600)
 })
 
-test('nothing at or above the high watermark goes', async () => {
+test('nothing at or above the high watermark is deleted', async () => {
   await using workshop = new Workshop({ config: { ...small, retentionMs: 0 } })
   const log = await filled(workshop, 50)
   await log.applyRetention(offset(17), NOW + 1)
@@ -57,7 +57,7 @@ test('nothing at or above the high watermark goes', async () => {
   expect(log.logStartOffset).toBeGreaterThan(8)
 })
 
-test('a compacted log keeps everything but what was deleted by records', async () => {
+test('a compacted log loses segments only through DeleteRecords', async () => {
   await using workshop = new Workshop({
     config: { ...small, isDeleted: false, isCompacted: true, retentionMs: 0, retentionBytes: 0 },
   })
@@ -70,7 +70,7 @@ test('a compacted log keeps everything but what was deleted by records', async (
   expect([log.logStartOffset, log.segmentCount < segments]).toEqual([30, true])
 })
 
-test('deleted files are renamed at once and removed after their delay', async () => {
+test('deleted files are renamed immediately and removed after the delay', async () => {
   await using workshop = new Workshop({
     config: { ...small, retentionMs: 0, fileDeleteDelayMs: 20 },
   })
@@ -81,7 +81,7 @@ test('deleted files are renamed at once and removed after their delay', async ()
   await expect.poll(() => names().filter((name) => name.endsWith('.deleted'))).toEqual([])
 })
 
-test('a reader under way keeps its file while retention takes the segment', async () => {
+test('an in-flight read keeps its file while retention deletes the segment', async () => {
   await using workshop = new Workshop({
     config: { ...small, retentionMs: 0 },
     limits: { readNowBytesMax: 0, tailCacheBytesMax: 0 },
@@ -92,7 +92,7 @@ test('a reader under way keeps its file while retention takes the segment', asyn
   expect((await reading).baseOffset).toBe(0)
 })
 
-test('records are deleted up to any offset, again, and not beyond the end', async () => {
+test('records can be deleted up to any offset, repeatedly, but not beyond the log end', async () => {
   await using workshop = new Workshop()
   const log = await filled(workshop, 10)
   const moved: number[] = []
@@ -105,7 +105,7 @@ test('records are deleted up to any offset, again, and not beyond the end', asyn
   expect((await append(log, batchOf())).baseOffset).toBe(10)
 })
 
-test('a truncated log ends where it was told, in files, epochs and producers', async () => {
+test('truncation applies to the files, the leader epochs and the producer state', async () => {
   await using workshop = new Workshop({ config: { ...small, indexIntervalBytes: 100 } })
   const log = await workshop.open()
   for (let index = 0; index < 40; index += 1) {
@@ -126,7 +126,7 @@ test('a truncated log ends where it was told, in files, epochs and producers', a
   expect([again.logEndOffset, again.latestLeaderEpoch]).toEqual([18, 9])
 })
 
-test('a log that is cut at its end forgets an epoch that got no record, also after a restart', async () => {
+test('truncating at the log end removes an epoch without records, also after a restart', async () => {
   await using workshop = new Workshop()
   const log = await workshop.open()
   await append(log, batchOf(), { leaderEpoch: 3 })
@@ -139,7 +139,7 @@ test('a log that is cut at its end forgets an epoch that got no record, also aft
   expect([again.latestLeaderEpoch, again.epochForOffset(offset(1))]).toEqual([3, 3])
 })
 
-test('truncation waits for appends under way, and reads from before it are not served', async () => {
+test('truncation waits for in-flight appends, and truncated records are not served afterwards', async () => {
   await using workshop = new Workshop({
     limits: { writeNowBytesMax: 0, readNowBytesMax: 0, tailCacheBytesMax: 0 },
   })
@@ -153,7 +153,7 @@ test('truncation waits for appends under way, and reads from before it are not s
   expect((await read(log, 1)).baseOffset).toBe(1)
 })
 
-test('a log restarted at an offset is empty and goes on there', async () => {
+test('a log restarted at an offset is empty and continues there', async () => {
   await using workshop = new Workshop({ config: small })
   const log = await filled(workshop, 30)
   await log.truncateFullyAndStartAt(offset(1000))
@@ -164,7 +164,7 @@ test('a log restarted at an offset is empty and goes on there', async () => {
   expect([again.logStartOffset, again.logEndOffset]).toEqual([1000, 1001])
 })
 
-test('a log with many segments to delete keeps neither other logs nor its own flush waiting for all', async () => {
+test('a log with many segments to delete does not delay other logs or its own flush until it is done', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const [crowded, other] = [await directories.make(manager, 0), await directories.make(manager, 1)]
@@ -189,13 +189,13 @@ test('a log with many segments to delete keeps neither other logs nor its own fl
   expect([crowded.segmentCount, other.segmentCount]).toEqual([2, 2])
 })
 
-test('retention of a log that keeps nothing ends while producers go on writing to it', async () => {
+test('retention of a log with zero retention ends even while producers keep writing', async () => {
   await using directories = await Directories.make()
   const manager = await directories.open()
   const log = (await directories.make(manager)) as Log
   log.setConfig({ ...log.config, retentionBytes: 0 })
   await append(log, batchOf())
-  // Each roll finds a batch waiting behind it.
+  // After each roll, another batch is already waiting.
   const roll = log.roll.bind(log)
   let rolls = 0
   log.roll = async () => {

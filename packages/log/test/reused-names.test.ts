@@ -21,7 +21,7 @@ async function start(workshop: Workshop): Promise<LogManager> {
   return manager
 }
 
-/** A started manager in a directory that has just been formatted. */
+/** Formats a directory and starts a log manager in it. */
 async function begin(workshop: Workshop): Promise<LogManager> {
   workshop.clock.setWallMs(2000)
   const meta = { clusterId: CLUSTER_ID, nodeId: 1, directoryId: DIRECTORY_ID }
@@ -42,7 +42,7 @@ function claim(workshop: Workshop, name: string, entry: string): void {
   writeFileSync(join(workshop.directory, name), `0\n1\n${entry}\n`)
 }
 
-test('what a deleted topic left does not take records from the topic made under its name', async () => {
+test('checkpoints of a deleted topic do not remove records from a new topic with the same name', async () => {
   await using workshop = new Workshop()
   const manager = await begin(workshop)
   const old = await manager.getOrCreate('t', TOPIC_ID, 0, config)
@@ -61,7 +61,7 @@ test('what a deleted topic left does not take records from the topic made under 
   ])
 })
 
-test('once a deletion has ended no checkpoint names the partition', async () => {
+test('no checkpoint lists a partition once its deletion has completed', async () => {
   await using workshop = new Workshop()
   const manager = await begin(workshop)
   for (const partition of [0, 1]) {
@@ -75,7 +75,7 @@ test('once a deletion has ended no checkpoint names the partition', async () => 
   expect(entriesOf(workshop, LOG_STARTS)).toEqual(['t 1 2'])
 })
 
-test('a name is given away only when its last owner has gone', async () => {
+test('a partition name is reused only after the previous partition is gone', async () => {
   await using workshop = new Workshop()
   const manager = await begin(workshop)
   await fill(await manager.getOrCreate('t', TOPIC_ID, 0, config), 3)
@@ -85,7 +85,7 @@ test('a name is given away only when its last owner has gone', async () => {
   await deletion
 })
 
-test('a start forgets what the checkpoints say of partitions that are not there', async () => {
+test('startup removes checkpoint entries of partitions that do not exist', async () => {
   await using workshop = new Workshop()
   const manager = await begin(workshop)
   await fill(await manager.getOrCreate('u', TOPIC_ID, 0, config), 3)
@@ -102,7 +102,7 @@ test('a start forgets what the checkpoints say of partitions that are not there'
   expect([found.logStartOffset, found.logEndOffset]).toEqual([0, 2])
 })
 
-test('a log start beyond the end of a log takes none of its records', async () => {
+test('a checkpointed log start offset beyond the log end removes no records', async () => {
   await using workshop = new Workshop()
   const manager = await begin(workshop)
   await fill(await manager.getOrCreate('t', TOPIC_ID, 0, config), 2)
@@ -110,17 +110,19 @@ test('a log start beyond the end of a log takes none of its records', async () =
   claim(workshop, LOG_STARTS, 't 0 4')
   const found = (await start(workshop)).get('t', 0)!
   expect([found.logStartOffset, found.logEndOffset]).toEqual([0, 2])
-  expect(workshop.logger.lines.join()).toMatch(/before its checkpointed start, which is ignored/)
+  expect(workshop.logger.lines.join()).toMatch(
+    /before its checkpointed start offset; ignoring the checkpoint/,
+  )
 })
 
-test('an empty log begins at its log start', async () => {
+test('an empty log starts at its checkpointed log start offset', async () => {
   await using workshop = new Workshop()
   const log = await workshop.open({ logStartOffset: offset(50) })
   expect([log.logStartOffset, log.logEndOffset, log.sizeBytes]).toEqual([50, 50, 0])
   expect((await append(log, batchOf())).baseOffset).toBe(50)
 })
 
-test('records are deleted only up to where the log is on the platter', async () => {
+test('the log start offset is checkpointed only up to the recovery point', async () => {
   await using workshop = new Workshop()
   const manager = await begin(workshop)
   const log = await manager.getOrCreate('t', TOPIC_ID, 0, config)
@@ -133,7 +135,7 @@ test('records are deleted only up to where the log is on the platter', async () 
   expect(entriesOf(workshop, LOG_STARTS)).toEqual(['t 0 1'])
 })
 
-test('a log that ends before its recovery point is checked from its beginning', async () => {
+test('a log that ends before its recovery point is recovered from its start', async () => {
   await using workshop = new Workshop({ config: { segmentBytes: 600, indexIntervalBytes: 100 } })
   workshop.clock.setWallMs(2000)
   const log = await workshop.open()
@@ -153,7 +155,7 @@ test('a log that ends before its recovery point is checked from its beginning', 
   expect((await append(found, sequenced(lastGood + 1))).baseOffset).toBe(lastGood + 1)
 })
 
-test('a stray partition is kept aside, its name is free, and starts leave it alone', async () => {
+test('a stray partition is renamed and kept, its name is free, and restarts do not touch it', async () => {
   await using workshop = new Workshop()
   const manager = await begin(workshop)
   const stray = await manager.getOrCreate('t', TOPIC_ID, 0, { ...config, fileDeleteDelayMs: 0 })
@@ -176,7 +178,7 @@ test('a stray partition is kept aside, its name is free, and starts leave it alo
   expect(readdirSync(join(workshop.directory, kept[0]!))).toContain(`${'0'.repeat(20)}.log`)
   const said = workshop.logger.lines.filter((line) => /stray/.test(line))
   expect(said).toEqual([
-    'warn a stray partition was moved aside and is kept',
-    'info stray folders are kept and not used',
+    'warn renamed a stray partition directory; its data is kept',
+    'info found stray partition directories; they are kept but not used',
   ])
 })

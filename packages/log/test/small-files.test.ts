@@ -48,16 +48,16 @@ describe('checkpoint files', () => {
     ['an empty file', ''],
     ['another version', '1\n0\n'],
     ['no count', '0\n'],
-    ['a count that is none', '0\nx\n'],
-    ['fewer entries than it says', '0\n2\na 0 1\n'],
-    ['more entries than it says', '0\n1\na 0 1\nb 0 1\n'],
-    ['a line cut short', '0\n1\na 0\n'],
-    ['an offset that is none', '0\n1\na 0 -7\n'],
-  ])('are refused by name with %s', (_what, content) => {
+    ['an invalid count', '0\nx\n'],
+    ['fewer entries than the count', '0\n2\na 0 1\n'],
+    ['more entries than the count', '0\n1\na 0 1\nb 0 1\n'],
+    ['an incomplete line', '0\n1\na 0\n'],
+    ['a negative offset', '0\n1\na 0 -7\n'],
+  ])('are rejected with an error that names the file if they have %s', (_what, content) => {
     expect(() => parseOffsetCheckpoint(content, '/data/f')).toThrow(/^\/data\/f cannot be read/)
   })
 
-  test('are replaced as a whole, and a left-over of a crash does not matter', async () => {
+  test('are replaced atomically, even if a crash left a temporary file', async () => {
     await using workshop = new Workshop()
     const { disk, directory } = workshop
     writeFileSync(join(directory, 'f.tmp'), 'longer than what is written after it, and nonsense')
@@ -67,7 +67,7 @@ describe('checkpoint files', () => {
     expect((await readOffsetCheckpoint(disk, directory, 'absent')).size).toBe(0)
   })
 
-  test('with more partitions than fit the first read come back whole', async () => {
+  test('are read completely if they exceed the first read', async () => {
     await using workshop = new Workshop()
     const many = Array.from({ length: 3000 }, (_, partition) => ({
       topic: 'a-topic-with-a-long-name',
@@ -79,7 +79,7 @@ describe('checkpoint files', () => {
     expect([found.size, found.get('a-topic-with-a-long-name-2999')]).toEqual([3000, 20_993])
   })
 
-  test('of leader epochs list epoch and start offset', () => {
+  test('for leader epochs list each epoch and its start offset', () => {
     const epochs = [
       { epoch: leaderEpoch(0), startOffset: offset(0) },
       { epoch: leaderEpoch(7), startOffset: offset(5_000_000_000) },
@@ -97,7 +97,7 @@ describe('meta.properties', () => {
     directoryId: uuid('AAAAAAAAAAUAAAAAAAAABg'),
   }
 
-  test('comes back as it was written, and as Apache Kafka writes it', () => {
+  test('round-trips, and is read as Apache Kafka writes it', () => {
     expect(parseMetaProperties(formatMetaProperties(meta), 'f')).toEqual(meta)
     const theirs =
       '#\n#Mon Nov 23 03:19:53 UTC 2026\ncluster.id=MkU3OEVBNTcwNTJENDM2Qk\n' +
@@ -111,7 +111,7 @@ describe('meta.properties', () => {
     ).toEqual(meta)
   })
 
-  test('is read with blanks behind its values, and without an id from before there were any', () => {
+  test('is read with trailing whitespace, and without a directory ID', () => {
     const old = formatMetaProperties(meta).replace(/directory.id=.*\n/, '')
     const edited = `\uFEFF${old.replaceAll('\n', '  \r\n')}`
     expect(parseMetaProperties(edited, 'f')).toEqual({ ...meta, directoryId: ZERO_UUID })
@@ -119,19 +119,19 @@ describe('meta.properties', () => {
     expect(() => parseMetaProperties(older, 'f')).toThrow(/ZooKeeper/)
   })
 
-  test('comes back with any text as the id of the cluster', () => {
+  test('round-trips any text as the cluster ID', () => {
     const odd = { ...meta, clusterId: ' a\\b: #c=\té' }
     expect(parseMetaProperties(formatMetaProperties(odd), 'f')).toEqual(odd)
   })
 
   test.each([
-    ['version=2', /version 2 is unknown/],
-    ['node.id=-1', /node.id is "-1"/],
-    ['node.id=x', /node.id is "x"/],
+    ['version=2', /unsupported version 2/],
+    ['node.id=-1', /invalid node.id "-1"/],
+    ['node.id=x', /invalid node.id "x"/],
     ['cluster.id=', /cluster.id is missing/],
-    ['directory.id=AAAA', /directory.id is "AAAA"/],
-    ['directory.id=AAAAAAAAAAAAAAAAAAAAAQ', /directory.id is/],
-  ])('is refused with %s', (line, why) => {
+    ['directory.id=AAAA', /invalid directory.id "AAAA"/],
+    ['directory.id=AAAAAAAAAAAAAAAAAAAAAQ', /invalid directory.id/],
+  ])('is rejected with %s', (line, why) => {
     const key = line.split('=')[0]!
     const content = formatMetaProperties(meta).replace(new RegExp(`${key}=.*`), line)
     expect(() => parseMetaProperties(content, 'f')).toThrow(why)
@@ -145,7 +145,7 @@ describe('meta.properties', () => {
   })
 })
 
-test('partition.metadata has no newline at its end, and is read with one', () => {
+test('partition.metadata is written without a trailing newline, and is also read with one', () => {
   const content = 'version: 0\ntopic_id: EjRWeJCrze9-3LoJh2VDIQ'
   expect(formatPartitionMetadata(TOPIC_ID)).toBe(content)
   expect(parsePartitionMetadata(`${content}\n`, 'f')).toBe(TOPIC_ID)
@@ -171,7 +171,7 @@ describe('producer snapshots', () => {
     return made
   }
 
-  test('come back with the last batch of each producer', () => {
+  test('round-trip the last batch of each producer', () => {
     const bytes = encodeProducerSnapshot([entry()], tools.checksum)
     const [found] = decodeProducerSnapshot(bytes, tools.checksum, 'f')
     expect([found!.producerId, found!.lastSequence, found!.batches[0]!.firstSequence]).toEqual([
@@ -179,13 +179,13 @@ describe('producer snapshots', () => {
     ])
   })
 
-  test('forget who chose an id that no broker gives out, and nobody else', () => {
+  test('drop only the producers whose ID no broker would assign', () => {
     const bytes = encodeProducerSnapshot([entry(2 ** 60), entry()], tools.checksum)
     const found = decodeProducerSnapshot(bytes, tools.checksum, 'f')
     expect(found.map(({ producerId }) => producerId)).toEqual([4711])
   })
 
-  test('are refused when a byte is changed or missing, never read wrong', () => {
+  test('are rejected if any byte is changed or missing', () => {
     const bytes = encodeProducerSnapshot([entry()], tools.checksum)
     for (let at = 0; at < bytes.length; at += 1) {
       const changed = Uint8Array.from(bytes)
@@ -197,7 +197,7 @@ describe('producer snapshots', () => {
   })
 })
 
-test('names of files and directories say what they are, and others say nothing', () => {
+test('file and directory names are parsed, and other names are ignored', () => {
   expect(offsetOfFileName('00000000000000000042.log', '.log')).toBe(42)
   for (const other of ['42.log', '00000000000000000042.log.deleted', '99999999999999999999.log']) {
     expect(offsetOfFileName(other, '.log')).toBe(-1)

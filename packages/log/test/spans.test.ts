@@ -42,7 +42,7 @@ async function filledLog(workshop: Workshop, count: number) {
   return log
 }
 
-test('spans of a log are its batches, whole and each once, over all segments', async () => {
+test('spans cover every batch of a log whole and exactly once, across segments', async () => {
   const config = { segmentBytes: 3000, indexIntervalBytes: 300 }
   await using workshop = new Workshop({ config, limits: LIMITS })
   const log = await filledLog(workshop, 60)
@@ -67,7 +67,7 @@ test('spans of a log are its batches, whole and each once, over all segments', a
   expect(spans).toBeGreaterThan(15)
 })
 
-test('no span reaches beyond the bound or begins behind the offset', async () => {
+test('no span extends beyond upTo or starts after the requested offset', async () => {
   const config = { segmentBytes: 3000, indexIntervalBytes: 300 }
   await using workshop = new Workshop({ config, limits: LIMITS })
   const log = await filledLog(workshop, 60)
@@ -87,7 +87,7 @@ test('no span reaches beyond the bound or begins behind the offset', async () =>
   )
 })
 
-test('a first batch larger than the bound is read, since no span may be cut within it', async () => {
+test('a first batch larger than maxBytes is read into memory, because a span cannot end inside it', async () => {
   await using workshop = new Workshop({ limits: LIMITS })
   const log = await workshop.open()
   await append(log, batchOf({ count: 1, valueBytes: 9000 }))
@@ -97,7 +97,7 @@ test('a first batch larger than the bound is read, since no span may be cut with
   sent.release()
 })
 
-test('small answers, and whoever wants to look at the records, get bytes', async () => {
+test('small reads, and callers that need the records, get bytes instead of a span', async () => {
   await using workshop = new Workshop({ limits: { ...LIMITS, spanBytesMin: 65_536 } })
   const log = await filledLog(workshop, 20)
   const sent = await readToSend(log, 0)
@@ -106,7 +106,7 @@ test('small answers, and whoever wants to look at the records, get bytes', async
   expect((await read(log, 0)).bytes.length).toBeGreaterThan(1000)
 })
 
-test('a segment that is deleted while it is sent is sent to its end', async () => {
+test('a span stays readable to its end if its segment is deleted', async () => {
   const config = { segmentBytes: 3000, indexIntervalBytes: 300, fileDeleteDelayMs: 0 }
   await using workshop = new Workshop({ config, limits: LIMITS })
   const log = await filledLog(workshop, 60)

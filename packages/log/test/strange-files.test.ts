@@ -14,7 +14,10 @@ import { append } from './support/log-calls.ts'
 import { findingsIn } from './support/findings.ts'
 import { TOPIC_ID } from './support/workshop.ts'
 
-/** What systems and people leave in a folder: a name ends in `/` where it is a folder with a file in it. */
+/**
+ * Foreign files that systems and people leave in a directory. A name that ends in `/` is a directory with one file
+ * in it.
+ */
 const strange: readonly string[] = [
   '._t-0',
   '._t1-0',
@@ -45,7 +48,7 @@ function readStrange(directory: string): string[] {
   )
 }
 
-test('what is no partition is left alone, whatever it is called', async () => {
+test('foreign files and directories are left alone, whatever their names', async () => {
   await using directories = await Directories.make()
   const [path] = directories.paths as [string]
   const first = await directories.open()
@@ -69,7 +72,7 @@ test('what is no partition is left alone, whatever it is called', async () => {
   expect(await findingsIn({ disk: directories.workshop.disk, directory: path })).toEqual([])
 })
 
-test('a partition whose name is taken by something else waits, and nothing else does', async () => {
+test('a partition whose path is occupied by something else is postponed, and other partitions are not', async () => {
   await using directories = await Directories.make()
   const [path] = directories.paths as [string]
   writeFileSync(join(path, 't-0'), 'mine')
@@ -87,7 +90,7 @@ test('a partition whose name is taken by something else waits, and nothing else 
   expect(readFileSync(join(path, 't-1', 'notes'), 'utf8')).toBe('mine')
 })
 
-test('a deleted partition goes with all that was put into it, and links are not followed', async () => {
+test('a deleted partition is removed with any foreign files in it, and links are not followed', async () => {
   await using directories = await Directories.make()
   const [path, elsewhere] = directories.paths as [string, string]
   const manager = await directories.open()

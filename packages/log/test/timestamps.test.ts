@@ -14,7 +14,7 @@ const lookUp = async (
   return found === null ? [-1, -1] : [found.timestamp, found.offset]
 }
 
-test('a time between, on and after the records gives the next record, that one, none', async () => {
+test('a timestamp between, at and after the records returns the next record, that record and none', async () => {
   await using workshop = new Workshop()
   const log = await workshop.open()
   for (const timestamp of [2, 4, 6, 8]) await append(log, batchOf({ timestamp }))
@@ -35,7 +35,7 @@ test('a time between, on and after the records gives the next record, that one, 
   expect(await lookUp(log, 2)).toEqual([-1, -1])
 })
 
-test('in nanoseconds, and up to the largest long, each record is found by its own time', async () => {
+test('with nanosecond timestamps up to the largest long, each record is found by its own timestamp', async () => {
   await using workshop = new Workshop({ config: { segmentBytes: 400, indexIntervalBytes: 100 } })
   const log = await workshop.open()
   const now = 1_797_998_314_302_000_000n
@@ -52,7 +52,7 @@ test('in nanoseconds, and up to the largest long, each record is found by its ow
 })
 
 test.each([0, CODEC_GZIP, CODEC_ZSTD])(
-  'the record is found inside a batch (codec %i), also when times jump about',
+  'the record is found inside a batch (codec %i), even with unordered timestamps',
   async (codec) => {
     await using workshop = new Workshop()
     const log = await workshop.open()
@@ -65,7 +65,7 @@ test.each([0, CODEC_GZIP, CODEC_ZSTD])(
   },
 )
 
-test('look-ups by time go on over rolls, and over a restart', async () => {
+test('timestamp lookups work across rolls and after a restart', async () => {
   await using workshop = new Workshop({ config: { segmentBytes: 400, indexIntervalBytes: 100 } })
   const log = await workshop.open()
   for (let index = 0; index < 50; index += 1) {
@@ -86,7 +86,7 @@ test('look-ups by time go on over rolls, and over a restart', async () => {
   }
 })
 
-test('a record at or above the bound is not told', async () => {
+test('a record at or above upTo is not returned', async () => {
   await using workshop = new Workshop()
   const log = await workshop.open()
   for (const timestamp of [10, 20, 30]) await append(log, batchOf({ timestamp }))
@@ -94,7 +94,7 @@ test('a record at or above the bound is not told', async () => {
   expect(await log.offsetForTimestamp(15, offset(2))).toMatchObject({ offset: 1 })
 })
 
-test('the answer names the epoch that wrote the record', async () => {
+test('the result has the leader epoch in which the record was written', async () => {
   await using workshop = new Workshop()
   const log = await workshop.open()
   await append(log, batchOf({ timestamp: 10 }), { leaderEpoch: 3 })
@@ -103,7 +103,7 @@ test('the answer names the epoch that wrote the record', async () => {
   expect(await log.offsetForTimestamp(11, offset(2))).toMatchObject({ leaderEpoch: 8 })
 })
 
-test('the largest timestamp stays that of a deleted record while its segment is there', async () => {
+test('the largest timestamp can be that of a deleted record while its segment exists', async () => {
   await using workshop = new Workshop()
   const log = await workshop.open()
   for (const timestamp of [40, 10, 30]) {

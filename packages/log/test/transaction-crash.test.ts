@@ -9,18 +9,18 @@ import { TOPIC_ID, tools } from './support/workshop.ts'
 
 const DIRECTORY = '/data'
 const STEPS = 40
-/** Scripts, each with one crash and another one during or after the start that follows. */
+/** Number of scripts. Each has one crash, and another during or after the following start. */
 const SEEDS = 60
 
 const config = { ...defaultLogConfig, segmentBytes: 700, indexIntervalBytes: 200 }
 
-/** A partition on a simulated disk, and a script that writes transactions to it. */
+/** A partition on a simulated disk, with a script that writes transactions to it. */
 class CrashedWriter {
   readonly #simulation: Simulation
   readonly #host: SimHost
   #log: OwnedPartitionLog | undefined
   #isFinished: boolean
-  /** As a checkpoint may have it. */
+  /** A recovery point that a checkpoint could contain. */
   #recoveryPoint: number
 
   constructor(seed: number) {
@@ -32,7 +32,7 @@ class CrashedWriter {
     this.#recoveryPoint = 0
   }
 
-  /** Runs the script for so many events; how many it took. */
+  /** Runs the script for at most `eventsMax` events and returns how many it took. */
   async run(eventsMax: number): Promise<number> {
     this.#write().catch((error: unknown) => this.#simulation.fail(error))
     const end = await this.#simulation.run({ until: () => this.#isFinished, eventsMax })
@@ -78,7 +78,7 @@ class CrashedWriter {
     this.#host.restart()
   }
 
-  /** Whatever is left of the log, its transactions are told as its batches tell them. */
+  /** Checks that the transactions that the log reports match whatever batches remain. */
   async verify(): Promise<void> {
     const work = async (): Promise<void> => {
       const log = await this.#open()
@@ -91,7 +91,7 @@ class CrashedWriter {
   }
 }
 
-test('no crash makes a log forget what was aborted, or remember what is not there', async () => {
+test('no crash makes a log lose an aborted transaction or report one that does not exist', async () => {
   const modes = ['process', ...crashModes] as const
   let crashes = 0
   for (let seed = 1; seed <= SEEDS; seed += 1) {

@@ -20,7 +20,7 @@ import { Workshop, type WorkshopOptions } from './support/workshop.ts'
 
 const small = { config: { segmentBytes: 500, indexIntervalBytes: 100, fileDeleteDelayMs: 1 } }
 
-/** Producers are of about this time: older ones are forgotten at a start. */
+/** Producer timestamps are close to this time, because older producers expire at startup. */
 const NOW = 2000
 
 async function play(steps: readonly Step[], options: WorkshopOptions): Promise<void> {
@@ -37,19 +37,19 @@ async function play(steps: readonly Step[], options: WorkshopOptions): Promise<v
 }
 
 test.each([
-  ['in memory and at once', {}],
+  ['with the tail cache and inline I/O', {}],
   [
     'on the pool, with few open files',
     { writeNowBytesMax: 0, readNowBytesMax: 0, openFilesMax: 3 },
   ],
-])('a log knows of its transactions what its batches tell, %s', async (_how, limits) => {
+])('the transactions that a log reports match its batches, %s', async (_how, limits) => {
   const steps = fc.array(step, { minLength: 10, maxLength: 60 })
   const property = fc.asyncProperty(steps, (all) => play(all, { ...small, limits }))
   const bounds = { numRuns: 25, interruptAfterTimeLimit: 25_000, markInterruptAsFailure: true }
   await expect(fc.assert(property, bounds)).resolves.toBeUndefined()
 })
 
-/** Two aborted transactions of two producers, one inside the other, over several segments. */
+/** Writes two aborted transactions of two producers, one nested in the other, over several segments. */
 async function abortedLog(workshop: Workshop): Promise<OwnedPartitionLog> {
   workshop.clock.setWallMs(NOW)
   const log = await workshop.open()
@@ -76,7 +76,7 @@ function indexesIn(workshop: Workshop): string[] {
   return readdirSync(workshop.path('.')).filter((name) => name.endsWith('.txnindex'))
 }
 
-test('a transaction is found in the segment it ended in, from records in any segment before', async () => {
+test('an aborted transaction is found in the segment of its marker, for records in any earlier segment', async () => {
   await using workshop = new Workshop(small)
   const log = await abortedLog(workshop)
   expect(log.segmentCount).toBeGreaterThan(2)
@@ -87,21 +87,21 @@ test('a transaction is found in the segment it ended in, from records in any seg
   expect(await readCommitted(log, 0, 8)).toEqual([2, 6])
 })
 
-test('a log without aborted transactions has no index of them', async () => {
+test('a log without aborted transactions has no transaction index', async () => {
   await using workshop = new Workshop(small)
   const log = await workshop.open()
   for (let count = 0; count < 8; count += 1) {
     await appendAsCoordinator(log, transactional(1, { valueBytes: 100 }))
     await appendAsCoordinator(log, markerOf(1, 'commit'))
   }
-  // Nothing was open: it ends nothing.
+  // No transaction is open, so this marker ends nothing.
   await appendAsCoordinator(log, markerOf(1, 'abort'))
   expect(log.segmentCount).toBeGreaterThan(2)
   await log.close()
   expect(indexesIn(workshop)).toEqual([])
 })
 
-test('an index goes with its segment', async () => {
+test('a transaction index is deleted with its segment', async () => {
   await using workshop = new Workshop(small)
   const log = await abortedLog(workshop)
   await log.flush('flush')
@@ -115,10 +115,10 @@ test('an index goes with its segment', async () => {
   expect(log.lastStableOffset(offset(100))).toBe(100)
 })
 
-describe('an index that cannot be true is made again from the log', () => {
+describe('an invalid transaction index is rebuilt from the log', () => {
   const damages: [string, (path: string) => void][] = [
     ['zeros', (path) => writeFileSync(path, Buffer.alloc(readFileSync(path).length))],
-    ['cut inside an entry', (path) => truncateSync(path, 20)],
+    ['truncated inside an entry', (path) => truncateSync(path, 20)],
     ['of a later version', (path) => writeFileSync(path, flipped(path, 1))],
     ['with a marker of another segment', (path) => writeFileSync(path, flipped(path, 25))],
   ]
@@ -134,13 +134,13 @@ describe('an index that cannot be true is made again from the log', () => {
     await (await abortedLog(workshop)).close()
     for (const name of indexesIn(workshop)) hurt(workshop.path(name))
     const log = await workshop.open({ isCleanStop: true })
-    expect(workshop.logger.lines).toContain('warn transaction index is made again from its log')
+    expect(workshop.logger.lines).toContain('warn rebuilding transaction index from its log')
     expect(await log.abortedTransactions(offset(0), offset(8))).toEqual(told)
     expect(await readCommitted(log, 0, 8)).toEqual([2, 6])
   })
 })
 
-test('after a crash the index is made anew from the recovery point on, lost or not', async () => {
+test('after a crash the transaction index is rebuilt from the recovery point, even if it is missing', async () => {
   await using workshop = new Workshop(small)
   await (await abortedLog(workshop)).abandon()
   for (const name of indexesIn(workshop)) rmSync(workshop.path(name))
@@ -148,7 +148,7 @@ test('after a crash the index is made anew from the recovery point on, lost or n
   expect(await log.abortedTransactions(offset(0), offset(8))).toEqual(told)
 })
 
-test('an open transaction comes back with a snapshot, however old its producer is', async () => {
+test('an open transaction is restored from a snapshot, however old its producer is', async () => {
   await using workshop = new Workshop(small)
   workshop.clock.setWallMs(NOW)
   const log = await workshop.open()
@@ -168,7 +168,7 @@ test('an open transaction comes back with a snapshot, however old its producer i
   expect(await readCommitted(again, 0, 4)).toEqual([0, 2])
 })
 
-test('records that are deleted take an open transaction no further than the log start', async () => {
+test('the last stable offset of an open transaction is never below the log start offset', async () => {
   await using workshop = new Workshop(small)
   const log = await workshop.open()
   await appendAsCoordinator(log, transactional(1))
@@ -179,9 +179,13 @@ test('records that are deleted take an open transaction no further than the log 
 })
 
 test.each([
-  ['whose records are gone by then is out of range', 0, ErrorCode.OFFSET_OUT_OF_RANGE],
-  ['gives nothing when other segments went meanwhile', 6, ErrorCode.NONE],
-])('a read that %s', async (_what, from, errorCode) => {
+  [
+    'whose records were deleted meanwhile returns OFFSET_OUT_OF_RANGE',
+    0,
+    ErrorCode.OFFSET_OUT_OF_RANGE,
+  ],
+  ['that is in flight while other segments are deleted returns nothing', 6, ErrorCode.NONE],
+])('a read_committed read %s', async (_what, from, errorCode) => {
   await using workshop = new Workshop(small)
   const log = await abortedLog(workshop)
   const { core } = log as PartitionLog as Log
@@ -217,7 +221,7 @@ test('thousands of aborted transactions stay on disk and are found', async () =>
 })
 
 describe('markers', () => {
-  /** Producer 1 has epoch 3, and a transaction that is open or was ended by a marker of epoch 3. */
+  /** Producer 1 has epoch 3, and a transaction that is either open or ended by a marker of epoch 3. */
   async function logAtEpoch3(workshop: Workshop, isOpen: boolean): Promise<OwnedPartitionLog> {
     const log = await workshop.open()
     await appendAsCoordinator(log, transactional(1, { producerEpoch: 3 }))
@@ -235,7 +239,7 @@ describe('markers', () => {
     [false, 3, 2, ErrorCode.NONE],
     [false, 2, 2, ErrorCode.INVALID_PRODUCER_EPOCH],
   ])(
-    'with a transaction open (%s) one of epoch %i and version %i answers %i',
+    'with a transaction open (%s), a marker of epoch %i and version %i returns %i',
     async (isOpen, producerEpoch, version, errorCode) => {
       await using workshop = new Workshop()
       const log = await logAtEpoch3(workshop, isOpen)
@@ -246,7 +250,7 @@ describe('markers', () => {
     },
   )
 
-  test('the very last epoch cannot grow, and ends its transaction itself', async () => {
+  test('a transaction at the maximum producer epoch can end without an epoch bump', async () => {
     await using workshop = new Workshop()
     const log = await workshop.open()
     const producerEpoch = 0x7fff
@@ -264,7 +268,7 @@ describe('markers', () => {
     expect(errorCode).toBe(ErrorCode.TRANSACTION_COORDINATOR_FENCED)
   })
 
-  test('a marker of a new epoch lets the producer begin at sequence 0 again', async () => {
+  test('a marker with a new epoch lets the producer start at sequence 0 again', async () => {
     await using workshop = new Workshop()
     const log = await workshop.open()
     const write = (producerEpoch: number, baseSequence: number) =>

@@ -24,7 +24,7 @@ function append(log: PartitionLog, bytes: Uint8Array): Promise<unknown> {
   return new Promise((resolve) => log.append(entry, resolve))
 }
 
-/** A partition of several segments, with a producer and an aborted transaction, closed cleanly. */
+/** Writes a cleanly closed partition with several segments, a producer and an aborted transaction. */
 async function written(shop: Workshop): Promise<void> {
   const log = await shop.open()
   await append(log, sequenced(0))
@@ -45,7 +45,7 @@ async function verify(shop: Workshop): Promise<Finding[]> {
   return found
 }
 
-/** Base offsets of all batches that can be read. */
+/** Returns the base offsets of all readable batches. */
 async function batchesOf(shop: Workshop): Promise<number[]> {
   const found: number[] = []
   for (const name of await shop.disk.list(`${shop.directory}/t-0`)) {
@@ -75,7 +75,7 @@ function invert(path: string, position: number): void {
   closeSync(file)
 }
 
-test('a partition as it was left is sound, and a repair changes none of its batches', async () => {
+test('an undamaged partition passes verification, and a repair changes none of its batches', async () => {
   await using shop = new Workshop(shopOptions)
   await written(shop)
   expect(await verify(shop)).toEqual([])
@@ -87,7 +87,7 @@ test('a partition as it was left is sound, and a repair changes none of its batc
   expect(await verify(shop)).toEqual([])
 })
 
-/** Which byte is inverted, and how many batches it costs. */
+/** Each case gives the byte to invert and the number of batches that are lost. */
 test.each<[what: string, file: string, position: number, lost: number]>([
   ['a record', `${SEGMENT}.log`, 700, 1],
   ['the length of a batch', `${SEGMENT}.log`, 8, 1],
@@ -97,7 +97,7 @@ test.each<[what: string, file: string, position: number, lost: number]>([
   ['a timestamp in the time index', `${SEGMENT}.timeindex`, 6, 0],
   ['a producer in the transaction index', `${SEGMENT}.txnindex`, 9, 0],
   ['an epoch', 'leader-epoch-checkpoint', 4, 0],
-])('%s that was damaged is found, and repaired', async (_, name, position, lost) => {
+])('damage to %s is found and repaired', async (_, name, position, lost) => {
   await using shop = new Workshop(shopOptions)
   await written(shop)
   const before = await batchesOf(shop)
@@ -111,7 +111,7 @@ test.each<[what: string, file: string, position: number, lost: number]>([
   const marker = `${shop.directory}/.kafka_cleanshutdown`
   writeFileSync(marker, '')
   await repairPartition(shop.dependencies, shop.directory, 't-0')
-  // A replica that has lost records is not cleanly stopped.
+  // A replica that has lost records must not count as cleanly shut down.
   expect(existsSync(marker)).toBe(lost === 0)
   expect(await verify(shop)).toEqual([])
   const after = await batchesOf(shop)
@@ -131,7 +131,7 @@ test('a missing entry for an aborted transaction is found', async () => {
   ])
 })
 
-test('an end that a crash tore is the next start’s to cut, after a clean stop it is damage', async () => {
+test('a torn tail is left for the next start after a crash, but is damage after a clean shutdown', async () => {
   await using shop = new Workshop(shopOptions)
   await written(shop)
   const last = (await shop.disk.list(`${shop.directory}/t-0`)).findLast((it) =>

@@ -28,7 +28,7 @@ function setUp() {
   return { asked, grow, segment }
 }
 
-test('the disk is asked for what was appended once four mebibytes of it have gathered', () => {
+test('write-back starts once 4 MiB have been appended', () => {
   const { asked, grow } = setUp()
   for (let count = 0; count < 9; count += 1) grow(MIB)
   expect(asked.map(({ position, sizeBytes }) => [position, sizeBytes])).toEqual([
@@ -37,21 +37,21 @@ test('the disk is asked for what was appended once four mebibytes of it have gat
   ])
 })
 
-test('while two pieces are on their way others gather, and go as one', () => {
+test('while two write-backs are in flight, further appends accumulate into one', () => {
   const { asked, grow, segment } = setUp()
   for (let count = 0; count < 4; count += 1) grow(4 * MIB)
   expect(asked).toHaveLength(2)
   asked[0]!.done()
   grow(MIB)
   expect(asked.slice(2)).toMatchObject([{ position: 8 * MIB, sizeBytes: 9 * MIB }])
-  // What was cut off again is not asked for.
+  // Truncated bytes are not written back.
   asked[1]!.done()
   segment.sizeBytes = 10 * MIB
   grow(MIB)
   expect(asked).toHaveLength(3)
 })
 
-test('from 64 MB/s on appends are heavy, and for ten seconds more: a slow disk lets little through', async () => {
+test('the append load is heavy from 64 MB/s, and stays so for ten seconds because a slow disk lowers the rate', async () => {
   const clock = new ManualClock()
   const load = new AppendLoad(clock)
   const partitions = [{}, {}]

@@ -6,7 +6,10 @@ import type { ReadOptions } from '../types.ts'
 import type { TailBlock } from './tail-block.ts'
 import type { TailChunk } from './tail-chunks.ts'
 
-/** The read, if the tail cache has the batch of `startOffset`; it never waits. */
+/**
+ * Serves a read from the tail cache without waiting. Returns undefined if the batch containing `startOffset` is not
+ * cached.
+ */
 export function readTail(
   core: LogCore,
   startOffset: Offset,
@@ -31,7 +34,7 @@ function isStale(chunk: TailChunk): boolean {
   return chunk.block.generation !== chunk.generation
 }
 
-/** Puts chunks together; those that lie side by side in a block become one piece. */
+/** Collects the cached chunks of a read. Chunks that are adjacent in a block are merged into one piece. */
 class TailCollector {
   readonly pieces: Uint8Array[]
   readonly blocks: TailBlock[]
@@ -53,7 +56,7 @@ class TailCollector {
     this.#pieceEnd = 0
   }
 
-  /** False when nothing behind this chunk is wanted. */
+  /** Adds a chunk to the read. Returns false if the read is complete and needs no later chunks. */
   add(chunk: TailChunk): boolean {
     const { maxBytes, upTo, minOneBatch } = this.#options
     const left = maxBytes - this.sizeBytes

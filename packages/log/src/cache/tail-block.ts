@@ -2,15 +2,15 @@ import { assert } from '@samsa/base'
 
 export const TAIL_BLOCK_BYTES = 1_048_576
 
-/** A piece of the cache's memory. Written once from front to back, then recycled as a whole. */
+/** A block of tail cache memory. It is filled once from front to back, then recycled as a whole. */
 export class TailBlock {
   bytes: Uint8Array
   usedBytes: number
-  /** Readers whose response is not written out yet: the block is not recycled meanwhile. */
+  /** Number of readers whose responses are not sent yet. The block is not recycled while it has any. */
   holds: number
-  /** Grows when the block is recycled: chunks that point into an older generation are gone. */
+  /** Incremented when the block is recycled, which invalidates chunks of older generations. */
   generation: number
-  /** Something was copied here since the cache was looked through. */
+  /** Whether the block was written to since the last scan for idle blocks. */
   isFresh: boolean
 
   constructor() {
@@ -22,17 +22,17 @@ export class TailBlock {
   }
 
   release(): void {
-    assert(this.holds > 0, 'a tail cache block is released more often than held')
+    assert(this.holds > 0, 'a tail cache block was released more often than it was held')
     this.holds -= 1
   }
 
-  /** Chunks that point here are gone, whatever it holds next. */
+  /** Empties the block for reuse and invalidates all chunks that point into it. */
   recycle(): void {
     this.usedBytes = 0
     this.generation += 1
   }
 
-  /** Partitions may know it for long: the memory goes at once. */
+  /** Drops the block's memory right away, because partitions may keep references to the block for a long time. */
   giveUp(): void {
     this.recycle()
     this.bytes = EMPTY

@@ -1,18 +1,18 @@
 import { TAIL_BLOCK_BYTES, TailBlock } from './tail-block.ts'
 import type { TailChunks } from './tail-chunks.ts'
 
-/** Runs `callback` once, when what is cached now has become old. */
+/** Schedules `callback` to run once, after the tail cache's idle timeout. */
 export type Later = (callback: () => void) => void
 
 /**
- * Newest batches of the partitions that are being read at their end, for one node: a log of copies
- * that goes round over blocks of 1 MiB. The oldest block is recycled whoever's batches it holds; when
- * readers hold all blocks, nothing is cached until one is let go. Readers at the end need what is new:
- * blocks that were not written to for a while are given up.
+ * Node-wide cache of the newest batches of partitions that are being read at the log end. Batches are copied into a
+ * ring of 1 MiB blocks, and the oldest block is recycled regardless of which partitions use it. If readers hold all
+ * blocks, nothing is cached until one is released. Tail readers only need recent data, so blocks that have not been
+ * written to for a while are freed.
  */
 export class TailCache {
   readonly #blocksMax: number
-  /** Oldest first; the last is the one being filled. */
+  /** Blocks, oldest first. The last one is being filled. */
   #blocks: TailBlock[]
   readonly #later: Later
   readonly #look: () => void
@@ -24,17 +24,17 @@ export class TailCache {
     this.#look = () => this.#giveUpOld()
   }
 
-  /** Memory taken so far; it grows with use, up to the limit. */
+  /** Memory allocated so far. It grows with use, up to the limit. */
   get bytes(): number {
     return this.#blocks.length * TAIL_BLOCK_BYTES
   }
 
-  /** Blocks that some reader still holds. */
+  /** Number of blocks that readers still hold. */
   get heldBlocks(): number {
     return this.#blocks.filter((block) => block.holds > 0).length
   }
 
-  /** Copies the batches `[baseOffset, nextOffset)` behind what the partition has here. */
+  /** Copies the batches `[baseOffset, nextOffset)` into the cache, after the partition's cached batches. */
   add(chunks: TailChunks, bytes: Uint8Array, baseOffset: number, nextOffset: number): void {
     const block = this.#blockFor(bytes.length)
     if (block === undefined) {

@@ -1,11 +1,11 @@
 import type { TailBlock } from './tail-block.ts'
 
-/** Neighbouring batches are told apart only above this size, to keep the list short. */
+/** Adjacent batches share one chunk up to this size, which keeps the chunk list short. */
 const CHUNK_BYTES_MAX = 32_768
-/** Stale chunks at the front are dropped in bulk. */
+/** Stale chunks at the front of the list are removed in bulk once there are this many. */
 const STALE_CHUNKS_MAX = 64
 
-/** Some whole batches of one partition that lie in one block. */
+/** Consecutive whole batches of one partition, stored in one tail cache block. */
 export interface TailChunk {
   readonly block: TailBlock
   readonly generation: number
@@ -15,10 +15,10 @@ export interface TailChunk {
   nextOffset: number
 }
 
-/** Where the tail cache has one partition's newest batches: without gaps, ending at the log end. */
+/** Locates a partition's newest batches in the tail cache. The chunks have no gaps and end at the log end. */
 export class TailChunks {
   #chunks: TailChunk[]
-  /** Chunks before it have been recycled. */
+  /** Index of the first valid chunk. Earlier chunks have been recycled. */
   #first: number
 
   constructor() {
@@ -35,7 +35,7 @@ export class TailChunks {
     this.#first = 0
   }
 
-  /** Forgets what begins below `offset`: those batches are not what is in the log any more. */
+  /** Drops the chunks that start below `offset`, because they no longer match the log. */
   dropBelow(offset: number): void {
     while (this.length > 0 && this.#chunks[this.#first]!.baseOffset < offset) this.#first += 1
     this.#dropStale()
@@ -67,7 +67,7 @@ export class TailChunks {
     })
   }
 
-  /** Index of the chunk that holds `offset`; −1 when it is not cached. */
+  /** Returns the index of the chunk that contains `offset`, or −1 if it is not cached. */
   indexOf(offset: number): number {
     this.#dropStale()
     let low = this.#first
@@ -81,7 +81,7 @@ export class TailChunks {
     return offset < this.#chunks[high]!.nextOffset ? high : -1
   }
 
-  /** The chunk at an index from `indexOf`, or behind it; undefined at the end. */
+  /** Returns the chunk at an index from `indexOf` or a later one; undefined past the last chunk. */
   at(index: number): TailChunk | undefined {
     return this.#chunks[index]
   }

@@ -1,10 +1,10 @@
-/** How the CRCs of what was written long ago are looked at; the broker's keys `samsa.log.check.*`. */
+/** Settings for CRC checks of old log data (the broker configs `samsa.log.check.*`). */
 export interface CheckConfig {
-  /** Batches that are read from a file are checked before anybody is given them. */
+  /** Whether batches read from a file are CRC-checked before they are returned. */
   readonly isOnRead: boolean
-  /** How long after its last check a closed segment is read again; −1 for never. */
+  /** Time between background checks of a closed segment; −1 disables them. */
   readonly intervalMs: number
-  /** Read by these checks in a second, for the node. */
+  /** Node-wide limit on the bytes that background checks read per second. */
   readonly bytesPerSecondMax: number
 }
 

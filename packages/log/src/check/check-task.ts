@@ -2,21 +2,21 @@ import type { ComputeTask } from '@samsa/base'
 import { type BatchTools, BatchView, MAGIC_V2, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 
 export interface CheckInput {
-  /** Of a segment, from the beginning of a batch on; the last one may be cut. */
+  /** Segment bytes that start at a batch boundary. The last batch may be incomplete. */
   readonly bytes: Uint8Array
 }
 
 export interface CheckOutput {
-  /** Bytes of whole batches up to the first one that is not sound. */
+  /** Total size of the complete, valid batches before the first incomplete or corrupt one. */
   readonly soundBytes: number
-  /** Offset after them; −1 where there are none. */
+  /** Offset after the last valid batch; −1 if there is no valid batch. */
   readonly nextOffset: number
-  /** Of the batch behind them, whole or not; 0 where no batch can begin, or too little of it is there. */
+  /** Declared size of the batch after the valid ones, complete or not; 0 if its header is invalid or incomplete. */
   readonly nextBytes: number
   readonly isCorrupt: boolean
 }
 
-/** Looks at the CRCs of some batches, for the checks in the background. */
+/** Creates the compute task that verifies batch CRCs for the background checks. */
 export function createCheckTask({ checksum }: BatchTools): ComputeTask<CheckInput, CheckOutput> {
   return {
     name: 'log/check-batches',

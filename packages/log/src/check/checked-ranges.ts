@@ -1,4 +1,4 @@
-/** Ranges that are told apart: readers of one old segment in different places. */
+/** Maximum number of separate ranges. Readers at different positions of an old segment each create one. */
 const RANGES_MAX = 8
 
 interface Range {
@@ -6,9 +6,9 @@ interface Range {
   to: number
 }
 
-/** Which bytes of a segment were checked since it was opened. What is forgotten is checked again. */
+/** Byte ranges of a segment that were CRC-checked since it was opened. An evicted range is simply checked again. */
 export class CheckedRanges {
-  /** Neither overlapping nor touching each other. */
+  /** The ranges never overlap or touch. */
   #ranges: Range[]
 
   constructor() {
@@ -22,7 +22,7 @@ export class CheckedRanges {
     return false
   }
 
-  /** The smallest range makes room for a new one. */
+  /** Adds a checked range. If the list is full, the smallest range is evicted. */
   add(from: number, to: number): void {
     const merged = { from, to }
     const others: Range[] = []

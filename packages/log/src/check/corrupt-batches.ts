@@ -2,17 +2,17 @@ import type { Offset } from '@samsa/base'
 
 /** A batch that was found corrupt while the log was open. */
 export interface CorruptBatch {
-  /** Nothing from here on is given to readers, until whatever whole batch follows. */
+  /** First unreadable offset. Readers get nothing from here up to the next complete batch. */
   readonly offset: Offset
   readonly path: string
-  /** Byte where it begins. */
+  /** Byte position of the batch in the file. */
   readonly position: number
 }
 
-/** The first ones of a partition; one disk error seldom comes alone. */
+/** Only a partition's first corrupt batches are tracked, because disk errors tend to come in large numbers. */
 const REMEMBERED_MAX = 16
 
-/** What is known to be corrupt in one partition, so that each is told once. */
+/** The known corrupt batches of a partition, tracked so that each is reported only once. */
 export class CorruptBatches {
   #batches: readonly CorruptBatch[]
 
@@ -24,12 +24,12 @@ export class CorruptBatches {
     return this.#batches
   }
 
-  /** That segment is sound again. */
+  /** Forgets the corrupt batches of a segment that is valid again. */
   forget(path: string): void {
     this.#batches = this.#batches.filter((batch) => batch.path !== path)
   }
 
-  /** False when it is known already, or when there are too many to remember. */
+  /** Returns false if the batch is already known or the list is full. */
   add(batch: CorruptBatch): boolean {
     const isKnown = this.#batches.some(
       ({ path, position }) => path === batch.path && position === batch.position,

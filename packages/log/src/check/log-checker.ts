@@ -6,21 +6,21 @@ import type { Segment } from '../segment/segment.ts'
 import { type CheckInput, type CheckOutput, createCheckTask } from './check-task.ts'
 import { checkSegment } from './segment-check.ts'
 
-/** Between two looks for what is due. */
+/** Interval between scans for segments that are due for a check. */
 const PAUSE_MS = 600_000
-/** Other work is let in after so many logs. */
+/** Yield to the event loop after this many logs. */
 const LOGS_PER_TURN = 64
 
 /**
- * Finds what disks have changed before anybody reads it: closed segments whose last write or check is
- * long ago are read again, one after the other.
+ * Background scrubber that detects disk corruption before a reader hits it. It rereads, one at a time, the closed
+ * segments that have not been written or checked for a long time.
  */
 export class LogChecker {
   readonly #environment: LogEnvironment
   readonly #logs: () => Iterable<Log>
   readonly #task: ComputeTask<CheckInput, CheckOutput>
   readonly #signal: StopSignal
-  /** When a segment was last checked, or else written. Wall clock. */
+  /** Wall-clock time of each segment's last check, or of its last write if it was never checked. */
   readonly #seenMs: WeakMap<Segment, number>
   #timer: Timer | undefined
   #underWay: Promise<void> | undefined
@@ -40,12 +40,14 @@ export class LogChecker {
     const { clock, wheel, logger } = this.#environment
     this.#timer = wheel.schedule(clock.monotonicMs() + PAUSE_MS, () => {
       this.#underWay = this.#checkAll()
-        .catch((error: unknown) => logger.log('warn', 'old segments are not checked', { error }))
+        .catch((error: unknown) =>
+          logger.log('warn', 'background CRC check of old segments failed', { error }),
+        )
         .then(() => this.start())
     })
   }
 
-  /** Resolves once nothing is under way. */
+  /** Stops checking. Resolves once the running check has ended. */
   async close(): Promise<void> {
     this.#signal.stop()
     this.#timer?.cancel()
@@ -74,9 +76,13 @@ export class LogChecker {
       await checkSegment(log, segment, this.#task, this.#signal)
       this.#seenMs.set(segment, clock.wallMs())
     } catch (error) {
-      // A reader who meets the same fault decides what becomes of the directory.
+      // A disk error here does not take the log directory offline. That is left to a reader that hits the same
+      // error.
       if (segment.isDeleted || log.isOffline) return
-      logger.log('warn', 'an old segment cannot be checked', { path: segment.log.path, error })
+      logger.log('warn', 'failed to check the CRCs of an old segment', {
+        path: segment.log.path,
+        error,
+      })
       this.#seenMs.set(segment, clock.wallMs())
     }
   }

@@ -5,15 +5,14 @@ import type { Log } from '../partition/log.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { CheckInput, CheckOutput } from './check-task.ts'
 
-/** Read at a time, unless a batch is larger. */
+/** Bytes per read, unless a single batch is larger. */
 const CHUNK_BYTES = 262_144
 
 type CheckTask = ComputeTask<CheckInput, CheckOutput>
 
 /**
- * Reads a closed segment, a piece at a time with pauses that keep it to the bytes a second that are
- * allowed, and tells the log of its corrupt batches. What is sound can be sent unread from then on.
- * Rejects with `DiskError` or `ComputeError`.
+ * Verifies the CRCs of a closed segment in throttled chunks and reports corrupt batches to the log. Ranges found
+ * valid can afterwards be sent without being read first. Rejects with `DiskError` or `ComputeError`.
  */
 export async function checkSegment(
   log: Log,
@@ -39,7 +38,7 @@ export async function checkSegment(
     const isTorn = !isCorrupt && soundBytes === 0 && position + nextBytes > segment.sizeBytes
     if (isCorrupt || isTorn) {
       core.noteCorrupt(segment, position, next)
-      // Where the next one begins nobody can tell.
+      // The start of the next batch is unknown, so the check ends here.
       if (nextBytes === 0 || isTorn) return
       position += nextBytes
     }

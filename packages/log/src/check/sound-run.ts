@@ -5,9 +5,10 @@ import type { BatchRun } from '../partition/batch-run.ts'
 import type { Segment } from '../segment/segment.ts'
 
 /**
- * The batches of a run up to the first one with a wrong CRC; all of them where the bytes were written or
- * checked since the segment was opened. `bytes` begin with a batch, at the file's byte `position`; one
- * that the run leaves out may have done so because of what is wrong with it.
+ * Verifies the CRCs of a run of batches and shortens it to end before the first corrupt one. Bytes that were
+ * written or checked since the segment was opened are not verified again. `bytes` starts with a batch, at file
+ * position `position`. Batches before the run's start are verified too, because corruption may be the reason they
+ * were skipped.
  */
 export function soundRun(
   { checks, checksum, metrics }: LogEnvironment,
@@ -30,14 +31,15 @@ export function soundRun(
   return { ...run, start: Math.min(run.start, end), end, nextOffset, isCorrupt: true }
 }
 
-/** Where the batch that `bytes` begin with says that it ends; −1 where too little of it is there. */
+/** Returns the next offset according to the header of the first batch in `bytes`, or −1 if the header is incomplete. */
 export function endOf(bytes: Uint8Array): number {
   return bytes.length < RECORD_BATCH_OVERHEAD ? NO_OFFSET : new BatchView(bytes).nextOffset
 }
 
 /**
- * Where the log goes on behind the corrupt batch that `bytes` begin with: as the next batch says, or
- * itself, where that can be; −1 when its size is wrong, so that nobody knows.
+ * Returns the offset at which the log continues after the corrupt batch at the start of `bytes`. It comes from the
+ * next batch's header if available, else from the corrupt batch's own. Returns −1 if the batch size or that offset
+ * is implausible.
  */
 export function offsetBehind(bytes: Uint8Array, logEndOffset: number): number {
   if (bytes.length < RECORD_BATCH_OVERHEAD) return NO_OFFSET

@@ -9,7 +9,7 @@ import {
   parseCheckpoint,
 } from './checkpoint-text.ts'
 
-/** Some 300,000 epochs. */
+/** Enough for about 300,000 leader epochs. */
 const EPOCH_FILE_BYTES_MAX = 8_388_608
 
 export function formatLeaderEpochs(entries: readonly EpochEntry[]): Uint8Array {
@@ -27,18 +27,18 @@ export function parseLeaderEpochs(text: string, path: string): readonly EpochEnt
   })
 }
 
-/** None when the file does not exist. Throws `LogFileFormatError` or `DiskError`. */
+/** Returns no entries if the file does not exist. Throws `LogFileFormatError` or `DiskError`. */
 export async function readLeaderEpochs(
   disk: Disk,
   directory: string,
 ): Promise<readonly EpochEntry[]> {
   const path = `${directory}/${LEADER_EPOCH_FILE}`
   const text = await readTextFile(disk, path, EPOCH_FILE_BYTES_MAX)
-  // Apache Kafka makes it empty, and leaves it so until the log has records.
+  // Apache Kafka creates this file empty and leaves it empty until the log has records.
   return text === undefined || text === '' ? [] : parseLeaderEpochs(text, path)
 }
 
-/** Replaced as a whole; the directory is the caller's to sync. */
+/** Atomically replaces the leader epoch checkpoint. The caller must sync the directory. */
 export function writeLeaderEpochs(
   disk: Disk,
   directory: string,

@@ -7,14 +7,14 @@ import {
   parseCheckpoint,
 } from './checkpoint-text.ts'
 
-/** `topic partition offset` of one partition. */
+/** One `topic partition offset` line of an offset checkpoint file. */
 export interface OffsetCheckpointEntry {
   readonly topic: string
   readonly partition: number
   readonly offset: Offset
 }
 
-/** 100,000 partitions with the longest names and offsets. */
+/** Enough for 100,000 partitions with the longest possible names and offsets. */
 const CHECKPOINT_BYTES_MAX = 33_554_432
 
 /** Offsets by `topic-partition`. */
@@ -37,7 +37,7 @@ export function parseOffsetCheckpoint(text: string, path: string): OffsetsByPart
   return offsets
 }
 
-/** Empty when the file does not exist. Throws `LogFileFormatError` or `DiskError`. */
+/** Returns an empty map if the file does not exist. Throws `LogFileFormatError` or `DiskError`. */
 export async function readOffsetCheckpoint(
   disk: Disk,
   directory: string,
@@ -46,7 +46,7 @@ export async function readOffsetCheckpoint(
   const path = `${directory}/${name}`
   try {
     const bytes = await disk.readFile(path, CHECKPOINT_BYTES_MAX)
-    // As Apache Kafka makes that of the cleaner.
+    // Apache Kafka creates the cleaner's checkpoint as an empty file.
     if (bytes.length === 0) return new Map()
     return parseOffsetCheckpoint(Buffer.from(bytes).toString('utf8'), path)
   } catch (error) {

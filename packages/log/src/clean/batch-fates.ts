@@ -5,40 +5,46 @@ import type { ProducerEntry } from '../producer/producer-entry.ts'
 import type { CleanedTransactions } from './cleaned-transactions.ts'
 import type { Chunk } from './segment-chunks.ts'
 
-/** What a batch's header decides: bits of a byte, as cleaner tasks are told. */
+/**
+ * What the cleaner does with a batch, decided from its header. These flags are passed to the cleaner tasks as one
+ * byte per batch.
+ */
 export const fate = {
-  /** Goes, whatever is in it. */
+  /** Drop the batch, whatever it contains. */
   gone: 0,
-  /** Its records stay where they are the newest of their keys. */
+  /** Keep each record that is the newest for its key. */
   judged: 1,
-  /** All of its records stay. */
+  /** Keep all records of the batch. */
   keeps: 2,
-  /** None of its records stays. */
+  /** Drop all records of the batch. */
   loses: 4,
-  /** Stays without records rather than going. */
+  /** Keep the batch header even if no records remain. */
   staysEmpty: 8,
-  /** A marker of a transaction that has no batches any more. */
+  /** The batch is the marker of a transaction that has no data batches left. */
   isMarkerOfNothing: 16,
 } as const
 
-/** What the fate of batches hangs on beside themselves. */
+/** State outside a batch that determines whether the cleaner keeps it. */
 export interface FateRules {
   readonly nowMs: number
-  /** The batch that ends here stays, if only empty: a log must not seem to end earlier. */
+  /** The batch that ends at this offset is kept, even if empty, so that the log does not appear to end earlier. */
   readonly endOffset: Offset
-  /** Their last batches stay, if only empty: they hold the last sequences. */
+  /** Active producers. Each one's last batch is kept, even if empty, because it holds the last sequence number. */
   readonly producers: ReadonlyMap<ProducerId, ProducerEntry>
   readonly transactions: CleanedTransactions
-  /** Is told of the aborted transactions that remain. */
+  /** Called for each aborted transaction that stays in the log. */
   readonly onAborted: (transaction: AbortedTransaction) => void
 }
 
-/** Last offset of a batch of any format. */
+/** Returns the last offset of a batch in any message format. */
 export function lastOffsetOf(batch: BatchView): Offset {
   return batch.magic === MAGIC_V2 ? batch.lastOffset : batch.baseOffset
 }
 
-/** For the first pass: keys of control batches and of what was aborted do not count. */
+/**
+ * Sets the batch actions for the cleaner's first pass, which ignores the keys of control batches and aborted
+ * transactions.
+ */
 export function decideKeys({ bytes, fates }: Chunk, transactions: CleanedTransactions): void {
   const walker = new BatchWalker(bytes)
   for (let index = 0; walker.next(); index++) {
@@ -52,7 +58,10 @@ export function decideKeys({ bytes, fates }: Chunk, transactions: CleanedTransac
 
 function ignore(): void {}
 
-/** For the second pass. Throws `InvalidRecordError` for a broken marker. */
+/**
+ * Sets the batch actions for the cleaner's second pass. Throws `InvalidRecordError` for a malformed transaction
+ * marker.
+ */
 export function decideBatches({ bytes, fates }: Chunk, rules: FateRules): void {
   const walker = new BatchWalker(bytes)
   for (let index = 0; walker.next(); index++) {
@@ -78,7 +87,7 @@ function fateOf(batch: BatchView, rules: FateRules): number {
   )
 }
 
-/** A producer whose state has no data batch left is known by its epoch, which its marker has. */
+/** If a producer's state has no data batch, its marker with the current producer epoch counts as its last batch. */
 function isLastOfProducer(batch: BatchView, { producers }: FateRules): boolean {
   if (!batch.hasProducerId) return false
   const entry = producers.get(batch.producerId)

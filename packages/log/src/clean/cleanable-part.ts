@@ -5,22 +5,23 @@ import type { Log } from '../partition/log.ts'
 import { largestTimestampOf } from '../partition/retention.ts'
 import { FIRST_TIMESTAMP_UNKNOWN, type Segment } from '../segment/segment.ts'
 
-/** Which part of a compacted log may be cleaned now, and how badly it has to be. */
+/** The range of a compacted log that can be cleaned now, and how urgently it needs cleaning. */
 export interface CleanablePart {
   readonly log: Log
   readonly firstDirtyOffset: Offset
-  /** Where the first segment begins that has to stay as it is. */
+  /** Base offset of the first segment that must not be cleaned. */
   readonly endOffset: Offset
   readonly dirtyBytes: number
-  /** Share of `dirtyBytes` in those and all that was cleaned before. */
+  /** `dirtyBytes` divided by the sum of dirty and already cleaned bytes. */
   readonly dirtyRatio: number
-  /** For how long a record has been older than `max.compaction.lag.ms`; 0 when none is. */
+  /** How far the oldest dirty record is past `max.compaction.lag.ms`; 0 if no record is. */
   readonly delayMs: number
 }
 
 /**
- * Undefined where there is nothing to clean. Never the active segment, never one that reaches beyond the
- * last stable offset, none with records younger than `min.compaction.lag.ms`. Rejects with `DiskError`.
+ * Returns the cleanable range of a log, or undefined if there is none. The range excludes the active segment,
+ * segments that extend beyond the last stable offset, and segments with records younger than
+ * `min.compaction.lag.ms`. Rejects with `DiskError`.
  */
 export async function cleanablePartOf(
   log: Log,
@@ -47,7 +48,10 @@ export async function cleanablePartOf(
   }
 }
 
-/** While there is damage, cleanings go on where the last one has ended. */
+/**
+ * While a log has a damaged segment, each cleaning continues from the end of the previous one, not from the
+ * checkpoint.
+ */
 function knownFirstDirtyOffset(core: LogCore): Offset {
   const stored = storedFirstDirtyOffset(core)
   const isAhead = core.cleanedAroundTo > stored && core.firstDamaged !== undefined
@@ -55,15 +59,15 @@ function knownFirstDirtyOffset(core: LogCore): Offset {
 }
 
 /**
- * What is checkpointed after a cleaning up to `cleanedTo`. It does not pass a damaged segment: once that can be
- * read again, its keys and the tombstones behind it have yet to meet.
+ * Returns the first dirty offset to checkpoint after cleaning up to `cleanedTo`. It never moves past a damaged
+ * segment: once that segment is readable again, later tombstones still have to be applied to its keys.
  */
 export function checkpointAfter(core: LogCore, cleanedTo: Offset): Offset {
   const damagedFrom = core.firstDamaged?.baseOffset ?? cleanedTo
   return offset(Math.min(cleanedTo, Math.max(storedFirstDirtyOffset(core), damagedFrom)))
 }
 
-/** Where the checkpointed one cannot be true, everything is dirty. */
+/** If the checkpointed first dirty offset is outside the log, the whole log counts as dirty. */
 function storedFirstDirtyOffset({
   firstDirtyOffset,
   logStartOffset,
@@ -73,7 +77,7 @@ function storedFirstDirtyOffset({
   return isPossible ? firstDirtyOffset : logStartOffset
 }
 
-/** Of closed segments, whatever may be cleaned of them now. */
+/** Returns the size of all dirty closed segments, whether or not they can be cleaned now. */
 export function uncleanedBytesOf(core: LogCore): number {
   const { all, length } = core.segments
   const first = Math.max(0, core.segments.floorIndex(knownFirstDirtyOffset(core)))

@@ -7,7 +7,7 @@ import { createSegmentFiles } from '../partition/roll.ts'
 import { syncIndexes, syncLogFile } from '../partition/sync-files.ts'
 import { Segment } from '../segment/segment.ts'
 
-/** What a cleaning writes: a segment whose files end in `.cleaned` until it takes its place. */
+/** The output segment of a cleaning. Its files have the `.cleaned` suffix until it is swapped into the log. */
 export class CleanedSegment {
   readonly segment: Segment
   readonly #core: LogCore
@@ -19,7 +19,7 @@ export class CleanedSegment {
     this.#writing = Promise.resolve()
   }
 
-  /** Empty; what an earlier cleaning left under these names is overwritten. Rejects with `DiskError`. */
+  /** Creates an empty segment, overwriting files left by an earlier cleaning. Rejects with `DiskError`. */
   static async create(core: LogCore, baseOffset: Offset): Promise<CleanedSegment> {
     const { environment, identity, config } = core
     const segment = new Segment(environment, identity.path, baseOffset, config, 0)
@@ -36,23 +36,23 @@ export class CleanedSegment {
   }
 
   /**
-   * Appends whole batches; resolves once what came before is written, so that the next ones can be made
-   * meanwhile. Rejects with the `DiskError` of those.
+   * Appends whole batches. Resolves once the previous append is written, so the caller can prepare the next batches
+   * during this write. Rejects with the previous append's `DiskError`.
    */
   async append(bytes: Uint8Array): Promise<void> {
     await this.#writing
     if (bytes.length === 0) return
     this.#writing = this.#write(bytes)
-    // Whoever comes next is told.
+    // The error is reported to the next caller that awaits this write.
     this.#writing.catch(() => undefined)
   }
 
-  /** Resolves once `segment` has all that was appended. Rejects with `DiskError`. */
+  /** Resolves once all appended batches are written to `segment`. Rejects with `DiskError`. */
   written(): Promise<void> {
     return this.#writing
   }
 
-  /** Indexes them as an append to the log would. */
+  /** Writes the batches and indexes them the same way as a normal append. */
   async #write(bytes: Uint8Array): Promise<void> {
     const { segment } = this
     const { environment, config } = this.#core
@@ -65,7 +65,10 @@ export class CleanedSegment {
   #index(batch: BatchView, indexIntervalBytes: number): void {
     const { segment } = this
     const { lastOffset, maxTimestamp, sizeBytes } = batch
-    assert(segment.offsetIndex.canHold(lastOffset), 'segments are grouped by the range of offsets')
+    assert(
+      segment.offsetIndex.canHold(lastOffset),
+      "segment grouping must keep offsets within the index's range",
+    )
     if (segment.sizeBytes === 0) segment.firstTimestamp = Math.max(-1, maxTimestamp)
     segment.noteTimestamp(maxTimestamp, lastOffset)
     if (segment.bytesSinceIndexEntry > indexIntervalBytes) {
@@ -77,7 +80,7 @@ export class CleanedSegment {
     segment.sizeBytes += sizeBytes
   }
 
-  /** Complete and on the platter, but for its names. Rejects with `DiskError`. */
+  /** Completes the segment and syncs its files, but not their directory entries. Rejects with `DiskError`. */
   async finish(): Promise<void> {
     await this.#writing
     const { segment } = this
@@ -89,8 +92,9 @@ export class CleanedSegment {
   }
 
   /**
-   * Removes its files, or takes the directory offline and rejects with that failure: beside a `.cleaned` file that
-   * was left, a start would drop the `.swap` of a later cleaning, whose old segments may be gone.
+   * Deletes the segment's files. If that fails, takes the log directory offline and rejects: with a leftover
+   * `.cleaned` file, recovery would discard the `.swap` file of a later cleaning, whose source segments may already
+   * be deleted.
    */
   async discard(): Promise<void> {
     await this.#writing.catch(() => undefined)

@@ -3,25 +3,25 @@ import type { BatchView } from '@samsa/protocol'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import { endTransactionMarkerOf } from '../producer/control-marker.ts'
 
-/** An aborted transaction that the pass is in the middle of. */
+/** An aborted transaction whose first offset the cleaner has passed, but not yet its marker. */
 interface OpenAborted {
   readonly transaction: AbortedTransaction
   hasBatches: boolean
 }
 
 /**
- * Follows the transactions of a log from its beginning on, and knows which batches were aborted and
+ * Tracks transactions while the cleaner scans a log from its start, to determine which batches were aborted and
  * which markers are still needed:
  *
- * | seen | answer |
+ * | batch | decision |
  * | --- | --- |
- * | data of an aborted transaction | its records may go |
- * | marker, batches of its transaction before it | stays; of an aborted one the index entry too |
- * | marker, no batches left | may go, after a while |
- * | marker behind a segment that was left out | stays: its batches may be in there |
+ * | data of an aborted transaction | its records can be removed |
+ * | marker whose transaction still has batches | kept, with its index entry if aborted |
+ * | marker whose transaction has no batches left | can be removed after a delay |
+ * | marker after a skipped segment | kept, as its batches may be in that segment |
  */
 export class CleanedTransactions {
-  /** Not reached yet; the next one last. */
+  /** Aborted transactions that the scan has not reached yet, in descending order of first offset. */
   #aborted: AbortedTransaction[]
   readonly #openAborted: Map<ProducerId, OpenAborted>
   readonly #openCommitted: Set<ProducerId>
@@ -38,7 +38,7 @@ export class CleanedTransactions {
     return this.#hasSkipped
   }
 
-  /** The batches up to `nextOffset` are not shown; markers among them have ended their transactions. */
+  /** Skips the batches up to `nextOffset`. Transactions whose markers are in the skipped range count as ended. */
   skipTo(nextOffset: number): void {
     this.#hasSkipped = true
     this.#aborted = this.#aborted.filter(({ lastOffset }) => lastOffset >= nextOffset)
@@ -47,13 +47,13 @@ export class CleanedTransactions {
     }
   }
 
-  /** Those that have records in the stretch that comes next; it does no harm to name one twice. */
+  /** Adds the aborted transactions that have records in the next range to scan. Duplicates are harmless. */
   add(aborted: readonly AbortedTransaction[]): void {
     if (aborted.length === 0) return
     this.#aborted = [...this.#aborted, ...aborted].sort((a, b) => b.firstOffset - a.firstOffset)
   }
 
-  /** Whether a data batch was aborted. */
+  /** Whether a data batch belongs to an aborted transaction. */
   isAborted(batch: BatchView): boolean {
     this.#reach(batch.lastOffset)
     if (!batch.isTransactional) return false
@@ -67,8 +67,8 @@ export class CleanedTransactions {
   }
 
   /**
-   * Whether a control batch is needed no longer. `keep` is given the aborted transaction that ends with
-   * one that is. Throws `InvalidRecordError`.
+   * Whether a control batch is no longer needed. For an abort marker that is still needed, calls `keep` with its
+   * transaction. Throws `InvalidRecordError`.
    */
   isSpent(batch: BatchView, keep: (transaction: AbortedTransaction) => void): boolean {
     this.#reach(batch.lastOffset)

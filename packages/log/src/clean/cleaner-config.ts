@@ -1,18 +1,18 @@
-/** The broker's `log.cleaner.*` keys; asked for each time, so that changes count at once. */
+/** The broker's `log.cleaner.*` configs. They are read on every use, so changes apply immediately. */
 export interface CleanerConfig {
   /** `log.cleaner.enable` */
   readonly isEnabled: boolean
-  /** `log.cleaner.threads`: logs that are cleaned side by side. */
+  /** `log.cleaner.threads`: how many logs are cleaned concurrently. */
   readonly threads: number
-  /** `log.cleaner.dedupe.buffer.size`: memory of all offset maps. */
+  /** `log.cleaner.dedupe.buffer.size`: total memory for all offset maps. */
   readonly dedupeBufferBytes: number
   /** `log.cleaner.io.buffer.load.factor`: how full an offset map may get. */
   readonly loadFactor: number
-  /** `log.cleaner.io.buffer.size`: memory for reading and writing, of all cleanings. */
+  /** `log.cleaner.io.buffer.size`: total memory for the I/O buffers of all cleanings. */
   readonly ioBufferBytes: number
-  /** `log.cleaner.io.max.bytes.per.second`: read and written, by all cleanings. */
+  /** `log.cleaner.io.max.bytes.per.second`: limit on the combined reads and writes of all cleanings. */
   readonly ioBytesPerSecondMax: number
-  /** `log.cleaner.backoff.ms`: pause where there is nothing to clean. */
+  /** `log.cleaner.backoff.ms`: how long to sleep when there is nothing to clean. */
   readonly backoffMs: number
 }
 

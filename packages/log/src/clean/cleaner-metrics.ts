@@ -2,17 +2,17 @@ import type { Clock, Counter, Metrics } from '@samsa/base'
 import type { CleanablePart } from './cleanable-part.ts'
 import type { CleaningStats } from './cleaning-stats.ts'
 
-/** What the last cleaning of one of the cleaners was like. */
+/** Statistics of one cleaner's most recent cleaning. */
 interface LastCleaning {
   readonly stats: CleaningStats
   readonly delayMs: number
 }
 
-/** Apache Kafka's metrics of its log cleaner, under our names; percents and seconds are whole. */
+/** Apache Kafka's log cleaner metrics, under Samsa's names. Percentages and seconds are rounded down to integers. */
 export class CleanerMetrics {
   readonly bytesRead: Counter
   readonly bytesWritten: Counter
-  /** By the number of the cleaner. */
+  /** The most recent cleaning of each cleaner, keyed by cleaner number. */
   readonly #last: Map<number, LastCleaning>
   #dirtiestRatio: number
   #lastRunMs: number

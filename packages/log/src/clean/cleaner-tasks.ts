@@ -14,11 +14,11 @@ import { KeyCollector, NewestOfKeys } from './key-judges.ts'
 import { OffsetMap } from './offset-map.ts'
 
 /**
- * Whole batches, and behind them a byte for each that says what to do with it. All of it is shared: a
- * message of a quarter of a megabyte would be copied twice, and be garbage that holds the event loop.
+ * Input of a cleaner task: whole batches, followed by one action byte per batch. It is all in shared memory,
+ * because a 256 KiB worker message would be copied twice and create garbage whose collection stalls the event loop.
  */
 export interface BatchesInput {
-  /** Of the offset map. */
+  /** Memory of the offset map. */
   readonly map: SharedArrayBuffer
   readonly chunk: SharedArrayBuffer
   readonly batchesBytes: number
@@ -31,39 +31,42 @@ export interface CollectInput extends BatchesInput {
 
 export interface Collected {
   readonly isFull: boolean
-  /** Up to here all keys are in the map; −1 when none was looked at. */
+  /** All keys up to this offset are in the offset map; −1 if no record was examined. */
   readonly latestOffset: number
 }
 
 export interface FilterInput extends BatchesInput {
-  /** Where the batches go that are left; not `chunk`, for a task may be run again. */
+  /** Buffer for the retained batches. It is separate from `chunk` because a task may be retried. */
   readonly output: SharedArrayBuffer
-  /** What the first pass came to. */
+  /** Last offset that the first pass added to the offset map. */
   readonly latestOffset: number
   readonly nowMs: number
   readonly deleteHorizonMs: number
 }
 
 export interface Filtered {
-  /** Of the batches that are left, at the beginning of `output` … */
+  /** Size of the retained batches, which are at the start of `output` unless `grownBytes` is set. */
   readonly sizeBytes: number
-  /** … unless they have grown beyond it, compressed anew. */
+  /** The retained batches, if recompression made them too large for `output`. */
   readonly grownBytes: Uint8Array | undefined
   readonly recordsRead: number
   readonly recordsKept: number
   readonly keylessCount: number
 }
 
-/** The heavy part of cleaning, for the `Compute` door; pure but for the offset map. */
+/**
+ * The CPU-heavy parts of cleaning, run through the `Compute` door. The tasks are pure except for writes to the
+ * offset map.
+ */
 export interface CleanerTasks {
-  /** One at a time for each map. */
+  /** Adds keys to the offset map. Only one such task may run per map at a time. */
   readonly collectKeys: ComputeTask<CollectInput, Collected>
   readonly filterBatches: ComputeTask<FilterInput, Filtered>
 }
 
 /**
- * Each thread makes its own. Tasks throw `CorruptBatchError`, `InvalidRecordError` or a
- * `CompressionError` for what cannot be read: it must not be written again with a CRC that holds.
+ * Creates the cleaner tasks; each thread needs its own. The tasks throw `CorruptBatchError`, `InvalidRecordError`
+ * or `CompressionError` for unreadable data, which must not be rewritten with a valid CRC.
  */
 export function createCleanerTasks(tools: BatchTools): CleanerTasks {
   const filter = new BatchFilter(tools)

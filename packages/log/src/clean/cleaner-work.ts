@@ -16,25 +16,25 @@ import { beginOffsetMap, offsetMapBytes } from './offset-map.ts'
 import { CleaningStopped, type StopSignal } from './stop-signal.ts'
 import { UncleanableLogs } from './uncleanable-logs.ts'
 
-/** What the cleaner asks of whoever has the logs. */
+/** What the log cleaner needs from the owner of the logs. */
 export interface CleanerHost {
   readonly directories: readonly string[]
   logs(): Iterable<Log>
-  /** It is being copied to another directory, and must stay as it is until then. */
+  /** Whether the log is being copied to another log directory. It must not be cleaned until the copy is done. */
   isMoving(log: Log): boolean
-  /** Undefined: nobody knows yet, and the log is left alone. */
+  /** Returns undefined while the high watermark is unknown. The log is not cleaned then. */
   highWatermark(log: Log): Offset | undefined
 }
 
-/** The largest piece that a task is given, but for batches that are larger. */
+/** Largest chunk passed to a cleaner task, unless a single batch is larger. */
 const CHUNK_BYTES_MAX = 1_048_576
 const CHUNK_BYTES_MIN = 4096
-/** Other work is let in after so many logs. */
+/** Yield to the event loop after this many logs. */
 const LOGS_PER_TURN = 64
-/** Memory is kept for the next cleaning that begins within so long. */
+/** Offset map memory is kept this long after a cleaning, for reuse by the next one. */
 const MEMORY_KEPT_MS = 60_000
 
-/** Finds the log that needs it most, and cleans it, with what all cleanings of a node share. */
+/** Selects the dirtiest log and cleans it. Holds the resources that all cleanings on a node share. */
 export class CleanerWork {
   readonly #environment: LogEnvironment
   readonly #config: () => CleanerConfig
@@ -63,7 +63,10 @@ export class CleanerWork {
     this.#lastCleaningMs = Number.NEGATIVE_INFINITY
   }
 
-  /** The log with the largest share of new bytes, of those that are due; undefined when none is. */
+  /**
+   * Returns the range with the highest dirty ratio among the logs that are due for cleaning, or undefined if none
+   * is due.
+   */
   async dirtiest(): Promise<CleanablePart | undefined> {
     const { clock } = this.#environment
     const candidates = [...this.#host.logs()].filter((log) => this.#mayBeCleaned(log))
@@ -101,7 +104,10 @@ export class CleanerWork {
     }
   }
 
-  /** Whether it was cleaned; what went wrong is told. `cleaner`: one of those that work side by side. */
+  /**
+   * Cleans a log and returns whether that succeeded. Failures are logged. `cleaner` is the number of the concurrent
+   * cleaner that runs it.
+   */
   async clean(part: CleanablePart, cleaner: number): Promise<boolean> {
     const { log } = part
     const { clock } = this.#environment
@@ -152,12 +158,13 @@ export class CleanerWork {
     await log.setFirstDirtyOffset(checkpointAfter(core, cleanedTo))
     if (damaged === undefined || damaged.baseOffset >= cleanedTo) return
     const message =
-      'a log is cleaned around a corrupt batch and keeps its tombstones. A follower mends it from the ' +
-      'leader, so let another replica lead; without one, stop the node and run samsa log repair'
+      "compaction skipped a corrupt batch and is keeping the log's tombstones. A follower repairs the " +
+      'batch from the leader, so move leadership to another replica; if there is none, stop the node and ' +
+      'run samsa log repair'
     this.#environment.logger.log('warn', message, { partition: log.name, path: damaged.log.path })
   }
 
-  /** Nobody cleans for now. */
+  /** Called when no cleaning is running. Frees the offset map memory once it has been idle long enough. */
   rest(): void {
     const idleMs = this.#environment.clock.monotonicMs() - this.#lastCleaningMs
     if (idleMs > MEMORY_KEPT_MS) this.#memories.drop()
@@ -180,15 +187,19 @@ export class CleanerWork {
     const { logger } = this.#environment
     const fields = { partition: log.name, error }
     if (error instanceof CleaningStopped || log.isOffline) return
-    // `FileShortage` has logged a lack of descriptors.
+    // `FileShortage` has already logged that file descriptors ran out.
     if (lacksFiles(error) || error instanceof LogTooManyFilesError) return
     if (isPassing(error)) {
-      logger.log('warn', 'a log could not be cleaned, and will be tried again', fields)
+      logger.log('warn', 'log cleaning failed and will be retried', fields)
     } else if (error instanceof DiskError) {
       log.core.fail('compaction', error)
     } else {
       this.#uncleanable.add(log)
-      logger.log('error', 'a log cannot be cleaned, and is left alone until the next start', fields)
+      logger.log(
+        'error',
+        'log cleaning failed; the log is marked uncleanable until the next restart',
+        fields,
+      )
     }
   }
 }

@@ -1,19 +1,19 @@
-/** What one cleaning did; counted as Apache Kafka does. */
+/** Statistics of one cleaning, counted the same way as in Apache Kafka. */
 export interface CleaningStats {
-  /** Of the second pass, which all rates go by. */
+  /** Bytes read in the second pass. All rates are based on this. */
   bytesRead: number
   bytesWritten: number
   recordsRead: number
   recordsKept: number
-  /** Without a key: gone. */
+  /** Records that were dropped because they have no key. */
   keylessRecords: number
-  /** Of the first pass. */
+  /** Bytes read in the first pass, which builds the offset map. */
   bytesIndexed: number
-  /** Time of the first pass. */
+  /** Duration of the first pass. */
   indexMs: number
-  /** Both passes. */
+  /** Duration of both passes. */
   totalMs: number
-  /** Share of the offset map that was taken. */
+  /** Fraction of the offset map that was used. */
   mapUtilization: number
 }
 

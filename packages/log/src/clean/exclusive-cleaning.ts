@@ -1,7 +1,7 @@
 import { assert, type Clock } from '@samsa/base'
 import { StopSignal } from './stop-signal.ts'
 
-/** The one cleaning that a log has at a time, and how to be rid of it. */
+/** Ensures that at most one cleaning runs on a log, and lets other operations abort it. */
 export class ExclusiveCleaning {
   #signal: StopSignal | undefined
   #ended: Promise<unknown>
@@ -22,7 +22,10 @@ export class ExclusiveCleaning {
   }
 
   run<Result>(clock: Clock, work: (signal: StopSignal) => Promise<Result>): Promise<Result> {
-    assert(this.mayBegin, 'a log is cleaned by one cleaner at a time, and not during a pause')
+    assert(
+      this.mayBegin,
+      'a cleaning must not start while another is running or cleaning is paused',
+    )
     const signal = new StopSignal(clock)
     this.#signal = signal
     const result = work(signal).finally(() => {
@@ -32,7 +35,7 @@ export class ExclusiveCleaning {
     return result
   }
 
-  /** Ends the cleaning under way, then runs `work`; no other may begin until that is done. */
+  /** Aborts the running cleaning, then runs `work`. No cleaning can start until `work` is done. */
   async pausedFor(work: () => Promise<void>): Promise<void> {
     this.#pauses++
     try {
@@ -43,7 +46,7 @@ export class ExclusiveCleaning {
     }
   }
 
-  /** Tells it to stop; resolves once it has, or at once when there is none. */
+  /** Aborts the running cleaning, if any, and resolves once it has stopped. */
   async end(): Promise<void> {
     this.#signal?.stop()
     await this.#ended

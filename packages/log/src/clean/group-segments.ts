@@ -2,7 +2,7 @@ import type { Offset } from '@samsa/base'
 
 const RELATIVE_OFFSET_MAX = 0x7fffffff
 
-/** What grouping looks at. */
+/** The segment fields that grouping needs. */
 export interface GroupedSegment {
   readonly baseOffset: Offset
   readonly sizeBytes: number
@@ -16,16 +16,16 @@ export interface IndexBytes {
 export interface GroupLimits {
   /** `segment.bytes` */
   readonly segmentBytes: number
-  /** `segment.index.bytes`, for each index. */
+  /** `segment.index.bytes`, which applies to each index separately. */
   readonly segmentIndexBytes: number
-  /** Where the last of the segments ends. */
+  /** End offset of the last segment. */
   readonly endOffset: Offset
 }
 
 /**
- * Neighbours that become one segment, since cleaned ones shrink: as many as would fit into one by their
- * sizes before, by those of their indexes, and by their offsets, which an index holds relative to the
- * first in 31 bits.
+ * Groups adjacent segments that will be cleaned into a single segment, since cleaning shrinks them. A group is
+ * limited by the segments' sizes before cleaning, by their index sizes, and by the offset range, because an index
+ * stores offsets relative to the base offset in 31 bits.
  */
 export function groupSegments<Grouped extends GroupedSegment>(
   segments: readonly Grouped[],

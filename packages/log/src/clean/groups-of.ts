@@ -3,7 +3,10 @@ import type { LogCore } from '../partition/log-core.ts'
 import type { Segment } from '../segment/segment.ts'
 import { groupSegments, type IndexBytes } from './group-segments.ts'
 
-/** The groups that closed segments are cleaned in; a damaged one is alone in its own. Rejects with `DiskError`. */
+/**
+ * Splits closed segments into the groups in which they are cleaned. A damaged segment gets a group of its own.
+ * Rejects with `DiskError`.
+ */
 export async function groupsOf(
   core: LogCore,
   segments: readonly Segment[],

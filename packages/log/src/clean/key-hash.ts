@@ -2,25 +2,25 @@ const BLOCK_BYTES = 16
 const ROUNDS = 8
 
 /**
- * Chaskey (Mouha and others, 2014; ISO/IEC 29192-6): a keyed hash of 128 bits made of 32-bit additions,
- * rotations and XORs, which is what JavaScript is quick at. Whoever does not know the key cannot find
- * two inputs with one hash, so no client can make the cleaner take one of its keys for another.
+ * Chaskey (Mouha et al., 2014; ISO/IEC 29192-6): a keyed 128-bit hash built from 32-bit additions, rotations and
+ * XORs, which are fast in JavaScript. Collisions cannot be found without the hash key, so a client cannot make the
+ * cleaner confuse two record keys.
  */
 export class KeyHash {
-  /** The hash of the last `update`, as signed words. */
+  /** The hash computed by the last `update`, as four signed 32-bit words. */
   word0: number
   word1: number
   word2: number
   word3: number
   readonly #key: Int32Array
-  /** For a last block that is full, and for one that is not. */
+  /** Subkeys for a full last block and for a padded last block. */
   readonly #fullKey: Int32Array
   readonly #paddedKey: Int32Array
   readonly #last: DataView
   #bytes: Uint8Array
   #view: DataView
 
-  /** `key`: four random words. */
+  /** `key` is four random 32-bit words. */
   constructor(key: Int32Array) {
     this.word0 = 0
     this.word1 = 0
@@ -58,7 +58,7 @@ export class KeyHash {
     this.#finish(from, left)
   }
 
-  /** The last block, of at most 16 bytes: a shorter one ends in a 1 and zeros. */
+  /** Hashes the last block, of at most 16 bytes. A shorter block is padded with a 1 and zeros. */
   #finish(from: number, count: number): void {
     const isInside = from + BLOCK_BYTES <= this.#bytes.length
     const view = isInside ? this.#view : this.#copyOf(from, count)
@@ -109,14 +109,14 @@ export class KeyHash {
     this.word3 = v3
   }
 
-  /** Near the end of the bytes, where a whole block cannot be read. */
+  /** Copies the last block to a scratch buffer when it is too close to the end of the input to read 16 bytes. */
   #copyOf(from: number, count: number): DataView {
     for (let byte = 0; byte < count; byte++) this.#last.setUint8(byte, this.#bytes[from + byte]!)
     return this.#last
   }
 }
 
-/** Times two in the field of 2^128 elements. */
+/** Multiplies by two in GF(2^128). */
 function doubled(words: Int32Array): Int32Array {
   const carry = words[3]! < 0 ? 0x87 : 0
   return Int32Array.of(

@@ -1,11 +1,11 @@
 import type { RecordJudge, RecordScan } from '@samsa/protocol'
 import { HASHED_MAX, type OffsetMap } from './offset-map.ts'
 
-/** First pass: notes the newest offset of each key, from `startOffset` on, until the map is full. */
+/** First cleaner pass: records the newest offset of each key from `startOffset` on, until the offset map is full. */
 export class KeyCollector implements RecordJudge {
-  /** Some record did not fit any more: none behind it is noted either. */
+  /** Set once a record does not fit in the offset map. No later record is added either. */
   isFull: boolean
-  /** Last offset that was noted. */
+  /** Last offset that was added to the offset map. */
   latestOffset: number
   readonly #map: OffsetMap
   readonly #startOffset: number
@@ -39,20 +39,23 @@ export class KeyCollector implements RecordJudge {
   }
 }
 
-/** What is decided about the records of a batch as a whole. */
+/** Which records of a batch the cleaner keeps. */
 export type RecordsVerdict = 'keep all' | 'keep none' | 'keep the newest'
 
-/** Second pass: a record stays when no newer one of its key was noted, a tombstone for a time only. */
+/**
+ * Second cleaner pass: keeps a record unless the offset map has a newer offset for its key. Tombstones are kept
+ * only until their delete horizon.
+ */
 export class NewestOfKeys implements RecordJudge {
   verdict: RecordsVerdict
-  /** Of the current batch: its delete horizon has passed. */
+  /** Whether the current batch's delete horizon has passed. */
   dropsTombstones: boolean
-  /** Records without a key, which a compacted topic cannot keep. */
+  /** Number of records without a key, which a compacted topic cannot keep. */
   keylessCount: number
   readonly #map: OffsetMap
   readonly #latestOffset: number
 
-  /** Behind `latestOffset` nothing was noted: all of it stays. */
+  /** Records after `latestOffset` are not in the offset map and are all kept. */
   constructor(map: OffsetMap, latestOffset: number) {
     this.verdict = 'keep the newest'
     this.dropsTombstones = false

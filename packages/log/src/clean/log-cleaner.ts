@@ -4,26 +4,26 @@ import type { CleanablePart } from './cleanable-part.ts'
 import type { CleanerConfig } from './cleaner-config.ts'
 import { type CleanerHost, CleanerWork } from './cleaner-work.ts'
 
-/** Less would keep the node busy with looking. */
+/** Minimum cleaner backoff. A shorter one would keep the node busy scanning for dirty logs. */
 const BACKOFF_MS_MIN = 50
 
 /**
- * Cleans compacted logs, the dirtiest first, as many side by side as `log.cleaner.threads` says.
+ * Cleans compacted logs, dirtiest first, up to `log.cleaner.threads` at a time.
  *
- * | state | event | next |
+ * | state | event | next state |
  * | --- | --- | --- |
- * | resting | `log.cleaner.backoff.ms` have passed, or woken | chooses |
- * | choosing | found a log | cleans it, and chooses on while there is a cleaner left |
- * | choosing | nothing dirty enough, or no cleaner left | rests |
- * | cleaning | done | chooses |
- * | cleaning | stopped or failed | rests |
+ * | sleeping | `log.cleaner.backoff.ms` elapsed, or woken | choosing |
+ * | choosing | found a log | cleaning; keeps choosing while a cleaner is free |
+ * | choosing | no log is dirty enough, or no cleaner is free | sleeping |
+ * | cleaning | done | choosing |
+ * | cleaning | aborted or failed | sleeping |
  */
 export class LogCleaner {
   readonly #environment: LogEnvironment
   readonly #config: () => CleanerConfig
   readonly #host: CleanerHost
   readonly #work: CleanerWork
-  /** By the number of the cleaner that is at it. */
+  /** Running cleanings, keyed by cleaner number. */
   readonly #underWay: Map<number, Promise<boolean>>
   #choosing: Promise<void> | undefined
   #timer: Timer | undefined
@@ -45,17 +45,17 @@ export class LogCleaner {
     this.#isClosed = false
   }
 
-  /** Cleans from now on whatever gets dirty; nothing where `log.cleaner.enable` is false. */
+  /** Starts background cleaning. Does nothing if `log.cleaner.enable` is false. */
   start(): void {
     if (this.#config().isEnabled) this.#rest()
   }
 
-  /** Ends a rest early. */
+  /** Ends the cleaner's backoff early. */
   wake(): void {
     if (this.#timer !== undefined) this.#chooseOn()
   }
 
-  /** Cleans one log after the other until none is dirty enough, or one cannot be cleaned now. */
+  /** Cleans logs one at a time until none is dirty enough or a cleaning does not succeed. */
   async runToEnd(): Promise<void> {
     while (!this.#isClosed) {
       const part = await this.#work.dirtiest()
@@ -63,7 +63,7 @@ export class LogCleaner {
     }
   }
 
-  /** Stops what is under way; resolves once it has ended. */
+  /** Aborts the running cleanings and resolves once they have ended. */
   async close(): Promise<void> {
     this.#isClosed = true
     this.#timer?.cancel()
@@ -83,7 +83,7 @@ export class LogCleaner {
   #chooseOn(): void {
     this.#choosing ??= this.#choose()
       .catch((error: unknown) => {
-        this.#environment.logger.log('warn', 'cannot look for logs to clean', { error })
+        this.#environment.logger.log('warn', 'failed to select a log for cleaning', { error })
       })
       .then(() => {
         this.#choosing = undefined
@@ -102,7 +102,7 @@ export class LogCleaner {
     if (this.#underWay.size === 0) this.#work.rest()
   }
 
-  /** Whether the log was cleaned. */
+  /** Starts a cleaning and resolves to whether it succeeded. */
   #begin(part: CleanablePart): Promise<boolean> {
     let cleaner = 0
     while (this.#underWay.has(cleaner)) cleaner += 1

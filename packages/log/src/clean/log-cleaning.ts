@@ -18,28 +18,28 @@ import { OffsetMap } from './offset-map.ts'
 import { type Chunk, type ChunkBuffers, chunkBuffers, SegmentChunks } from './segment-chunks.ts'
 import { CleaningStopped, type StopSignal } from './stop-signal.ts'
 
-/** What a cleaning may use, and what is to be cleaned. */
+/** The resources that a cleaning uses and the offset range to clean. */
 export interface CleaningOptions {
   readonly compute: Compute
   readonly tasks: CleanerTasks
   readonly throttle: ByteThrottle
   readonly signal: StopSignal
-  /** Of an empty offset map from `firstDirtyOffset` on. */
+  /** Memory of an empty offset map whose base offset is `firstDirtyOffset`. */
   readonly map: SharedArrayBuffer
-  /** Read at once; three times that is held to read, and twice to write. */
+  /** Bytes per read. A cleaning holds three read buffers and two write buffers of this size. */
   readonly chunkBytes: number
   readonly firstDirtyOffset: Offset
-  /** Where a segment begins: that one and all behind it stay as they are. */
+  /** Base offset of the first segment that is not cleaned. */
   readonly endOffset: Offset
 }
 
 /**
- * One cleaning of a log, in two passes as in Apache Kafka: the first notes the newest offset of each key
- * in the part that is dirty, as far as the map has room; the second writes all segments up to there
- * anew, without records that have a newer one. Appends and reads go on meanwhile.
+ * One cleaning of a log, in two passes as in Apache Kafka. The first pass records the newest offset of each key in
+ * the dirty range, until the offset map is full. The second rewrites all segments up to that point without the
+ * superseded records. Appends and reads continue during both.
  *
- * A segment with a corrupt batch is left as it is. The keys and transactions of that batch are unknown, so
- * all tombstones and markers behind it stay.
+ * A segment with a corrupt batch is left unchanged. The keys and transactions of that batch are unknown, so all
+ * tombstones and markers after it are kept.
  */
 export class LogCleaning {
   readonly stats: CleaningStats
@@ -48,7 +48,7 @@ export class LogCleaning {
   readonly #environment: LogEnvironment
   readonly #options: CleaningOptions
   readonly #buffers: ChunkBuffers
-  /** One is written to the disk while a task fills the other. */
+  /** Two output buffers: one is written to disk while a task fills the other. */
   readonly #outputs: [SharedArrayBuffer, SharedArrayBuffer]
   readonly #nowMs: number
 
@@ -66,14 +66,14 @@ export class LogCleaning {
   }
 
   /**
-   * Resolves with the offset up to which the log is clean now. Rejects with `CleaningStopped` when it was
-   * interrupted, with `DiskError`, or with what is wrong with a batch; the log is good in any case.
+   * Resolves with the offset up to which the log is now clean. Rejects with `CleaningStopped` if aborted, with
+   * `DiskError`, or with the error of an invalid batch. The log stays consistent in every case.
    */
   async run(): Promise<Offset> {
     const { clock } = this.#environment
     const { segments } = this.#core
     if (!segments.baseOffsets.includes(this.#options.endOffset)) {
-      throw new CleaningStopped('the log was cut since it was looked at')
+      throw new CleaningStopped('the log was truncated after it was selected for cleaning')
     }
     const startMs = clock.monotonicMs()
     const latestOffset = await this.#collectKeys()
@@ -90,7 +90,7 @@ export class LogCleaning {
     return cleanedTo
   }
 
-  /** The last offset that the map knows of. */
+  /** Builds the offset map and returns the last offset that it covers. */
   async #collectKeys(): Promise<Offset> {
     const { firstDirtyOffset, endOffset } = this.#options
     const segments = this.#core.segments.all
@@ -106,11 +106,11 @@ export class LogCleaning {
       const latestOffset = await this.#collectFrom(segment, transactions)
       if (latestOffset !== undefined) return latestOffset
     }
-    // Also where the last batches of the last segment are gone already.
+    // The map covers the whole range, even if the last batches of the last segment were already removed.
     return offset(endOffset - 1)
   }
 
-  /** Undefined when all of the segment fitted, else the last offset that did. */
+  /** Adds a segment's keys to the offset map. Returns undefined if all of them fit, else the last offset that did. */
   async #collectFrom(
     segment: Segment,
     transactions: CleanedTransactions,
@@ -133,7 +133,7 @@ export class LogCleaning {
     return isDone ? undefined : offset(latestOffset)
   }
 
-  /** Each piece of a segment goes through a task; false when `take` did not want any more. */
+  /** Runs a task on each chunk of a segment. Returns false if `take` ended the pass early. */
   async #goThrough<Output>(
     segment: Segment,
     position: number,
@@ -151,7 +151,7 @@ export class LogCleaning {
         if (running !== undefined && !(await steps.take(await running))) return false
         if (start === undefined) return true
         running = start()
-        // Whoever waits for it is told.
+        // The error is reported when the task is awaited.
         running.catch(() => undefined)
       }
     } catch (error) {
@@ -162,7 +162,10 @@ export class LogCleaning {
     }
   }
 
-  /** Where a corrupt batch is to blame for `error`, the next cleaning goes around it. */
+  /**
+   * Checks whether a corrupt batch caused `error`. If so, the segment is marked as damaged and the next cleaning
+   * skips it.
+   */
   async #explained(segment: Segment, error: unknown): Promise<unknown> {
     if (error instanceof CleaningStopped || error instanceof DiskError || isPassing(error))
       return error
@@ -170,13 +173,13 @@ export class LogCleaning {
     if (!segment.isDamaged)
       await checkSegment(this.#log, segment, createCheckTask(this.#environment), signal)
     signal.check()
-    return segment.isDamaged ? new CleaningStopped('a batch is corrupt') : error
+    return segment.isDamaged ? new CleaningStopped('the segment has a corrupt batch') : error
   }
 
   #endOf(segment: Segment): Offset {
     const { segments } = this.#core
     const index = segments.indexOf(segment)
-    if (index < 0) throw new CleaningStopped('retention has taken some of the segments')
+    if (index < 0) throw new CleaningStopped('retention deleted some of the segments being cleaned')
     return segments.at(index + 1)!.baseOffset
   }
 
@@ -194,7 +197,7 @@ export class LogCleaning {
       await output.finish()
       signal.check()
       if (!(await this.#log.replaceSegments([output.segment], group))) {
-        throw new CleaningStopped('retention has taken some of the segments')
+        throw new CleaningStopped('retention deleted some of the segments being cleaned')
       }
     } catch (error) {
       await output.discard()
@@ -214,7 +217,7 @@ export class LogCleaning {
     transactions.add(await this.#log.abortedTransactions(segment.baseOffset, nextOffset))
     const { transactionIndex } = output.segment
     const rules: FateRules = {
-      // Behind a damaged segment no delete horizon counts as passed.
+      // After a damaged segment, no delete horizon is treated as expired.
       nowMs: transactions.hasSkipped ? Number.NEGATIVE_INFINITY : this.#nowMs,
       endOffset,
       producers,
@@ -228,7 +231,7 @@ export class LogCleaning {
     await this.#goThrough(segment, 0, {
       prepare: (chunk) => {
         this.stats.bytesRead += chunk.bytes.length
-        // The task runs also where all of them go: a corrupt header may be what says so.
+        // Run the task even if all batches are to be dropped, because that decision may rest on a corrupt header.
         decideBatches(chunk, rules)
         const { nowMs } = rules
         const input = { map, ...batchesIn(chunk), latestOffset, nowMs, deleteHorizonMs }
@@ -245,8 +248,8 @@ export class LogCleaning {
   }
 
   /**
-   * A task begins once the output of the one before was handed to the segment, which had written the one
-   * before that: this one's.
+   * Alternates between the two output buffers. The returned one is free: a task starts only after the previous
+   * output was handed to the segment, which by then has finished writing this buffer.
    */
   #nextOutput(): SharedArrayBuffer {
     const [next, last] = this.#outputs
@@ -263,11 +266,11 @@ export class LogCleaning {
   }
 }
 
-/** What a pass does with each piece of a segment. */
+/** The steps that a cleaner pass runs for each chunk of a segment. */
 interface PassSteps<Output> {
-  /** While the task of the piece before runs; answers how to start its own. */
+  /** Called while the previous chunk's task is running. Returns a function that starts this chunk's task. */
   prepare(chunk: Chunk): () => Promise<Output>
-  /** In order; whether to go on. */
+  /** Receives the task outputs in order. Resolves to false to end the pass. */
   take(output: Output): Promise<boolean>
 }
 

@@ -4,8 +4,8 @@ import { usedBytesOf } from './offset-map.ts'
 const STEP_BYTES = 262_144
 
 /**
- * Memory for offset maps, one piece for each cleaner that works side by side. It is used again and
- * again: shared memory that is let go of is only freed some time later, since V8 does not see its size.
+ * Memory for offset maps, one buffer per concurrent cleaner. The buffers are reused because V8 does not account for
+ * the size of shared memory and therefore frees it late.
  */
 export class MapMemories {
   readonly #jobs: JobRunner
@@ -16,7 +16,7 @@ export class MapMemories {
     this.#memories = new Map()
   }
 
-  /** At least `bytes`, all zeros; as long as this cleaner does not take another one. */
+  /** Returns a zeroed buffer of at least `bytes`. It is valid until the same cleaner calls `take` again. */
   async take(cleaner: number, bytes: number): Promise<SharedArrayBuffer> {
     const last = this.#memories.get(cleaner)
     if (last !== undefined && last.byteLength >= bytes) {
@@ -28,7 +28,7 @@ export class MapMemories {
     return memory
   }
 
-  /** For now nobody cleans. */
+  /** Releases all buffers. Call only while no cleaning is running. */
   drop(): void {
     this.#memories.clear()
   }

@@ -1,7 +1,7 @@
 import { NO_OFFSET, type Offset, type Random } from '@samsa/base'
 import { KeyHash } from './key-hash.ts'
 
-/** Words before the entries. */
+/** Number of 32-bit header words before the offset map's entries. */
 const HEADER_WORDS = 16
 const COUNT = 0
 const COUNT_MAX = 1
@@ -17,42 +17,41 @@ const ENTRY_BYTES = 16
 const WORD = 4_294_967_296
 const TAKEN = 0x8000_0000 | 0
 const HASH_BITS = 0x00ff_ffff
-/** So that an array of words can hold them. */
+/** Limits the slots to what a single Int32Array can hold. */
 const ARRAY_SLOTS_MAX = 0x0fff_ffff
 const FIRST_SLOTS_MIN = 512
 const LOAD_FACTOR_MIN = 0.01
-/** Keys that can be hashed before they are looked up. */
+/** Maximum number of keys that can be hashed ahead of their lookups. */
 export const HASHED_MAX = 128
 const HASH_WORDS = 3
 
-/** Offsets that lie further apart do not fit into one map. */
+/** Largest offset range that one offset map can cover. */
 export const OFFSET_RANGE_MAX: number = 2 ** 39
 
 export interface OffsetMapSize {
-  /** `log.cleaner.dedupe.buffer.size`, the share of one map. */
+  /** This map's share of `log.cleaner.dedupe.buffer.size`. */
   readonly bytesMax: number
-  /** `log.cleaner.io.buffer.load.factor`: how full it may get. */
+  /** `log.cleaner.io.buffer.load.factor`: how full the map may get. */
   readonly loadFactor: number
-  /** Records that may come: a map has no more room than they can need. */
+  /** Upper bound on the number of records. The map is not sized larger than they need. */
   readonly recordsMax: number
 }
 
 /**
- * The newest offset of each key, in memory that threads share: a hash table with one entry of 16 bytes
- * for each key, however long that is. Entries lie in the order of their hashes, those that collide
- * behind one another.
+ * Maps each record key to its newest offset, in memory shared between threads. It is a hash table with linear
+ * probing and one 16-byte entry per key, regardless of key length. Entries are ordered by hash.
  *
- * | bits of an entry | |
+ * | bits of an entry | content |
  * | --- | --- |
- * | 64 | hash; the place follows from the first 32 |
+ * | 64 | hash; the first 32 bits determine the slot |
  * | 32 | offset − base offset, low word |
- * | 1 + 7 + 24 | taken; high bits of the offset; hash |
+ * | 1 + 7 + 24 | occupied flag; high bits of the offset; more hash |
  *
- * Two keys are taken for one when 88 bits of their hashes agree: with a billion look-ups in a map of ten
- * million keys, once in 10^10 times.
+ * Two keys are treated as equal if 88 bits of their hashes match. With a billion lookups in a map of ten million
+ * keys, the chance of that is 1 in 10^10.
  *
- * Half of the slots in use are empty; when they are not, twice as many are used, until the memory ends.
- * So a few keys stay in a few pages, which the processor finds quickly, and the rest is never touched.
+ * The number of slots in use doubles whenever more than half are occupied, until the memory is exhausted. A small
+ * key set therefore stays within a few pages, which is cache-friendly, and the rest of the memory is never touched.
  */
 export class OffsetMap {
   readonly #words: Int32Array
@@ -60,11 +59,11 @@ export class OffsetMap {
   readonly #countMax: number
   readonly #baseOffset: number
   readonly #hash: KeyHash
-  /** Of the keys that were hashed: what their entries hold. */
+  /** Hashes computed by `hash`, in the form in which entries store them. */
   readonly #hashes: Int32Array
   #slots: number
 
-  /** Another view of a map that `beginOffsetMap` has made; one that puts must be the only one. */
+  /** Creates a view of a map initialized by `beginOffsetMap`. A view that calls `put` must be the only one in use. */
   constructor(memory: SharedArrayBuffer) {
     const words = new Int32Array(memory)
     this.#words = words
@@ -76,25 +75,25 @@ export class OffsetMap {
     this.#slots = words[SLOTS]!
   }
 
-  /** Keys in it. */
+  /** Number of keys in the map. */
   get count(): number {
     return this.#words[COUNT]!
   }
 
-  /** Of all the room that it may take. */
+  /** Occupied fraction of the map's maximum number of slots. */
   get utilization(): number {
     return this.count / this.#slotsMax
   }
 
-  /** Whether the record at `offset` cannot be put any more. */
+  /** Whether the map has no room for a record at `offset`. */
   isFullFor(offset: number): boolean {
     return this.#words[COUNT]! >= this.#countMax || offset - this.#baseOffset >= OFFSET_RANGE_MAX
   }
 
   /**
-   * Hashes the key `bytes[at, at + length)` for the next `put` or `get` of this index, which is below
-   * `HASHED_MAX`. Entries lie anywhere in memory: where many keys are hashed before the first is looked
-   * up, the processor fetches several entries at once.
+   * Hashes the key `bytes[at, at + length)` for the next `put` or `get` with this `index`, which must be below
+   * `HASHED_MAX`. Entries are scattered in memory, so hashing many keys before the first lookup lets the CPU fetch
+   * several entries in parallel.
    */
   hash(index: number, bytes: Uint8Array, at: number, length: number): void {
     const hash = this.#hash
@@ -104,7 +103,7 @@ export class OffsetMap {
     this.#hashes[HASH_WORDS * index + 2] = hash.word2 & HASH_BITS
   }
 
-  /** Sets the newest offset of a key that was hashed; not when `isFullFor` says so. */
+  /** Sets the newest offset of a hashed key. Must not be called if `isFullFor` returns true. */
   put(index: number, offset: number): void {
     const entry = this.#entryOf(index)
     const words = this.#words
@@ -121,7 +120,7 @@ export class OffsetMap {
     if (2 * count > this.#slots && this.#slots < this.#slotsMax) this.#grow()
   }
 
-  /** The newest offset of a key that was hashed; −1 when it has none. */
+  /** Returns the newest offset of a hashed key, or −1 if the key is not in the map. */
   get(index: number): Offset {
     const entry = this.#entryOf(index)
     const words = this.#words
@@ -130,7 +129,10 @@ export class OffsetMap {
     return (this.#baseOffset + ((last >>> 24) & 0x7f) * WORD + (words[entry + 2]! >>> 0)) as Offset
   }
 
-  /** First word of the key's entry, or of the free one where it belongs. One is always free. */
+  /**
+   * Returns the index of the first word of the key's entry, or of the free slot for it. At least one slot is always
+   * free.
+   */
   #entryOf(index: number): number {
     const hashes = this.#hashes
     const word0 = hashes[HASH_WORDS * index]!
@@ -151,13 +153,13 @@ export class OffsetMap {
   }
 
   /**
-   * Moves all entries to their places among twice as many slots, the last one first: there they go to
-   * slots that were emptied already. The few for which that does not hold come last.
+   * Doubles the number of slots and rehashes in place, last entry first, so that entries land in slots that are
+   * already emptied. The few entries that would land before their old slot are moved at the end.
    */
   #grow(): void {
     const words = this.#words
     const before = this.#slots
-    // From one size to the next, it is the largest one halved.
+    // Every table size is the maximum size halved some number of times.
     let slots = this.#slotsMax
     while (Math.floor(slots / 2) > before) slots = Math.floor(slots / 2)
     this.#slots = slots
@@ -194,7 +196,7 @@ export class OffsetMap {
   }
 }
 
-/** Bytes of the memory that a map of this size needs. */
+/** Returns the bytes of memory that an offset map of this size needs. */
 export function offsetMapBytes({ bytesMax, loadFactor, recordsMax }: OffsetMapSize): number {
   const room = Math.floor((bytesMax - HEADER_WORDS * 4) / ENTRY_BYTES)
   const needed = Math.max(2 * recordsMax, Math.ceil(recordsMax / shareOf(loadFactor)) + 1)
@@ -205,8 +207,8 @@ export function offsetMapBytes({ bytesMax, loadFactor, recordsMax }: OffsetMapSi
 const shareOf = (loadFactor: number): number => Math.min(1, Math.max(LOAD_FACTOR_MIN, loadFactor))
 
 /**
- * Makes an empty map of offsets from `baseOffset` on, under a key of its own, in memory that is all
- * zeros. At least `offsetMapBytes`; a map uses no more of it than that.
+ * Initializes an empty offset map for offsets from `baseOffset` on, with a new random hash key. `memory` must be
+ * zeroed and at least `offsetMapBytes` long; the map uses no more than that.
  */
 export function beginOffsetMap(
   memory: SharedArrayBuffer,
@@ -228,7 +230,7 @@ export function beginOffsetMap(
   words.set(new Int32Array(random.bytes(KEY_WORDS * 4).slice().buffer), KEY)
 }
 
-/** Bytes from the beginning that a map has written to. */
+/** Returns how many bytes at the start of `memory` the offset map may have written to. */
 export function usedBytesOf(memory: SharedArrayBuffer): number {
   return HEADER_WORDS * 4 + new Int32Array(memory)[SLOTS]! * ENTRY_BYTES
 }

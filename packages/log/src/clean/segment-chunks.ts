@@ -10,19 +10,19 @@ const BATCH_BYTES_MAX = 134_217_728
 const LENGTH_AT = 8
 const LOG_OVERHEAD = 12
 
-/** The smallest message of any format. */
+/** Size of the smallest message in any message format. */
 const BATCH_BYTES_MIN = 26
 
-/** Whole batches, back to back, in memory that tasks share; behind them a byte for each. */
+/** Consecutive whole batches in memory shared with the cleaner tasks, followed by one action byte per batch. */
 export interface Chunk {
   readonly memory: SharedArrayBuffer
   readonly bytes: Uint8Array
   readonly batchesCount: number
-  /** To be filled in. */
+  /** One `batchAction` byte per batch, filled in by the caller. */
   readonly fates: Uint8Array
 }
 
-/** One is worked on, one is ready, one is read into. */
+/** Three read buffers: one being processed, one ready, and one being read into. */
 export type ChunkBuffers = [SharedArrayBuffer, SharedArrayBuffer, SharedArrayBuffer]
 
 export function chunkBuffers(chunkBytes: number): ChunkBuffers {
@@ -31,13 +31,13 @@ export function chunkBuffers(chunkBytes: number): ChunkBuffers {
 }
 
 const withFates = (bytes: number): number => bytes + Math.ceil(bytes / BATCH_BYTES_MIN)
-/** How much of a buffer batches may take. */
+/** Returns how many bytes of a buffer are available for batches, leaving room for their action bytes. */
 const withoutFates = (bytes: number): number =>
   Math.floor((bytes * BATCH_BYTES_MIN) / (BATCH_BYTES_MIN + 1)) - 1
 
 /**
- * Reads a closed segment in pieces of whole batches, ahead of those that are worked on. The file stays
- * readable until `close`, whatever becomes of the segment.
+ * Reads a closed segment in chunks of whole batches, with read-ahead. The file stays readable until `close`, even
+ * if the segment is deleted.
  */
 export class SegmentChunks {
   readonly #path: string
@@ -62,7 +62,7 @@ export class SegmentChunks {
     this.#reading = this.#read()
   }
 
-  /** From the batch that begins at `position` on. Rejects with `DiskError`. */
+  /** Starts reading at the batch at byte `position`. Rejects with `DiskError`. */
   static async open(
     { disk, files }: LogEnvironment,
     segment: Segment,
@@ -74,13 +74,14 @@ export class SegmentChunks {
   }
 
   /**
-   * Good until the call after the next one; undefined at the end. Rejects with `DiskError` or `LogCorruptBatchError`.
+   * Returns the next chunk, or undefined at the end. A chunk stays valid until the second call after this one.
+   * Rejects with `DiskError` or `LogCorruptBatchError`.
    */
   async next(): Promise<Chunk | undefined> {
     const chunk = await this.#reading
     if (chunk !== undefined) {
       this.#reading = this.#read()
-      // Whoever does not come for it does not want to know.
+      // A read-ahead error matters only if the caller requests that chunk.
       this.#reading.catch(() => undefined)
     }
     return chunk
@@ -104,13 +105,17 @@ export class SegmentChunks {
     if (whole.end === 0) {
       const sizeBytes = LOG_OVERHEAD + readInt32(bytes, LENGTH_AT)
       if (count < LOG_OVERHEAD || sizeBytes > Math.min(left, BATCH_BYTES_MAX)) {
-        throw new LogCorruptBatchError(this.#path, position, 'it passes the end of its segment')
+        throw new LogCorruptBatchError(
+          this.#path,
+          position,
+          'it extends beyond the end of the segment',
+        )
       }
       memory = new SharedArrayBuffer(sizeBytes + 1)
       bytes = new Uint8Array(memory, 0, sizeBytes)
       count = await this.#fill(bytes, position)
       whole = this.#wholeBatches(bytes, count, position)
-      if (whole.end === 0) throw new LogCorruptBatchError(this.#path, position, 'it is cut short')
+      if (whole.end === 0) throw new LogCorruptBatchError(this.#path, position, 'it is incomplete')
     }
     this.#position = position + whole.end
     const fates = new Uint8Array(memory, whole.end, whole.count)
@@ -135,7 +140,8 @@ export class SegmentChunks {
       const sizeBytes = batchSizeAt(bytes, at, end)
       if (sizeBytes === PARTIAL_BATCH) return { end: at, count }
       if (sizeBytes < 0) {
-        const why = sizeBytes === BAD_BATCH_LENGTH ? 'its length is impossible' : 'unknown format'
+        const why =
+          sizeBytes === BAD_BATCH_LENGTH ? 'invalid batch length' : 'unknown message format'
         throw new LogCorruptBatchError(this.#path, position + at, why)
       }
       at += sizeBytes

@@ -1,11 +1,11 @@
 import type { Clock } from '@samsa/base'
 
-/** The cleaning ended early since the log is cut, closed or given up; nothing is wrong. */
+/** The cleaning was aborted because the log is being truncated, closed or deleted. This is not a failure. */
 export class CleaningStopped extends Error {
   override readonly name = 'CleaningStopped'
 }
 
-/** Tells long work in the background that it should end; its pauses end at once with it. */
+/** Signals long-running background work to stop, and interrupts its pauses. */
 export class StopSignal {
   readonly #clock: Clock
   #isStopped: boolean
@@ -26,12 +26,13 @@ export class StopSignal {
     this.#wake?.()
   }
 
-  /** Throws `CleaningStopped` once it was stopped. */
+  /** Throws `CleaningStopped` if `stop` has been called. */
   check(): void {
-    if (this.#isStopped) throw new CleaningStopped('the log is needed for something else')
+    if (this.#isStopped)
+      throw new CleaningStopped('cleaning was aborted for another operation on the log')
   }
 
-  /** Waits, but not beyond `stop`. One at a time. */
+  /** Waits for `delayMs` or until `stop` is called. Only one pause may be pending at a time. */
   pause(delayMs: number): Promise<void> {
     if (this.#isStopped) return Promise.resolve()
     return new Promise((resolve) => {

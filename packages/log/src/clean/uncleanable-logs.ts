@@ -2,7 +2,7 @@ import type { Metrics } from '@samsa/base'
 import type { Log } from '../partition/log.ts'
 import { uncleanedBytesOf } from './cleanable-part.ts'
 
-/** Logs that could not be cleaned for a reason that will not pass; left alone until a restart. */
+/** Logs whose cleaning failed with a permanent error. The cleaner skips them until the node restarts. */
 export class UncleanableLogs {
   readonly #logs: Set<Log>
 
@@ -26,7 +26,7 @@ export class UncleanableLogs {
     return this.#logs.has(log)
   }
 
-  /** Those that were deleted meanwhile are forgotten. */
+  /** Sums a value over the uncleanable logs in a log directory, and forgets logs that have been closed or deleted. */
   #sum(directory: string, of: (log: Log) => number): number {
     let sum = 0
     for (const log of this.#logs) {

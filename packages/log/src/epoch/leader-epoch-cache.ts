@@ -1,20 +1,20 @@
 import { type LeaderEpoch, leaderEpoch, NO_LEADER_EPOCH, NO_OFFSET, type Offset } from '@samsa/base'
 import type { EpochEndOffset } from '../types.ts'
 
-/** An epoch and the offset of the first record that was written in it. */
+/** A leader epoch and the offset of the first record written in it. */
 export interface EpochEntry {
   readonly epoch: LeaderEpoch
   readonly startOffset: Offset
 }
 
 /**
- * Which epoch wrote which offsets: entries rise in epoch and in start offset. Pure memory; the owner
- * writes `entries` to `leader-epoch-checkpoint` when `needsWrite`, at the latest before the recovery
- * point passes the batches of a new epoch (below it nothing is walked after a crash).
+ * Maps leader epochs to their start offsets; both increase from entry to entry. The cache does no I/O. Its owner
+ * writes `entries` to `leader-epoch-checkpoint` when `needsWrite` is true, and must do so before the recovery point
+ * passes the batches of a new epoch, because recovery does not scan below the recovery point.
  */
 export class LeaderEpochCache {
   #entries: readonly EpochEntry[]
-  /** As they are in the file. */
+  /** The entries as last written to the checkpoint file. */
   #written: readonly EpochEntry[]
 
   constructor(entries: readonly EpochEntry[] = []) {
@@ -24,8 +24,8 @@ export class LeaderEpochCache {
   }
 
   /**
-   * Whether the file lacks something. An epoch without records yet (a leader elected again and again
-   * on an idle partition) is not worth a write.
+   * Whether the checkpoint file is out of date. An epoch without records does not count, so repeated elections on
+   * an idle partition cause no writes.
    */
   needsWrite(logEndOffset: Offset): boolean {
     if (this.#written === this.#entries) return false
@@ -50,8 +50,8 @@ export class LeaderEpochCache {
   }
 
   /**
-   * `epoch` begins at `startOffset`. Entries that contradict it (a later or equal epoch, or a later
-   * start) give way; an epoch that is there already keeps its earlier start.
+   * Records that `epoch` starts at `startOffset`. Conflicting entries (an equal or later epoch, or an equal or
+   * later start offset) are removed. If `epoch` is already the latest epoch, it keeps its earlier start offset.
    */
   assign(epoch: LeaderEpoch, startOffset: Offset): void {
     if (epoch < 0 || startOffset < 0) return
@@ -65,8 +65,8 @@ export class LeaderEpochCache {
   }
 
   /**
-   * Largest epoch ≤ the one asked for, and where it ends (KIP-101, KIP-279). Only −1 stands for no
-   * epoch, as in Apache Kafka; any other below 0 is one before all.
+   * Returns the largest epoch ≤ the requested one, and its end offset (KIP-101, KIP-279). As in Apache Kafka, only
+   * −1 means "no epoch"; any other negative epoch is treated as older than all known epochs.
    */
   endOffsetFor(epoch: LeaderEpoch, logEndOffset: Offset): EpochEndOffset {
     if (epoch === NO_LEADER_EPOCH) return UNKNOWN_END
@@ -78,19 +78,22 @@ export class LeaderEpochCache {
     return { leaderEpoch: floor?.epoch ?? epoch, endOffset }
   }
 
-  /** Epoch in which `offset` was written; −1 when it is older than all that is known. */
+  /** Returns the leader epoch in which `offset` was written, or −1 if the offset precedes all known epochs. */
   epochFor(offset: Offset): LeaderEpoch {
     const entry = this.#entries.findLast((candidate) => candidate.startOffset <= offset)
     return entry?.epoch ?? NO_LEADER_EPOCH
   }
 
-  /** Drops what begins at or after `endOffset`: the log was cut there. */
+  /** Removes the epochs that start at or after `endOffset`, to which the log was truncated. */
   truncateFromEnd(endOffset: Offset): void {
     const kept = this.#entries.filter((entry) => entry.startOffset < endOffset)
     if (kept.length < this.#entries.length) this.#entries = kept
   }
 
-  /** The log begins at `startOffset` now: the epoch that covers it begins there, earlier ones go. */
+  /**
+   * Applies a new log start offset: the epoch that contains `startOffset` now starts there, and earlier epochs are
+   * removed.
+   */
   truncateFromStart(startOffset: Offset): void {
     const covering = this.#entries.findLastIndex((entry) => entry.startOffset <= startOffset)
     const entry = this.#entries[covering]

@@ -1,15 +1,18 @@
 import type { Clock } from '@samsa/base'
 
 const WINDOW_MS = 250
-/** 64 MB/s: less than this a disk takes in passing. */
+/** 64 MB/s over one window. A disk absorbs lower append rates easily. */
 const HEAVY_BYTES_MIN = 16_000_000
-/** A disk that has fallen behind lets little through: that must not pass for a light load. */
+/**
+ * How long the load still counts as heavy after the rate drops. A backlogged disk accepts few writes, which must
+ * not be mistaken for light load.
+ */
 const HEAVY_FOR_MS = 10_000
 
 /**
- * Whether so much is appended that the disk has to work all the time. Whoever writes then may have to wait
- * for it at any moment, and that must not be the event loop. What one partition takes by itself does not
- * count: each of its batches would wait for a trip through the pool, and it would take a quarter less.
+ * Detects append rates that keep the disk constantly busy. Any write may block then, so writes must not run on the
+ * event loop. Consecutive writes to the same partition are not counted: sending each batch of a single busy
+ * partition through the thread pool would cut its throughput by a quarter.
  */
 export class AppendLoad {
   readonly #clock: Clock
@@ -17,7 +20,7 @@ export class AppendLoad {
   #bytes: number
   #last: object | undefined
   #heavyUntilMs: number
-  /** As of the last write. */
+  /** Whether the load was heavy at the last write. */
   isHeavy: boolean
 
   constructor(clock: Clock) {
@@ -29,7 +32,7 @@ export class AppendLoad {
     this.isHeavy = false
   }
 
-  /** Counts a write of so many bytes to `partition`. */
+  /** Records a write of `bytes` bytes to `partition`. */
   count(partition: object, bytes: number): void {
     const nowMs = this.#clock.monotonicMs()
     if (nowMs >= this.#windowEndMs) {

@@ -1,6 +1,6 @@
 import { type Disk, DiskError, type FileDescriptor, type SyncClass } from '@samsa/base'
 
-/** `path` as a promise of the completion-based `writev`, until all bytes are written. */
+/** Promise wrapper around the callback-based `writev` that repeats until all bytes are written. */
 export async function writeFully(
   disk: Disk,
   file: number,
@@ -14,7 +14,7 @@ export async function writeFully(
   }
 }
 
-/** A datasync as a promise. */
+/** Promise wrapper around `datasync`. */
 export function syncFile(
   disk: Disk,
   file: FileDescriptor,
@@ -33,20 +33,20 @@ export function transferred(
   })
 }
 
-/** In pieces where it is large: they are written one after the other, and made when it is their turn. */
+/** File content. Large content can be an iterable of pieces, each produced just before it is written. */
 export type FileContent = Uint8Array | Iterable<Uint8Array>
 
 export interface ReplaceOptions {
-  /** What the new content is called until it is complete; the file's name and `.tmp` by default. */
+  /** Name of the file while it is being written. Defaults to the final name plus `.tmp`. */
   readonly temporaryName?: string
-  /** Who waits for the sync; `flush` by default. */
+  /** Sync class, which says what is waiting for the fsync. Defaults to `flush`. */
   readonly syncClass?: SyncClass
 }
 
 /**
- * Replaces a file as a whole: written beside it, synced, renamed over it, directory synced. After a
- * crash at any point the old or the new content is there. A temporary file left over by a crash is
- * overwritten.
+ * Atomically replaces a file: writes and syncs a temporary file, renames it over the target, and syncs the
+ * directory. After a crash at any point, the file has either the old or the new content. A temporary file left by a
+ * crash is overwritten.
  */
 export async function replaceFile(
   disk: Disk,
@@ -59,7 +59,10 @@ export async function replaceFile(
   await disk.syncDirectory(directory)
 }
 
-/** `replaceFile` without the last step: until the directory is synced either content may be there. */
+/**
+ * Like `replaceFile`, but does not sync the directory. Until the caller does, a crash may leave either the old or
+ * the new content.
+ */
 export async function renameOver(
   disk: Disk,
   directory: string,
@@ -72,7 +75,7 @@ export async function renameOver(
   await disk.rename(temporary, `${directory}/${name}`)
 }
 
-/** Writes and syncs a file, replacing what it held. Its name is safe after `syncDirectory` only. */
+/** Writes and syncs a file, replacing its content. The directory entry is durable only after `syncDirectory`. */
 export async function writeNewFile(
   disk: Disk,
   path: string,
@@ -93,13 +96,13 @@ export async function writeNewFile(
   }
 }
 
-/** Bytes that a small file's first read asks for. */
+/** Size of the first read of a small file. */
 const SMALL_FILE_BYTES = 4096
 
 /**
- * A whole small file; undefined when it does not exist. Read in one synchronous stretch, since a start
- * reads three for each partition and each trip through the disk's pool costs more than the read.
- * Rejects with `DiskError`, also (`DISK_TOO_LARGE`) beyond `sizeBytesMax`.
+ * Reads a whole small file; returns undefined if it does not exist. The read is synchronous because startup reads
+ * three such files per partition, and a round trip through the thread pool costs more than the read. Rejects with
+ * `DiskError`, with `DISK_TOO_LARGE` if the file exceeds `sizeBytesMax`.
  */
 export async function readSmallFile(
   disk: Disk,
@@ -114,7 +117,7 @@ export async function readSmallFile(
     if (count === bytes.length) {
       const sizeBytes = await disk.sizeOf(file)
       if (sizeBytes > sizeBytesMax) {
-        const detail = `it has ${sizeBytes} bytes, at most ${sizeBytesMax} are read`
+        const detail = `the file has ${sizeBytes} bytes, but the limit is ${sizeBytesMax}`
         throw new DiskError('DISK_TOO_LARGE', 'read', path, detail)
       }
       bytes = new Uint8Array(sizeBytes)
@@ -135,7 +138,7 @@ async function openIfThere(disk: Disk, path: string): Promise<FileDescriptor | u
   }
 }
 
-/** The file as text; undefined when it does not exist. Rejects as `readSmallFile`. */
+/** Reads a small file as UTF-8; returns undefined if it does not exist. Rejects like `readSmallFile`. */
 export async function readTextFile(
   disk: Disk,
   path: string,

@@ -10,29 +10,32 @@ import { lacksFiles } from './file-shortage.ts'
 import { partitionOfDirectoryName } from './names.ts'
 
 /**
- * Whether a write lacked nothing but room. It can be made again once there is some; a sync that failed
- * cannot, whatever it says, since the system may have dropped what it should have written.
+ * Whether a write failed only for lack of space, and can be retried once space is freed. A failed fsync never
+ * qualifies, whatever its error, because the kernel may have dropped the dirty pages.
  */
 export function isFullDisk(error: unknown): boolean {
   return error instanceof DiskError && error.code === 'DISK_FULL' && !/sync/.test(error.operation)
 }
 
-/** Whether the disk is to blame: not when somebody else uses it, or too many files are open. */
+/** Whether an error is a disk fault. A directory locked by another process and too many open files are not. */
 export function isDiskFault(error: unknown): boolean {
   if (!(error instanceof DiskError)) return false
   return error.code !== 'DISK_LOCKED' && error.code !== 'DISK_TOO_MANY_FILES'
 }
 
 /**
- * What to say of `what` where it failed for lack of room or of open files, and can be done later; undefined
- * where the disk is at fault. Only for work that leaves all as it was when it fails.
+ * Returns a retriable error for the operation `what` if it failed for lack of disk space or file descriptors, else
+ * undefined. Use only for operations that change nothing when they fail.
  */
 export function postponementOf(what: string, error: unknown): LogPostponedError | undefined {
   if (isFullDisk(error)) return new LogDiskFullError(what, { cause: error })
   return lacksFiles(error) ? new LogTooManyFilesError(what, { cause: error }) : undefined
 }
 
-/** Why `what`, a log directory or a partition in it, cannot be used any more, by the first thing that failed. */
+/**
+ * Builds the error that explains why `what`, a log directory or one of its partitions, is offline, based on the
+ * first failure.
+ */
 export function offlineError(
   directory: string,
   what: string,

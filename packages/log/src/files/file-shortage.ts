@@ -4,22 +4,22 @@ const PAUSE_MS_MIN = 5
 const PAUSE_MS_MAX = 500
 const LOG_INTERVAL_MS = 60_000
 
-/** Whether nothing was missing but a descriptor: the call has changed nothing. */
+/** Whether a call failed only because file descriptors ran out. Such a call has changed nothing. */
 export function lacksFiles(error: unknown): error is DiskError {
   return error instanceof DiskError && error.code === 'DISK_TOO_MANY_FILES'
 }
 
-/** Waits where the process or the machine has as many files open as it may, and says so once a minute. */
+/** Retries disk calls while the process or the machine is at its open file limit, and logs a warning once a minute. */
 export class FileShortage {
   readonly #clock: Clock
   readonly #logger: Pick<Logger, 'log'>
   readonly #makeRoom: (() => void) | undefined
   readonly #throttle: LogThrottle
-  /** Prefixes of the segments' paths that wait, one for each call of `insist` under way. */
+  /** Path prefixes of the segments whose opens wait for a descriptor; one entry per active `withRetries` call. */
   readonly #insisted: string[]
   #isGivenUp: boolean
 
-  /** `makeRoom` closes files that are idle. */
+  /** `makeRoom` closes idle files. */
   constructor(clock: Clock, logger: Pick<Logger, 'log'>, makeRoom?: () => void) {
     this.#clock = clock
     this.#logger = logger
@@ -29,7 +29,7 @@ export class FileShortage {
     this.#isGivenUp = false
   }
 
-  /** `disk`, on which each call that takes a descriptor waits for one. */
+  /** Wraps `disk` so that every call that needs a file descriptor waits until one is available. */
   patientDisk(disk: Disk): Disk {
     const patiently = <Value>(call: () => Promise<Value>): Promise<Value> => this.#tried(call, true)
     return {
@@ -59,8 +59,8 @@ export class FileShortage {
   }
 
   /**
-   * `disk` for the files of segments, which wait only under `insist`. A segment needs several at once:
-   * a thousand logs that each had one and waited for the next would wait for ever.
+   * Wraps `disk` for segment files, whose opens wait for a descriptor only inside `withRetries`. A segment needs
+   * several descriptors at once, so a thousand logs that each held one and waited for the next would deadlock.
    */
   segmentDisk(disk: Disk): Pick<Disk, 'close' | 'open' | 'rename'> {
     return {
@@ -70,7 +70,10 @@ export class FileShortage {
     }
   }
 
-  /** Segments whose path begins with `prefix` wait during `work`, which cannot be left half done. */
+  /**
+   * Runs `work`, which must not be left half done. Meanwhile, opens of segment files whose path starts with
+   * `prefix` wait for a descriptor instead of failing.
+   */
   async insist<Value>(prefix: string, work: () => Promise<Value>): Promise<Value> {
     this.insistAlways(prefix)
     try {
@@ -80,17 +83,17 @@ export class FileShortage {
     }
   }
 
-  /** As `insist`, from now on. */
+  /** Like `withRetries`, but permanent. */
   insistAlways(prefix: string): void {
     this.#insisted.push(prefix)
   }
 
-  /** What waits fails with its next attempt. */
+  /** Stops retrying. Calls that are waiting fail if their next attempt does. */
   giveUp(): void {
     this.#isGivenUp = true
   }
 
-  /** `waits` is true, or the path of a segment's file. */
+  /** `waits` is true if the call always retries, or else the path of the segment file being opened. */
   async #tried<Value>(call: () => Promise<Value>, waits: string | true): Promise<Value> {
     for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
       try {
@@ -107,7 +110,8 @@ export class FileShortage {
 
   #tell({ path }: DiskError): void {
     if (!this.#throttle.take()) return
-    const message = 'too many files are open, and work waits: allow the process more (ulimit -n)'
+    const message =
+      'too many files are open, disk operations are waiting: raise the open file limit (ulimit -n)'
     this.#logger.log('warn', message, { path })
   }
 }

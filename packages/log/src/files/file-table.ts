@@ -2,19 +2,19 @@ import type { Disk, FileDescriptor, Logger, OpenMode } from '@samsa/base'
 
 type TableDisk = Pick<Disk, 'close' | 'open' | 'rename'>
 
-/** Not open. */
+/** Descriptor value of a file that is not open. */
 export const CLOSED: FileDescriptor = -1
 
-/** A file that is opened when it is needed and closed when others need the room. */
+/** A file that is opened on demand and closed when the file table needs room for other files. */
 export class LogFile {
   path: string
-  /** `CLOSED` when it has to be opened first. */
+  /** `CLOSED` if the file must be opened first. */
   descriptor: FileDescriptor
   lastUse: number
-  /** Work that needs it open together with others. */
+  /** Number of operations that pin the file open, because they need it together with other files. */
   keeps: number
   opening: Promise<FileDescriptor> | undefined
-  /** Resolves, whatever comes of it, once `path` is right again. */
+  /** Set during a rename. Resolves, even if the rename fails, once `path` is up to date. */
   renaming: Promise<void> | undefined
 
   constructor(path: string) {
@@ -28,20 +28,19 @@ export class LogFile {
 }
 
 /**
- * Files among the last uses are not evicted: whoever opened several, one after the other, finds them
- * open when the last one is.
+ * Files among this many most recent uses are never evicted, so a caller that opens several files in sequence still
+ * has all of them open at the end.
  */
 const RECENT_USES_MAX = 256
-/** Sixteen logs that are loaded side by side need four files each. */
+/** Sixteen logs loading concurrently need four files each. */
 const RECENT_USES_MIN = 64
 
-/** Share of the open files that an overflow closes, so that it does not happen at every open. */
+/** Fraction of the open file limit that is closed on overflow, so that eviction does not run on every open. */
 const EVICTED_SHARE = 1 / 16
 
 /**
- * Open files of a node, at most `openFilesMax` and those that were used a moment ago. The least
- * recently used go first. A descriptor is valid until the next `await`: take it from the `LogFile`
- * right before each use.
+ * LRU table of a node's open files. It holds at most `openFilesMax` files, plus any that were used very recently. A
+ * descriptor is valid only until the next `await`, so read it from the `LogFile` right before each use.
  */
 export class FileTable {
   readonly #disk: TableDisk
@@ -65,14 +64,14 @@ export class FileTable {
     return this.#open.size
   }
 
-  /** Marks the file as used; its descriptor, or `CLOSED`. */
+  /** Marks the file as recently used and returns its descriptor, or `CLOSED`. */
   use(file: LogFile): FileDescriptor {
     this.#useCount += 1
     file.lastUse = this.#useCount
     return file.descriptor
   }
 
-  /** Opens it unless it is open. Rejects with `DiskError`. */
+  /** Opens the file unless it is already open. Rejects with `DiskError`. */
   async open(file: LogFile, mode: OpenMode): Promise<FileDescriptor> {
     if (file.descriptor !== CLOSED) return this.use(file)
     if (file.opening !== undefined) return file.opening
@@ -84,7 +83,7 @@ export class FileTable {
     }
   }
 
-  /** What is opened of these stays open until `work` has ended, whatever others need. */
+  /** Protects these files from eviction until `work` has ended. */
   async keep<Value>(files: readonly LogFile[], work: () => Promise<Value>): Promise<Value> {
     for (const file of files) file.keeps += 1
     try {
@@ -104,8 +103,8 @@ export class FileTable {
   }
 
   /**
-   * Gives a file another name; it stays open, and who opens it meanwhile waits. Rejects with `DiskError`,
-   * and the file has the new `path` all the same: it may have got it.
+   * Renames a file without closing it. Concurrent opens wait for the rename. Rejects with `DiskError`; `path` is
+   * updated even then, because the rename may have taken effect.
    */
   async rename(file: LogFile, path: string): Promise<void> {
     if (file.opening !== undefined) await file.opening.catch(() => CLOSED)
@@ -119,7 +118,7 @@ export class FileTable {
     }
   }
 
-  /** Operations under way on it end first. Does nothing when it is not open. */
+  /** Closes the file after its pending operations have finished. Does nothing if the file is not open. */
   async close(file: LogFile): Promise<void> {
     if (file.opening !== undefined) await file.opening.catch(() => CLOSED)
     const { descriptor } = file
@@ -129,7 +128,7 @@ export class FileTable {
     await this.#disk.close(descriptor)
   }
 
-  /** Closes some of those that have not been used for longest. */
+  /** Closes some of the least recently used files. */
   evict(): void {
     const count = Math.max(1, Math.floor(this.#openFilesMax * EVICTED_SHARE))
     const idle = [...this.#open].filter(
@@ -137,7 +136,7 @@ export class FileTable {
     )
     for (const file of idle.sort((a, b) => a.lastUse - b.lastUse).slice(0, count)) {
       this.close(file).catch((error: unknown) => {
-        this.#logger.log('warn', 'cannot close a file', { path: file.path, error })
+        this.#logger.log('warn', 'failed to close a file', { path: file.path, error })
       })
     }
   }

@@ -1,13 +1,16 @@
 import { type Clock, type Logger, LogThrottle } from '@samsa/base'
 
-/** Producers try again many times a second. */
+/** Limits the warning's rate, because producers retry many times a second. */
 const LOG_INTERVAL_MS = 10_000
 
-/** Tells that appends are refused for want of room: at once, and then now and then, with their number. */
+/**
+ * Logs appends that are rejected because the disk is full: the first one immediately, then periodically with a
+ * count.
+ */
 export class FullDiskLog {
   readonly #logger: Pick<Logger, 'log'>
   readonly #throttle: LogThrottle
-  /** Since it was last told. */
+  /** Appends rejected since the last warning. */
   #refusedCount: number
 
   constructor(clock: Clock, logger: Pick<Logger, 'log'>) {
@@ -20,7 +23,7 @@ export class FullDiskLog {
     this.#refusedCount++
     if (!this.#throttle.take()) return
     const fields = { path, partition, refused: this.#refusedCount }
-    this.#logger.log('warn', 'the disk is full: appends are refused until there is room', fields)
+    this.#logger.log('warn', 'the disk is full: appends are rejected until space is freed', fields)
     this.#refusedCount = 0
   }
 }

@@ -5,9 +5,12 @@ export const INDEX_SUFFIX = '.index'
 export const TIME_INDEX_SUFFIX = '.timeindex'
 export const TRANSACTION_INDEX_SUFFIX = '.txnindex'
 export const SNAPSHOT_SUFFIX = '.snapshot'
-/** Renamed to be removed a little later. */
+/** Suffix of a file that is scheduled for deletion. */
 export const DELETED_SUFFIX = '.deleted'
-/** Output of compaction before it is complete, and after it until the inputs are gone. */
+/**
+ * Suffixes of compaction output: `.cleaned` while it is being written, then `.swap` until the source segments are
+ * deleted.
+ */
 export const CLEANED_SUFFIX = '.cleaned'
 export const SWAP_SUFFIX = '.swap'
 
@@ -20,7 +23,10 @@ export const LOG_START_OFFSET_FILE = 'log-start-offset-checkpoint'
 export const HIGH_WATERMARK_FILE = 'replication-offset-checkpoint'
 export const FIRST_DIRTY_OFFSET_FILE = 'cleaner-offset-checkpoint'
 
-/** Directory suffixes: deleted topic, replica that metadata does not know, copy in the making. */
+/**
+ * Suffixes of partition directories: a deleted partition, a stray replica that is not in the metadata, and a future
+ * replica that is being copied.
+ */
 export type FolderSuffix =
   | typeof DELETE_DIRECTORY_SUFFIX
   | typeof STRAY_DIRECTORY_SUFFIX
@@ -29,7 +35,7 @@ export const DELETE_DIRECTORY_SUFFIX = '-delete'
 export const STRAY_DIRECTORY_SUFFIX = '-stray'
 export const FUTURE_DIRECTORY_SUFFIX = '-future'
 
-/** `.log` and what belongs to the same segment, `.log` first. */
+/** Suffixes of all files of a segment, `.log` first. */
 export const SEGMENT_SUFFIXES: readonly string[] = [
   LOG_SUFFIX,
   INDEX_SUFFIX,
@@ -39,12 +45,12 @@ export const SEGMENT_SUFFIXES: readonly string[] = [
 
 const DIRECTORY_NAME_MAX = 255
 
-/** An offset as file names have it: 20 digits. */
+/** Builds a file name from an offset, zero-padded to 20 digits. */
 export function offsetFileName(offset: number, suffix: string): string {
   return String(offset).padStart(20, '0') + suffix
 }
 
-/** The offset of a name made by `offsetFileName` with this very suffix; −1 for any other name. */
+/** Parses the offset from a name built by `offsetFileName` with this suffix. Returns −1 for any other name. */
 export function offsetOfFileName(name: string, suffix: string): number {
   if (!name.endsWith(suffix)) return -1
   const digits = name.slice(0, name.length - suffix.length)
@@ -53,7 +59,7 @@ export function offsetOfFileName(name: string, suffix: string): number {
   return Number.isSafeInteger(offset) ? offset : -1
 }
 
-/** Topic and partition of a directory name; undefined when it is no partition's. */
+/** Parses a directory name into topic and partition. Returns undefined if it is not a partition directory name. */
 export function partitionOfDirectoryName(
   name: string,
 ): { readonly topic: string; readonly partition: number } | undefined {
@@ -64,21 +70,24 @@ export function partitionOfDirectoryName(
   return { topic: match[1]!, partition }
 }
 
-/** A folder of a log directory that holds a partition. */
+/** A partition directory within a log directory. */
 export interface LogFolder {
   readonly name: string
   readonly topic: string
   readonly partition: number
-  /** A copy that is to take the partition's place: `topic-0.<32 hex digits>-future`. */
+  /** Whether this is a future replica, a copy that will replace the current log: `topic-0.<32 hex digits>-future`. */
   readonly isFuture: boolean
 }
 
-/** Whether a folder was given this name by `folderNameAside`, here or by Apache Kafka. */
+/** Whether a directory name has the form that `suffixedDirectoryName` and Apache Kafka produce with this suffix. */
 export function isAside(name: string, suffix: FolderSuffix): boolean {
   return name.endsWith(suffix) && /-\d{1,10}\.[0-9a-f]{32}$/.test(name.slice(0, -suffix.length))
 }
 
-/** Undefined for what is no partition, or was given up. */
+/**
+ * Parses the directory name of a current or future log. Returns undefined for other names, including deleted and
+ * stray partitions.
+ */
 export function logFolderOf(name: string): LogFolder | undefined {
   const future = /^(.+)\.[0-9a-f]{32}-future$/.exec(name)
   const found = partitionOfDirectoryName(future?.[1] ?? name)
@@ -86,9 +95,8 @@ export function logFolderOf(name: string): LogFolder | undefined {
 }
 
 /**
- * What a partition's directory is called that is not, or no longer, the one in use:
- * `topic-0.<32 hex digits>-delete` (or another suffix), the topic cut so that the name has at most 255
- * characters.
+ * Builds the name of a partition directory that is not the one in use: `topic-0.<32 hex digits>-delete` (or another
+ * suffix). The topic is shortened to keep the name within 255 characters.
  */
 export function folderNameAside(
   topic: string,
@@ -101,7 +109,10 @@ export function folderNameAside(
   return topic.slice(0, DIRECTORY_NAME_MAX - rest.length) + rest
 }
 
-/** Also of a path that a user typed on Windows. No file of a log has a backslash in its name. */
+/**
+ * Returns the last component of a path, which may be a Windows path typed by a user. No log file has a backslash in
+ * its name.
+ */
 export function fileNameOf(path: string): string {
   return path.slice(Math.max(path.lastIndexOf('/'), path.lastIndexOf('\\')) + 1)
 }

@@ -1,20 +1,24 @@
 import type { Clock } from '@samsa/base'
 
-/** When the disk is slow, operations take the pool for so long, and one more slow one is enough then. */
+/**
+ * Once the disk counts as slow, operations use the thread pool for this long. After that, a single slow operation
+ * starts another such period.
+ */
 const SLOW_FOR_MS = 1000
 /**
- * Points that make the disk slow. A slow operation gives one, a quick one takes an eighth away: one that
- * was slow because something else had the processor does not count for long.
+ * Score at which the disk counts as slow. A slow operation adds 1 and a fast one subtracts 1/8, so an operation
+ * that was slow only because of CPU contention is soon forgotten.
  */
 const SLOW_POINTS = 3
 const QUICK_POINTS = 0.125
-/** What is spent before anybody asks whether a new turn has begun. */
+/** Time that may be spent on inline I/O before the start of the next event loop turn is tracked. */
 const UNCOUNTED_MS = 0.5
 
 /**
- * Whether operations of one kind may be done synchronously. They cost less CPU that way as long as the
- * page cache takes or has the bytes; when it does not (a cold read, a writer that the kernel slows down
- * because too much is dirty), the whole node would stand still. One operation a second tries again.
+ * Decides whether disk operations of one kind may run inline (synchronously) on the event loop. Inline I/O costs
+ * less CPU while the page cache serves it. When it does not (a cold read, or a writer throttled by the kernel for
+ * too many dirty pages), inline I/O would stall the whole node, so the thread pool is used and one operation per
+ * second is tried inline again.
  */
 export class Pace {
   readonly #clock: Clock
@@ -24,13 +28,14 @@ export class Pace {
   #poolUntilMs: number
   #points: number
   #startMs: number
-  /** Since the turn of the event loop began, or a little longer. */
+  /** Time spent on inline I/O in this event loop turn. It may include a little from earlier turns. */
   #spentMs: number
   #isTurnWatched: boolean
 
   /**
-   * What takes longer than `slowMs` was not served from memory. Where many operations follow one
-   * another (a fetch of 50 partitions), `turnMsMax` of one turn go to them, and the rest to the pool.
+   * An operation that takes longer than `slowMs` is assumed to have missed the page cache. If many operations run
+   * in a row (a fetch of 50 partitions), they run inline for up to `turnMsMax` per event loop turn, and the rest
+   * use the thread pool.
    */
   constructor(clock: Clock, slowMs: number, turnMsMax: number) {
     this.#clock = clock
@@ -47,7 +52,7 @@ export class Pace {
     this.#isTurnWatched = false
   }
 
-  /** True: do it now, and call `end` after it. */
+  /** Returns true if the operation may run inline. The caller must then call `end` after it. */
   begin(): boolean {
     this.#startMs = this.#clock.monotonicMs()
     return this.#startMs >= this.#poolUntilMs && this.#spentMs <= this.#turnMsMax

@@ -2,15 +2,18 @@ import type { Disk } from '@samsa/base'
 import { isNotFound } from './atomic-file.ts'
 import { LEADER_EPOCH_FILE, PARTITION_METADATA_FILE } from './names.ts'
 
-/** Every file of a partition is called by an offset, or one of these; the quorum has its own beside them. */
+/**
+ * Matches a partition's own files: names that start with an offset, a few fixed names, and the KRaft quorum state
+ * file.
+ */
 const OWN_FILE = new RegExp(
   `^(\\d{20}[.-]|(${PARTITION_METADATA_FILE}|${LEADER_EPOCH_FILE}|quorum-state)(\\.tmp)?$)`,
 )
 
 /**
- * What lies in a folder that is called like a partition's: nothing yet, or a partition's files and what
- * others put beside them. Undefined where it is no folder (macOS makes a file `._t-0` beside `t-0`), or
- * somebody else's (`.Trash-1000`): those are left alone. Rejects with `DiskError`.
+ * Lists a directory that is named like a partition, provided that it is empty or contains at least one partition
+ * file. Returns undefined if the path is not a directory (macOS creates a file `._t-0` next to `t-0`) or belongs to
+ * another program (`.Trash-1000`); such paths are left alone. Rejects with `DiskError`.
  */
 export async function partitionFiles(
   disk: Disk,

@@ -1,7 +1,10 @@
 import type { Disk } from '@samsa/base'
 import { LOG_SUFFIX, offsetOfFileName } from './names.ts'
 
-/** Base offsets of the segments among the names in a partition's folder; a folder is none, whatever its name. */
+/**
+ * Returns the base offsets of the segments among the file names of a partition directory. Subdirectories are
+ * ignored, whatever their names.
+ */
 export async function segmentBases(
   disk: Disk,
   path: string,

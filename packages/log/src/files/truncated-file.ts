@@ -1,8 +1,8 @@
 import { type Offset, offset } from '@samsa/base'
 
-/** What the name of a `.truncated` file says; docs/formats/truncated-records.md. */
+/** The fields encoded in the name of a `.truncated` file. See docs/formats/truncated-records.md. */
 export interface TruncatedFileName {
-  /** `topic-partition`; the start of a very long topic name is enough. */
+  /** `topic-partition`. A very long topic name is shortened. */
   readonly partition: string
   readonly firstOffset: Offset
   /** The log end offset before the truncation. */
@@ -10,7 +10,7 @@ export interface TruncatedFileName {
   readonly timeMs: number
 }
 
-/** Leaves room for the numbers within the 255 bytes that file systems allow. */
+/** Leaves room for the numbers within the 255-byte file name limit. */
 const TOPIC_LENGTH_MAX = 180
 
 export function truncatedFileName(name: TruncatedFileName): string {
@@ -20,7 +20,7 @@ export function truncatedFileName(name: TruncatedFileName): string {
   return `${shortened}.${firstOffset}-${endOffset}.${timeMs}.truncated`
 }
 
-/** Undefined for any other file. */
+/** Returns undefined if the name is not that of a `.truncated` file. */
 export function parseTruncatedFileName(name: string): TruncatedFileName | undefined {
   const match = /^(.+-\d+)\.(\d{1,16})-(\d{1,16})\.(\d{1,15})\.truncated$/.exec(name)
   if (match === null) return undefined

@@ -1,23 +1,26 @@
 import type { Disk } from '@samsa/base'
 import type { FileTable, LogFile } from './file-table.ts'
 
-/** A segment, as far as its bytes have to come to the disk. */
+/** The segment fields that write-back needs. */
 export interface WrittenBack {
   readonly log: LogFile
   readonly sizeBytes: number
-  /** Up to here the system was asked to write. */
+  /** File position up to which write-back has been requested from the kernel. */
   writtenBackTo: number
 }
 
-/** What gathers in a segment before it is written back: smaller pieces cost more calls than they gain. */
+/**
+ * Bytes that accumulate in a segment before write-back starts. Smaller steps cost more in system calls than they
+ * gain.
+ */
 const STEP_BYTES = 4_194_304
-/** Each holds a thread of the disk's pool. */
+/** Maximum concurrent write-backs. Each one occupies a thread of the disk's thread pool. */
 const UNDER_WAY_MAX = 2
 
 /**
- * Has what is appended under heavy load written back while it is little. Left to itself the system waits
- * until a tenth of the memory is dirty, writes it all at once, and makes everybody who writes wait
- * meanwhile, for a second and more (docs/adr/0019-write-back.md).
+ * Under heavy load, starts write-back of appended data early and in small steps. By default the kernel waits until
+ * a tenth of memory is dirty, writes it all at once, and blocks all writers for a second or more
+ * (docs/adr/0019-write-back.md).
  */
 export class WriteBack {
   readonly #disk: Disk
@@ -30,7 +33,7 @@ export class WriteBack {
     this.#underWayCount = 0
   }
 
-  /** Its file is open. */
+  /** Called after an append, while the segment's file is open. */
   appended(segment: WrittenBack): void {
     const from = segment.writtenBackTo
     const sizeBytes = segment.sizeBytes - from

@@ -1,11 +1,11 @@
 import type { Offset, ProducerId } from '@samsa/base'
 
-/** A transaction that was aborted; one entry of `.txnindex`. */
+/** An aborted transaction: one entry of a `.txnindex` file. */
 export interface AbortedTransaction {
   readonly producerId: ProducerId
   readonly firstOffset: Offset
-  /** Of its abort marker. */
+  /** Offset of the abort marker. */
   readonly lastOffset: Offset
-  /** First offset that was not decided yet when it ended. */
+  /** The last stable offset at the time the transaction was aborted. */
   readonly lastStableOffset: Offset
 }

@@ -7,26 +7,26 @@ import { INDEX_PAGE_BYTES_MAX } from './page-cache.ts'
 const PENDING_BYTES_MIN = 128
 
 /**
- * An index file: entries of one size, only ever appended or cut at the end. What was appended lately
- * waits in memory (`pending`) and is written a page at a time, and whole at `flush`; index entries can
- * always be made again from the log, so they need not be on disk sooner.
+ * An index file of fixed-size entries that is only appended to or truncated. New entries are buffered in memory
+ * (`pending`) and written a page at a time, or all at once by `flush`. They need not reach the disk sooner, because
+ * an index can always be rebuilt from the log.
  *
- * While entries are read that are on disk, the file must be open (`isReadable`).
+ * The file must be open to read entries that are on disk (see `isReadable`).
  */
 export class EntryFile {
   readonly file: LogFile
   readonly entryBytes: number
-  /** Entries in all. */
+  /** Total number of entries, including pending ones. */
   count: number
   readonly #environment: LogEnvironment
   readonly #pageEntries: number
   #indexId: number
-  /** Entries on disk; those from here on are pending. */
+  /** Number of entries on disk. Later entries are pending. */
   #writtenCount: number
   #pending: Uint8Array
-  /** Something was written or cut and not synced yet. */
+  /** Whether the file was written or truncated since its last sync. */
   needsSync: boolean
-  /** Where `seek` found its entry. */
+  /** Buffer and position of the entry selected by `seek` or `extend`. */
   view: Uint8Array
   at: number
 
@@ -53,18 +53,18 @@ export class EntryFile {
     return this.#writtenCount === 0 || this.file.descriptor !== CLOSED
   }
 
-  /** Whether more than a page is pending because the file is closed: whoever adds should open it. */
+  /** Whether a page or more of entries is pending because the file is closed. The appender should then open it. */
   get isOverdue(): boolean {
     const pendingBytes = (this.count - this.#writtenCount) * this.entryBytes
     return pendingBytes >= INDEX_PAGE_BYTES_MAX && this.file.descriptor === CLOSED
   }
 
-  /** Opens the file for `seek`; makes it when it is missing. Rejects with `DiskError`. */
+  /** Opens the file for `seek`, creating it if it is missing. Rejects with `DiskError`. */
   async open(): Promise<void> {
     await this.#environment.files.open(this.file, 'create')
   }
 
-  /** Takes over a file as found: entries as many as fit whole. Rejects with `DiskError`. */
+  /** Opens an existing index file and counts its complete entries. Rejects with `DiskError`. */
   async adopt(): Promise<{ readonly hasRest: boolean }> {
     const descriptor = await this.#environment.files.open(this.file, 'create')
     const sizeBytes = await this.#environment.disk.sizeOf(descriptor)
@@ -91,11 +91,11 @@ export class EntryFile {
       at + this.entryBytes,
       files.use(this.file),
     )
-    assert(this.view.length >= at + this.entryBytes, `${this.file.path} is shorter than it was`)
+    assert(this.view.length >= at + this.entryBytes, `${this.file.path} has shrunk unexpectedly`)
     this.at = at
   }
 
-  /** Points `view` and `at` at a new last entry, to be filled in by the caller at once. */
+  /** Appends an entry and points `view` and `at` at it. The caller must fill it in immediately. */
   extend(): void {
     const pendingBytes = (this.count - this.#writtenCount) * this.entryBytes
     if (pendingBytes >= INDEX_PAGE_BYTES_MAX - this.entryBytes) this.#spill()
@@ -112,7 +112,10 @@ export class EntryFile {
     this.#pending = grown
   }
 
-  /** A full page goes to disk at once; where that fails it stays pending, and `flush` will tell. */
+  /**
+   * Writes a full page of pending entries synchronously. If that fails, they stay pending and `flush` reports the
+   * error.
+   */
   #spill(): void {
     const { disk, files } = this.#environment
     const descriptor = files.use(this.file)
@@ -128,7 +131,7 @@ export class EntryFile {
     }
   }
 
-  /** Writes what is pending. Rejects with `DiskError`; all stays pending then. */
+  /** Writes the pending entries. Rejects with `DiskError`, in which case they all stay pending. */
   async flush(): Promise<void> {
     const descriptor = await this.#environment.files.open(this.file, 'create')
     const { count } = this
@@ -142,7 +145,7 @@ export class EntryFile {
     this.#writtenCount = count
   }
 
-  /** Keeps the first `count` entries. Rejects with `DiskError`; memory is cut all the same. */
+  /** Keeps only the first `count` entries. Rejects with `DiskError`; the in-memory state is truncated even then. */
   async truncate(count: number): Promise<void> {
     if (count >= this.count) return
     this.count = count
@@ -153,7 +156,7 @@ export class EntryFile {
     await this.trim()
   }
 
-  /** Empties index and file, whatever they hold. Rejects with `DiskError`. */
+  /** Removes all entries from memory and from the file. Rejects with `DiskError`. */
   async reset(): Promise<void> {
     this.count = 0
     this.#writtenCount = 0
@@ -162,7 +165,7 @@ export class EntryFile {
     await this.trim()
   }
 
-  /** Cuts the file to the entries that are known to be in it. Rejects with `DiskError`. */
+  /** Truncates the file to the entries known to be written. Rejects with `DiskError`. */
   async trim(): Promise<void> {
     const descriptor = await this.#environment.files.open(this.file, 'create')
     this.needsSync = true

@@ -7,8 +7,8 @@ const OFFSET_INDEX_ENTRY_BYTES = 8
 const RELATIVE_OFFSET_MAX = 0x7fffffff
 
 /**
- * `.index` of a segment: last offset of a batch (relative to the base offset) → byte where the batch
- * begins. Sparse; both rise. `docs/formats/offset-index.md`.
+ * A segment's `.index` file: a sparse map from a batch's last offset (relative to the base offset) to the batch's
+ * byte position. Both increase. See `docs/formats/offset-index.md`.
  */
 export class OffsetIndex {
   readonly entries: EntryFile
@@ -21,12 +21,12 @@ export class OffsetIndex {
     this.#entriesMax = Math.floor(bytesMax / OFFSET_INDEX_ENTRY_BYTES)
   }
 
-  /** Entries that can still be added before the segment has to roll. */
+  /** Number of entries that can still be added before the segment has to roll. */
   get room(): number {
     return this.#entriesMax - this.entries.count
   }
 
-  /** Whether an offset can be written as a relative one. */
+  /** Whether `offset` fits in the index as a relative offset. */
   canHold(offset: number): boolean {
     const relative = offset - this.baseOffset
     return relative >= 0 && relative <= RELATIVE_OFFSET_MAX
@@ -38,13 +38,13 @@ export class OffsetIndex {
     writeInt32(this.entries.view, this.entries.at + 4, position)
   }
 
-  /** Byte from which a scan finds `offset`: a batch's beginning at or below it. Throws `DiskError`. */
+  /** Returns the position from which to scan for `offset`: the start of a batch at or before it. Throws `DiskError`. */
   lookup(offset: number): number {
     const found = this.floor(offset)
     return found < 0 ? 0 : this.positionAt(found)
   }
 
-  /** Last entry whose position is ≤ `limit`; −1 without one. A batch begins there. Throws `DiskError`. */
+  /** Returns the index of the last entry whose position is ≤ `limit`, or −1 if there is none. Throws `DiskError`. */
   floorOfPosition(limit: number): number {
     let low = 0
     let high = this.entries.count - 1
@@ -66,12 +66,12 @@ export class OffsetIndex {
     return readInt32(this.entries.view, this.entries.at + 4)
   }
 
-  /** Drops the entries of `offset` and above. Rejects with `DiskError`. */
+  /** Removes the entries for `offset` and above. Rejects with `DiskError`. */
   truncateTo(offset: number): Promise<void> {
     return this.entries.truncate(this.floor(offset - 1) + 1)
   }
 
-  /** Last entry with an offset ≤ `offset`; −1 when there is none. Throws `DiskError`. */
+  /** Returns the index of the last entry whose offset is ≤ `offset`, or −1 if there is none. Throws `DiskError`. */
   floor(offset: number): number {
     let low = 0
     let high = this.entries.count - 1
@@ -84,8 +84,8 @@ export class OffsetIndex {
   }
 
   /**
-   * Whether the last entry can be true, given the size of the log: an index that was preallocated and
-   * never written (zeros), or that runs ahead of its log, must not be used.
+   * Sanity-checks the last entries against the size of the log. An index that was preallocated but never written
+   * (all zeros), or that points beyond its log, must not be used.
    */
   isPlausible(logSizeBytes: number): boolean {
     const { count } = this.entries

@@ -1,14 +1,14 @@
 import type { Disk, FileDescriptor } from '@samsa/base'
 
-/** Bytes of an index file read at once; entries never straddle pages. */
+/** Bytes of an index file that are read at once. An entry never spans two pages. */
 export const INDEX_PAGE_BYTES_MAX = 4096
 
-/** Room for 2^22 pages an index in one numeric key. */
+/** The numeric cache key has room for 2^22 pages per index. */
 const PAGES_MAX = 4_194_304
 
 /**
- * Pages of index files, for the node, least recently used out first. A binary search in an index of
- * 2 MiB touches some nine pages when nothing is cached.
+ * Node-wide LRU cache of index file pages. With a cold cache, a binary search in a 2 MiB index reads about nine
+ * pages.
  */
 export class IndexPageCache {
   readonly #disk: Disk
@@ -23,7 +23,7 @@ export class IndexPageCache {
     this.#nextIndexId = 0
   }
 
-  /** An id for a new index, or for one whose file has been cut: its old pages age out. */
+  /** Returns a cache ID for a new or truncated index. Pages cached under an old ID are eventually evicted. */
   newIndexId(): number {
     this.#nextIndexId += 1
     return this.#nextIndexId
@@ -34,8 +34,8 @@ export class IndexPageCache {
   }
 
   /**
-   * Page `page` of `pageBytes` each, with at least `bytesMin` bytes in it; an index grows at its end,
-   * so a page that was read too early is read again. Throws `DiskError`.
+   * Returns page number `page`, for a page size of `pageBytes`. An index grows at its end, so a cached page shorter
+   * than `bytesMin` is read again. Throws `DiskError`.
    */
   page(
     indexId: number,

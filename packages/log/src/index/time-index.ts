@@ -6,14 +6,14 @@ import { EntryFile } from './entry-file.ts'
 const TIME_INDEX_ENTRY_BYTES = 12
 
 /**
- * `.timeindex` of a segment: largest timestamp so far → last offset of the first batch that has it
- * (relative). Timestamps rise strictly. `docs/formats/time-index.md`.
+ * A segment's `.timeindex` file: maps the largest timestamp so far to the relative last offset of the first batch
+ * with that timestamp. Timestamps increase strictly. See `docs/formats/time-index.md`.
  */
 export class TimeIndex {
   readonly entries: EntryFile
   readonly baseOffset: Offset
   readonly #entriesMax: number
-  /** Of the last entry; −1 when there is none. */
+  /** Timestamp of the last entry; −1 if the index is empty. */
   lastTimestamp: number
   lastOffset: Offset
 
@@ -25,12 +25,15 @@ export class TimeIndex {
     this.lastOffset = baseOffset
   }
 
-  /** Entries that can still be added before the segment has to roll; one is kept for the roll. */
+  /**
+   * Number of entries that can still be added before the segment has to roll. One entry is reserved for the roll
+   * itself.
+   */
   get room(): number {
     return this.#entriesMax - 1 - this.entries.count
   }
 
-  /** Adds an entry when the timestamp is larger than the last one's. */
+  /** Adds an entry if `timestamp` is larger than the last entry's. */
   append(timestamp: number, offset: number): void {
     if (timestamp <= this.lastTimestamp) return
     this.entries.extend()
@@ -41,9 +44,8 @@ export class TimeIndex {
   }
 
   /**
-   * Last offset of the batch from which a scan finds the first record with a timestamp ≥ `timestamp`:
-   * all batches before that one are older. The base offset when the index knows nothing. Throws
-   * `DiskError`.
+   * Returns the last offset of the batch from which to scan for the first record with a timestamp ≥ `timestamp`.
+   * All earlier batches are older. Returns the base offset if no entry applies. Throws `DiskError`.
    */
   lookup(timestamp: number): Offset {
     let low = 0
@@ -66,14 +68,14 @@ export class TimeIndex {
     return asOffset(this.baseOffset + readInt32(this.entries.view, this.entries.at + 8))
   }
 
-  /** Reads the last entry into memory, after the file was adopted or cut. Throws `DiskError`. */
+  /** Caches the last entry in memory after the file was opened or truncated. Throws `DiskError`. */
   loadLast(): void {
     const { count } = this.entries
     this.lastTimestamp = count === 0 ? -1 : this.timestampAt(count - 1)
     this.lastOffset = count === 0 ? this.baseOffset : this.offsetAt(count - 1)
   }
 
-  /** Drops the entries of `offset` and above. Rejects with `DiskError`. */
+  /** Removes the entries for `offset` and above. Rejects with `DiskError`. */
   async truncateTo(offset: number): Promise<void> {
     let low = 0
     let high = this.entries.count - 1
@@ -86,7 +88,7 @@ export class TimeIndex {
     this.loadLast()
   }
 
-  /** Whether the last entries can be true; see `OffsetIndex.isPlausible`. */
+  /** Sanity-checks the last entries. See `OffsetIndex.isPlausible`. */
   isPlausible(): boolean {
     const { count } = this.entries
     if (count === 0) return true

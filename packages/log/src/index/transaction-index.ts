@@ -12,10 +12,10 @@ const FIRST_OFFSET = 10
 const LAST_OFFSET = 18
 const LAST_STABLE_OFFSET = 26
 
-/** Entries that are looked at in one step of a job. */
+/** Entries examined per job step. */
 const STEP_ENTRIES = 4096
 
-/** The entry that begins at a byte of an index's file. */
+/** Decodes the transaction index entry at byte `at`. */
 export function abortedTransactionAt(bytes: Uint8Array, at: number): AbortedTransaction {
   return {
     producerId: producerId(readInt64(bytes, at + PRODUCER_ID)),
@@ -26,9 +26,9 @@ export function abortedTransactionAt(bytes: Uint8Array, at: number): AbortedTran
 }
 
 /**
- * `.txnindex` of a segment: the aborted transactions whose markers lie in it, by rising offset of the
- * marker; they may have begun in an earlier segment. The file is made with its first entry: most
- * segments have none. `docs/formats/transaction-index.md`.
+ * A segment's `.txnindex` file: the aborted transactions whose markers are in the segment, ordered by marker
+ * offset. They may have started in an earlier segment. Most segments have none, so the file is created with its
+ * first entry. See `docs/formats/transaction-index.md`.
  */
 export class TransactionIndex {
   readonly entries: EntryFile
@@ -54,7 +54,7 @@ export class TransactionIndex {
     writeInt64(view, at + LAST_STABLE_OFFSET, transaction.lastStableOffset)
   }
 
-  /** Throws `DiskError`, as all that looks at entries. */
+  /** Throws `DiskError`, like every method that reads entries. */
   at(index: number): AbortedTransaction {
     this.entries.seek(index)
     return abortedTransactionAt(this.entries.view, this.entries.at)
@@ -65,7 +65,7 @@ export class TransactionIndex {
     return asOffset(readInt64(this.entries.view, this.entries.at + LAST_OFFSET))
   }
 
-  /** First entry whose marker lies at `offset` or behind it; `count` when there is none. */
+  /** Returns the index of the first entry whose marker is at or after `offset`, or `count` if there is none. */
   ceilingOf(offset: number): number {
     let low = 0
     let high = this.entries.count - 1
@@ -77,7 +77,7 @@ export class TransactionIndex {
     return low
   }
 
-  /** Drops the transactions whose markers lie at `offset` or behind it. Rejects with `DiskError`. */
+  /** Removes the transactions whose markers are at or after `offset`. Rejects with `DiskError`. */
   async truncateTo(offset: number): Promise<void> {
     if (this.isEmpty) return
     if (!this.entries.isReadable) await this.entries.open()
@@ -85,8 +85,8 @@ export class TransactionIndex {
   }
 
   /**
-   * Whether what was found on disk can be true: entries of this version, for markers that rise within a
-   * segment that ends at `endOffset`.
+   * Sanity-checks the entries on disk: they must have the supported version and increasing marker offsets within
+   * the segment, which ends at `endOffset`.
    */
   *check(endOffset: number): Job<boolean> {
     const { entries } = this

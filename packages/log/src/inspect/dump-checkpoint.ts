@@ -16,8 +16,8 @@ import { parsePartitionMetadata } from '../meta/partition-metadata.ts'
 import type { Fact } from './fact.ts'
 
 /**
- * What a small text file of a log directory says, by its name; names that are not known are read as
- * offset checkpoints. Throws `LogFileFormatError` or `MetaPropertiesError`.
+ * Parses a small text file of a log directory, choosing the format by file name. Unknown names are parsed as offset
+ * checkpoints. Throws `LogFileFormatError` or `MetaPropertiesError`.
  */
 export function checkpointFacts(name: string, text: string, path: string): Fact['fields'][] {
   if (name.startsWith(LEADER_EPOCH_FILE)) {
@@ -35,7 +35,7 @@ export function checkpointFacts(name: string, text: string, path: string): Fact[
   }))
 }
 
-/** As they stand, whatever a start would say to them. */
+/** Returns the properties as written, without the validation that a starting node applies. */
 function propertiesIn(text: string, path: string): Fact['fields'] {
   const parsed = parseProperties(text)
   if (!parsed.ok) throw new MetaPropertiesError(path, parsed.failure)

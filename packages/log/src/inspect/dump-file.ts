@@ -16,7 +16,7 @@ import {
   transactionIndexEntries,
 } from './index-entries.ts'
 
-/** The largest index, checkpoint or producer snapshot that is read into memory. */
+/** Size limit for an index, checkpoint or producer snapshot that is read into memory. */
 const SMALL_FILE_BYTES_MAX = 536_870_912
 
 export interface OpenDump {
@@ -25,9 +25,8 @@ export interface OpenDump {
 }
 
 /**
- * Opens a file of a log directory to tell what is in it; also one that a node is writing. Rejects with
- * `DiskError`, and with `LogFileFormatError` or `MetaPropertiesError` where a small file is not what it
- * should be.
+ * Opens a file of a log directory for dumping, even while a node is writing to it. Rejects with `DiskError`, or
+ * with `LogFileFormatError` or `MetaPropertiesError` if a small file is malformed.
  */
 export async function openDump(
   disk: Disk,
@@ -71,7 +70,7 @@ function dumpEntries(
     case 'txnindex': {
       const rest = bytes.length % TRANSACTION_ENTRY_BYTES
       const entries = transactionIndexEntries(bytes).map((entry) => ({ version: 0, ...entry }))
-      return entriesOf(entries, rest === 0 ? '' : `its last ${rest} bytes are no whole entry`)
+      return entriesOf(entries, rest === 0 ? '' : `the last ${rest} bytes are an incomplete entry`)
     }
     case 'snapshot':
       return entriesOf(decodeProducerSnapshot(bytes, tools.checksum, path).map(producerFields))
@@ -80,10 +79,13 @@ function dumpEntries(
   }
 }
 
-/** Behind the entries of an index there is nothing, or the zeros that it was allocated with. */
+/**
+ * Checks that an index's entries are followed by nothing but preallocated zeros. Returns the problem, or an empty
+ * string.
+ */
 function faultBehind(bytes: Uint8Array, count: number, entryBytes: number): string {
   const isEmpty = bytes.subarray(count * entryBytes).every((byte) => byte === 0)
-  return isEmpty ? '' : `byte ${count * entryBytes}: no entry that follows the one before it`
+  return isEmpty ? '' : `byte ${count * entryBytes}: index entry is invalid or out of order`
 }
 
 function producerFields(producer: ProducerEntry): Fact['fields'] {

@@ -11,14 +11,14 @@ import { type LogContent, recordContent } from './record-content.ts'
 import { segmentParts, type SegmentPart } from './segment-parts.ts'
 
 export interface SegmentDumpOptions {
-  /** Whether each record is told, with key and value. */
+  /** Whether to dump each record, with its key and value. */
   readonly hasRecords: boolean
   readonly content: LogContent
 }
 
 /**
- * The batches of an open `.log` or `.checkpoint` file. Those with a wrong CRC are told and their records
- * are not; where no batch can be read, the next whole one goes on. Throws `DiskError`.
+ * Dumps the batches of an open `.log` or `.checkpoint` file. A batch with a bad CRC is listed without its records.
+ * After unreadable bytes, the dump resumes at the next valid batch. Throws `DiskError`.
  */
 export function* dumpSegment(
   disk: Disk,
@@ -37,21 +37,21 @@ export function* dumpSegment(
     yield { kind: 'batch', fields: batchFields(batch, position, fault !== 'crc') }
     if (fault === 'crc' || !options.hasRecords) continue
     const reason = yield* dumpRecords(batch, cursor, tools, options.content)
-    if (reason !== '') faults.push(`byte ${position}: a record cannot be read: ${reason}`)
+    if (reason !== '') faults.push(`byte ${position}: failed to read a record: ${reason}`)
   }
   const [first, ...others] = faults
   if (first === undefined) return ''
   return others.length === 0 ? first : `${first} (and ${others.length} more)`
 }
 
-/** What is wrong with a stretch that has a fault. */
+/** Describes the fault in a part of a segment. */
 export function faultText({ position, end, fault }: SegmentPart): string {
   const bytes = `${end - position} bytes`
-  if (fault === 'torn') return `${bytes} of a batch that the file ends in`
+  if (fault === 'torn') return `${bytes} of an incomplete batch at the end of the file`
   if (fault === 'crc') return `${bytes} of a batch with a wrong CRC`
-  if (fault === 'offsets') return `${bytes} of a batch with offsets that do not follow`
+  if (fault === 'offsets') return `${bytes} of a batch with out-of-order offsets`
   if (fault === 'format') return `${bytes} of message format 0 or 1`
-  return `${bytes} are no batch`
+  return `${bytes} that are not a valid batch`
 }
 
 function batchFields(batch: BatchView, position: number, isValid: boolean): Fact['fields'] {
@@ -81,7 +81,7 @@ function timestampName({ isLogAppendTime }: BatchView): string {
   return isLogAppendTime ? 'LogAppendTime' : 'CreateTime'
 }
 
-/** Returns why it stopped before the end of the batch, or an empty text. */
+/** Dumps the records of a batch. Returns the error message if it stopped early, else an empty string. */
 function* dumpRecords(
   batch: BatchView,
   cursor: RecordCursor,

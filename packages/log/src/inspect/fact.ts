@@ -1,13 +1,13 @@
 import type { Json } from '@samsa/protocol/schema'
 
-/** One thing that a file holds, under the names that kafka-dump-log gives; null where there is none. */
+/** One item in the dump of a file. Field names are those of kafka-dump-log; a missing value is null. */
 export interface Fact {
-  /** A `record` belongs to the `batch` before it. */
+  /** A `record` belongs to the preceding `batch`. */
   readonly kind: 'batch' | 'record' | 'entry'
   readonly fields: Readonly<Record<string, Json>>
 }
 
-/** What a file holds, in its order; at the end what is wrong with the file, empty for a sound one. */
+/** Yields a file's contents in order, then returns what is wrong with the file, or an empty string if it is valid. */
 export type Dump = Generator<Fact, string, void>
 
 export function entry(fields: Fact['fields']): Fact {

@@ -2,7 +2,10 @@ import { fileNameOf, partitionOfDirectoryName } from '../files/names.ts'
 import { parseTruncatedFileName } from '../files/truncated-file.ts'
 import { contentOfTopic, type LogContent } from './record-content.ts'
 
-/** What can be looked into. `checkpoint` are the small text files, `metadata` is the quorum's log. */
+/**
+ * The kinds of file that can be dumped. `checkpoint` covers the small text files, and `metadata` is the KRaft
+ * metadata log.
+ */
 export const fileKinds = [
   'log',
   'index',
@@ -29,24 +32,24 @@ const kindsByEnd: readonly (readonly [end: string, kind: FileKind])[] = [
   ['.kafka_cleanshutdown', 'checkpoint'],
 ]
 
-/** What is on its way out or in has a suffix more. */
+/** Extra suffixes of files that are being created or deleted. */
 const TRANSIENT = /(\.(deleted|cleaned|swap|part|tmp))+$/
 
-/** What a file of a log directory is, by its name; undefined for others. */
+/** Determines the kind of a file in a log directory from its name. Returns undefined for unknown names. */
 export function kindOfFile(path: string): FileKind | undefined {
   const name = fileNameOf(path).replace(TRANSIENT, '')
   const kind = kindsByEnd.find(([end]) => name.endsWith(end))?.[1]
   return kind === 'log' && contentOfFile(path) === 'metadata' ? 'metadata' : kind
 }
 
-/** Whose records a segment has, by the name of its folder. */
+/** Determines which kind of records a segment holds from the name of its partition directory. */
 export function contentOfFile(path: string): LogContent {
   const truncated = parseTruncatedFileName(fileNameOf(path))
   const folder = truncated?.partition ?? path.split(/[/\\]/).at(-2) ?? ''
   return contentOfTopic(partitionOfDirectoryName(folder)?.topic ?? '')
 }
 
-/** The offset that a file's name begins with; 0 where there is none. */
+/** Returns the base offset in a file's name, or 0 if the name has none. */
 export function baseOffsetOfFile(path: string): number {
   const truncated = parseTruncatedFileName(fileNameOf(path))
   if (truncated !== undefined) return truncated.firstOffset

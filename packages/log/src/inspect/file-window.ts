@@ -2,7 +2,7 @@ import type { Disk, FileDescriptor } from '@samsa/base'
 
 const WINDOW_BYTES = 262_144
 
-/** Bytes of an open file, read a window at a time and synchronously: for tools that walk through it. */
+/** Reads an open file synchronously through a sliding window, for tools that scan whole files. */
 export class FileWindow {
   readonly sizeBytes: number
   readonly #disk: Disk
@@ -20,14 +20,14 @@ export class FileWindow {
     this.#end = 0
   }
 
-  /** What lies in memory. Replaced by the next `load`. */
+  /** The current window. The next `load` may replace its contents. */
   get bytes(): Uint8Array {
     return this.#buffer
   }
 
   /**
-   * Index in `bytes` of the file's byte `position`, with `count` bytes from there on in memory; −1 when
-   * the file has fewer. Throws `DiskError`.
+   * Loads `count` bytes from file position `position` and returns their index in `bytes`, or −1 if the file is too
+   * short. Throws `DiskError`.
    */
   load(position: number, count: number): number {
     if (position + count > this.sizeBytes) return -1

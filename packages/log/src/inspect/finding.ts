@@ -1,19 +1,19 @@
 /**
- * Who puts it right:
+ * How a problem in a log directory can be fixed:
  *
- * | remedy | |
+ * | remedy | meaning |
  * | --- | --- |
- * | `start` | the next start of a node, by itself |
- * | `repair` | `repairPartition`: what cannot be read is given up, the rest kept |
- * | `restore` | somebody who has a copy of the file, or another node of the quorum |
- * | `fetch` | another replica: what was lost is nowhere in this directory |
+ * | `start` | the node fixes it automatically at its next start |
+ * | `repair` | `repairPartition` discards the unreadable data and keeps the rest |
+ * | `restore` | restore the file from a backup or from another quorum node |
+ * | `fetch` | copy from another replica, because the data is not in this directory |
  */
 export type Remedy = 'start' | 'repair' | 'restore' | 'fetch'
 
-/** Something that is wrong in a log directory. */
+/** A problem found in a log directory. */
 export interface Finding {
   readonly path: string
-  /** Byte in the file; null where it is about the file as a whole. */
+  /** Byte position in the file; null if the problem concerns the whole file. */
   readonly position: number | null
   readonly what: string
   readonly remedy: Remedy

@@ -11,8 +11,8 @@ import { messageJson } from './message-json.ts'
 const NOTHING: Json = {}
 
 /**
- * A classic group as it is stored holds what its members told the assignor, and what they were given, as
- * bytes. Those of consumers are read; other protocols' stay in base64.
+ * Decodes the subscriptions and assignments that a classic group record stores as bytes. Only the consumer protocol
+ * is decoded; other protocols stay in base64.
  */
 export function withMembersRead(group: JsonObject): JsonObject {
   const { protocolType, members } = group

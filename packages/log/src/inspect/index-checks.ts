@@ -4,19 +4,19 @@ import type { EpochEntry } from '../epoch/leader-epoch-cache.ts'
 import type { OffsetIndexEntry, TimeIndexEntry } from './index-entries.ts'
 
 /**
- * What is written beside a log, held against its batches as they come. Each check tells what is wrong
- * first, and nothing after that; empty while nothing is.
+ * Checks an index or checkpoint against a log's batches, in order. `fault` describes the first problem found, and
+ * is empty while there is none.
  */
 export interface BatchCheck {
   readonly fault: string
   take(batch: BatchView, position: number): void
-  /** Bytes that hold no batch: what points at them cannot be judged. */
+  /** Skips a range of unreadable bytes. Entries that point into it cannot be verified. */
   skip(from: number, to: number): void
-  /** No more batches come. */
+  /** Called after the last batch. */
   finish(): void
 }
 
-/** Every entry of `.index` names the last offset of a batch, and the byte where it begins. */
+/** Checks that every `.index` entry has the last offset and the start position of a batch. */
 export class OffsetIndexCheck implements BatchCheck {
   fault: string
   readonly #entries: readonly OffsetIndexEntry[]
@@ -45,12 +45,12 @@ export class OffsetIndexCheck implements BatchCheck {
   }
 
   #refuse({ offset, position }: OffsetIndexEntry): void {
-    this.fault ||= `no batch that ends with offset ${offset} begins at byte ${position}`
+    this.fault ||= `no batch with last offset ${offset} starts at byte ${position}`
     this.#next = this.#entries.length
   }
 }
 
-/** Every entry of `.timeindex` names the largest timestamp up to the batch that has its offset. */
+/** Checks that every `.timeindex` entry has the largest timestamp up to the batch that contains its offset. */
 export class TimeIndexCheck implements BatchCheck {
   fault: string
   readonly #entries: readonly TimeIndexEntry[]
@@ -77,7 +77,7 @@ export class TimeIndexCheck implements BatchCheck {
     }
   }
 
-  /** The largest timestamp may have been in what is lost. */
+  /** The largest timestamp may have been in the unreadable bytes. */
   skip(): void {
     this.#isSure = false
   }
@@ -92,7 +92,7 @@ export class TimeIndexCheck implements BatchCheck {
   }
 }
 
-/** Every batch has the epoch that `leader-epoch-checkpoint` gives for its offset. */
+/** Checks that every batch has the leader epoch that `leader-epoch-checkpoint` gives for its offset. */
 export class EpochCheck implements BatchCheck {
   fault: string
   readonly #entries: readonly EpochEntry[]
@@ -108,7 +108,7 @@ export class EpochCheck implements BatchCheck {
     while ((this.#entries[this.#at + 1]?.startOffset ?? Infinity) <= baseOffset) this.#at += 1
     const entry = this.#entries[this.#at]
     if (entry === undefined || entry.epoch === leaderEpoch) return
-    this.fault ||= `offset ${baseOffset} is of epoch ${leaderEpoch}, not ${entry.epoch}`
+    this.fault ||= `offset ${baseOffset} has leader epoch ${leaderEpoch}, not ${entry.epoch}`
   }
 
   skip(): void {}
@@ -116,14 +116,14 @@ export class EpochCheck implements BatchCheck {
 }
 
 /**
- * Every entry of `.txnindex` names an abort marker, and every abort marker of a transaction with records
- * in the segment has one: without it, readers of committed records are given aborted ones.
+ * Checks that every `.txnindex` entry refers to an abort marker, and that every aborted transaction with records in
+ * the segment has an entry. Without the entry, read_committed consumers would see aborted records.
  */
 export class TransactionIndexCheck implements BatchCheck {
   fault: string
   readonly #entries: readonly AbortedTransaction[]
   readonly #isAbort: (batch: BatchView) => boolean
-  /** Producers with records of an open transaction in this segment. */
+  /** Producers that have records of an open transaction in this segment. */
   readonly #open: Set<number>
   #next: number
 
@@ -158,7 +158,7 @@ export class TransactionIndexCheck implements BatchCheck {
   }
 
   #refuse({ lastOffset, producerId }: AbortedTransaction): void {
-    this.fault ||= `there is no abort marker of producer ${producerId} at offset ${lastOffset}`
+    this.fault ||= `producer ${producerId} has no abort marker at offset ${lastOffset}`
     this.#next = this.#entries.length
   }
 }

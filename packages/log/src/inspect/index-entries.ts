@@ -16,8 +16,8 @@ export interface TimeIndexEntry {
 }
 
 /**
- * Entries of a whole `.index` file. Those of a segment that was still being written are followed by
- * zeros (Kafka allocates the file in advance); the first entry that does not rise ends the list.
+ * Decodes a whole `.index` file. Kafka preallocates the file, so an active segment's entries are followed by zeros;
+ * decoding stops at the first entry that does not increase.
  */
 export function offsetIndexEntries(bytes: Uint8Array, baseOffset: number): OffsetIndexEntry[] {
   const entries: OffsetIndexEntry[] = []
@@ -31,7 +31,7 @@ export function offsetIndexEntries(bytes: Uint8Array, baseOffset: number): Offse
   return entries
 }
 
-/** Entries of a whole `.timeindex` file; see `offsetIndexEntries`. */
+/** Decodes a whole `.timeindex` file. See `offsetIndexEntries`. */
 export function timeIndexEntries(bytes: Uint8Array, baseOffset: number): TimeIndexEntry[] {
   const entries: TimeIndexEntry[] = []
   let lastTimestamp = -1
@@ -45,7 +45,7 @@ export function timeIndexEntries(bytes: Uint8Array, baseOffset: number): TimeInd
   return entries
 }
 
-/** Entries of a whole `.txnindex` file, which is never allocated in advance. */
+/** Decodes a whole `.txnindex` file, which is never preallocated. */
 export function transactionIndexEntries(bytes: Uint8Array): AbortedTransaction[] {
   const entries: AbortedTransaction[] = []
   for (let at = 0; at + TRANSACTION_ENTRY_BYTES <= bytes.length; at += TRANSACTION_ENTRY_BYTES) {
@@ -54,7 +54,10 @@ export function transactionIndexEntries(bytes: Uint8Array): AbortedTransaction[]
   return entries
 }
 
-/** A file that was allocated and never written; one true entry of time 0 at offset 0 is 12 bytes. */
+/**
+ * Whether a time index was preallocated and never written. Exactly 12 zero bytes are a valid entry for timestamp 0
+ * at offset 0.
+ */
 function isZero(bytes: Uint8Array): boolean {
   return bytes.length > TIME_ENTRY_BYTES && bytes.every((byte) => byte === 0)
 }

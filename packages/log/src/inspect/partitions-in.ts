@@ -11,15 +11,15 @@ import { partitionFiles } from '../files/partition-folder.ts'
 /** Partitions of one log directory. */
 export interface FoundPartitions {
   readonly directory: string
-  /** Names of their folders. */
+  /** Names of the partition directories. */
   readonly names: readonly string[]
-  /** Whether these are all that the directory has. */
+  /** Whether `names` covers the whole log directory. */
   readonly isAll: boolean
 }
 
 /**
- * All partitions of a log directory, or the one whose folder this is; undefined for another folder.
- * Deleted and stray ones are left out. Rejects with `DiskError`.
+ * Finds the partitions at `path`: all of them if it is a log directory, or one if it is a partition directory.
+ * Returns undefined for any other directory. Deleted and stray partitions are omitted. Rejects with `DiskError`.
  */
 export async function partitionsIn(disk: Disk, path: string): Promise<FoundPartitions | undefined> {
   const folder = disk.absolutePath(path).replace(/(?<=.)\/+$/, '')

@@ -3,7 +3,7 @@ import { LogFileFormatError } from '../errors.ts'
 import { isNotFound } from '../files/atomic-file.ts'
 import type { Finding, Remedy, Report } from './finding.ts'
 
-/** The largest file beside a log that is read into memory. */
+/** Size limit for an index, checkpoint or snapshot that is read into memory. */
 const SMALL_FILE_BYTES_MAX = 536_870_912
 
 export interface SmallFiles {
@@ -13,8 +13,8 @@ export interface SmallFiles {
 }
 
 /**
- * What a small text file says; undefined where it is missing, or cannot be read, which is told. Rejects
- * with `DiskError`.
+ * Reads and parses a small text file. Returns undefined if it is missing or malformed; a malformed file is
+ * reported. Rejects with `DiskError`.
  */
 export async function readSmallFile<Content>(
   { disk, directory, report }: SmallFiles,
@@ -28,7 +28,7 @@ export async function readSmallFile<Content>(
   return attempt(report, { path, remedy }, () => parse(Buffer.from(bytes).toString('utf8'), path))
 }
 
-/** Undefined where it is missing. Rejects with `DiskError`. */
+/** Returns undefined if the file is missing. Rejects with `DiskError`. */
 export async function smallFileBytes(disk: Disk, path: string): Promise<Uint8Array | undefined> {
   try {
     return await disk.readFile(path, SMALL_FILE_BYTES_MAX)
@@ -38,7 +38,10 @@ export async function smallFileBytes(disk: Disk, path: string): Promise<Uint8Arr
   }
 }
 
-/** What `read` gives; where it throws because of the file, that is told. */
+/**
+ * Returns the result of `read`. If that throws because the file is malformed, reports a finding and returns
+ * undefined.
+ */
 export function attempt<Content>(
   report: Report,
   finding: Omit<Finding, 'position' | 'what'>,

@@ -34,7 +34,7 @@ import { withMembersRead } from './group-members.ts'
 import { messageJson } from './message-json.ts'
 import { withoutSecrets } from './secrets.ts'
 
-/** Whose records a log has, which says how their keys and values are read. */
+/** The kind of records in a log, which determines how their keys and values are decoded. */
 export type LogContent = 'data' | 'metadata' | 'groups' | 'transactions' | 'shares'
 
 const topics: ReadonlyMap<string, LogContent> = new Map([
@@ -50,7 +50,7 @@ export function contentOfTopic(topic: string): LogContent {
 
 type Fields = Fact['fields']
 
-/** What a record says, as the reader of its topic understands it. Throws `DecodeError`. */
+/** Decodes a record's key and value according to the kind of log. Throws `DecodeError`. */
 export function recordContent(cursor: RecordCursor, isControl: boolean, of: LogContent): Fields {
   const { key, value } = cursor
   if (isControl) return controlContent(key, value)
@@ -59,7 +59,7 @@ export function recordContent(cursor: RecordCursor, isControl: boolean, of: LogC
   return coordinatorContent(coordinators[of], key, value)
 }
 
-/** UTF-8 as it is, other bytes in base64 and named so. */
+/** Returns valid UTF-8 as text, and other bytes as base64 in a field with the suffix `Base64`. */
 function asText(name: string, bytes: Uint8Array | null): Fields {
   if (bytes === null) return { [name]: null }
   try {
@@ -78,7 +78,7 @@ function metadataContent(value: Uint8Array): Json {
   return { type: upperSnake(name), version, data }
 }
 
-/** `TopicRecord` is `TOPIC_RECORD`. */
+/** Converts `TopicRecord` to `TOPIC_RECORD`. */
 function upperSnake(name: string): string {
   return name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase()
 }
@@ -89,7 +89,7 @@ interface StoredMessage {
   readonly message: object
 }
 
-/** Keys and values of one coordinator's topic, and their schemas by type. */
+/** Decoders for the keys and values of one coordinator's topic, and their schemas by record type. */
 interface Coordinator {
   readonly keys: Schemas
   readonly values: Schemas
@@ -113,7 +113,7 @@ const coordinators: Readonly<Record<'groups' | 'transactions' | 'shares', Coordi
   shares: { ...shareRecords, keys: shareKeySchemas, values: shareValueSchemas },
 }
 
-/** Type and version are strings where kafka-dump-log prints them so. */
+/** Type and version are strings because kafka-dump-log prints them as strings. */
 function coordinatorContent(
   coordinator: Coordinator,
   keyBytes: Uint8Array,
@@ -132,7 +132,7 @@ function coordinatorContent(
   return { key: keyJson, payload: { version: String(version), data } }
 }
 
-/** Control records of a quorum, by the names that kafka-dump-log prints. */
+/** KRaft control records, with the names that kafka-dump-log prints. */
 const quorumControls: ReadonlyMap<number, readonly [name: string, schema: AnyRecordSchema]> =
   new Map<number, readonly [string, AnyRecordSchema]>([
     [CONTROL_LEADER_CHANGE, ['LeaderChange', leaderChangeMessageSchema as AnyRecordSchema]],

@@ -18,24 +18,24 @@ import { takeCleanShutdown } from '../meta/clean-shutdown.ts'
 import type { LogDependencies } from '../options.ts'
 import { segmentParts } from './segment-parts.ts'
 
-/** What a repair gave up. */
+/** Summary of the data that a repair discarded. */
 export interface RepairedPartition {
-  /** Stretches that held no batch that can be read. */
+  /** Number of unreadable byte ranges. */
   readonly faults: number
   readonly lostBytes: number
   readonly endOffset: Offset
 }
 
-/** A stretch of good batches. */
+/** A byte range of valid batches. */
 interface Run {
   readonly from: number
   to: number
 }
 
 /**
- * Makes a partition sound again: takes what cannot be read out of its segments, then walks all of it and
- * makes indexes, epochs and producer state anew. Nobody else may use the directory. A crash half way
- * leaves a log that can be repaired again. Rejects with `DiskError` or `LogOldFormatError`.
+ * Repairs a partition: removes unreadable bytes from its segments, then scans the whole log to rebuild the indexes,
+ * leader epochs and producer state. No other process may use the directory. After a crash midway, the repair can be
+ * run again. Rejects with `DiskError` or `LogOldFormatError`.
  */
 export async function repairPartition(
   dependencies: LogDependencies,
@@ -56,9 +56,10 @@ export async function repairPartition(
     if (found.lostBytes === 0) continue
     faults += found.faults
     lostBytes += found.lostBytes
-    // A replica that has lost records must not register as cleanly stopped: it could be elected as complete.
+    // A broker whose replica has lost records must not register as cleanly shut down, or it could be elected as if
+    // it had all the data.
     await takeCleanShutdown(disk, directory)
-    // An index of the old bytes must not meet the new ones.
+    // Delete the old indexes first, so that they are never used with the rewritten segment.
     for (const suffix of SEGMENT_SUFFIXES.slice(1)) {
       await unlinkIfThere(disk, `${path}/${offsetFileName(baseOffset, suffix)}`)
     }
@@ -101,7 +102,7 @@ async function goodRuns(
 
 const COPY_BYTES = 1_048_576
 
-/** Replaces the file as a whole; where only its end goes, it is cut. */
+/** Rewrites the file with only the given ranges. If only its tail is removed, the file is truncated in place. */
 async function keepOnly(
   { doors: { disk } }: LogDependencies,
   log: string,
@@ -134,7 +135,7 @@ async function keepOnly(
   await disk.rename(log + CLEANED_SUFFIX, log)
 }
 
-/** What a node does with a partition after a crash, from its first batch on; the log end offset. */
+/** Runs crash recovery on the whole partition and returns its log end offset. */
 async function recover(
   dependencies: LogDependencies,
   directory: string,
@@ -159,7 +160,7 @@ async function startOffsetOf(disk: Disk, directory: string, name: string): Promi
     const starts = await readOffsetCheckpoint(disk, directory, LOG_START_OFFSET_FILE)
     return starts.get(name) ?? offset(0)
   } catch (error) {
-    // A start takes it for an empty one as well.
+    // A starting node also treats a malformed checkpoint as empty.
     if (error instanceof LogFileFormatError) return offset(0)
     throw error
   }

@@ -2,11 +2,14 @@ import type { JsonObject } from '@samsa/protocol/schema'
 
 const HIDDEN = '[hidden]'
 
-/** Kafka's keys of the type password, with any listener's prefix, and other people's keys that sound like them. */
+/** Matches Kafka's password-type configs, with any listener prefix, and third-party configs with similar names. */
 const secretKey =
   /password|passphrase|secret|jaas\.config$|store\.(key|certificates|certificate\.chain)$/i
 
-/** Dumps end up in tickets and chats: a metadata record without what would let a reader log in, or guess. */
+/**
+ * Hides credentials, and anything that helps to guess them, in a metadata record. Dumps get pasted into tickets and
+ * chats.
+ */
 export function withoutSecrets(recordName: string, data: JsonObject): JsonObject {
   if (recordName === 'UserScramCredentialRecord') {
     return { ...data, salt: HIDDEN, storedKey: HIDDEN, serverKey: HIDDEN }

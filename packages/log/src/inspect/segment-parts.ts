@@ -9,37 +9,37 @@ import {
 } from '@samsa/protocol'
 import { FileWindow } from './file-window.ts'
 
-/** Offsets that an index can tell count from the segment's first. */
+/** An index stores offsets relative to the segment's base offset, up to this value. */
 const RELATIVE_OFFSET_MAX = 0x7fffffff
 
 /**
- * What is wrong with a stretch of a segment:
+ * What is wrong with a byte range of a segment:
  *
- * | fault | |
+ * | fault | meaning |
  * | --- | --- |
- * | `torn` | the file ends within a batch |
- * | `header` | no batch can begin there |
- * | `format` | a message of format 0 or 1 |
+ * | `torn` | the file ends in the middle of a batch |
+ * | `header` | the bytes are not a valid batch header |
+ * | `format` | the message has format 0 or 1 |
  * | `crc` | the batch's CRC is wrong |
- * | `offsets` | its offsets do not rise, or lie outside the segment |
+ * | `offsets` | the batch's offsets do not increase, or are outside the segment |
  */
 export type SegmentFault = 'torn' | 'header' | 'format' | 'crc' | 'offsets'
 
-/** A batch of a segment's file, or a stretch that cannot be read as batches. */
+/** One batch of a segment file, or a byte range that cannot be read as batches. */
 export interface SegmentPart {
-  /** The next part's once the generator goes on; nonsense behind a fault but `crc` and `offsets`. */
+  /** This view is reused for the next part. It is meaningless for faults other than `crc` and `offsets`. */
   readonly batch: BatchView
-  /** Byte in the file. */
+  /** File position at which the part starts. */
   readonly position: number
-  /** Byte behind it. */
+  /** File position just after the part. */
   readonly end: number
   readonly fault: SegmentFault | undefined
 }
 
 /**
- * All of an open `.log` file, in order and without its index. Behind a stretch that is broken it goes
- * on with the next whole batch that may follow. Batches below `firstOffset` are a fault. Reads
- * synchronously, a window at a time. Throws `DiskError`.
+ * Scans a whole open `.log` file in order, without using its index. After a corrupt range, the scan resumes at the
+ * next valid batch with plausible offsets. Batches below `firstOffset` count as a fault. Reads synchronously, one
+ * window at a time. Throws `DiskError`.
  */
 export function* segmentParts(
   disk: Disk,
@@ -54,7 +54,7 @@ export function* segmentParts(
   for (let position = 0; position < sizeBytes;) {
     const fault = walk.look(position)
     const end = fault === undefined ? position + walk.batch.sizeBytes : walk.endOfFault(position)
-    // The search for the end has looked at other batches.
+    // The search for the end of the fault moved the batch view, so point it back.
     if (fault !== undefined) walk.look(position)
     yield { batch: walk.batch, position, end, fault }
     if (fault === undefined) walk.nextOffset = walk.batch.nextOffset
@@ -64,7 +64,7 @@ export function* segmentParts(
 
 class SegmentWalk {
   readonly batch: BatchView
-  /** What may come next. */
+  /** Lowest base offset that the next batch may have. */
   nextOffset: number
   readonly #window: FileWindow
   readonly #baseOffset: number
@@ -78,7 +78,7 @@ class SegmentWalk {
     this.#checksum = checksum
   }
 
-  /** Points `batch` at the one that begins there, and says what is wrong with it. */
+  /** Points `batch` at the batch at `position` and returns its fault, if any. */
   look(position: number): SegmentFault | undefined {
     const { batch } = this
     const fault = this.#lookAtHeader(position)
@@ -111,8 +111,8 @@ class SegmentWalk {
   }
 
   /**
-   * Where the next whole batch begins, or the file ends. Behind a batch with a wrong CRC that is where
-   * its header says, if one begins there; else every byte is tried.
+   * Returns the position of the next valid batch, or the end of the file. After a batch with a wrong CRC, the end
+   * given by its header is tried first; otherwise every byte position is tried.
    */
   endOfFault(position: number): number {
     const { sizeBytes } = this.#window
@@ -124,7 +124,8 @@ class SegmentWalk {
       const at = this.#window.load(next, RECORD_BATCH_OVERHEAD)
       if (at < 0) break
       if (this.#window.bytes[at + MAGIC_OFFSET] !== MAGIC_V2) continue
-      // Offsets first: hardly any nonsense passes, and a batch of any size would have to be read.
+      // Check the offsets before the CRC: they rule out almost all garbage without reading a batch of arbitrary
+      // size.
       if (this.#lookAtHeader(next) !== undefined || !this.#hasOffsets()) continue
       if (this.look(next) === undefined) return next
     }

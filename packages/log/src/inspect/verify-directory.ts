@@ -21,8 +21,8 @@ export interface VerifiedDirectory {
 }
 
 /**
- * Reads all of these partitions and what the directory says of them, writes nothing, and tells what is
- * wrong. Rejects with `DiskError`.
+ * Verifies the given partitions and the log directory's own files, and reports the problems found. Writes nothing.
+ * Rejects with `DiskError`.
  */
 export async function verifyDirectory(
   disk: Disk,
@@ -49,7 +49,7 @@ export async function verifyDirectory(
     sizeBytes += found.sizeBytes
     const recoveryPoint = recoveryPoints.get(name) ?? 0
     if (recoveryPoint <= found.endOffset) continue
-    const what = `it ends at offset ${found.endOffset}, and was synced up to ${recoveryPoint}`
+    const what = `the log ends at offset ${found.endOffset}, but was synced up to ${recoveryPoint}`
     report({ path, position: null, what, remedy: 'fetch' })
   }
   return { partitions: names.length, batches, sizeBytes }

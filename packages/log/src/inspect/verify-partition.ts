@@ -42,12 +42,12 @@ export interface VerifiedPartition {
   readonly endOffset: number
 }
 
-/** A snapshot of the metadata, complete under this name. */
+/** File name of a complete KRaft metadata snapshot. */
 const QUORUM_SNAPSHOT = /^\d{20}-\d{10}\.checkpoint$/
 
 /**
- * Reads all files of a partition's folder, writes nothing, and tells what is wrong with them.
- * `isCleanStop`: nothing was lost with the node's last end. Rejects with `DiskError`.
+ * Verifies all files of a partition directory and reports the problems found. Writes nothing. `isCleanStop` means
+ * that the node's last shutdown was clean, so a torn write is not expected. Rejects with `DiskError`.
  */
 export function verifyPartition(
   disk: Disk,
@@ -98,15 +98,18 @@ class PartitionCheck {
     return { batches, sizeBytes, endOffset }
   }
 
-  /** Compaction leaves holes between segments; a quorum's log has none. */
+  /**
+   * Checks that a segment continues the previous one. Compaction can leave offset gaps between segments, but the
+   * metadata log must have none.
+   */
   #checkBorder(baseOffset: number, endBefore: number): void {
     const isHole = this.#isMetadata && baseOffset > endBefore
     if (baseOffset >= endBefore && !isHole) return
-    const what = `it begins at ${baseOffset}, and the segment before it ends at ${endBefore}`
+    const what = `the segment starts at offset ${baseOffset}, but the previous one ends at ${endBefore}`
     this.#tell(offsetFileName(baseOffset, LOG_SUFFIX), what, this.#lossRemedy)
   }
 
-  /** Nothing that was committed may go from a quorum's log. */
+  /** The metadata log must be restored, not repaired, because it must not lose committed records. */
   get #lossRemedy(): Remedy {
     return this.#isMetadata ? 'restore' : 'repair'
   }
@@ -138,7 +141,10 @@ class PartitionCheck {
     this.#report({ path: `${this.#path}/${name}`, position: null, what, remedy })
   }
 
-  /** By name, those that there are: a missing one is made by the next start. */
+  /**
+   * Creates a check for each existing index of a segment, keyed by file name. A missing index is rebuilt at the
+   * next start.
+   */
   async #indexesOf(baseOffset: number): Promise<ReadonlyMap<string, BatchCheck>> {
     const checks = new Map<string, BatchCheck>()
     const add = async (suffix: string, check: (bytes: Uint8Array) => BatchCheck): Promise<void> => {
@@ -166,7 +172,7 @@ class PartitionCheck {
     )
     const late = producers?.find(({ batches }) => (batches[0]?.lastOffset ?? -1) >= at)
     if (late === undefined) return
-    const what = `it was taken at offset ${at}, and producer ${late.producerId} has a later batch`
+    const what = `the snapshot was taken at offset ${at}, but producer ${late.producerId} has a later batch in it`
     this.#tell(name, what, 'repair')
   }
 
@@ -178,7 +184,7 @@ class PartitionCheck {
   }
 }
 
-/** Apache Kafka leaves the file empty until there is an epoch. */
+/** Apache Kafka leaves the leader epoch checkpoint empty until there is an epoch. */
 function parseEpochs(text: string, path: string): readonly EpochEntry[] {
   return text === '' ? [] : parseLeaderEpochs(text, path)
 }

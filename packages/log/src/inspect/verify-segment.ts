@@ -5,31 +5,31 @@ import type { BatchCheck } from './index-checks.ts'
 import { segmentParts, type SegmentPart } from './segment-parts.ts'
 import type { Finding, Remedy, Report } from './finding.ts'
 
-/** A segment as it lies in its partition. */
+/** A segment's file and its position in the partition. */
 export interface SegmentPlace {
   readonly path: string
   readonly baseOffset: number
-  /** Of the next segment; undefined for the last one. */
+  /** Base offset of the next segment; undefined for the last segment. */
   readonly nextBaseOffset: number | undefined
 }
 
 export interface SegmentRules {
   readonly checks: readonly BatchCheck[]
-  /** What to do about a batch that is lost. */
+  /** The remedy to report for an unreadable batch. */
   readonly remedy: Remedy
-  /** A start puts a torn end right: the node did not stop cleanly. */
+  /** Whether the node shut down uncleanly. A torn tail is then expected, and the next start fixes it. */
   readonly mayBeTorn: boolean
 }
 
-/** What good batches a segment has. */
+/** Summary of a verified segment. */
 export interface VerifiedSegment {
   readonly batches: number
   readonly sizeBytes: number
-  /** Offset after the last good batch. */
+  /** Offset after the last valid batch. */
   readonly nextOffset: number
 }
 
-/** Reads all of a segment, CRCs and all, and tells what is wrong with it. Rejects with `DiskError`. */
+/** Reads a whole segment, verifies its CRCs and reports the problems found. Rejects with `DiskError`. */
 export async function verifySegment(
   disk: Disk,
   tools: BatchTools,
@@ -77,12 +77,12 @@ function lostBatches(
     path,
     position: part.position,
     what: faultText(part) + offsets,
-    // Samsa does not read it, but it is no damage.
+    // An old message format is not damage, although Samsa cannot read it.
     remedy: part.fault === 'format' ? 'restore' : remedy,
   }
 }
 
-/** Nothing whole follows: in the last segment that is what a crash leaves. */
+/** Reports unreadable bytes at the end of a segment. In the last segment, they are the normal result of a crash. */
 function reportEnd(
   { path, nextBaseOffset }: SegmentPlace,
   lost: SegmentPart,

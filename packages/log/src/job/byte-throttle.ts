@@ -1,25 +1,25 @@
 import type { Clock } from '@samsa/base'
 
-/** Whoever waits looks up so often: the rate may have changed. */
+/** A throttled caller rechecks this often, because the rate may have changed. */
 const PAUSE_MS_MAX = 100
-/** Shorter pauses are made up for by a later one. */
+/** Shorter pauses are skipped and added to a later one. */
 const PAUSE_MS_MIN = 1
 
-/** Work that may have to wait, and may be called off meanwhile. */
+/** Work that can be paused, and stopped during a pause. */
 export interface Pausable {
   readonly isStopped: boolean
-  /** Waits, but not much longer than until it is stopped. */
+  /** Waits for `delayMs`, but returns soon after the work is stopped. */
   pause(delayMs: number): Promise<void>
 }
 
 /**
- * Keeps work of one kind, all of a node together, to a number of bytes a second: they are read or written
- * first and waited for then. Time that went by unused does not count.
+ * Limits one kind of work to a node-wide number of bytes per second. Callers do their I/O first and wait
+ * afterwards. Idle time earns no credit.
  */
 export class ByteThrottle {
   readonly #clock: Clock
   readonly #bytesPerSecondMax: () => number
-  /** Read or written, and not yet made up for by time. */
+  /** Bytes read or written that elapsed time has not yet paid for. */
   #owedBytes: number
   #settledMs: number
 
@@ -30,7 +30,7 @@ export class ByteThrottle {
     this.#settledMs = clock.monotonicMs()
   }
 
-  /** Resolves when there may be more, or once the work is stopped. */
+  /** Accounts for `bytes`, and resolves when the rate allows more I/O or the work is stopped. */
   async spend(bytes: number, work: Pausable): Promise<void> {
     this.#settle()
     this.#owedBytes += bytes

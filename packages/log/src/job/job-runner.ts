@@ -1,22 +1,22 @@
 import type { Clock } from '@samsa/base'
 
 /**
- * Long work in bounded steps: between two `yield`s at most 256 KiB are looked at or 1 ms passes. The
- * same generator can be driven to its end in a worker.
+ * Long-running work split into bounded steps: between two `yield`s it processes at most 256 KiB or runs for at most
+ * 1 ms. The same generator can also be run to completion in a worker.
  */
 export type Job<Result> = Generator<void, Result, void>
 
-/** Synchronous work of one turn of the event loop. */
+/** Maximum time spent on jobs per event loop turn. */
 const TURN_MS_MAX = 2
-/** For clocks that stand still while code runs (simulation). */
+/** Bounds a turn when the clock does not advance while code runs, as in simulation. */
 const TURN_STEPS_MAX = 64
 
 interface RunningJob {
-  /** Runs one step; true when the job is over. */
+  /** Runs one step. Returns true if the job has finished. */
   step(): boolean
 }
 
-/** Runs the jobs of a node side by side, `TURN_MS_MAX` a turn, so that I/O goes on between them. */
+/** Runs a node's jobs round-robin for at most `TURN_MS_MAX` per event loop turn, so that I/O continues in between. */
 export class JobRunner {
   readonly #clock: Clock
   readonly #jobs: RunningJob[]
@@ -28,7 +28,7 @@ export class JobRunner {
     this.#isScheduled = false
   }
 
-  /** Resolves with what the generator returns, rejects with what it throws. */
+  /** Resolves with the generator's return value, or rejects with the error it throws. */
   run<Result>(job: Job<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
       const step = (): boolean => {

@@ -1,7 +1,7 @@
 /**
- * Long work of one kind, so much of it side by side: logs that are recovered are each read from end to
- * end, and more of them than the disk can serve only get in each other's way. The bound is asked for
- * again whenever one comes or ends, so that it may change meanwhile.
+ * Limits the concurrency of long-running work. For example, log recovery reads each log from end to end, and more
+ * recoveries than the disk can serve only slow each other down. The limit is reread whenever work arrives or ends,
+ * so it can change at run time.
  */
 export class Slots {
   readonly #countMax: () => number
@@ -14,7 +14,7 @@ export class Slots {
     this.#running = 0
   }
 
-  /** Runs `work` once there is room, in order of the calls. */
+  /** Runs `work` once a slot is free, in FIFO order. */
   async run<Value>(work: () => Promise<Value>): Promise<Value> {
     const turn = new Promise<void>((resolve) => this.#waiting.push(resolve))
     this.#admit()

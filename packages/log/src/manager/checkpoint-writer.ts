@@ -6,8 +6,8 @@ import {
 import { replaceFile } from '../files/atomic-file.ts'
 
 /**
- * Keeps one checkpoint file of a directory. At most one write runs and one waits: later callers share
- * the waiting one. What has not changed is not written again.
+ * Writes one checkpoint file of a log directory. At most one write is running and one is queued; later callers
+ * share the queued one. Unchanged content is not rewritten.
  */
 export class CheckpointWriter {
   readonly #disk: Disk
@@ -33,7 +33,7 @@ export class CheckpointWriter {
     this.#written = undefined
   }
 
-  /** Resolves once the offsets as they are now are on the platter. Rejects with `DiskError`. */
+  /** Resolves once the current offsets are durable. Rejects with `DiskError`. */
   write(): Promise<void> {
     if (this.#waiting !== undefined) return this.#waiting
     const waiting = this.#running.then(() => {

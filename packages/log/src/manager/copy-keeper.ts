@@ -12,12 +12,12 @@ import type { LogFolders } from './log-folders.ts'
 import { openNewLog } from './open-new-log.ts'
 import { type LeftDirectory, swapNames } from './swap-names.ts'
 
-/** Makes copies of partitions, and puts them in their place or away. */
+/** Creates the future logs for moves between log directories, and later swaps them in or discards them. */
 export class CopyKeeper {
   readonly #environment: LogEnvironment
   readonly #folders: LogFolders
   readonly #owner: LogOwner
-  /** Undefined until the manager is started. */
+  /** Returns undefined until the log manager is started. */
   readonly #sources: () => LogSources | undefined
 
   constructor(
@@ -32,12 +32,15 @@ export class CopyKeeper {
     this.#sources = sources
   }
 
-  /** An empty log for the same partition in another directory. Rejects as `LogFolders.withFreeName`. */
+  /**
+   * Creates an empty future log for the partition in another log directory. Rejects like
+   * `PartitionDirectories.withFreeName`.
+   */
   async open(log: Log, directory: DirectoryState): Promise<Log> {
     await this.#folders.forgetGone(directory)
-    // A move that could never end is rejected at once.
+    // Reject the move right away if the partition's name is taken there, because it could never complete.
     await this.#folders.withFreeName(directory, log, () => Promise.resolve())
-    // A power cut must not leave the future log without its source.
+    // A power failure must not leave the future log without its source.
     await this.#environment.disk.syncDirectory(log.core.identity.directory.path)
     const { topic, partition, topicId, config, logStartOffset } = log
     const id = this.#environment.random.uuid()
@@ -46,13 +49,16 @@ export class CopyKeeper {
     return openNewLog(this.#environment, directory, place, this.#owner, logStartOffset)
   }
 
-  /** Lets go of a copy that is no longer wanted, and removes it. */
+  /** Closes a future log that is no longer needed and schedules its deletion. */
   async drop(copy: Log): Promise<void> {
     const path = await this.#folders.moveAside(copy, DELETE_DIRECTORY_SUFFIX)
     this.#folders.removeLater(path, copy.config.fileDeleteDelayMs)
   }
 
-  /** Asks the controller to assign the replica to the copy's directory; true once it has (KIP-858). */
+  /**
+   * Requests that the controller assign the replica to the future log's directory. Returns true once it has
+   * (KIP-858).
+   */
   isAssigned(log: Log, copy: Log): boolean {
     const sources = this.#sources()
     return sources !== undefined && (sources.assignMove?.(log, copy.directoryId) ?? true)
@@ -63,9 +69,9 @@ export class CopyKeeper {
   }
 
   /**
-   * Puts a copy in the place of its log, once `finish` has made it complete with appends standing still.
-   * False where that has not come to an end: all is as before then. Rejects with the failure that took the
-   * copy's directory offline.
+   * Replaces a log with its future log, after `finish` has copied the rest while appends are paused. Returns false,
+   * with nothing changed, if `finish` did not complete. Rejects with the failure that took the future log's
+   * directory offline.
    */
   async swapIn(log: Log, copy: Log, finish: () => Promise<boolean>): Promise<boolean> {
     const { directory: from } = log.core.identity
@@ -73,7 +79,7 @@ export class CopyKeeper {
     const retired = await log.takeOver(copy, async () => {
       if (!(await finish())) return false
       if (copy.topicId !== log.topicId) await copy.claim(log.topicId)
-      // A crash may leave both folders: each has to be in the checkpoints of its directory.
+      // A crash may leave both partition directories, so each must be in the checkpoints of its log directory.
       await this.#writeHints(from)
       await this.#folders.writeHints(copy.core.identity.directory)
       left = await swapNames(this.#environment, this.#folders, log, copy)
@@ -82,17 +88,24 @@ export class CopyKeeper {
     if (retired === undefined || left === undefined) return false
     const { name, path } = log
     const { logger } = this.#environment
-    logger.log('info', 'a partition has moved', { partition: name, from: from.path, path })
+    logger.log('info', 'partition moved to another log directory', {
+      partition: name,
+      from: from.path,
+      path,
+    })
     if (left.failure === undefined) {
       for (const segment of retired) segment.moveTo(left.path)
       this.#folders.removeLater(left.path, log.config.fileDeleteDelayMs, retired)
-    } else failDirectory(from, `${name} cannot leave it`, left.failure)
+    } else failDirectory(from, `failed to remove ${name} from it`, left.failure)
     await this.#writeHints(from)
     await this.#writeHints(log.core.identity.directory)
     return true
   }
 
-  /** A failure has been told, or is that of a full disk: the next write of the file tries again. */
+  /**
+   * Errors are ignored: a disk fault has already been logged, and after a full disk the next checkpoint write
+   * retries.
+   */
   async #writeHints(directory: DirectoryState): Promise<void> {
     await this.#folders.writeHints(directory).catch(() => undefined)
   }

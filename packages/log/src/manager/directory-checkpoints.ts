@@ -9,7 +9,7 @@ import {
   RECOVERY_POINT_FILE,
 } from '../files/names.ts'
 
-/** What the last run left in the checkpoint files of a directory. */
+/** The contents of a log directory's checkpoint files, as left by the previous run. */
 export interface DirectoryCheckpoints {
   readonly recoveryPoints: OffsetsByPartition
   readonly logStartOffsets: OffsetsByPartition
@@ -17,7 +17,10 @@ export interface DirectoryCheckpoints {
   readonly firstDirtyOffsets: OffsetsByPartition
 }
 
-/** A file that cannot be read counts as empty: logs are then checked from their beginning. */
+/**
+ * Reads a log directory's checkpoints. A malformed file is treated as empty, so its logs are recovered from their
+ * start.
+ */
 export async function readCheckpoints(
   environment: LogEnvironment,
   path: string,
@@ -27,7 +30,7 @@ export async function readCheckpoints(
       return await readOffsetCheckpoint(environment.disk, path, name)
     } catch (error) {
       if (!(error instanceof LogFileFormatError)) throw error
-      environment.logger.log('warn', 'checkpoint file is ignored', { error })
+      environment.logger.log('warn', 'ignoring malformed checkpoint file', { error })
       return new Map<string, Offset>()
     }
   }
@@ -39,15 +42,16 @@ export async function readCheckpoints(
   }
 }
 
-/** The log reached at least this offset when the checkpoints were written. */
+/** Returns an offset that the log is known to have reached when the checkpoints were written. */
 export function checkpointedEnd(checkpoints: DirectoryCheckpoints, name: string): number {
   const { highWatermarks, recoveryPoints } = checkpoints
   return Math.max(highWatermarks.get(name) ?? 0, recoveryPoints.get(name) ?? 0)
 }
 
 /**
- * The offset from which compaction cannot have left gaps, since a log's gaps are kept below its checkpointed
- * recovery point. That holds only in a directory that a crash of this program left. Undefined without an entry.
+ * Returns the offset from which the log can have no compaction gaps, or undefined if it has no recovery point
+ * entry. This relies on gaps staying below the checkpointed recovery point, which holds only for a directory left
+ * by a crash of Samsa.
  */
 export function contiguousFrom(
   { firstDirtyOffsets, recoveryPoints }: DirectoryCheckpoints,

@@ -5,9 +5,9 @@ import type { OpenDirectory } from './open-directory.ts'
 /** Spreads new partitions over the log directories. */
 export class DirectoryChoice {
   readonly #directories: readonly OpenDirectory[]
-  /** Directories of partitions that are being made, which are not among the logs yet. */
+  /** The log directory chosen for each partition that is being created and is not yet among the logs. */
   readonly #underWay: OpenDirectory[]
-  /** Paths that get nothing new while there are others. */
+  /** Paths of cordoned log directories, which get no new partitions while others are available. */
   cordoned: ReadonlySet<string>
 
   constructor(directories: readonly OpenDirectory[]) {
@@ -17,9 +17,10 @@ export class DirectoryChoice {
   }
 
   /**
-   * The one with the fewest partitions, as Apache Kafka does, the first of several; lost and cordoned
-   * ones only where there is no other. One that was chosen before, by its id, counts where it is online.
-   * The partition counts as under way until `done`. None of `taken` is given while there are others.
+   * Chooses the log directory for a new partition. The directory with ID `chosenId` is used if it is online.
+   * Otherwise, as in Apache Kafka, the first one with the fewest partitions is used. Offline, cordoned and `taken`
+   * directories are used only if there is no other. The partition counts toward the directory until `done` is
+   * called.
    */
   take(
     logs: Iterable<Log>,

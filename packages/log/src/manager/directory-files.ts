@@ -11,7 +11,7 @@ import { CheckpointWriter } from './checkpoint-writer.ts'
 import { failDirectory } from './fail-directory.ts'
 import type { OpenDirectory } from './open-directory.ts'
 
-/** Offsets to be written, collected when the write begins. */
+/** Suppliers of the offsets to checkpoint, called when a write starts. */
 export interface CheckpointSources {
   recoveryPoints(): Iterable<OffsetCheckpointEntry>
   logStartOffsets(): Iterable<OffsetCheckpointEntry>
@@ -20,8 +20,8 @@ export interface CheckpointSources {
 }
 
 /**
- * The checkpoint files of one directory. A failed write takes the directory offline; where only room or
- * open files are missing what stands there stays true, and the next write tries again.
+ * The checkpoint files of one log directory. A failed write takes the directory offline, unless it only lacked disk
+ * space or file descriptors: then the old file stays valid and the next write retries.
  */
 export class DirectoryFiles {
   readonly directory: OpenDirectory
@@ -55,7 +55,7 @@ export class DirectoryFiles {
     } catch (error) {
       throw (
         postponementOf(`a checkpoint of ${path}`, error) ??
-        failDirectory(state, 'its checkpoint cannot be written', error)
+        failDirectory(state, 'failed to write its checkpoint', error)
       )
     }
   }

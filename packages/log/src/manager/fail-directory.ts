@@ -4,8 +4,8 @@ import { isDiskFault, offlineError, postponementOf } from '../files/disk-faults.
 import type { DirectoryState } from '../partition/directory-state.ts'
 
 /**
- * Runs work of a start on one directory: where that fails for the disk's sake, the directory is lost, and
- * the start goes on without it.
+ * Runs startup work on one log directory. A disk fault takes the directory offline, and startup continues without
+ * it.
  */
 export async function orLose(directory: DirectoryState, work: () => Promise<void>): Promise<void> {
   try {
@@ -13,29 +13,32 @@ export async function orLose(directory: DirectoryState, work: () => Promise<void
   } catch (error) {
     if (directory.isOffline) return
     if (!isDiskFault(error)) throw error
-    failDirectory(directory, 'it cannot be loaded', error)
+    failDirectory(directory, 'failed to load it', error)
   }
 }
 
-/** One line for a directory, whatever it holds. */
+/** Logs the failure of a log directory once, not once per partition. */
 export function tellLost(
   { logger }: Pick<LogEnvironment, 'logger'>,
   { path }: DirectoryState,
   { code, message }: BrokerError,
 ): void {
-  logger.log('error', `log directory ${path} is lost: ${message}`, { code })
+  logger.log('error', `log directory ${path} has failed: ${message}`, { code })
 }
 
-/** Takes a directory offline; returns its first failure. The log manager tells people. */
+/** Takes a log directory offline and returns its first failure. The log manager logs it. */
 export function failDirectory(directory: DirectoryState, why: string, cause: unknown): BrokerError {
   const { path } = directory
   directory.fail(offlineError(path, path, why, cause))
   return directory.failure!
 }
 
-/** The error to throw if the folder `name` cannot be created. A fault of the disk takes the directory offline. */
+/**
+ * Returns the error to throw if the partition directory `name` cannot be created. A disk fault takes the log
+ * directory offline.
+ */
 export function asFailureOf(directory: DirectoryState, name: string, error: unknown): unknown {
-  const postponement = postponementOf(`the log of ${name}`, error)
+  const postponement = postponementOf(`creating the log of ${name}`, error)
   if (postponement !== undefined || !isDiskFault(error)) return postponement ?? error
-  return failDirectory(directory, `${name} cannot be made in it`, error)
+  return failDirectory(directory, `failed to create ${name} in it`, error)
 }

@@ -25,23 +25,23 @@ import { openInDirectory, readTopicId } from './open-partition-log.ts'
 import { sideBySide } from './side-by-side.ts'
 import { collectStrays, type Stray } from './strays.ts'
 
-/** Who gets the logs of the directories. */
+/** The owner of the loaded logs, and the inputs that loading needs. */
 export interface LoadTarget {
   readonly owner: LogOwner
-  /** Without, all that is there is loaded. */
+  /** The partitions assigned to this broker. If undefined, every partition on disk is loaded. */
   readonly places: PartitionPlaces | undefined
   readonly metadataDirectory: OpenDirectory
   readonly progress: LoadProgress
   readonly configOf: (topic: string) => LogConfig
 }
 
-/** A folder with the name and topic id of a partition that is assigned to this broker. */
+/** A partition directory whose name and topic ID match a partition assigned to this broker. */
 export interface LoadedFolder {
   readonly log: Log
   readonly isFuture: boolean
-  /** The node has not had it under this `directory.id` before: an administrator put it there. */
+  /** The node has never had this partition under this `directory.id`, so an administrator put it there. */
   readonly isImported: boolean
-  /** Its closed segments above the recovery point were not checked for gaps, which compaction may have left. */
+  /** The closed segments above the recovery point were not checked for gaps, because compaction may have left some. */
   readonly hasUncheckedGaps: boolean
 }
 
@@ -49,16 +49,16 @@ export interface LoadedDirectory {
   readonly state: DirectoryState
   readonly checkpoints: DirectoryCheckpoints
   readonly folders: readonly LoadedFolder[]
-  /** Names of the folders that were not loaded, since they belong to another topic or broker. */
+  /** Names of the partition directories that were not loaded because they belong to another topic or broker. */
   readonly unassigned: readonly string[]
   readonly strays: readonly Stray[]
-  /** Paths of `-delete` folders. */
+  /** Paths of `-delete` directories. */
   readonly doomed: readonly string[]
 }
 
 /**
- * Loads what is in the log directories, side by side; one whose disk fails is lost, and not among the loaded.
- * Rejects with `LogOldFormatError` once none is at work any more.
+ * Loads all log directories concurrently. One with a disk fault goes offline and is omitted from the result.
+ * Rejects with `LogOldFormatError`, but only after all loading has ended.
  */
 export async function loadDirectories(
   environment: LogEnvironment,
@@ -90,7 +90,7 @@ async function loadDirectory(
   const found = await foldersOf(environment, directory, names, places !== undefined)
   const toLoad = found.filter((it) => places === undefined || isPlaced(it, places))
   progress.find(toLoad.length)
-  // A node cannot have run without its metadata directory: if the id is new, meta.properties was rewritten.
+  // A node cannot have run without its metadata directory, so a new ID means that meta.properties was rewritten.
   const hasNewId =
     directory === target.metadataDirectory && places?.knows(directory.state.id) === false
   const wasRunning = names.includes(RUNNING_FILE)
@@ -100,7 +100,8 @@ async function loadDirectory(
     const name = partitionName(topic, partition)
     const config = target.configOf(topic)
     const place = { topic, partition, topicId: ZERO_UUID, config, folder: folder.name }
-    // A clean stop names each partition that it closed: what it does not name came here since.
+    // A clean shutdown checkpoints every partition that it closes. A partition without an entry was added
+    // afterwards.
     const wasHere = folder.isFuture || checkpoints.recoveryPoints.has(name)
     const isReplicated = places?.byName(topic, partition)?.isOnlyReplica === false
     const hints = {
@@ -117,7 +118,7 @@ async function loadDirectory(
     log.core.firstDirtyOffset = checkpoints.firstDirtyOffsets.get(name) ?? NO_OFFSET
     log.core.loadedHighWatermark = checkpoints.highWatermarks.get(name) ?? NO_OFFSET
     log.core.checkpointedEndMax = checkpointedEnd(checkpoints, name)
-    // The checkpoint that the marker vouches for was deleted or replaced, or the folder was put here since.
+    // The checkpoint written at the clean shutdown was deleted or replaced, or this partition was added afterwards.
     if (!wasHere && log.logEndOffset > 0) directory.distrustCleanShutdown()
     const isListed = wasHere || checkpoints.highWatermarks.has(name)
     const hasUncheckedGaps =
@@ -131,12 +132,12 @@ async function loadDirectory(
     progress.load()
   })
   if (wasRunning && folders.some(({ hasUncheckedGaps }) => hasUncheckedGaps)) {
-    // `finishLoading` puts it back once those logs are flushed.
+    // `finishLoading` recreates the file once those logs are flushed.
     await unlinkIfThere(environment.disk, `${directory.path}/${RUNNING_FILE}`)
   }
   directory.isWhole = true
   const loaded = new Set(toLoad)
-  // Folders without a file are nobody's loss.
+  // Empty directories have no data to preserve.
   const unassigned = found
     .filter((it) => !loaded.has(it) && it.files.length > 0)
     .map(({ folder, foundId = ZERO_UUID }) => ({ ...folder, topicId: foundId }))
@@ -153,8 +154,8 @@ async function loadDirectory(
 }
 
 /**
- * Marks the directory as in use. That promises the next start that all gaps from compaction are below the
- * checkpointed recovery points, so logs of which this is not known are flushed first.
+ * Marks the log directory as in use. The marker guarantees to the next start that all compaction gaps are below the
+ * checkpointed recovery points, so logs for which that is unknown are flushed first.
  */
 export async function finishLoading(
   { disk }: LogEnvironment,
@@ -170,7 +171,7 @@ export async function finishLoading(
     if (unchecked.length > 0) await checkpoints.writeHints(state)
     await markRunning(disk, state.path)
   } catch (error) {
-    // A full disk must not prevent the start.
+    // A full disk must not prevent startup.
     if (!(error instanceof LogPostponedError)) throw error
   }
 }
@@ -178,11 +179,11 @@ export async function finishLoading(
 interface FoundFolder {
   readonly folder: LogFolder
   readonly files: readonly string[]
-  /** Zero where it has none; undefined where nobody looked. */
+  /** Topic ID in the directory: zero if it has none, undefined if it was not read. */
   readonly foundId: Uuid | undefined
 }
 
-/** Of partitions, the metadata's left out. */
+/** Finds the partition directories in a log directory, except that of the metadata log. */
 async function foldersOf(
   environment: LogEnvironment,
   { path }: OpenDirectory,
@@ -202,7 +203,10 @@ async function foldersOf(
   return found
 }
 
-/** One that a crash left without an id belongs to the topic of its name. */
+/**
+ * Whether the partition is assigned to this broker. A directory that a crash left without a topic ID is matched by
+ * name.
+ */
 function isPlaced({ folder, foundId }: FoundFolder, places: PartitionPlaces): boolean {
   const placed = places.byName(folder.topic, folder.partition)
   return placed !== undefined && (foundId === ZERO_UUID || foundId === placed.topicId)

@@ -1,10 +1,10 @@
 import type { Gauge, Timer } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 
-/** Who waits for a start wants to know that it goes on. */
+/** Interval between progress messages during a slow startup. */
 const TOLD_MS = 5000
 
-/** Says every few seconds how far the loading of logs has come; one that is quick says nothing. */
+/** Logs the progress of log loading every few seconds. A fast startup logs nothing. */
 export class LoadProgress {
   readonly #environment: LogEnvironment
   readonly #leftGauge: Gauge
@@ -33,7 +33,7 @@ export class LoadProgress {
     return Math.round(this.#environment.clock.monotonicMs() - this.#startMs)
   }
 
-  /** So many more logs are there. */
+  /** Adds `count` to the number of logs to load. */
   find(count: number): void {
     this.#found += count
     this.#environment.metrics.logsFound.set(this.#found)

@@ -14,17 +14,17 @@ import { removeDirectoryTree } from './remove-directory.ts'
 
 type NamedPartition = Pick<Log, 'topic' | 'partition'>
 
-/** Names of partitions' directories, and what checkpoints say of them. */
+/** Renames and removes partition directories, and keeps the checkpoints consistent with them. */
 export class LogFolders {
   readonly #environment: LogEnvironment
   readonly #files: readonly DirectoryFiles[]
   /**
-   * Where checkpoints may still tell of partitions that are gone, since there was no room for new ones. The
-   * number grows with each that goes: what was being written by then may not know it.
+   * Log directories whose checkpoints may still list removed partitions, because a rewrite failed on a full disk.
+   * The number changes with each removal, since a write that is already in flight may not reflect it.
    */
   readonly #stale: Map<DirectoryState, number>
   #goneCount: number
-  /** Folder names that are being given out, in lower case. */
+  /** Lower-case partition names that are currently being claimed. */
   readonly #naming: Map<string, Promise<void>>
 
   constructor(environment: LogEnvironment, files: readonly DirectoryFiles[]) {
@@ -35,12 +35,12 @@ export class LogFolders {
     this.#naming = new Map()
   }
 
-  /** Undefined for a directory that holds no partitions. */
+  /** Returns the checkpoint files of a log directory, or undefined if it holds only the metadata log. */
   filesOf(directory: DirectoryState): DirectoryFiles | undefined {
     return this.#files.find((files) => files.directory.state === directory)
   }
 
-  /** What the next start believes of the partitions in a directory. Nothing where it is lost. */
+  /** Writes all checkpoint files of a log directory. Does nothing if it is offline. */
   async writeHints(directory: DirectoryState): Promise<void> {
     const files = this.filesOf(directory)
     if (files === undefined || directory.isOffline) return
@@ -53,14 +53,17 @@ export class LogFolders {
   }
 
   /**
-   * Before a partition is made in the directory: it must not be taken for one of its name that was there.
-   * Rejects as `writeHints`.
+   * Removes checkpoint entries of deleted partitions. Call this before creating a partition, so that it does not
+   * inherit the entries of an earlier one with the same name. Rejects like `writeCheckpoints`.
    */
   async forgetGone(directory: DirectoryState): Promise<void> {
     if (this.#stale.has(directory)) await this.writeHints(directory)
   }
 
-  /** Something is gone. On a full disk that must not wait: it is what makes room. */
+  /**
+   * Updates the checkpoints after a partition was removed. A full disk must not block this, because removal is what
+   * frees space.
+   */
   async #noteGone(directory: DirectoryState): Promise<void> {
     this.#goneCount += 1
     this.#stale.set(directory, this.#goneCount)
@@ -68,13 +71,17 @@ export class LogFolders {
       await this.writeHints(directory)
     } catch (error) {
       if (!(error instanceof LogPostponedError)) throw error
-      this.#environment.logger.log('warn', 'checkpoints are cleared later', { error })
+      this.#environment.logger.log(
+        'warn',
+        'failed to remove deleted partitions from the checkpoints; will retry later',
+        { error },
+      )
     }
   }
 
   /**
-   * A crash may have come between the rename of a deleted partition and its checkpoints: what they
-   * say of it must not be taken for what a later topic of that name has written.
+   * Removes checkpoint entries of partitions that no longer exist, as left by a crash between renaming a deleted
+   * partition and writing the checkpoints. They must not be applied to a later topic with the same name.
    */
   async forgetAbsent(
     directory: DirectoryState,
@@ -92,8 +99,8 @@ export class LogFolders {
   }
 
   /**
-   * Ends a log and gives its directory another name, which is returned. Resolves once the checkpoints
-   * have forgotten it, or `forgetGone` knows that they have to.
+   * Closes a log, renames its directory with `suffix`, and returns the new path. Resolves once its checkpoint
+   * entries are removed, or marked for removal by `purgeStaleCheckpoints`.
    */
   async moveAside(log: Log, suffix: FolderSuffix): Promise<string> {
     const { disk, random } = this.#environment
@@ -108,15 +115,16 @@ export class LogFolders {
   }
 
   /**
-   * Runs `work`, which gives a folder of `directory` the name of a partition that has no log there. Rejects with
-   * `LogPlaceTakenError`, another `LogPostponedError` or the failure of the directory.
+   * Reserves the name of a partition that has no log in `directory`, and runs `work`, which creates or renames a
+   * directory to that name. Rejects with `LogPathOccupiedError`, another `LogPostponedError`, or the log
+   * directory's failure.
    */
   async withFreeName<Value>(
     directory: DirectoryState,
     named: NamedPartition,
     work: () => Promise<Value>,
   ): Promise<Value> {
-    // A file system may ignore case: topics that differ only in case must not both find the name free.
+    // The file system may be case-insensitive, so topics that differ only in case must not both find the name free.
     const key = partitionName(named.topic, named.partition).toLowerCase()
     while (this.#naming.has(key)) await this.#naming.get(key)
     const { promise, resolve } = Promise.withResolvers<void>()
@@ -132,7 +140,7 @@ export class LogFolders {
     }
   }
 
-  /** A folder that was not loaded is never adopted: it becomes a stray. */
+  /** Frees a partition's name. An existing directory that was not loaded is never adopted; it is renamed to a stray. */
   async #freeName({ path }: DirectoryState, { topic, partition }: NamedPartition): Promise<void> {
     const { disk, logger, random } = this.#environment
     const name = partitionName(topic, partition)
@@ -149,10 +157,10 @@ export class LogFolders {
     const to = `${path}/${folderNameAside(topic, partition, random.uuid(), STRAY_DIRECTORY_SUFFIX)}`
     await disk.rename(from, to)
     await disk.syncDirectory(path)
-    logger.log('warn', 'a stray partition was moved aside and is kept', { path: from, to })
+    logger.log('warn', 'renamed a stray partition directory; its data is kept', { path: from, to })
   }
 
-  /** A future log takes the name of its partition. Rejects as `withFreeName`, or with `DiskError`. */
+  /** Renames a future log to its partition's name. Rejects like `withFreeName`, or with `DiskError`. */
   promote(copy: Log): Promise<void> {
     const { disk } = this.#environment
     const { directory, path } = copy.core.identity
@@ -164,7 +172,10 @@ export class LogFolders {
     })
   }
 
-  /** With the segments that readers may still have open. */
+  /**
+   * Removes a partition directory after `delayMs`, first closing `segments`, which readers may still be using until
+   * then.
+   */
   removeLater(path: string, delayMs: number, segments: readonly Segment[] = []): void {
     const { clock, disk, logger, wheel } = this.#environment
     const remove = async (): Promise<void> => {
@@ -173,7 +184,7 @@ export class LogFolders {
     }
     wheel.schedule(clock.monotonicMs() + delayMs, () => {
       remove().catch((error: unknown) => {
-        logger.log('warn', 'cannot remove a deleted partition', { path, error })
+        logger.log('warn', 'failed to remove a deleted partition', { path, error })
       })
     })
   }

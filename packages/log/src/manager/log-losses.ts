@@ -8,7 +8,7 @@ import type { PartitionMap } from './partition-map.ts'
 
 const NAMES_LOGGED_MAX = 20
 
-/** Compares the replicas of `partitions` with the checkpoints that the last run left. */
+/** Finds replicas that have lost records, by comparing them with the checkpoints of the previous run. */
 export function findLosses(
   loaded: readonly LoadedDirectory[],
   logs: PartitionMap,
@@ -22,7 +22,7 @@ export function findLosses(
   for (const { topic, partition } of partitions) {
     const name = partitionName(topic, partition)
     const log = logs.get(topic, partition)
-    // An entry beside another folder of that name describes that folder.
+    // If a log directory has another partition directory of this name, its checkpoint entry describes that one.
     const ends = directories
       .filter(({ names, state }) => state === log?.core.identity.directory || !names.has(name))
       .map(({ checkpoints }) => checkpointedEnd(checkpoints, name))
@@ -34,8 +34,9 @@ export function findLosses(
 }
 
 /**
- * Has the cleaner start over with logs that its checkpoint no longer describes, or it would drop tombstones
- * without their values. One that ends before its recovery point, which no crash can cause, may be an older backup.
+ * Resets the cleaner checkpoint of logs that it no longer describes; otherwise the cleaner would drop tombstones
+ * while keeping the values they delete. A log that ends before its recovery point, which no crash can cause, may be
+ * an older backup.
  */
 export async function resetCleanerCheckpoints(
   loaded: readonly LoadedDirectory[],
@@ -58,11 +59,13 @@ export async function resetCleanerCheckpoints(
 export function logLosses(logger: Logger, losses: readonly LogLoss[]): void {
   if (losses.length === 0) return
   const partitions = losses.slice(0, NAMES_LOGGED_MAX).map((loss) => {
-    const found = loss.logEndOffset === undefined ? 'no folder' : `ends at ${loss.logEndOffset}`
+    const found =
+      loss.logEndOffset === undefined ? 'directory missing' : `ends at ${loss.logEndOffset}`
     return `${loss.topic}-${loss.partition} (${found}, expected ${loss.expectedEndOffset})`
   })
   const message =
     'partitions have lost records since this node last ran. A partition with other replicas is copied from ' +
-    'them. For one without, stop the node before clients write to it and restore its folder from a backup'
+    'them. For one without, stop the node before clients write to it and restore its directory from a ' +
+    'backup'
   logger.log('error', message, { count: losses.length, partitions: partitions.join(', ') })
 }

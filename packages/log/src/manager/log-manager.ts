@@ -58,15 +58,15 @@ import { runRetentionRounds } from './retention-rounds.ts'
 import { sideBySide } from './side-by-side.ts'
 import { Volumes } from './volumes.ts'
 
-/** The search for expired producers lets other work in after so many. */
+/** The scan for expired producers yields to the event loop after this many producers. */
 const PRODUCERS_PER_TURN = 10_000
-/** Logs that are created within this time share one write of the checkpoint. */
+/** Logs created within this interval share one checkpoint write. */
 const LIST_NEW_LOGS_MS = 250
 
 /**
- * Locks the directories and reads who they belong to; nothing is loaded yet. Rejects as
- * `openDirectory` does, or with `LogDirectoriesLostError` where no node can do without what is lost;
- * nothing is locked then.
+ * Locks the log directories and reads their `meta.properties`, without loading any logs. Rejects like
+ * `openDirectory`, or with `LogDirectoriesLostError` if the metadata directory or all log directories have failed.
+ * Nothing stays locked after a rejection.
  */
 export async function openLogManager(options: LogManagerOptions): Promise<LogManager> {
   const environment = createLogEnvironment(options)
@@ -98,13 +98,13 @@ class Manager implements LogManager, LogOwner {
   lossesAtLoad: readonly LogLoss[]
   readonly #environment: LogEnvironment
   readonly #open: readonly OpenDirectory[]
-  /** One of `#open`, or one that holds nothing else. */
+  /** The metadata log directory: either one of `#open`, or a dedicated directory. */
   readonly #metadata: OpenDirectory
   readonly #files: readonly DirectoryFiles[]
   readonly #intervals: LogIntervals
   readonly #logs: PartitionMap
   readonly #creating: Map<string, Promise<Log>>
-  /** Being renamed: the name is free once it has ended. */
+  /** Partitions whose directories are being renamed. The name is free once the promise resolves. */
   readonly #leaving: Map<string, Promise<void>>
   readonly #folders: LogFolders
   readonly #newLogs: NewLogs
@@ -113,7 +113,7 @@ class Manager implements LogManager, LogOwner {
   readonly #replicas: ReplicaFolders
   readonly #volumes: Volumes
   readonly #work: PeriodicWork
-  /** A crash recovery finds holes only in logs that the recovery-point checkpoint lists. */
+  /** Schedules a recovery point checkpoint, because crash recovery detects gaps only in logs that it lists. */
   readonly #listNewLogs: () => void
   readonly #cleaner: LogCleaner
   readonly #checker: LogChecker
@@ -177,7 +177,7 @@ class Manager implements LogManager, LogOwner {
   #watch(directory: OpenDirectory, { onDirectoryLost }: LogManagerOptions): void {
     directory.state.join({
       onDirectoryFailed: (error) => {
-        // A node that cannot go on says that itself.
+        // If the failure is fatal, the node logs it when it stops.
         if (this.unusable === undefined) tellLost(this.#environment, directory.state, error)
         onDirectoryLost?.(directory, error)
       },
@@ -283,7 +283,10 @@ class Manager implements LogManager, LogOwner {
     return this.#replicas.withheld()
   }
 
-  /** Future logs and those of offline replicas too, which have files and places in checkpoints as others do. */
+  /**
+   * All open logs, including future logs and those of offline replicas, which also have files and checkpoint
+   * entries.
+   */
   *#all(): Generator<Log> {
     yield* this.#logs.all()
     yield* this.#moves.copies()
@@ -293,7 +296,10 @@ class Manager implements LogManager, LogOwner {
   async move(topic: string, partition: number, to: LogDirectory): Promise<void> {
     const log = this.#logs.get(topic, partition)
     const directory = this.#open.find((open) => open === to)
-    assert(log !== undefined && directory !== undefined, 'a partition moves to a log directory')
+    assert(
+      log !== undefined && directory !== undefined,
+      'a move needs an existing partition and a known log directory',
+    )
     await this.#moves.order(log, directory.state)
   }
 
@@ -350,10 +356,17 @@ class Manager implements LogManager, LogOwner {
     const to = await this.#giveUp(log, STRAY_DIRECTORY_SUFFIX)
     const { path, topicId } = log
     const { logger } = this.#environment
-    logger.log('warn', 'a stray partition was moved aside and is kept', { path, topicId, to })
+    logger.log('warn', 'renamed a stray partition directory; its data is kept', {
+      path,
+      topicId,
+      to,
+    })
   }
 
-  /** Its directory's new path. Nobody is given the name before the checkpoints have forgotten it. */
+  /**
+   * Removes a log from use, renames its directory and returns the new path. The name cannot be reused until its
+   * checkpoint entries are removed.
+   */
   async #giveUp(log: Log, suffix: FolderSuffix): Promise<string> {
     const { name, topic, partition } = log
     this.#logs.delete(topic, partition)
@@ -474,7 +487,7 @@ class Manager implements LogManager, LogOwner {
     return this.#sources?.highWatermark(log)
   }
 
-  /** A log that no partition uses yet keeps the high watermark that it was loaded with. */
+  /** A log that no partition uses yet keeps the high watermark it was loaded with. */
   #highWatermarkToWrite(log: Log): Offset | undefined {
     const at = this.#highWatermark(log) ?? log.core.loadedHighWatermark
     return at === NO_OFFSET ? undefined : log.core.checkpointed(at)
@@ -485,7 +498,7 @@ class Manager implements LogManager, LogOwner {
     this.#work.stop()
     await this.#cleaner.close()
     await this.#checker.close()
-    // What it writes must not come after the lock is given back.
+    // Periodic work must finish writing before the directory lock is released.
     await this.#work.idle()
     await this.#moves.stop()
     const { limits } = this.#environment
@@ -504,7 +517,7 @@ class Manager implements LogManager, LogOwner {
       await log.close()
     } catch (error) {
       const { logger } = this.#environment
-      const message = 'cannot close a log cleanly'
+      const message = 'failed to close a log cleanly'
       if (!log.isOffline) logger.log('error', message, { partition: log.name, error })
       const directory = this.#open.find(({ state }) => state === log.core.identity.directory)
       if (directory !== undefined) directory.isWhole = false
@@ -523,7 +536,7 @@ class Manager implements LogManager, LogOwner {
       await writeCleanShutdown(this.#environment.disk, directory.path, { brokerEpoch })
     } catch (error) {
       const { path } = directory
-      this.#environment.logger.log('error', 'the stop is not clean', { path, error })
+      this.#environment.logger.log('error', 'failed to record a clean shutdown', { path, error })
     } finally {
       await directory.unlock()
     }
@@ -539,7 +552,7 @@ class Manager implements LogManager, LogOwner {
     this.#environment.shortage.giveUp()
     this.#work.stop()
     await this.#cleaner.close()
-    // It goes on to its next step at most: the logs under it are closed.
+    // No need to wait: a move runs at most one more step, because its logs are closed below.
     void this.#moves.stop()
     await this.#checker.close()
     for (const log of this.#all()) await log.abandon()
@@ -550,16 +563,16 @@ class Manager implements LogManager, LogOwner {
 }
 
 /**
- * Also where it is the first segment's base offset: until the renames of the segments before it are
- * on the platter, a power cut may bring those back. Never beyond what is known to be on the platter:
- * a log that ends below what is written here is then not the one that it was written for.
+ * Returns the log start offset to checkpoint. It is written even if it equals the first segment's base offset,
+ * because a power failure can bring back earlier segments until their renames are durable. It never exceeds the
+ * recovery point, so a log that ends below the checkpointed value cannot be the log that it was written for.
  */
 function movedStartOffset(log: Log): Offset | undefined {
   const at = Math.min(log.logStartOffset, log.recoveryPoint)
   return at > 0 ? offset(at) : undefined
 }
 
-/** Of logs that were compacted. */
+/** Returns the first dirty offset, or undefined if the log was never compacted. */
 function knownFirstDirtyOffset({ core }: Log): Offset | undefined {
   return core.firstDirtyOffset === NO_OFFSET ? undefined : core.firstDirtyOffset
 }

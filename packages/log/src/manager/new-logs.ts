@@ -8,7 +8,7 @@ import type { OpenDirectory } from './open-directory.ts'
 import { openNewLog } from './open-new-log.ts'
 import type { PartitionPlace } from './open-partition-log.ts'
 
-/** Creates empty logs, each in a new folder. */
+/** Creates empty logs, each in a new partition directory. */
 export class NewLogs {
   readonly #environment: LogEnvironment
   readonly #directories: readonly OpenDirectory[]
@@ -38,8 +38,8 @@ export class NewLogs {
   }
 
   /**
-   * Among `logs`, all that there are. Where something else has the partition's name, another directory gets
-   * it. Rejects as `openNewLog`.
+   * Creates a log in the best log directory, given all existing `logs`. If the partition's name is taken there,
+   * another directory is tried. Rejects like `openNewLog`.
    */
   async make(
     place: PartitionPlace,

@@ -13,15 +13,15 @@ import { DirectoryState } from '../partition/directory-state.ts'
 import type { CleanShutdownMarker, LogDirectory, MetaProperties } from '../types.ts'
 import { failDirectory, tellLost } from './fail-directory.ts'
 
-/** A log directory: locked, unless it was lost before it could be. */
+/** A log directory. It is locked, unless it failed before the lock was taken. */
 export class OpenDirectory implements LogDirectory {
   readonly state: DirectoryState
   readonly absolutePath: string
   readonly meta: MetaProperties
   cleanShutdown: CleanShutdownMarker | null
-  /** For logs that are recovered. */
+  /** Limits concurrent log recoveries. */
   readonly recoveries: Slots
-  /** Every partition in it has been loaded, and none failed to close: only then a stop is clean. */
+  /** Whether every partition was loaded and none failed to close. A clean shutdown requires both. */
   isWhole: boolean
   readonly #lock: DirectoryLock | undefined
 
@@ -34,7 +34,7 @@ export class OpenDirectory implements LogDirectory {
     lock: DirectoryLock | undefined,
   ) {
     this.state = new DirectoryState(path, meta.directoryId)
-    // Names of partitions that were made before a crash may not be on the platter yet.
+    // After a crash, the directory entries of recently created partitions may not be durable yet.
     this.state.isDirty = cleanShutdown === null
     this.absolutePath = absolutePath
     this.meta = meta
@@ -52,7 +52,10 @@ export class OpenDirectory implements LogDirectory {
     return this.state.isOffline
   }
 
-  /** The logs are closed cleanly, but may not be the ones that the broker had at its shutdown. */
+  /**
+   * Discards the broker epoch of the clean shutdown marker. The logs were closed cleanly, but may not be the ones
+   * the broker had when it shut down.
+   */
   distrustCleanShutdown(): void {
     if (this.cleanShutdown !== null) this.cleanShutdown = { brokerEpoch: -1 }
   }
@@ -62,17 +65,17 @@ export class OpenDirectory implements LogDirectory {
   }
 }
 
-/** Who may use the directory, and how. */
+/** The node that a log directory must belong to, and its limits. */
 export interface DirectoryOwner {
   readonly clusterId: string
   readonly nodeId: number
-  /** Logs that are recovered side by side. */
+  /** Maximum number of logs recovered concurrently. */
   recoveriesMax(): number
 }
 
 /**
- * `openDirectory`, but where the disk is at fault the directory is lost and nothing else: others can be
- * used. One that somebody else uses, or that is not ours, is no fault of the disk.
+ * Like `openDirectory`, but a disk fault only takes this directory offline, so that the others can be used. A
+ * directory that is locked or belongs to another node is not a disk fault and still rejects.
  */
 export async function openOrLose(
   environment: LogEnvironment,
@@ -85,12 +88,15 @@ export async function openOrLose(
     if (!isDiskFault(error)) throw error
     const directory = unopened(environment, path, ZERO_UUID, owner)
     const { state } = directory
-    tellLost(environment, state, failDirectory(state, 'it cannot be opened', error))
+    tellLost(environment, state, failDirectory(state, 'failed to open it', error))
     return directory
   }
 }
 
-/** A directory that is known by its id, and empty: its disk is not mounted, or lost. Says nothing of it. */
+/**
+ * Returns an offline entry for a known log directory that is now empty because its disk is unmounted or lost. Logs
+ * nothing.
+ */
 export function doWithout(
   environment: LogEnvironment,
   path: string,
@@ -114,9 +120,9 @@ function unopened(
 }
 
 /**
- * Locks a directory, checks that it is ours, and takes the clean-shutdown marker. Rejects with
+ * Locks a log directory, checks its cluster and node IDs, and consumes the clean shutdown marker. Rejects with
  * `DiskError` (`DISK_LOCKED`, …), `LogDirectoryUnformattedError`, `LogDirectoryIdentityError` or
- * `MetaPropertiesError`; nothing is locked then.
+ * `MetaPropertiesError`, and releases the lock in that case.
  */
 export async function openDirectory(
   environment: LogEnvironment,
@@ -140,7 +146,7 @@ export async function openDirectory(
   }
 }
 
-/** One that was formatted before directories had ids gets one, as from Apache Kafka. */
+/** Assigns an ID to a directory that was formatted before directory IDs existed, as Apache Kafka does. */
 async function withDirectoryId(
   { disk, random }: LogEnvironment,
   path: string,

@@ -6,8 +6,8 @@ import { asFailureOf } from './fail-directory.ts'
 import { openInDirectory, type PartitionPlace } from './open-partition-log.ts'
 
 /**
- * A partition's log that is not there yet, empty from `startOffset` on. A directory that cannot have it is
- * lost. Rejects with `LogPostponedError`, where it may have it later, or the failure of the directory.
+ * Creates an empty log that starts at `startOffset`. Rejects with `LogPostponedError` if a retry may succeed. A
+ * disk fault takes the log directory offline and rejects with that failure.
  */
 export async function openNewLog(
   environment: LogEnvironment,

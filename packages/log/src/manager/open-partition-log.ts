@@ -23,20 +23,20 @@ import { removeDirectoryTree } from './remove-directory.ts'
 export interface PartitionPlace {
   readonly topic: string
   readonly partition: number
-  /** Checked against `partition.metadata`, which is written where it is missing. */
+  /** Checked against `partition.metadata`, which is created if it is missing. */
   readonly topicId: Uuid
   readonly config: LogConfig
-  /** Name of its own directory; `topic-partition` by default. */
+  /** Name of the partition directory. Defaults to `topic-partition`. */
   readonly folder?: string
-  /** What `partition.metadata` says, where that was read before; zero where it says nothing. */
+  /** The topic ID in `partition.metadata`, if the caller has already read it; zero if there is none. */
   readonly foundId?: Uuid
-  /** The caller knows that the folder does not exist. */
+  /** Set if the caller knows that the partition directory does not exist. */
   readonly isAbsent?: boolean
 }
 
 /**
- * Opens a partition's directory, making it where it is missing. Rejects as `loadLog`, and with
- * `LogPlaceTakenError` or `LogTopicIdMismatchError` where its name is somebody else's.
+ * Opens a partition's log, creating its directory if it is missing. Rejects like `loadLog`, or with
+ * `LogPathOccupiedError` or `LogTopicIdMismatchError` if the name belongs to something else.
  */
 export async function openInDirectory(
   environment: LogEnvironment,
@@ -48,12 +48,14 @@ export async function openInDirectory(
   const { topic, partition, config } = place
   const name = partitionName(topic, partition)
   const path = `${directory.path}/${place.folder ?? name}`
-  // A quorum asks its log once, and ends the node where it is refused.
+  // The metadata log always waits for file descriptors, because the quorum does not retry and stops the node on an
+  // error.
   if (place.topicId === METADATA_TOPIC_ID) environment.shortage.insistAlways(`${path}/`)
   const isNew =
     hints.files === undefined && (await ensureDirectory(environment.disk, path, directory, place))
   try {
-    // A new directory is not searched: each look is a trip through the disk's pool, for thousands of partitions.
+    // Skip reading a new directory: each read is a round trip through the thread pool, which adds up for thousands
+    // of partitions.
     const topicId = await claimTopicId(
       environment,
       path,
@@ -63,8 +65,8 @@ export async function openInDirectory(
     const identity = { topic, partition, name, topicId, path, directory }
     return new Log(environment, identity, config, loaded, owner)
   } catch (error) {
-    // The next try may be in another log directory, or never come: this folder would then be in the way of a
-    // move, or pass for a copy at the next start.
+    // The retry may use another log directory or never happen. A leftover directory would then block a move, or be
+    // mistaken for a replica at the next start.
     if (isNew && postponementOf(name, error) !== undefined) {
       await removeDirectoryTree(environment.disk, path).catch(() => undefined)
     }
@@ -72,7 +74,7 @@ export async function openInDirectory(
   }
 }
 
-/** True if the folder had to be created. */
+/** Returns true if the partition directory had to be created. */
 async function ensureDirectory(
   disk: Disk,
   path: string,
@@ -88,7 +90,7 @@ async function ensureDirectory(
   return true
 }
 
-/** The id in the directory; the wanted one where the directory has none. */
+/** Returns the topic ID in the partition directory. If it has none, writes and returns the requested one. */
 async function claimTopicId(
   environment: LogEnvironment,
   path: string,
@@ -105,35 +107,38 @@ async function claimTopicId(
   return found
 }
 
-/** Zero where there is no file; one that a crash left empty counts as none. */
+/**
+ * Reads the topic ID from `partition.metadata`. Returns zero if the file is missing or malformed, for example left
+ * empty by a crash.
+ */
 export async function readTopicId(environment: LogEnvironment, path: string): Promise<Uuid> {
   try {
     return (await readPartitionMetadata(environment.disk, path)) ?? ZERO_UUID
   } catch (error) {
     if (!(error instanceof LogFileFormatError)) throw error
-    environment.logger.log('warn', 'partition.metadata is lost', { error })
+    environment.logger.log('warn', 'ignoring malformed partition.metadata', { error })
     return ZERO_UUID
   }
 }
 
 export interface OpenPartitionLogOptions extends LogDependencies {
-  /** The directory that the partition's own directory is in; it must exist. */
+  /** The parent of the partition directory. It must exist. */
   readonly directory: string
   readonly directoryId?: Uuid
   readonly topic: string
   readonly partition: number
   readonly topicId: Uuid
   readonly config: LogConfig
-  /** Whether it is one that is never compacted, and ends at its first hole; by default it is not. */
+  /** Whether the log is never compacted, so that recovery ends it at its first offset gap. Defaults to false. */
   readonly isContiguous?: boolean
-  /** Whether the last owner closed it; without, all from the recovery point on is checked. */
+  /** Whether the log was closed cleanly. If not, everything from the recovery point on is checked. */
   readonly isCleanStop?: boolean
   readonly recoveryPoint?: Offset
   readonly logStartOffset?: Offset
 }
 
 /**
- * One partition by itself, without a manager: no lock, no checkpoints, no retention. Rejects with
+ * Opens a single partition without a log manager: no lock, no checkpoints and no retention. Rejects with
  * `DiskError`, `LogTopicIdMismatchError` or `LogOldFormatError`.
  */
 export async function openPartitionLog(

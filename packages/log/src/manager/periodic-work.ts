@@ -2,11 +2,11 @@ import type { Timer } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import { LogOfflineError } from '../errors.ts'
 
-/** What the manager does again and again, until `stop`. */
+/** Runs the log manager's periodic tasks until `stop` is called. */
 export class PeriodicWork {
   readonly #environment: LogEnvironment
   #timers: Timer[]
-  /** Under way. */
+  /** Tasks that are currently running. */
   readonly #working: Set<Promise<void>>
   isStopped: boolean
 
@@ -17,7 +17,10 @@ export class PeriodicWork {
     this.isStopped = false
   }
 
-  /** Each time counted from the end of the last; the first one may come sooner. */
+  /**
+   * Runs `work` repeatedly, `intervalMs` after the end of the previous run. The first run starts within
+   * `firstMsMax`.
+   */
   every(intervalMs: number, work: () => Promise<void>, firstMsMax: number = intervalMs): void {
     const { clock, wheel } = this.#environment
     const slot = this.#timers.length
@@ -30,7 +33,7 @@ export class PeriodicWork {
     again(Math.min(intervalMs, firstMsMax))
   }
 
-  /** Returns a function that has `work` run `delayMs` later, once for all calls in between. */
+  /** Returns a function that schedules `work` to run after `delayMs`. Calls within that time share one run. */
   onDemand(delayMs: number, work: () => Promise<void>): () => void {
     const { clock, wheel } = this.#environment
     let isDue = false
@@ -47,9 +50,9 @@ export class PeriodicWork {
   #run(work: () => Promise<void>, done: () => void): void {
     const working = work()
       .catch((error: unknown) => {
-        // The loss of a directory has been logged already.
+        // The log directory's failure has already been logged.
         if (error instanceof LogOfflineError) return
-        this.#environment.logger.log('warn', 'periodic log work failed', { error })
+        this.#environment.logger.log('warn', 'periodic log task failed', { error })
       })
       .then(() => {
         this.#working.delete(working)
@@ -64,7 +67,7 @@ export class PeriodicWork {
     this.#timers = []
   }
 
-  /** Resolves once what was under way has ended. */
+  /** Resolves once the running tasks have ended. */
   async idle(): Promise<void> {
     await Promise.all(this.#working)
   }

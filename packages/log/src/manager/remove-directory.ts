@@ -1,16 +1,16 @@
 import { type Disk, DiskError } from '@samsa/base'
 import { isNotFound } from '../files/atomic-file.ts'
 
-/** Others may still put files into a folder (the indexes that a NAS makes) while it is emptied. */
+/** Other programs, such as a NAS indexer, may add files to a directory while it is being emptied. */
 const ATTEMPTS = 3
 
 /**
- * Removes a partition's directory with all that is in it, whoever put it there; fine when it is gone. A
- * link goes, and what it leads to stays. Rejects with `DiskError`.
+ * Removes a partition directory recursively, including foreign files. Succeeds if it does not exist. Symbolic links
+ * are removed but not followed. Rejects with `DiskError`.
  */
 export async function removeDirectoryTree(disk: Disk, path: string): Promise<void> {
   try {
-    // Of all that has a name only a directory cannot be removed like this.
+    // `unlink` removes anything except a directory.
     await disk.unlink(path)
   } catch (error) {
     if (isNotFound(error)) return

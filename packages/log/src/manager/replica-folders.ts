@@ -27,20 +27,20 @@ export interface ReplicaFoldersOptions {
   readonly logs: PartitionMap
 }
 
-/** The folders of one partition, in all log directories. */
+/** The directories of one partition, across all log directories. */
 interface FoundReplica {
   readonly placed: PlacedPartition
   readonly folders: readonly LoadedFolder[]
-  /** Paths. */
+  /** Paths of the partition's stray directories. */
   readonly strays: readonly string[]
 }
 
 type Offline = Extract<ReplicaDecision<Log>, { outcome: 'rivals' | 'leftover' | 'away' }>
 
-/** Carries out `decideReplica`: at start, and again for an offline replica when the ISR has changed. */
+/** Applies `decideReplica` at startup, and again for an offline replica when the ISR changes. */
 export class ReplicaFolders {
   readonly #options: ReplicaFoldersOptions
-  /** By partition name. Their logs stay open, so that they keep their entries in the checkpoints. */
+  /** Offline replicas by partition name. Their logs stay open so that they keep their checkpoint entries. */
   readonly #withheld: Map<string, FoundReplica & { readonly decision: Offline }>
   #places: PartitionPlaces | undefined
 
@@ -50,7 +50,10 @@ export class ReplicaFolders {
     this.#places = undefined
   }
 
-  /** Decides for every partition of `places`; without `places`, for every partition that has a folder. */
+  /**
+   * Decides which directory is the replica for every assigned partition or, without `assignments`, for every partition
+   * on disk.
+   */
   async settle(
     loaded: readonly LoadedDirectory[],
     places: PartitionPlaces | undefined,
@@ -80,20 +83,21 @@ export class ReplicaFolders {
     const decision = await this.#apply(found)
     if (decision !== undefined) {
       this.#withheld.set(partition, { ...found, decision })
-      // A directory that is away is logged once for all of its partitions.
+      // An unavailable log directory is logged once, not for each of its partitions.
       if (folders.length === 0 && !this.#isSurprise(placed, decision)) return
       logger.log('error', this.#errorOf(found, decision).message, { partition })
     } else if (strays.length > 0 && placed.isOnlyReplica) {
       const message =
-        `${partition} has a stray folder, which is not used: ${strays.join(', ')}. To serve the stray instead, ` +
-        `stop the node, move the folder ${partition} out of the log directories, and rename the stray to ${partition}`
+        `${partition} has a stray directory, which is not used: ${strays.join(', ')}. To serve the stray ` +
+        `instead, stop the node, move the directory ${partition} out of the log directories, and rename ` +
+        `the stray to ${partition}`
       logger.log('warn', message, { partition })
     }
   }
 
   /**
-   * The log of a partition that has none in use, or undefined if an empty one is to be created. Rejects with
-   * `LogOfflineError` or `LogWithheldError`.
+   * Finds the log for a partition that has none in use. Returns undefined if an empty one should be created.
+   * Rejects with `LogOfflineError` or `LogWithheldError`.
    */
   async resolve(
     wanted: Pick<PlacedPartition, 'topic' | 'topicId' | 'partition'>,
@@ -101,7 +105,7 @@ export class ReplicaFolders {
   ): Promise<Log | undefined> {
     const name = nameOf(wanted)
     const foundId = this.#withheld.get(name)?.placed.topicId ?? ZERO_UUID
-    // The topic was recreated, or the replica reassigned away and back, since the start.
+    // Since startup, the topic was recreated, or the replica was reassigned to another broker and back.
     if (isNew || (foundId !== ZERO_UUID && foundId !== wanted.topicId)) {
       for (const log of this.release(name)) await this.#setAside(log)
     }
@@ -114,14 +118,17 @@ export class ReplicaFolders {
     return this.#options.logs.get(wanted.topic, wanted.partition)
   }
 
-  /** Forgets an offline replica, and returns its logs. */
+  /** Stops tracking an offline replica and returns its logs. */
   release(name: string): readonly Log[] {
     const folders = this.#withheld.get(name)?.folders ?? []
     this.#withheld.delete(name)
     return folders.map(({ log }) => log)
   }
 
-  /** True if the partition is offline for folders or directories that may still have all of its records. */
+  /**
+   * Whether the partition is offline but may still have all its records, in a duplicate directory or an unavailable
+   * log directory.
+   */
   mayBeIntact(name: string): boolean {
     const outcome = this.#withheld.get(name)?.decision.outcome
     return outcome === 'rivals' || outcome === 'away'
@@ -141,7 +148,7 @@ export class ReplicaFolders {
     }
   }
 
-  /** False if the replica is offline only because a directory that may be its own is away. */
+  /** Returns false if the replica is offline only because a log directory that it may be assigned to is unavailable. */
   #isSurprise({ directoryId }: PlacedPartition, decision: Offline): boolean {
     if (decision.outcome !== 'away') return true
     return this.#directories().online.includes(directoryId)
@@ -150,7 +157,7 @@ export class ReplicaFolders {
   #directories(placed?: PlacedPartition): ReplicaFacts<Log>['directories'] {
     const { directories } = this.#options
     const places = this.#places
-    // A partition that was assigned after the start was never in a directory that is gone.
+    // A partition assigned after startup cannot have been in a dropped log directory.
     const isOld = placed && places?.byName(placed.topic, placed.partition) !== undefined
     return {
       online: directories.filter(({ isOffline }) => !isOffline).map(({ state }) => state.id),
@@ -160,7 +167,7 @@ export class ReplicaFolders {
     }
   }
 
-  /** Resolves with the decision if the replica stays offline; no folder is changed then. */
+  /** Decides and acts. If the replica stays offline, no directory is changed and the decision is returned. */
   async #apply({ placed, folders, strays }: FoundReplica): Promise<Offline | undefined> {
     const logs = folders.filter(({ isFuture }) => !isFuture).map(({ log }) => log)
     const futures = folders.filter(({ isFuture }) => isFuture).map(({ log }) => log)
@@ -188,7 +195,7 @@ export class ReplicaFolders {
     return undefined
   }
 
-  /** False if something else has the partition's name. */
+  /** Returns false if the partition's name is taken by something else. */
   async #promote(future: Log): Promise<boolean> {
     const { environment, folders } = this.#options
     const { path } = future
@@ -198,7 +205,11 @@ export class ReplicaFolders {
       if (error instanceof LogPlaceTakenError) return false
       throw error
     }
-    environment.logger.log('warn', 'promoted a future log: its source folder is gone', { path })
+    environment.logger.log(
+      'warn',
+      'promoted a future log because its source directory no longer exists',
+      { path },
+    )
     return true
   }
 
@@ -207,7 +218,8 @@ export class ReplicaFolders {
     const { name: partition, path } = log
     await orLose(log.core.identity.directory, async () => {
       const to = await folders.moveAside(log, STRAY_DIRECTORY_SUFFIX)
-      const message = 'a folder that is not the replica was renamed to a stray and is kept'
+      const message =
+        'renamed a partition directory that is not the current replica to a stray; its data is kept'
       environment.logger.log('warn', message, { partition, path, to })
     })
   }
@@ -215,7 +227,7 @@ export class ReplicaFolders {
   async #resumeMove(log: Log, future: Log): Promise<void> {
     const { keeper, moves } = this.#options
     if (moves.has(log.name) || log.directoryId === future.directoryId) return keeper.drop(future)
-    // A power cut may have left holes in what was not synced: that is copied again.
+    // A power failure may have left gaps in the unsynced part, so copy that part again.
     await future.truncateTo(future.recoveryPoint)
     moves.begin(log, future)
   }
@@ -231,7 +243,7 @@ export class ReplicaFolders {
       ({ isOffline, state }) => isOffline && state.id === directoryId,
     )
     if (failed !== undefined) {
-      return new LogOfflineError(name, `it may lie in ${failed.path}, which is lost`)
+      return new LogOfflineError(name, `it may be in the failed log directory ${failed.path}`)
     }
     const { missing, dropped } = this.#places!
     const where = missing.get(directoryId) ?? dropped.get(directoryId)!
@@ -242,7 +254,7 @@ export class ReplicaFolders {
 const nameOf = ({ topic, partition }: Pick<PlacedPartition, 'topic' | 'partition'>): string =>
   partitionName(topic, partition)
 
-/** Without metadata no directory is named and no other broker is known. */
+/** Without metadata, a partition has no assigned log directory and no other known replicas. */
 function unplaced({ topic, topicId, partition }: Log): PlacedPartition {
   const directoryId = ZERO_UUID
   return { topic, topicId, partition, directoryId, isHeldElsewhere: false, isOnlyReplica: true }

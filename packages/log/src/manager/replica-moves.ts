@@ -8,20 +8,20 @@ import { Serial } from '../partition/serial.ts'
 import type { CopyKeeper } from './copy-keeper.ts'
 
 export interface MoveLimits {
-  /** Partitions that are copied side by side. */
+  /** Maximum number of partitions copied concurrently. */
   readonly movesMax: number
-  /** Of all copies together. */
+  /** Limit for all copies combined. */
   copiedBytesPerSecondMax(): number
 }
 
-/** The partitions that are on their way to another log directory, with at most one copy of each. */
+/** Tracks the partitions that are moving to another log directory. Each has at most one future log. */
 export class ReplicaMoves {
   readonly #environment: LogEnvironment
   readonly #keeper: CopyKeeper
   readonly #throttle: ByteThrottle
   readonly #slots: Slots
   readonly #moves: Map<string, ReplicaMove>
-  /** Orders are carried out one after the other: a later one finds what the earlier ones left. */
+  /** Serializes move requests, so that each sees the result of the previous ones. */
   readonly #orders: Serial
 
   constructor(environment: LogEnvironment, keeper: CopyKeeper, limits: MoveLimits) {
@@ -38,14 +38,14 @@ export class ReplicaMoves {
     return this.#moves.has(name)
   }
 
-  /** The copies, as far as they are; one that has taken its partition's place is none any more. */
+  /** The future logs, excluding any that have already replaced their partition's log. */
   *copies(): Generator<Log> {
     for (const { copy } of this.#moves.values()) if (!copy.core.isClosed) yield copy
   }
 
   /**
-   * The log is to lie in `directory`: it is copied there in the background, and an earlier order for
-   * another directory ends. Resolves once there is a place for the copy. Rejects with `DiskError`.
+   * Starts moving the log to `directory` in the background, and cancels any move to another directory. Resolves
+   * once the future log exists. Rejects with `DiskError`.
    */
   order(log: Log, directory: DirectoryState): Promise<void> {
     return this.#orders.run(async () => {
@@ -56,7 +56,7 @@ export class ReplicaMoves {
     })
   }
 
-  /** Copies on from where the copy ends. The log is not cleaned until it has moved. */
+  /** Starts copying from the end of the future log. The source log is not cleaned until the move is done. */
   begin(log: Log, copy: Log): void {
     const move = new ReplicaMove(this.#environment, log, copy, this.#throttle, this.#keeper)
     this.#moves.set(log.name, move)
@@ -64,18 +64,23 @@ export class ReplicaMoves {
     void move.ended.then((end) => this.#ended(move, end))
   }
 
-  /** What lies on a disk that was not lost is gone on with at the next start. */
+  /**
+   * Handles the end of a move. If a directory failed, a future log on a healthy disk is kept and resumed at the
+   * next start.
+   */
   async #ended(move: ReplicaMove, end: MoveEnd): Promise<void> {
     if (end === 'stopped') return
     this.#forget(move)
     if (end === 'swapped') return
     const { name } = move.log
     const { logger } = this.#environment
-    logger.log('error', 'a partition is not moved: a log directory is lost', { partition: name })
+    logger.log('error', 'failed to move a partition: a log directory is offline', {
+      partition: name,
+    })
     await move.copy.abandon().catch(() => undefined)
   }
 
-  /** The partition goes, or stays where it is. */
+  /** Cancels the move of a partition that is being deleted or should stay where it is. */
   cancel(name: string): Promise<void> {
     return this.#orders.run(() => this.#end(name))
   }
@@ -88,7 +93,7 @@ export class ReplicaMoves {
       await this.#keeper.drop(move.copy)
     } catch (error) {
       const { path } = move.copy
-      this.#environment.logger.log('warn', 'a copy cannot be removed', { path, error })
+      this.#environment.logger.log('warn', 'failed to remove a future log', { path, error })
     }
   }
 
@@ -99,7 +104,7 @@ export class ReplicaMoves {
     this.#keeper.onMoveEnded(move.log)
   }
 
-  /** Copies stay as they are, for the next start to go on with. */
+  /** Stops all moves. The future logs are kept, so that the next start can resume them. */
   async stop(): Promise<void> {
     await Promise.all([...this.#moves.values()].map((move) => move.stop()))
   }

@@ -8,27 +8,27 @@ type Candidate = Pick<
   'directoryId' | 'isOffline' | 'latestLeaderEpoch' | 'logEndOffset' | 'endOffsetForEpoch'
 >
 
-/** What the disks and the metadata say about one partition that is assigned to this broker. */
+/** What the disks and the metadata contain for one partition that is assigned to this broker. */
 export interface ReplicaFacts<Log> {
-  /** Folders with the partition's name and topic id. */
+  /** Directories with the partition's name and topic ID. */
   readonly logs: readonly Log[]
-  /** Those of `logs` that an administrator put into their log directory while the node was stopped. */
+  /** The entries of `logs` that an administrator put into their log directory while the node was stopped. */
   readonly imported: readonly Log[]
-  /** `-future` folders of a move between log directories. */
+  /** `-future` directories from a move between log directories. */
   readonly futures: readonly Log[]
-  /** A folder under any other name has the partition's topic id. */
+  /** Whether a directory with any other name has the partition's topic ID. */
   readonly hasStray: boolean
-  /** The log directory that the metadata names; a reserved id if it names none. */
+  /** The log directory that the metadata assigns the replica to; a reserved ID if it assigns none. */
   readonly directoryId: Uuid
-  /** Other brokers are in the ISR, and this one is in neither ISR nor ELR. */
+  /** Whether other brokers are in the ISR while this one is in neither the ISR nor the ELR. */
   readonly isHeldElsewhere: boolean
   readonly isOnlyReplica: boolean
-  /** The node's log directories. One that is in none of these was given up. */
+  /** The node's log directories. A directory in none of these lists was declared permanently lost. */
   readonly directories: {
     readonly online: readonly Uuid[]
-    /** In `log.dirs`, but offline. The id is zero if it could not be read. */
+    /** In `log.dirs`, but offline. The ID is zero if it could not be read. */
     readonly failed: readonly Uuid[]
-    /** Named by the metadata for some partition, but not in `log.dirs`. */
+    /** Assigned to some partition in the metadata, but not in `log.dirs`. */
     readonly missing: readonly Uuid[]
     /** In the broker's last registration, but not in `log.dirs`. */
     readonly dropped: readonly Uuid[]
@@ -38,31 +38,32 @@ export interface ReplicaFacts<Log> {
 export type ReplicaDecision<Log> =
   | { readonly outcome: 'use' | 'promote'; readonly log: Log }
   | { readonly outcome: 'create' }
-  /** Offline: several folders have the partition's name. */
+  /** Offline: several directories have the partition's name. */
   | { readonly outcome: 'rivals' }
   /** Offline: the partition has only a stray or a future log. */
   | { readonly outcome: 'leftover' }
-  /** Offline: the records may be in a log directory that is away. */
+  /** Offline: the records may be in an unavailable log directory. */
   | { readonly outcome: 'away'; readonly directoryId: Uuid }
 
 /**
- * The one rule for which folder is a partition's replica. The first row that matches applies.
- * docs/log-directories.md has the same table.
+ * Decides which directory is a partition's replica. The first matching row applies. "Assigned" is the log directory
+ * that the metadata names. docs/log-directories.md has the same table.
  *
- * | folders with the partition's name | condition | outcome |
+ * | directories with the partition's name | condition | outcome |
  * | --- | --- | --- |
- * | one is in the named directory | it is the only replica, and another folder has records that it lacks | rivals |
+ * | one is in the assigned log directory | it is the only replica, and another directory has records that it lacks
+ * | rivals |
  * | | otherwise | use it |
- * | one, in another directory | the named directory is away; not imported, not held elsewhere | away |
+ * | one, in another log directory | the assigned one is unavailable; not imported, not held elsewhere | away |
  * | | otherwise | use it |
- * | several, in other directories | held elsewhere | create |
+ * | several, in other log directories | held elsewhere | create |
  * | | otherwise | rivals |
  * | none | a log directory has failed | away |
  * | | held elsewhere | create |
- * | | it may be in a directory that is missing or was dropped | away |
- * | | the named directory has a future log | promote it |
+ * | | it may be in a log directory that is missing or was dropped | away |
+ * | | the assigned log directory has a future log | promote it |
  * | | it is the only replica, and there is a future log | leftover |
- * | | there is a stray or a future log, and the named directory was not given up | leftover |
+ * | | there is a stray or a future log, and the assigned log directory was not declared lost | leftover |
  * | | otherwise | create |
  */
 export function decideReplica<Log extends Candidate>(
@@ -96,7 +97,8 @@ function decideWithoutFolder<Log extends Candidate>(
     failed.find((id) => id === directoryId) ??
     failed[0] ??
     missing.find((id) => isUnnamed || id === directoryId) ??
-    // A move that did not end, or whose end the controller never learned of.
+    // The partition may be in a dropped directory after a move that did not finish, or that the controller never
+    // learned of.
     (isOnline ? dropped[0] : undefined)
   if (away !== undefined) return { outcome: 'away', directoryId: away }
   const future = futures.find((log) => log.directoryId === directoryId)

@@ -2,16 +2,19 @@ import { offset, type Offset } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 import type { Log } from '../partition/log.ts'
 
-/** Other work is let in after so many logs. */
+/** Yield to the event loop after this many logs. */
 const LOGS_PER_TURN = 64
 
 export interface RetentionHost {
   isStopped(): boolean
-  /** Undefined: not known yet, and the log is left alone. */
+  /** Returns undefined while the high watermark is unknown. Retention skips the log then. */
   highWatermark(log: Log): Offset | undefined
 }
 
-/** Retention of all logs, in rounds of one step each: a log with much to delete keeps no other waiting. */
+/**
+ * Applies retention to all logs round-robin, one step at a time, so that a log with much to delete does not delay
+ * the others.
+ */
 export async function runRetentionRounds(
   environment: LogEnvironment,
   logs: Iterable<Log>,
@@ -19,7 +22,7 @@ export async function runRetentionRounds(
 ): Promise<void> {
   const due = [...logs].map((log) => ({ log, upTo: Infinity }))
   let count = 0
-  // A log with more to delete goes to the back of `due`, and the loop comes to it again.
+  // A log with more to delete is appended to `due`, so the loop reaches it again.
   for (const { log, upTo } of due) {
     if (host.isStopped()) return
     if (log.isOffline || (log.sizeBytes === 0 && log.segmentCount === 1)) continue
@@ -27,11 +30,12 @@ export async function runRetentionRounds(
     if (highWatermark === undefined) continue
     const { clock, logger } = environment
     try {
-      // Not beyond the first step's: producers would keep a log that retains nothing rolling for ever.
+      // Stay within the first step's high watermark. Otherwise producers could keep a log with zero retention
+      // rolling forever.
       const end = offset(Math.min(upTo, highWatermark))
       if (await log.retentionStep(end, clock.wallMs())) due.push({ log, upTo: end })
     } catch (error) {
-      // The others' turn comes all the same.
+      // Continue with the other logs.
       logger.log('warn', 'retention failed', { partition: log.name, error })
     }
     count += 1

@@ -1,6 +1,6 @@
 /**
- * Runs `work` for every item, at most `concurrencyMax` at a time. The first failure stops the others
- * from beginning; rejects with it once all that were under way have ended.
+ * Runs `work` for every item, at most `concurrencyMax` at a time. After the first failure no more items start, and
+ * the promise rejects with that failure once the running ones have ended.
  */
 export async function sideBySide<Item>(
   items: readonly Item[],

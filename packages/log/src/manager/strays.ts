@@ -7,22 +7,22 @@ import { readTopicId } from './open-partition-log.ts'
 
 const NAMES_LOGGED_MAX = 20
 
-/** A folder with a partition's files that is not a replica. It is never opened or removed. */
+/** A directory that has a partition's files but is not a replica. It is never opened or removed. */
 export interface Stray {
   readonly path: string
   readonly partition: number
   readonly topicId: Uuid
 }
 
-/** A folder whose name or topic id the metadata does not assign to this broker. */
+/** A partition directory whose name or topic ID the metadata does not assign to this broker. */
 export interface UnassignedFolder extends Omit<Stray, 'path'> {
   readonly name: string
   readonly topic: string
 }
 
 /**
- * Renames the unassigned folders of a log directory to `…-stray`, and returns them with the strays among `names`.
- * They are kept because the metadata may be what is wrong. Rejects with `DiskError`.
+ * Renames a log directory's unassigned partitions to `…-stray`, and returns them along with the existing strays
+ * among `names`. Strays are kept because the metadata may be wrong. Rejects with `DiskError`.
  */
 export async function collectStrays(
   environment: LogEnvironment,
@@ -40,7 +40,7 @@ export async function collectStrays(
     strays.push({ path: `${path}/${name}`, partition, topicId })
   }
   if (earlier.length > 0) {
-    const message = 'stray folders are kept and not used'
+    const message = 'found stray partition directories; they are kept but not used'
     logger.log('info', message, { path, count: earlier.length, folders: listed(earlier) })
   }
   if (unassigned.length === 0) return strays
@@ -52,8 +52,8 @@ export async function collectStrays(
   }
   if (isKnown) await disk.syncDirectory(path)
   const message = isKnown
-    ? 'partitions that the metadata does not know were moved aside as strays'
-    : 'these partitions are left as they are: the metadata knows neither them nor their log directory'
+    ? 'renamed partitions that are not in the metadata to stray directories'
+    : 'leaving partitions untouched: neither they nor their log directory are in the metadata'
   logger.log('warn', message, { path, partitions: listed(unassigned.map(({ name }) => name)) })
   return strays
 }

@@ -5,17 +5,17 @@ import type { Log } from '../partition/log.ts'
 import { failDirectory } from './fail-directory.ts'
 import type { LogFolders } from './log-folders.ts'
 
-/** What became of the directory that a partition has left. */
+/** The state of a partition's old directory after a move. */
 export interface LeftDirectory {
   readonly path: string
-  /** Why it still has the partition's name; undefined where it has given it up. */
+  /** The error that prevented renaming it; undefined if it was renamed. */
   readonly failure: unknown
 }
 
 /**
- * Gives a complete copy the name of its partition, then takes the name from the log. A crash in between leaves
- * two whole folders, of which the metadata names the new one. Rejects with `LogPostponedError` or the failure that
- * took the copy's directory offline; the log is untouched then.
+ * Renames a complete future log to its partition's name, then renames the old log for deletion. A crash in between
+ * leaves two complete directories, and the metadata points to the new one. Rejects with `LogPostponedError` or with
+ * the failure that took the future log's directory offline; the old log is untouched in that case.
  */
 export async function swapNames(
   { disk, random }: LogEnvironment,
@@ -28,7 +28,7 @@ export async function swapNames(
   } catch (error) {
     if (error instanceof LogPostponedError) throw error
     const { directory } = copy.core.identity
-    throw failDirectory(directory, `${log.name} cannot be put in its place`, error)
+    throw failDirectory(directory, `failed to promote the future log of ${log.name}`, error)
   }
   const left = log.core.identity
   const name = folderNameAside(log.topic, log.partition, random.uuid(), DELETE_DIRECTORY_SUFFIX)

@@ -1,12 +1,12 @@
 import { type Clock, type Disk, DiskError, type VolumeStatus, type Wheel } from '@samsa/base'
 import type { LogEnvironment } from '../environment.ts'
 
-/** Whoever asks is told by then, whatever the volume does. */
+/** Timeout for a volume status query. */
 const ANSWER_MS_MAX = 5000
 
 /**
- * The room on volumes. One that does not answer (a network's, a dying disk's) is asked once at a time:
- * each question holds a thread of the pool that all files share.
+ * Queries the free space of volumes, with at most one query in flight per path. A query to an unresponsive volume
+ * (a network mount or a failing disk) blocks a thread of the pool that all file I/O shares.
  */
 export class Volumes {
   readonly #clock: Clock
@@ -26,13 +26,13 @@ export class Volumes {
     this.#asked = new Map()
   }
 
-  /** Of the volume that `path` lies on. Rejects with `DiskError`, also when no answer comes in time. */
+  /** Returns the status of the volume that contains `path`. Rejects with `DiskError`, including on a timeout. */
   of(path: string): Promise<VolumeStatus> {
     const asked = this.#asked.get(path) ?? this.#ask(path)
     return new Promise((resolve, reject) => {
       const deadlineMs = this.#clock.monotonicMs() + this.#answerMsMax
       const timer = this.#wheel.schedule(deadlineMs, () => {
-        const why = `no answer in ${this.#answerMsMax} ms`
+        const why = `timed out after ${this.#answerMsMax} ms`
         reject(new DiskError('DISK_IO', 'look up volume of', path, why))
       })
       asked.then(resolve, reject).finally(() => timer.cancel())

@@ -3,16 +3,22 @@ import type { BatchView } from '@samsa/protocol'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import { endTransactionMarkerOf } from '../producer/control-marker.ts'
 
-/** Finds the aborted transactions of a log that is shown from its beginning, by its batches alone. */
+/**
+ * Derives the aborted transactions of a log from its batches alone, which must be supplied in order from the log
+ * start.
+ */
 export class AbortsSeen {
-  /** Their first offsets, oldest first. */
+  /** First offsets of the open transactions, oldest first. */
   readonly #open: Map<ProducerId, Offset>
 
   constructor() {
     this.#open = new Map()
   }
 
-  /** The transaction that `batch` aborts, if any of its batches are left. Throws `InvalidRecordError`. */
+  /**
+   * Returns the transaction that `batch` aborts, if any of its batches remain in the log. Throws
+   * `InvalidRecordError`.
+   */
   see(batch: BatchView): AbortedTransaction | undefined {
     if (!batch.isTransactional) return undefined
     const { baseOffset, producerId } = batch

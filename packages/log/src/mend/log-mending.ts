@@ -8,13 +8,13 @@ import type { Segment } from '../segment/segment.ts'
 import type { SoundCopy } from '../types.ts'
 import { AbortsSeen } from './aborts-seen.ts'
 
-/** An index holds positions in 31 bits. */
+/** An index stores positions in 31 bits. */
 const SEGMENT_BYTES_MAX = 0x7fffffff
 
-/** A delete horizon counts from the start of a cleaning, which may have been running for this long. */
+/** A delete horizon is computed from the start of a cleaning, which may have been running for this long. */
 const CLEANING_MS_MAX = 3_600_000
 
-/** What a mending asks of its log. */
+/** What a repair needs from the log. */
 export interface MendedLog {
   readonly core: LogCore
   replaceSegments(cleaned: readonly Segment[], replaced: readonly Segment[]): Promise<boolean>
@@ -22,23 +22,24 @@ export interface MendedLog {
 }
 
 /**
- * Replaces all closed segments of a compacted log with the batches of another replica. The corrupt batch alone
- * would not do, as replicas compact at their own pace: the other's may hold a value whose tombstone is gone
- * here, or have lost a tombstone whose value is still here. So all segments change at once, or none.
+ * Repairs a compacted log by replacing all its closed segments with the batches of another replica. Replacing only
+ * the corrupt batch would be unsafe, because replicas compact independently: the other replica may still have a
+ * value whose tombstone is gone here, or may have dropped a tombstone whose value is still here. All segments are
+ * therefore replaced at once, or none.
  *
- * The other replica goes on compacting. If the copy takes longer than `delete.retention.ms`, it may get a value
- * and miss the tombstone that follows. A copy that slow is used only if a second read finds nothing removed.
+ * The other replica keeps compacting meanwhile. A copy that takes longer than `delete.retention.ms` may get a value
+ * and miss its later tombstone, so it is used only if a second read finds that nothing was removed.
  */
 export class LogMending {
   readonly #log: MendedLog
   readonly #signal: StopSignal
   readonly #old: readonly Segment[]
   readonly #endOffset: Offset
-  /** One for each of `#old`, as far as the copy has come. */
+  /** The replacement for each segment in `#old` that the copy has reached. */
   readonly #new: CleanedSegment[]
   readonly #aborts: AbortsSeen
   #recordCount: number
-  /** The lowest `delete.retention.ms` since the copy began. */
+  /** The lowest `delete.retention.ms` since the copy started. */
   #deleteRetentionMs: number
 
   constructor(log: MendedLog, signal: StopSignal) {
@@ -53,7 +54,7 @@ export class LogMending {
     this.#deleteRetentionMs = log.core.config.deleteRetentionMs
   }
 
-  /** Rejects as `copy` does, with `LogMendError`, `CleaningStopped` or `DiskError`. */
+  /** Rejects with the errors of `copy`, or with `LogRepairError`, `CleaningStopped` or `DiskError`. */
   async run(copy: SoundCopy): Promise<void> {
     try {
       const { clock } = this.#log.core.environment
@@ -64,12 +65,12 @@ export class LogMending {
       await this.#segmentOf(this.#old.length - 1)
       await this.#new.at(-1)!.finish()
       this.#signal.check()
-      // The other replica may have compacted less.
+      // The other replica may be less compacted, so mark the whole log as dirty.
       this.#log.core.cleanedAroundTo = NO_OFFSET
       await this.#log.setFirstDirtyOffset(this.#log.core.logStartOffset)
       const segments = this.#new.map(({ segment }) => segment)
       if (!(await this.#log.replaceSegments(segments, this.#old))) {
-        throw new CleaningStopped('retention has taken some of the segments')
+        throw new CleaningStopped('retention deleted some of the segments being repaired')
       }
     } catch (error) {
       for (const segment of this.#new) await segment.discard()
@@ -77,7 +78,7 @@ export class LogMending {
     }
   }
 
-  /** `take` returns the offset after the batches that it was given. */
+  /** Reads the whole range from the other replica. `take` returns the offset after the batches passed to it. */
   async #readAll(
     copy: SoundCopy,
     take: (bytes: Uint8Array) => Promise<Offset> | Offset,
@@ -90,12 +91,16 @@ export class LogMending {
       this.#deleteRetentionMs = Math.min(this.#deleteRetentionMs, core.config.deleteRetentionMs)
       if (bytes === undefined) continue
       const reached = await take(bytes)
-      if (reached <= next) throw this.#failed(`the other replica gives nothing at offset ${next}`)
+      if (reached <= next)
+        throw this.#failed(`the other replica returned no records at offset ${next}`)
       next = offset(Math.max(reached, core.logStartOffset))
     }
   }
 
-  /** Compaction only removes records: with the same count, the copy is the other log at one moment. */
+  /**
+   * Rereads the other replica and compares record counts. Compaction only removes records, so an equal count means
+   * that the copy is a consistent snapshot.
+   */
   async #verify(copy: SoundCopy): Promise<void> {
     let recordCount = 0
     await this.#readAll(copy, (bytes) => {
@@ -109,11 +114,11 @@ export class LogMending {
     })
     if (recordCount === this.#recordCount) return
     throw this.#failed(
-      'the other replica was compacted during the copy, which may lack a tombstone',
+      'the other replica was compacted during the copy, so the copy may lack a tombstone',
     )
   }
 
-  /** Answers the offset behind the batches; −1 where there are none. */
+  /** Appends the batches to the new segments. Returns the offset after them, or −1 if there are none. */
   async #take(bytes: Uint8Array): Promise<Offset> {
     const { segments } = this.#log.core
     const walker = new BatchWalker(bytes)
@@ -140,12 +145,15 @@ export class LogMending {
     return reached
   }
 
-  /** Replicas have the same batches, so each lies within one segment. */
+  /**
+   * Checks that a batch fits within one existing segment, as it must because replicas have the same batch
+   * boundaries.
+   */
   #placeOf({ baseOffset, nextOffset }: BatchView, index: number): number {
     const { segments } = this.#log.core
     const isFitting = index >= 0 && nextOffset <= segments.at(index + 1)!.baseOffset
     if (isFitting && segments.at(index) === this.#old[index]) return index
-    throw this.#failed(`the batch at offset ${baseOffset} belongs in no segment`)
+    throw this.#failed(`the batch at offset ${baseOffset} does not fit in any segment`)
   }
 
   async #append(bytes: Uint8Array): Promise<void> {
@@ -153,12 +161,12 @@ export class LogMending {
     const last = this.#new.at(-1)!
     await last.written()
     if (last.segment.sizeBytes + bytes.length > SEGMENT_BYTES_MAX) {
-      throw this.#failed('the other replica has to compact its log first')
+      throw this.#failed('the other replica must compact its log first')
     }
     await last.append(bytes)
   }
 
-  /** Those before it are complete then. */
+  /** Returns the new segment at `index`, after creating and finishing all earlier ones. */
   async #segmentOf(index: number): Promise<CleanedSegment> {
     while (this.#new.length <= index) {
       await this.#new.at(-1)?.finish()

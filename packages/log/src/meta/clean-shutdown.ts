@@ -4,7 +4,7 @@ import { CLEAN_SHUTDOWN_FILE } from '../files/names.ts'
 import type { CleanShutdownMarker } from '../types.ts'
 
 const MARKER_BYTES_MAX = 4096
-/** There while a broker uses the directory, so that a copy of a running broker's directory has it too. */
+/** This file exists while a broker uses the log directory, so a copy taken from a running broker also contains it. */
 export const RUNNING_FILE = '.samsa_running'
 
 export function formatCleanShutdown(marker: CleanShutdownMarker): string {
@@ -12,8 +12,8 @@ export function formatCleanShutdown(marker: CleanShutdownMarker): string {
 }
 
 /**
- * The marker's presence alone says "clean"; a content that cannot be read (older releases wrote an
- * empty file) has no broker epoch.
+ * Parses the clean shutdown marker. Its presence alone means a clean shutdown; unreadable content (older releases
+ * wrote an empty file) just has no broker epoch.
  */
 export function parseCleanShutdown(text: string): CleanShutdownMarker {
   try {
@@ -23,15 +23,15 @@ export function parseCleanShutdown(text: string): CleanShutdownMarker {
       return { brokerEpoch: brokerEpoch as number }
     }
   } catch {
-    // Not JSON: the same as no epoch.
+    // Invalid JSON is treated as having no broker epoch.
   }
   return { brokerEpoch: -1 }
 }
 
 /**
- * Reads and removes the marker, in this order and before anything is loaded: a crash while loading
- * then counts as unclean. Null after an unclean stop, and if a copy of a running broker's directory was
- * restored over this one, which leaves the marker beside older logs.
+ * Reads and then removes the clean shutdown marker. This happens before any log is loaded, so that a crash during
+ * loading counts as unclean. Returns null after an unclean shutdown, and also if a copy of a running broker's
+ * directory was restored over this one, which leaves the marker next to older logs.
  */
 export async function takeCleanShutdown(
   disk: Disk,
@@ -46,7 +46,10 @@ export async function takeCleanShutdown(
   return isOverwritten ? null : parseCleanShutdown(text)
 }
 
-/** Before the broker writes to its logs. A disk that refuses this shows its fault on the next write. */
+/**
+ * Creates the running marker before the broker writes to its logs. A disk error is ignored, because the next write
+ * will hit it too.
+ */
 export async function markRunning(disk: Disk, directory: string): Promise<void> {
   try {
     await disk.close(await disk.open(`${directory}/${RUNNING_FILE}`, 'create'))
@@ -55,7 +58,7 @@ export async function markRunning(disk: Disk, directory: string): Promise<void> 
   }
 }
 
-/** Last act of a clean stop; on the platter when it resolves. */
+/** Writes the clean shutdown marker, as the last step of a shutdown. It is durable when this resolves. */
 export async function writeCleanShutdown(
   disk: Disk,
   directory: string,

@@ -12,10 +12,13 @@ import { readTextFile, replaceFile } from '../files/atomic-file.ts'
 import { META_PROPERTIES_FILE } from '../files/names.ts'
 import type { MetaProperties } from '../types.ts'
 
-/** Says who a log directory belongs to: version 1 of the file. `docs/formats/meta-properties.md`. */
+/**
+ * Size limit for `meta.properties`, which identifies the cluster and node of a log directory. See
+ * `docs/formats/meta-properties.md`.
+ */
 const META_PROPERTIES_BYTES_MAX = 65_536
 
-/** Kafka's reserved ids, which no directory may have: no id, metadata topic, lost, unassigned, migrating. */
+/** Kafka reserves the lowest 100 directory IDs for special values such as unassigned, lost and migrating. */
 const RESERVED_DIRECTORY_IDS = 100
 
 export function formatMetaProperties(meta: MetaProperties): string {
@@ -30,26 +33,26 @@ export function formatMetaProperties(meta: MetaProperties): string {
 }
 
 /**
- * Throws `MetaPropertiesError`. Version 0 (`broker.id`) is read as well. The directory id is zero where it was
- * formatted before there were any (Kafka 3.7).
+ * Parses `meta.properties`, version 1 or version 0 (`broker.id`). The directory ID is zero if the directory was
+ * formatted before Kafka 3.7 introduced IDs. Throws `MetaPropertiesError`.
  */
 export function parseMetaProperties(text: string, path: string): MetaProperties {
   const parsed = parseProperties(text)
   if (!parsed.ok) throw new MetaPropertiesError(path, parsed.failure)
-  // Editors leave blanks behind a value.
+  // Editors may leave trailing whitespace after a value.
   const values = new Map([...parsed.value].map(([key, value]) => [key, value.trimEnd()]))
   const version = values.get('version') ?? '0'
   if (version !== '0' && version !== '1') {
-    throw new MetaPropertiesError(path, `version ${version} is unknown`)
+    throw new MetaPropertiesError(path, `unsupported version ${version}`)
   }
   if (version === '0' && !values.has('directory.id')) {
     const why =
-      'a broker of a ZooKeeper cluster has written it, which Kafka 3.9 can migrate to KRaft'
+      'it was written by a ZooKeeper-mode broker; Kafka 3.9 can migrate that cluster to KRaft'
     throw new MetaPropertiesError(path, why)
   }
   const nodeId = values.get(version === '1' ? 'node.id' : 'broker.id') ?? ''
   if (!/^\d{1,10}$/.test(nodeId) || Number(nodeId) > 0x7fffffff) {
-    throw new MetaPropertiesError(path, `node.id is ${JSON.stringify(nodeId)}`)
+    throw new MetaPropertiesError(path, `invalid node.id ${JSON.stringify(nodeId)}`)
   }
   const clusterId = values.get('cluster.id')
   if (clusterId === undefined || clusterId === '') {
@@ -63,18 +66,18 @@ function directoryIdOf(values: ReadonlyMap<string, string>, path: string): Uuid 
   if (text === undefined) return ZERO_UUID
   const id = parseUuid(text)
   if (id === null || isReservedDirectory(id)) {
-    throw new MetaPropertiesError(path, `directory.id is ${JSON.stringify(text)}`)
+    throw new MetaPropertiesError(path, `invalid directory.id ${JSON.stringify(text)}`)
   }
   return id
 }
 
-/** Kafka's ids that stand for no directory in particular. */
+/** Whether `id` is one of Kafka's reserved directory IDs, which do not refer to a real directory. */
 export function isReservedDirectory(id: Uuid): boolean {
   const bytes = Buffer.from(id, 'base64url')
   return bytes.subarray(0, 15).every((byte) => byte === 0) && bytes[15]! < RESERVED_DIRECTORY_IDS
 }
 
-/** Undefined when the directory was never formatted. Throws `MetaPropertiesError`, `DiskError`. */
+/** Returns undefined if the directory was never formatted. Throws `MetaPropertiesError` or `DiskError`. */
 export async function readMetaProperties(
   disk: Disk,
   directory: string,
@@ -84,7 +87,7 @@ export async function readMetaProperties(
   return text === undefined ? undefined : parseMetaProperties(text, path)
 }
 
-/** Formats the directory; on the platter when it resolves. */
+/** Formats the directory by writing `meta.properties`. The file is durable when this resolves. */
 export function writeMetaProperties(
   disk: Disk,
   directory: string,
@@ -93,7 +96,7 @@ export function writeMetaProperties(
   return replaceFile(disk, directory, META_PROPERTIES_FILE, Buffer.from(formatMetaProperties(meta)))
 }
 
-/** A fresh `directory.id`, none of the reserved ones. */
+/** Returns a random `directory.id` that is not reserved. */
 export function newDirectoryId(random: Random): Uuid {
   for (;;) {
     const id = random.uuid()

@@ -4,7 +4,10 @@ import { LogFileFormatError } from '../errors.ts'
 import { readTextFile, renameOver } from '../files/atomic-file.ts'
 import { PARTITION_METADATA_FILE } from '../files/names.ts'
 
-/** `partition.metadata`: the topic id of a partition's directory. No newline at its end, as Kafka. */
+/**
+ * Size limit for `partition.metadata`, which holds a partition directory's topic ID. As in Kafka, it has no
+ * trailing newline.
+ */
 const PARTITION_METADATA_BYTES_MAX = 4096
 
 export function formatPartitionMetadata(topicId: Uuid): string {
@@ -14,16 +17,17 @@ export function formatPartitionMetadata(topicId: Uuid): string {
 /** Throws `LogFileFormatError`. */
 export function parsePartitionMetadata(text: string, path: string): Uuid {
   const match = /^version: (\d+)\r?\ntopic_id: (\S+)\s*$/.exec(text)
-  if (match === null) throw new LogFileFormatError(path, 'it is not version and topic_id')
-  if (match[1] !== '0') throw new LogFileFormatError(path, `version ${match[1]} is unknown`)
+  if (match === null)
+    throw new LogFileFormatError(path, 'expected a version line and a topic_id line')
+  if (match[1] !== '0') throw new LogFileFormatError(path, `unsupported version ${match[1]}`)
   const id = parseUuid(match[2]!)
   if (id === null || id === ZERO_UUID) {
-    throw new LogFileFormatError(path, `topic_id is ${JSON.stringify(match[2])}`)
+    throw new LogFileFormatError(path, `invalid topic_id ${JSON.stringify(match[2])}`)
   }
   return id
 }
 
-/** Undefined when the file does not exist. */
+/** Returns undefined if the file does not exist. */
 export async function readPartitionMetadata(
   disk: Disk,
   directory: string,
@@ -34,8 +38,8 @@ export async function readPartitionMetadata(
 }
 
 /**
- * Written and synced under a temporary name, then renamed. The name is the caller's to sync: a
- * directory that lost the file in a crash is given its id again by who asks for the partition.
+ * Writes and syncs the file under a temporary name, then renames it. The caller must sync the directory. If a crash
+ * loses the file, it is written again when the partition is next requested.
  */
 export async function writePartitionMetadata(
   disk: Disk,

@@ -4,9 +4,9 @@ import type { PartitionLog } from '../types.ts'
 type Epochs = Pick<PartitionLog, 'latestLeaderEpoch' | 'logEndOffset' | 'endOffsetForEpoch'>
 
 /**
- * Up to where two replicas have the same batches (KIP-101): batches of one epoch were written by one
- * leader, so the replicas agree up to the end of the last epoch that both know, in the shorter of them.
- * −1 where one of them knows no epoch.
+ * Returns the offset up to which two logs have the same batches (KIP-101). All batches of an epoch come from one
+ * leader, so the logs agree up to the end of their last common epoch in the shorter log. Returns −1 if they have no
+ * common epoch.
  */
 export function commonEnd(one: Epochs, other: Epochs): Offset {
   let epoch = Math.min(one.latestLeaderEpoch, other.latestLeaderEpoch)

@@ -6,19 +6,19 @@ import type { Log } from '../partition/log.ts'
 import type { AppendOutcome, LogRead } from '../types.ts'
 import { commonEnd } from './common-end.ts'
 
-/** Read at once; written in pieces that a small segment holds too. */
+/** Bytes per read. They are appended in smaller pieces, which also fit in a small segment. */
 const READ_BYTES_MAX = 1_048_576
 const PIECE_BYTES_MAX = 65_536
-/** From the end of one batch to that of the next: more does not fit the offsets of a segment. */
+/** Maximum offset distance between the ends of consecutive batches. A segment cannot span more. */
 const DISTANCE_MAX = 0x7fffffff
 
-/** Brings one log's batches into another, from where that one ends, byte for byte. */
+/** Copies one log's batches to the end of another, byte for byte. */
 export class LogCopier {
   readonly #source: Log
   readonly #copy: Log
-  /** Of the log, when it was last compared with the copy. */
+  /** The source's truncation count when it was last compared with the copy. */
   #truncations: number
-  /** The log end offset up to which the copy has all there is. */
+  /** The source's log end offset when the copy had last caught up. */
   #completeEnd: number
 
   constructor(source: Log, copy: Log) {
@@ -28,15 +28,15 @@ export class LogCopier {
     this.#completeEnd = -1
   }
 
-  /** Whether there is no batch that the copy does not have. */
+  /** Whether the copy has every batch of the source. */
   get isComplete(): boolean {
     const { core, logEndOffset } = this.#source
     return this.#completeEnd === logEndOffset && this.#truncations === core.truncations
   }
 
   /**
-   * Copies the next piece; its bytes. Rejects with `LogCopyError`, `LogOfflineError` or `DiskError`; what
-   * was copied until then is sound.
+   * Copies the next piece and returns its size. Rejects with `LogCopyError`, `LogOfflineError` or `DiskError`; the
+   * data copied so far stays valid.
    */
   async step(): Promise<number> {
     const source = this.#source
@@ -45,10 +45,10 @@ export class LogCopier {
     const { logEndOffset } = source
     const read = await this.#read()
     try {
-      // The log was cut meanwhile: what it has there now may not continue the copy.
+      // The source was truncated during the read, so these batches may not continue the copy.
       if (source.core.truncations !== this.#truncations) return 0
       if (read.errorCode !== ErrorCode.NONE)
-        throw this.#failed(`a read gave error ${read.errorCode}`)
+        throw this.#failed(`reading failed with error code ${read.errorCode}`)
       await this.#append(read.pieces)
     } finally {
       read.release()
@@ -59,14 +59,20 @@ export class LogCopier {
     return read.sizeBytes
   }
 
-  /** Compaction may have taken the last batches: then the copy ends before the log does. */
+  /**
+   * Whether all later source segments are empty. If compaction removed the last batches, a complete copy ends
+   * before the source does.
+   */
   get #isBehindAll(): boolean {
     const { segments } = this.#source.core
     const later = segments.all.slice(segments.floorIndex(this.#copy.logEndOffset) + 1)
     return later.every(({ sizeBytes }) => sizeBytes === 0)
   }
 
-  /** Whether the next step needs no look-up, which would wait for work that is waiting for it. */
+  /**
+   * Whether the next step can run without an index lookup. During the swap, a lookup would deadlock with the work
+   * that is waiting for this step.
+   */
   get canGoOn(): boolean {
     const { core, logEndOffset } = this.#source
     const from = this.#copy.logEndOffset
@@ -75,7 +81,7 @@ export class LogCopier {
     return hint !== undefined && hint.segment.log.descriptor !== CLOSED
   }
 
-  /** The start offset moves with every deletion of records. */
+  /** Advances the copy's log start offset to the source's, which moves whenever records are deleted. */
   async followStart(): Promise<void> {
     const { logStartOffset } = this.#source
     if (this.#copy.logStartOffset < logStartOffset) {
@@ -83,15 +89,15 @@ export class LogCopier {
     }
   }
 
-  /** Cuts from the copy what the log does not have (any more), and begins where that does. */
+  /** Truncates the copy to match the source, or restarts it at the source's log start offset. */
   async #align(): Promise<void> {
     const [source, copy] = [this.#source, this.#copy]
-    // A follower may have dropped its compacted log because of deleted values, which the copy still has.
+    // A follower may have discarded its compacted log because it held deleted values, which the copy still has.
     const mayBeStale = source.config.isCompacted && this.#truncations >= 0
     this.#truncations = source.core.truncations
     if (copy.sizeBytes === 0 && copy.logEndOffset === source.logStartOffset) return
     const end = commonEnd(source, copy)
-    // A power cut can undo a deletion of records that the copy has followed.
+    // A power failure can undo a DeleteRecords on the source that the copy has already applied.
     const lacksFirst = copy.logStartOffset > source.logStartOffset
     if (mayBeStale || lacksFirst || end < source.logStartOffset) {
       await copy.truncateFullyAndStartAt(source.logStartOffset)
@@ -108,14 +114,16 @@ export class LogCopier {
   async #append(pieces: readonly Uint8Array[]): Promise<void> {
     await this.#beginAtBatch(pieces[0])
     this.#ensureFit(pieces)
-    // One after the other: a log takes batches behind a gap, so one that is refused would be left out for good.
+    // Append one run at a time. A log accepts batches after a gap, so a rejected run would otherwise be skipped
+    // permanently.
     for (const bytes of pieces.flatMap((piece) => [...runsOf(piece)])) {
       const { errorCode } = await this.#appendRun(bytes)
-      if (errorCode !== ErrorCode.NONE) throw this.#failed(`a write gave error ${errorCode}`)
+      if (errorCode !== ErrorCode.NONE)
+        throw this.#failed(`writing failed with error code ${errorCode}`)
     }
   }
 
-  /** The log may start within a batch, which is copied whole all the same. */
+  /** The log start offset may be in the middle of a batch, which is still copied whole. */
   async #beginAtBatch(piece: Uint8Array | undefined): Promise<void> {
     const copy = this.#copy
     if (piece === undefined || copy.sizeBytes > 0) return
@@ -123,7 +131,7 @@ export class LogCopier {
     if (baseOffset < copy.logEndOffset) await copy.truncateFullyAndStartAt(baseOffset)
   }
 
-  /** Damage is not copied; and a hole that compaction left may be too large for a segment to span. */
+  /** Throws if a batch is corrupt, or if a compaction gap is too large for one segment to span. */
   #ensureFit(pieces: readonly Uint8Array[]): void {
     const { checksum } = this.#source.core.environment
     let endOffset: number = this.#copy.logEndOffset
@@ -131,9 +139,12 @@ export class LogCopier {
       const batch = new BatchView(piece)
       for (let at = 0; at < piece.length; at += batch.sizeBytes) {
         const { baseOffset, nextOffset } = batch.reset(piece, at)
-        if (!batch.isValid(checksum)) throw this.#failed(`the batch at ${baseOffset} is corrupt`)
+        if (!batch.isValid(checksum))
+          throw this.#failed(`the batch at offset ${baseOffset} is corrupt`)
         if (nextOffset - endOffset > DISTANCE_MAX) {
-          throw this.#failed(`no segment spans offsets ${endOffset} to ${nextOffset}`)
+          throw this.#failed(
+            `the offset range ${endOffset} to ${nextOffset} is too large for one segment`,
+          )
         }
         endOffset = nextOffset
       }
@@ -150,7 +161,7 @@ export class LogCopier {
   }
 }
 
-/** Whole batches, some at a time. */
+/** Splits bytes into runs of whole batches, each at most `PIECE_BYTES_MAX` unless a single batch is larger. */
 function* runsOf(bytes: Uint8Array): Generator<Uint8Array> {
   const batch = new BatchView(bytes)
   let start = 0

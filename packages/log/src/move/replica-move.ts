@@ -3,42 +3,42 @@ import type { ByteThrottle, Pausable } from '../job/byte-throttle.ts'
 import type { Log } from '../partition/log.ts'
 import { LogCopier } from './log-copier.ts'
 
-/** After a failure that may pass (a full disk) it is tried again so much later. */
+/** Retry delay after a transient failure such as a full disk. */
 const RETRY_MS = 5000
-/** While the controller has not committed the new directory. */
+/** Poll interval while waiting for the controller to commit the new directory assignment. */
 const ASSIGNMENT_POLL_MS = 10
 
 /**
- * How a move ended: `swapped`, the log lies in the new directory; `stopped`, as was asked for, with the
- * copy as far as it is; `lost`, one of the directories went offline.
+ * How a move between log directories ended. `swapped`: the log is in the new directory. `stopped`: it was stopped
+ * on request, leaving a partial copy. `lost`: one of the directories went offline.
  */
 export type MoveEnd = 'swapped' | 'stopped' | 'lost'
 
 export interface CopySwap {
-  /** Asks the controller to assign the replica to the copy's directory; true once it has. */
+  /** Requests that the controller assign the replica to the copy's directory. Returns true once it has. */
   isAssigned(log: Log, copy: Log): boolean
-  /** Puts a copy in the place of its log, once `finish` has made it complete; false if that failed. */
+  /** Replaces a log with its copy after `finish` has completed the copy. Returns false if `finish` did not complete. */
   swapIn(log: Log, copy: Log, finish: () => Promise<boolean>): Promise<boolean>
 }
 
 /**
- * A partition on its way to another log directory of the node. Its log serves on while it is copied.
+ * Moves a partition to another log directory of the same node. The log keeps serving while it is copied.
  *
- * | state | event | next |
+ * | state | event | next state |
  * | --- | --- | --- |
  * | copying | a piece is copied | copying, as fast as the throttle allows |
- * | copying | it fails | waits, then copying |
- * | copying | no batch is missing | synced; the controller is asked to assign the new directory; copying |
- * | copying | no batch is missing, and the assignment is committed | synced, then swapping |
- * | swapping | appends stand still, the rest is copied | swapped: the copy's files are the log's |
- * | swapping | the rest has to be looked up | copying |
+ * | copying | a step fails | copying, after a delay |
+ * | copying | caught up | copying, after a sync and a request to assign the new directory |
+ * | copying | caught up, and the assignment is committed | swapping, after a sync |
+ * | swapping | appends are paused and the rest is copied | swapped: the log uses the copy's files |
+ * | swapping | copying the rest needs an index lookup | copying |
  * | any but swapping | `stop` | stopped |
  * | any | a directory goes offline | lost |
  */
 export class ReplicaMove implements Pausable {
   readonly log: Log
   readonly copy: Log
-  /** Never rejects. */
+  /** Resolves when the move ends. Never rejects. */
   readonly ended: Promise<MoveEnd>
   readonly #environment: LogEnvironment
   readonly #throttle: ByteThrottle
@@ -47,7 +47,7 @@ export class ReplicaMove implements Pausable {
   readonly #end: (end: MoveEnd) => void
   #hasBegun: boolean
   #isCalledOff: boolean
-  /** The copy can be gone on with: see `#followCleaning`. */
+  /** Whether the copy matches the log's compaction state and can be continued. See `#followCleaning`. */
   #isAsClean: boolean
   #hasRequestedAssignment: boolean
 
@@ -81,14 +81,14 @@ export class ReplicaMove implements Pausable {
     else this.#end(this.#isCalledOff ? 'stopped' : 'lost')
   }
 
-  /** Resolves as `ended`, soon. */
+  /** Stops the move soon, and returns `ended`. */
   stop(): Promise<MoveEnd> {
     this.#isCalledOff = true
     if (!this.#hasBegun) this.#end('stopped')
     return this.ended
   }
 
-  /** It ends as soon as it can: it is called off, or one of the directories is lost. */
+  /** Whether the move must end because it was cancelled or one of the directories is offline. */
   get isStopped(): boolean {
     return this.#isCalledOff || this.log.isOffline || this.copy.isOffline
   }
@@ -100,10 +100,14 @@ export class ReplicaMove implements Pausable {
       } catch (error) {
         if (this.isStopped) break
         const { name } = this.log
-        this.#environment.logger.log('warn', 'copying a partition failed', {
-          partition: name,
-          error,
-        })
+        this.#environment.logger.log(
+          'warn',
+          'failed to copy a partition to another log directory',
+          {
+            partition: name,
+            error,
+          },
+        )
         await this.pause(RETRY_MS)
       }
     }
@@ -111,8 +115,8 @@ export class ReplicaMove implements Pausable {
   }
 
   /**
-   * A log that was cleaned since the copy began lacks tombstones of what the copy has: that begins anew.
-   * Nobody cleans the log from now on.
+   * Stops the log's cleaning for the rest of the move. If the log was cleaned since the copy started, it may lack
+   * tombstones for values that the copy has, so the copy starts over.
    */
   async #followCleaning(): Promise<void> {
     const [log, copy] = [this.log, this.copy]
@@ -135,8 +139,8 @@ export class ReplicaMove implements Pausable {
       return false
     }
     await this.#copier.followStart()
-    // Most of it is on the platter then, before anybody has to wait for the rest; where it is empty, its
-    // files say where it starts.
+    // Flush now, so that little is left to sync while appends are paused. If the copy is empty, its file names
+    // record its start offset.
     this.copy.core.isDirectoryDirty = true
     await this.copy.flush('flush')
     if (this.isStopped) return false
@@ -145,7 +149,7 @@ export class ReplicaMove implements Pausable {
     return this.#swap.swapIn(this.log, this.copy, () => this.#finish())
   }
 
-  /** With appends standing still. */
+  /** Completes the copy while appends are paused. */
   async #finish(): Promise<boolean> {
     while (!this.#copier.isComplete) {
       if (!this.#copier.canGoOn) return false
@@ -157,7 +161,7 @@ export class ReplicaMove implements Pausable {
     return true
   }
 
-  /** In pieces, so that a stop is not kept waiting. */
+  /** Sleeps in short steps, so that `stop` takes effect quickly. */
   async pause(ms: number): Promise<void> {
     const { clock, wheel } = this.#environment
     const endMs = clock.monotonicMs() + ms

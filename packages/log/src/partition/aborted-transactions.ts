@@ -3,12 +3,13 @@ import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { LogCore } from './log-core.ts'
 
-/** Entries that are looked at before others have their turn. */
+/** Index entries examined before yielding to the event loop. */
 const STEP_ENTRIES = 4096
 
 /**
- * The aborted transactions with records in [from, upTo), by rising marker. At once, unless an index has
- * to be opened or is very long; rejects with the failure that took the directory offline.
+ * Returns the aborted transactions with records in [from, upTo), ordered by marker offset. The result is
+ * synchronous unless an index must be opened or is very long. Rejects with the failure that took the directory
+ * offline.
  */
 export function abortedTransactions(
   core: LogCore,
@@ -26,7 +27,7 @@ export function abortedTransactions(
   }
 }
 
-/** A transaction is in the index of the segment that it ended in: that of its records, or a later one. */
+/** A transaction is indexed in the segment of its marker, which may be later than the segment of its records. */
 function segmentsFrom({ segments }: LogCore, from: Offset): readonly Segment[] {
   let found: Segment[] | undefined
   for (let at = Math.max(0, segments.floorIndex(from)); at < segments.length; at += 1) {
@@ -38,7 +39,7 @@ function segmentsFrom({ segments }: LogCore, from: Offset): readonly Segment[] {
   return found ?? NONE
 }
 
-/** Yields a segment whose index has to be opened, or undefined when others should have their turn. */
+/** Yields a segment whose index must be opened, or undefined to let other work run. */
 type Search<Result> = Generator<Segment | undefined, Result, void>
 
 function* searchIn(
@@ -54,7 +55,7 @@ function* searchIn(
   return found
 }
 
-/** True when later segments have nothing more. */
+/** Searches one segment. Returns true if later segments cannot have more matches. */
 function* searchOne(
   segment: Segment,
   from: Offset,
@@ -66,7 +67,7 @@ function* searchOne(
   for (let at = index.ceilingOf(from), steps = 1; at < index.entries.count; at += 1, steps += 1) {
     const transaction = index.at(at)
     if (transaction.firstOffset < upTo) found.push(transaction)
-    // All that was open when it ended had begun at or behind `upTo`.
+    // Every transaction that was open when this one ended had started at or after `upTo`.
     if (transaction.lastStableOffset >= upTo) return true
     if (steps % STEP_ENTRIES !== 0) continue
     yield undefined
@@ -75,7 +76,10 @@ function* searchOne(
   return false
 }
 
-/** False when it was deleted while somebody waited: its records are gone too. */
+/**
+ * Has the segment's transaction index opened. Returns false if the segment, and so its records, was deleted
+ * meanwhile.
+ */
 function* opened(segment: Segment): Search<boolean> {
   if (!segment.transactionIndex.entries.isReadable) yield segment
   return !segment.isDeleted

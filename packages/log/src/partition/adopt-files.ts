@@ -1,7 +1,7 @@
 import type { Segment } from '../segment/segment.ts'
 import type { LogCore } from './log-core.ts'
 
-/** The partition's directory has another name now. */
+/** Updates a log's paths after its directory was renamed. */
 export function relocate(core: LogCore, path: string): void {
   core.identity.path = path
   core.snapshots.moveTo(path)
@@ -9,9 +9,9 @@ export function relocate(core: LogCore, path: string): void {
 }
 
 /**
- * Goes on in the files of `copy`, which hold the same batches at other positions: offsets, epochs and
- * producers stay what they are. Returns the segments that were in use; readers may still have them. Only
- * for the owner of append queue and serial, with nothing at work on the copy.
+ * Switches the log to the files of `copy`, which hold the same batches at different positions. Offsets, epochs and
+ * producer state are unchanged. Returns the old segments, which readers may still be using. The caller must hold
+ * the append queue and the serial executor, and the copy must be idle.
  */
 export function adoptFiles(core: LogCore, copy: LogCore): readonly Segment[] {
   core.forgetPositions()
@@ -26,7 +26,7 @@ export function adoptFiles(core: LogCore, copy: LogCore): readonly Segment[] {
   core.sizeBytes = copy.sizeBytes
   core.recoveryPoint = copy.recoveryPoint
   core.isDirectoryDirty = true
-  // What the copy's file says may differ in epochs that have no records yet.
+  // Force a rewrite of the epoch checkpoint, because the copy's may differ in epochs that have no records yet.
   core.epochs.noteWritten([])
   return retired
 }

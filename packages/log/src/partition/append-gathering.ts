@@ -1,10 +1,9 @@
 import { type Clock, type TurnJob, TurnQueue } from '@samsa/base'
 
 /**
- * Logs that were appended to, of all partitions: they write when the turn of the event loop ends, for by
- * then every request whose bytes had come was looked at. Once so much waits that larger writes gain
- * nothing they write before further sockets are read, so that clients have answers to go on with
- * while the rest is looked at (docs/adr/0006-appends-gather.md).
+ * Batches the writes of all partitions until the end of the event loop turn, when every request received so far has
+ * been processed. Once so much is pending that larger writes gain nothing, they are written before more sockets are
+ * read, so that clients get responses while the remaining requests are processed (docs/adr/0006-appends-gather.md).
  */
 export class AppendGathering {
   readonly #turns: TurnQueue
@@ -17,12 +16,12 @@ export class AppendGathering {
     this.#bytes = 0
   }
 
-  /** `job` runs once, when what gathers is written. */
+  /** Runs `job` once, when the gathered appends are written. */
   add(job: TurnJob): void {
     this.#turns.add(job)
   }
 
-  /** Every append is counted; what ended with an earlier turn may make a later one end early. */
+  /** Counts the bytes of an append. The count carries over between turns, so it may end a later turn early. */
   count(bytes: number): void {
     this.#bytes += bytes
     if (this.#bytes < this.#bytesMax) return

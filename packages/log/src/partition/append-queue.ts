@@ -1,10 +1,10 @@
 import { assert, leaderEpoch, type LeaderEpoch } from '@samsa/base'
 import type { AppendDone, AppendEntry, AppendOrigin } from '../types.ts'
 
-/** Room that an empty queue keeps; a longer one gives it back. */
+/** Capacity that an empty queue retains. A larger array is released. */
 const KEPT_MAX = 1024
 
-/** An append that waits or is under way. */
+/** An append that is queued or being written. */
 export class QueuedAppend implements AppendEntry {
   readonly origin: AppendOrigin
   readonly leaderEpoch: LeaderEpoch
@@ -28,8 +28,8 @@ export class QueuedAppend implements AppendEntry {
 }
 
 /**
- * First in, first out. What waits lies in `entries[head … tail)`; the places are used again, since the
- * queue is empty most of the time and an array that begins anew costs more than the append.
+ * FIFO queue of appends, held in `entries[head … tail)`. The slots are reused, because the queue is usually empty
+ * and allocating a new array would cost more than the append.
  */
 export class AppendQueue {
   entries: QueuedAppend[]
@@ -46,9 +46,9 @@ export class AppendQueue {
     return this.tail - this.head
   }
 
-  /** Asserts that there is one. */
+  /** The first entry. The queue must not be empty. */
   get first(): QueuedAppend {
-    assert(this.head < this.tail, 'an empty queue has no first append')
+    assert(this.head < this.tail, 'the append queue is empty')
     return this.entries[this.head]!
   }
 
@@ -58,7 +58,7 @@ export class AppendQueue {
     this.tail += 1
   }
 
-  /** Takes the first one out; asserts that there is one. */
+  /** Removes and returns the first entry. The queue must not be empty. */
   shift(): QueuedAppend {
     const entry = this.first
     this.entries[this.head] = SETTLED
@@ -81,5 +81,5 @@ export class AppendQueue {
   }
 }
 
-/** In the place of an append that has left, so that nothing holds on to its bytes. */
+/** Placeholder for a dequeued append, so that its bytes can be garbage collected. */
 const SETTLED = new QueuedAppend('client', leaderEpoch(-1), new Uint8Array(0), 0, () => {})

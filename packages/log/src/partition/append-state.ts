@@ -5,7 +5,7 @@ import type { ProducerUpdate } from '../producer/producer-update.ts'
 import type { TransactionStep } from '../producer/transactions.ts'
 import type { AppendOutcome } from '../types.ts'
 
-/** What planning an append looks at. */
+/** The log state that `planAppend` reads. */
 export interface AppendState {
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
@@ -15,13 +15,13 @@ export interface AppendState {
   readonly bounds: AppendBounds
 }
 
-/** The active segment. */
+/** The state of the active segment that `planAppend` reads. */
 export interface AppendSegmentState {
   readonly baseOffset: Offset
   readonly sizeBytes: number
   readonly firstTimestamp: number
   readonly createdMs: number
-  /** Taken off `segment.ms`. */
+  /** Subtracted from `segment.ms`. */
   readonly rollJitterMs: number
   readonly bytesSinceIndexEntry: number
   readonly maxTimestamp: number
@@ -38,7 +38,7 @@ export interface AppendBounds {
   readonly groupPiecesMax: number
 }
 
-/** An index entry to be made once the group is written. */
+/** An index entry to add once the append group is written. */
 export interface PlannedIndexEntry {
   readonly lastOffset: Offset
   readonly position: number
@@ -46,26 +46,23 @@ export interface PlannedIndexEntry {
   readonly maxTimestampOffset: Offset
 }
 
-/**
- * What is to be written and what will be true afterwards. Nothing of it is true before the write has
- * resolved.
- */
+/** The bytes to write and the log state that results. None of that state applies until the write has completed. */
 export interface AppendPlan {
-  /** Entries of the queue that this plan settles; 0 only when `rollsFirst`. */
+  /** Number of queue entries that this plan completes; 0 only if `rollsFirst`. */
   readonly takenCount: number
-  /** The active segment has to be closed before the first entry fits. */
+  /** Whether the log must roll before the first entry fits. */
   readonly rollsFirst: boolean
-  /** One for each taken entry, in order; those of accepted ones hold once all is written. */
+  /** One outcome per taken entry, in order. Those of accepted entries are valid only once the write has completed. */
   readonly outcomes: readonly AppendOutcome[]
   /** Bytes of the accepted entries, in order. */
   readonly pieces: readonly Uint8Array[]
-  /** Base offset and index of the entry for each piece. */
+  /** For each piece, the index of its entry in `outcomes`. */
   readonly pieceEntries: readonly number[]
   readonly sizeBytes: number
   readonly batchCount: number
   readonly endOffset: Offset
   readonly producerUpdates: readonly ProducerUpdate[]
-  /** In the order of their batches. */
+  /** Transaction state changes, in batch order. */
   readonly transactionSteps: readonly TransactionStep[]
   readonly epochStarts: readonly EpochEntry[]
   readonly indexEntries: readonly PlannedIndexEntry[]

@@ -13,25 +13,25 @@ import { planAppend } from './plan-append.ts'
 import { isAppendable, makeAppendable } from './segment-readiness.ts'
 import { stampBatches } from './stamp-batches.ts'
 
-/** What the appender asks of the log around it. */
+/** What the appender needs from its log. */
 export interface AppendHost {
   readonly core: LogCore
-  /** Called with the queue held. */
+  /** Called while the append queue is held. */
   rollNow(): Promise<void>
   flush(syncClass: SyncClass): Promise<unknown>
   onAppended(): void
 }
 
 /**
- * The partition's queue: one group in flight, the next one gathers meanwhile.
+ * Runs a partition's append queue. One group is written at a time while the next one accumulates.
  *
  * | state | event | next |
  * | --- | --- | --- |
- * | idle | append | gathers |
- * | gathering | the turn ends, or much has gathered | what came by then is planned and written |
- * | idle | exclusive work | runs, appends wait |
- * | busy (opening, rolling, writing, syncing, exclusive) | append, exclusive work | waits |
- * | busy | the work ends | waiting exclusive work first, then the queue |
+ * | idle | append | gathering |
+ * | gathering | the turn ends, or enough has gathered | the queued appends are planned and written |
+ * | idle | exclusive work | the work runs and appends wait |
+ * | busy (opening, rolling, writing, syncing, exclusive) | append, exclusive work | it is queued |
+ * | busy | the work ends | queued exclusive work runs first, then appends |
  */
 export class Appender implements TurnJob {
   readonly #host: AppendHost
@@ -42,9 +42,9 @@ export class Appender implements TurnJob {
   #queueBytes: number
   readonly #exclusive: (() => Promise<void>)[]
   #isBusy: boolean
-  /** `#run` is on the stack: what it calls only adds to the queue. */
+  /** Whether `#run` is on the stack. Reentrant calls then only add to the queue. */
   #isRunning: boolean
-  /** `runTurn` will be called. */
+  /** Whether a call to `runTurn` is scheduled. */
   #isGathering: boolean
   #plan: AppendPlan | undefined
 
@@ -67,7 +67,7 @@ export class Appender implements TurnJob {
   }
 
   append(entry: AppendEntry, done: AppendDone): boolean {
-    assert(isWhole(entry.bytes, this.#batch), 'appended bytes are whole, validated batches')
+    assert(isWhole(entry.bytes, this.#batch), 'appended bytes must be whole, validated batches')
     const { environment } = this.#core
     this.#queue.push(entry, done)
     this.#queueBytes += entry.bytes.length
@@ -84,9 +84,9 @@ export class Appender implements TurnJob {
     this.#run()
   }
 
-  /** Runs `work` while no append is under way, before those that wait. */
+  /** Runs `work` with no append in flight, ahead of the queued appends. */
   exclusive<Value>(work: () => Promise<Value>): Promise<Value> {
-    // What gathers came first.
+    // Appends that are already gathering came first, so start them.
     if (this.#isGathering) this.#run()
     return new Promise((resolve, reject) => {
       this.#exclusive.push(() => work().then(resolve, reject))
@@ -112,8 +112,8 @@ export class Appender implements TurnJob {
   }
 
   /**
-   * Something that is not the disk's failure. Nobody is on the stack who could take it, and what the log
-   * believes may be wrong from here on: it goes offline with its directory, and no other node with it.
+   * Handles an unexpected error that is not a disk failure. There is no caller to throw to, and the log's state may
+   * now be wrong, so its log directory goes offline. Other nodes are unaffected.
    */
   #onBug(error: unknown): void {
     this.#core.fail('append', error)
@@ -121,7 +121,7 @@ export class Appender implements TurnJob {
     this.#refuseAll()
   }
 
-  /** Nothing else happens until the work is over; it handles its own errors. */
+  /** Blocks the queue until `work` is done. `work` must handle its own errors. */
   #wait(work: Promise<void>): void {
     this.#isBusy = true
     work
@@ -157,25 +157,25 @@ export class Appender implements TurnJob {
       await makeAppendable(environment, segment, config)
     } catch (error) {
       const failure = this.#core.failOrPostpone('opening of the active segment', error)
-      this.#refuseForNow('cannot open the active segment', failure)
+      this.#refuseForNow('failed to open the active segment', failure)
     }
   }
 
-  /** Where a roll fails (a full disk) the log is as it was. */
+  /** If the roll fails, for example on a full disk, the log is unchanged. */
   async #roll(): Promise<void> {
     try {
       await this.#host.rollNow()
     } catch (error) {
-      this.#refuseForNow('cannot roll the log', error)
+      this.#refuseForNow('failed to roll the log', error)
     }
   }
 
-  /** What waits is refused, later appends try again. */
+  /** Rejects the queued appends. Later appends try again. */
   #refuseForNow(what: string, error: unknown): void {
     const { environment, identity } = this.#core
     const isFull = isFullDisk(error) || error instanceof LogDiskFullError
     if (isFull) environment.fullDisks.refused(identity.name, identity.directory.path)
-    // `FileShortage` has logged a lack of descriptors.
+    // `FileShortage` has already logged that file descriptors ran out.
     else if (!(error instanceof LogTooManyFilesError)) {
       environment.logger.log('warn', what, { partition: identity.name, error })
     }
@@ -192,7 +192,7 @@ export class Appender implements TurnJob {
 
   #finishWrite(error: DiskError | null): void {
     const plan = this.#plan
-    assert(plan !== undefined, 'a write belongs to a plan')
+    assert(plan !== undefined, 'a write completed without a plan')
     if (error !== null) return this.#wait(this.#undo(plan, error))
     commitAppend(this.#core, plan)
     if (this.#mustFlush()) return this.#wait(this.#flushThenSettle(plan))
@@ -206,12 +206,13 @@ export class Appender implements TurnJob {
     return logEndOffset - recoveryPoint >= config.flushMessages
   }
 
-  /** `flush.messages`: answered once it is on the platter. */
+  /** `flush.messages` was reached, so the appends complete only after the fsync. */
   async #flushThenSettle(plan: AppendPlan): Promise<void> {
     try {
       await this.#host.flush('flush')
     } catch {
-      // The flush has said what is wrong. On a disk that is only full the batches stay, and are read.
+      // The flush has already reported the error. If the disk is merely full, the batches stay in the log and are
+      // readable.
       if (!this.#core.isOffline) this.#host.onAppended()
       return this.#settle(this.#failed(plan))
     }
@@ -220,8 +221,8 @@ export class Appender implements TurnJob {
   }
 
   /**
-   * Cuts off what the failed write left behind. A full disk takes later appends once there is room; with
-   * any other fault, or where the cut fails, the directory is lost.
+   * Truncates what a failed write left behind. After a full disk, later appends succeed once there is space. Any
+   * other error, or a failed truncation, takes the log directory offline.
    */
   async #undo(plan: AppendPlan, cause: DiskError): Promise<void> {
     const { environment, segment, identity } = this.#core
@@ -242,10 +243,10 @@ export class Appender implements TurnJob {
     return plan.outcomes.map(() => outcome)
   }
 
-  /** Answers the entries at the front of the queue, in order. */
+  /** Completes the entries at the front of the queue, in order. */
   #settle(outcomes: readonly AppendOutcome[]): void {
     this.#plan = undefined
-    // Else a partition that goes quiet would keep the whole frame of its last batch alive.
+    // Otherwise an idle partition would keep the whole request buffer of its last batch alive.
     this.#batch.reset(EMPTY, 0)
     for (const outcome of outcomes) {
       const entry = this.#queue.shift()
@@ -254,14 +255,14 @@ export class Appender implements TurnJob {
     }
   }
 
-  /** A bug in what one caller does with its answer is not the log's, and not the other callers'. */
+  /** Calls an append's callback. An exception in it must not affect the log or other callers. */
   #answer(entry: QueuedAppend, outcome: AppendOutcome): void {
     try {
       entry.done(outcome)
     } catch (error) {
       const { environment, identity } = this.#core
       const { name } = identity
-      environment.logger.log('error', 'the answer to an append failed', { partition: name, error })
+      environment.logger.log('error', 'append callback failed', { partition: name, error })
     }
   }
 
@@ -272,7 +273,7 @@ export class Appender implements TurnJob {
   }
 }
 
-/** Told to the caller who has the bug; by the time of the write nobody would know whose it is. */
+/** Checked in `append`, so that the faulty caller gets the error. At write time that caller would be unknown. */
 function isWhole(bytes: Uint8Array, batch: BatchView): boolean {
   batch.bytes = bytes
   let position = 0

@@ -1,25 +1,24 @@
 import { NO_OFFSET, offset, type Offset } from '@samsa/base'
 import { BatchView, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 
-/** Which of the whole batches in some bytes a reader gets. */
+/** The consecutive whole batches in a buffer that a read returns. */
 export interface BatchRun {
-  /** Bytes before the first one. */
+  /** Position of the first batch. */
   readonly start: number
-  /** Byte after the last one; `start` when there is none. */
+  /** Position after the last batch; equal to `start` if there is none. */
   readonly end: number
   readonly baseOffset: Offset
-  /** Offset after the last one; −1 when there is none. */
+  /** Offset after the last batch; −1 if there is none. */
   readonly nextOffset: Offset
-  /** Size of the first batch, when it does not lie whole in the bytes; else 0. */
+  /** Size of the first batch if the buffer does not contain all of it; otherwise 0. */
   readonly missingBytes: number
-  /** The bytes at `end` cannot be a batch. */
+  /** Whether the bytes at `end` are not a valid batch. */
   readonly isCorrupt: boolean
 }
 
 /**
- * The longest run of whole batches in `bytes[from, to)` that begins with the one holding
- * `startOffset`, stays below `upTo` and within `maxBytes`; the first batch may be larger than that
- * when `minOneBatch`.
+ * Finds the longest run of whole batches in `bytes[from, to)` that starts with the batch containing `startOffset`,
+ * stays below `upTo`, and fits in `maxBytes`. With `minOneBatch`, the first batch may exceed `maxBytes`.
  */
 export function runOfBatches(
   bytes: Uint8Array,

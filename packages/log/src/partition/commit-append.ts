@@ -1,7 +1,7 @@
 import type { AppendPlan } from './append-state.ts'
 import type { LogCore } from './log-core.ts'
 
-/** Makes a written plan true: the only place where an append changes the log's state. */
+/** Applies a plan after it was written. This is the only place where an append changes the log's state. */
 export function commitAppend(core: LogCore, plan: AppendPlan): void {
   const { segment, environment } = core
   const { metrics } = environment

@@ -7,9 +7,9 @@ import type { LogCore } from './log-core.ts'
 import { failedRead } from './log-read.ts'
 
 /**
- * Adds to a read what somebody who wants committed records only has to leave out of it. The two have to
- * fit: where the records or segments have given way since the read began, nothing is told, and the
- * reader asks again.
+ * Wraps a read callback to add the aborted transactions that a read_committed consumer must skip. They must match
+ * the records read, so if the log was truncated or segments were deleted since the read started, no records are
+ * returned and the reader retries.
  */
 export function committedRead(core: LogCore, startOffset: Offset, done: ReadDone): ReadDone {
   const before = core.truncations + core.deletions

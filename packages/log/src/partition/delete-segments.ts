@@ -6,10 +6,10 @@ import type { Segment } from '../segment/segment.ts'
 import type { LogCore } from './log-core.ts'
 
 /**
- * Takes segments that are no longer in the list off the disk: renamed to `.deleted` now, one after the
- * other in the order given (from the outside in, so that a crash leaves no hole in the log); removed
- * after `file.delete.delay.ms`, since readers may be under way. Producer snapshots stay at
- * `keptOffsets`, where other segments begin now. Rejects with `DiskError`.
+ * Deletes the files of segments that were removed from the segment list. They are renamed to `.deleted` now, in the
+ * given order, which must be from the outside in so that a crash leaves no gap in the log. They are removed after
+ * `file.delete.delay.ms`, because reads may be in flight. Producer snapshots at `keptOffsets`, where other segments
+ * now start, are kept. Rejects with `DiskError`.
  */
 export async function deleteSegments(
   core: LogCore,
@@ -32,7 +32,7 @@ export async function deleteSegments(
   const removeAtMs = environment.clock.monotonicMs() + config.fileDeleteDelayMs
   environment.wheel.schedule(removeAtMs, () => {
     removeFiles(core, segments, paths).catch((error: unknown) => {
-      environment.logger.log('warn', 'cannot remove deleted segments', {
+      environment.logger.log('warn', 'failed to remove deleted segments', {
         partition: identity.name,
         error,
       })
@@ -40,7 +40,7 @@ export async function deleteSegments(
   })
 }
 
-/** Also when it was never made or is gone already. */
+/** Renames a file to `.deleted`. Succeeds even if the file does not exist. */
 async function rename(core: LogCore, path: string): Promise<string> {
   const deleted = path + DELETED_SUFFIX
   try {
@@ -67,7 +67,7 @@ async function removeFiles(
 ): Promise<void> {
   for (const segment of segments) await segment.close()
   for (const path of paths) {
-    // The partition may have moved meanwhile.
+    // The partition may have moved to another directory meanwhile.
     const name = path.slice(path.lastIndexOf('/') + 1)
     await unlinkIfThere(core.environment.disk, `${core.identity.path}/${name}`)
   }

@@ -1,14 +1,14 @@
 import type { BrokerError, Uuid } from '@samsa/base'
 
 /**
- * A log directory in use. The first failure takes it offline, with all the logs in it: a disk that
- * has lied once is not asked again before a restart.
+ * State of a log directory in use. The first failure takes it and all its logs offline, because a disk that has
+ * failed once is not trusted again until a restart.
  */
 export class DirectoryState {
   readonly path: string
   readonly id: Uuid
   failure: BrokerError | undefined
-  /** Partitions' directories were made or renamed since it was last synced. */
+  /** Whether partition directories were created or renamed since the last sync of the log directory. */
   isDirty: boolean
   readonly #members: Set<DirectoryMember>
 
@@ -32,7 +32,7 @@ export class DirectoryState {
     this.#members.delete(member)
   }
 
-  /** Only the first failure counts. */
+  /** Takes the directory offline. Only the first failure is recorded. */
   fail(error: BrokerError): void {
     if (this.failure !== undefined) return
     this.failure = error

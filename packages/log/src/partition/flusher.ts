@@ -6,18 +6,19 @@ import type { Serial } from './serial.ts'
 import { orUndo, syncEntries, syncIndexes, syncLogFile } from './sync-files.ts'
 
 /**
- * Brings a log to the platter and moves the recovery point. What must be safe before the point may
- * pass it: the batches; the aborted transactions, which nothing else tells of below the point; the
- * indexes of closed segments, which a start trusts there; the snapshots of rolls; the names of new
- * files; the epochs. A failed sync takes the directory offline:
- * the kernel may have dropped the pages, so trying again would report success for lost data. Where only
- * open files or the room for an index, a snapshot or the epochs are missing the point stays, and the next
- * flush tries again.
+ * Flushes a log to disk and advances its recovery point. These must be durable before the recovery point passes
+ * them: the batches; the transaction indexes, which are the only record of aborted transactions below it; the
+ * indexes of closed segments, which startup trusts below it; the producer snapshots from rolls; the directory
+ * entries of new files; and the leader epochs.
+ *
+ * A failed fsync takes the log directory offline: the kernel may have dropped the pages, so a retry would report
+ * success for lost data. If only file descriptors or the space for an index, snapshot or epoch file are lacking,
+ * the recovery point stays and the next flush retries.
  */
 export class Flusher {
   readonly #core: LogCore
   readonly #serial: Serial
-  /** A flush that has not begun: later callers share it. */
+  /** A queued flush that has not started. Later callers share it. */
   #waiting: Promise<Offset> | undefined
   #waitingClass: SyncClass
 
@@ -43,7 +44,7 @@ export class Flusher {
     return this.#waiting
   }
 
-  /** For owners of the serial. */
+  /** Flushes immediately. The caller must hold the serial executor. */
   async flushNow(syncClass: SyncClass): Promise<Offset> {
     const core = this.#core
     core.ensureOnline()
@@ -104,7 +105,7 @@ export class Flusher {
     for (const segment of dirty) await syncLogFile(environment, segment.log, syncClass)
   }
 
-  /** Before the other indexes, since its file may be new. */
+  /** Syncs the transaction index before the other indexes, because its file may be new. */
   async #syncTransactions({ transactionIndex: { entries } }: Segment): Promise<void> {
     if (!entries.hasPending && !entries.needsSync) return
     this.#core.isDirectoryDirty = true
@@ -112,8 +113,8 @@ export class Flusher {
   }
 
   /**
-   * Also below the recovery point: where all batches were synced when the segment was closed, the
-   * point already stands at the segment that follows.
+   * Returns the closed segments whose indexes are not synced, including those below the recovery point. If all
+   * batches were synced when a segment was closed, the recovery point is already at the next segment.
    */
   #closedWithoutIndexes(): readonly Segment[] {
     const { segments } = this.#core

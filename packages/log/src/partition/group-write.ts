@@ -3,9 +3,9 @@ import type { AppendPlan } from './append-state.ts'
 import type { LogCore } from './log-core.ts'
 
 /**
- * Writes a group behind the active segment's last batch: at once where it is small (`writeNowBytesMax`)
- * and the disk has little to do, else on the disk door's pool. Short writes are continued. One write at a
- * time; the callback is bound once, so a write makes no closure.
+ * Writes an append group to the end of the active segment: synchronously if it is small (`writeNowBytesMax`) and
+ * the disk load is light, otherwise on the disk door's thread pool. Short writes are continued. Only one write runs
+ * at a time, and its callback is bound once, so a write allocates no closure.
  */
 export class GroupWrite {
   readonly #core: LogCore
@@ -24,7 +24,7 @@ export class GroupWrite {
     this.#left = 0
   }
 
-  /** The active segment's log must be open. `done` may be called before this returns. */
+  /** The active segment's log file must be open. `done` may be called before this returns. */
   start(plan: AppendPlan): void {
     const { environment, segment } = this.#core
     this.#pieces = plan.pieces
@@ -69,11 +69,11 @@ export class GroupWrite {
     this.#write()
   }
 
-  /** Throws `DiskError` when nothing was written. */
+  /** Throws `DiskError` if nothing was written. */
   #advance(bytes: number): void {
     if (bytes <= 0) {
       const { path } = this.#core.segment.log
-      throw new DiskError('DISK_IO', 'write', path, 'the system took no bytes')
+      throw new DiskError('DISK_IO', 'write', path, 'zero bytes were written')
     }
     this.#position += bytes
     this.#left -= bytes
@@ -86,7 +86,7 @@ export class GroupWrite {
   }
 }
 
-/** What is left of the pieces once their first `bytes` are written. */
+/** Returns what remains of the pieces after their first `bytes` bytes are written. */
 export function piecesAfter(pieces: readonly Uint8Array[], bytes: number): Uint8Array[] {
   const rest: Uint8Array[] = []
   let skip = bytes

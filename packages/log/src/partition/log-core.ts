@@ -23,41 +23,41 @@ import type { AppendBounds, AppendState } from './append-state.ts'
 import type { DirectoryState } from './directory-state.ts'
 import { ReadHints } from './read-hints.ts'
 
-/** Which partition, and where it lives. */
+/** Identifies a partition and its location on disk. */
 export interface LogIdentity {
   readonly topic: string
   readonly partition: number
   readonly name: string
-  /** Zero while a crash has left the directory without one. */
+  /** Zero if a crash left the partition directory without a topic ID. */
   topicId: Uuid
   path: string
   directory: DirectoryState
 }
 
-/** What loading found. */
+/** The state found by loading a log. */
 export interface LoadedLog {
   readonly segments: SegmentList
   readonly epochs: LeaderEpochCache
   readonly producers: ProducerState
   readonly snapshots: ProducerSnapshots
   readonly pendingSnapshots: readonly PendingSnapshot[]
-  /** Files may have changed: all of it has to be synced once more. */
+  /** Whether recovery ran and may have changed files, so that everything must be synced again. */
   readonly isRecovered: boolean
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
   readonly recoveryPoint: Offset
 }
 
-/** A snapshot that a roll took and no flush has written yet. */
+/** A producer snapshot that was taken at a roll and that no flush has written yet. */
 export interface PendingSnapshot {
   readonly at: Offset
   readonly bytes: Uint8Array
 }
 
 /**
- * State of one partition's log, shared by the parts that work on it (appender, reader, flusher, …).
- * Changes only in synchronous stretches: after an append's write has resolved, and in the steps of
- * exclusive work (roll, truncation).
+ * State of one partition's log, shared by its appender, reader, flusher and other parts. It changes only in
+ * synchronous code: after an append's write has completed, and in the steps of exclusive work such as a roll or
+ * truncation.
  */
 export class LogCore implements AppendState {
   readonly environment: LogEnvironment
@@ -71,34 +71,37 @@ export class LogCore implements AppendState {
   logStartOffset: Offset
   logEndOffset: Offset
   recoveryPoint: Offset
-  /** From the checkpoint, at start; −1 if there was none. */
+  /** The high watermark from the checkpoint at startup; −1 if there was none. */
   loadedHighWatermark: Offset
   /** No checkpoint on disk has a higher recovery point or high watermark for this log. */
   checkpointedEndMax: number
-  /** Infinity unless a truncation is in progress. */
+  /** Target offset of the truncation in progress; Infinity if there is none. */
   truncatingTo: number
-  /** All below it was compacted; −1 when nothing ever was. Checkpointed by the owner. */
+  /** Everything below this offset is compacted; −1 if the log was never compacted. The log's owner checkpoints it. */
   firstDirtyOffset: Offset
-  /** Where the last cleaning ended, also one that left out a damaged segment; −1 at first. In memory only. */
+  /** End offset of the last cleaning, even if it skipped a damaged segment; initially −1. Not persisted. */
   cleanedAroundTo: Offset
-  /** Of all segments. */
+  /** Total size of all segments. */
   sizeBytes: number
   readonly tailChunks: TailChunks
-  /** Monotonic; when somebody last read at the log's end. */
+  /** Monotonic time of the last read at the log end. */
   lastTailReadMs: number
   readonly hints: ReadHints
   pendingSnapshots: PendingSnapshot[]
-  /** Files were made or renamed since the directory was last synced. */
+  /** Whether files were created or renamed since the partition directory was last synced. */
   isDirectoryDirty: boolean
   lastFlushMs: number
   isClosed: boolean
-  /** Makes a segment's time index trustworthy, waiting for other work on it. Set by the log. */
+  /** Verifies a segment's time index, after waiting for other work on the log. Set by `Log`. */
   verifier: (segment: Segment) => Promise<void>
-  /** Makes a segment's indexes again from its log, likewise. */
+  /** Rebuilds a segment's indexes from its log file, after waiting for other work on the log. Set by `Log`. */
   rebuilder: (segment: Segment) => Promise<void>
-  /** Grows when offsets are given up: what was read before may have been replaced. */
+  /** Incremented on every truncation. Data read before a change may have been replaced. */
   truncations: number
-  /** Grows when segments are deleted or replaced: their aborted transactions are no longer told. */
+  /**
+   * Incremented when segments are deleted or replaced, after which their aborted transactions are no longer
+   * returned.
+   */
   deletions: number
   readonly corruptBatches: CorruptBatches
 
@@ -161,14 +164,14 @@ export class LogCore implements AppendState {
     return this.segments.all.find(({ isDamaged }) => isDamaged)
   }
 
-  /** Limits an offset that is about to be checkpointed to what the log has, and records it. */
+  /** Clamps an offset that is about to be checkpointed to the log end, and records it in `checkpointedEndMax`. */
   checkpointed(wanted: Offset): Offset {
     const at = offset(Math.min(wanted, this.logEndOffset, this.truncatingTo))
     this.checkpointedEndMax = Math.max(this.checkpointedEndMax, at)
     return at
   }
 
-  /** Forgets where batches lie: positions or offsets are about to change. */
+  /** Clears the cached batch positions, because positions or offsets are about to change. */
   forgetPositions(): void {
     this.truncations += 1
     this.cleanedAroundTo = NO_OFFSET
@@ -181,7 +184,7 @@ export class LogCore implements AppendState {
     this.bounds = boundsOf(config, this.environment)
   }
 
-  /** Told once; the directory stays online, since the disk does what it is asked. */
+  /** Records a corrupt batch and logs it once. The log directory stays online, because the disk still serves I/O. */
   noteCorrupt(segment: Segment, position: number, at: Offset): void {
     const { path } = segment.log
     const { logger, metrics } = this.environment
@@ -189,19 +192,26 @@ export class LogCore implements AppendState {
     if (!this.corruptBatches.add({ offset: at, path, position })) return
     segment.distrust()
     metrics.corruptBatches.add(1)
-    const error = new LogCorruptBatchError(path, position, 'CRC or size are wrong')
-    logger.log('error', 'a batch is corrupt', { partition: this.identity.name, offset: at, error })
+    const error = new LogCorruptBatchError(path, position, 'wrong CRC or size')
+    logger.log('error', 'found a corrupt batch', {
+      partition: this.identity.name,
+      offset: at,
+      error,
+    })
   }
 
   /**
-   * As `fail`, for work that leaves all as it was when it fails: what only lacks room or open files is to be
-   * tried again.
+   * Like `fail`, for work that changes nothing when it fails. A lack of disk space or file descriptors returns a
+   * retriable error instead.
    */
   failOrPostpone(what: string, cause: unknown): BrokerError {
     return postponementOf(`the ${what} of ${this.identity.name}`, cause) ?? this.fail(what, cause)
   }
 
-  /** Takes the whole directory offline, unless the disk is not to blame; its owner tells people. */
+  /**
+   * Takes the whole log directory offline, unless `cause` is a `LogPostponedError`. The directory's owner logs the
+   * failure.
+   */
   fail(what: string, cause: unknown): BrokerError {
     if (cause instanceof LogPostponedError) return cause
     const { name, directory } = this.identity
@@ -209,16 +219,16 @@ export class LogCore implements AppendState {
     return directory.failure!
   }
 
-  /** Runs what cannot be left half done: where too many files are open it waits. */
+  /** Runs work that must not be left half done. If too many files are open, it waits instead of failing. */
   insist<Value>(work: () => Promise<Value>): Promise<Value> {
     return this.environment.shortage.insist(`${this.identity.path}/`, work)
   }
 
-  /** Throws `LogOfflineError` when the log cannot be worked on. */
+  /** Throws `LogOfflineError` if the log is closed or its directory is offline. */
   ensureOnline(): void {
     const { name, directory } = this.identity
     if (directory.failure !== undefined) throw directory.failure
-    if (this.isClosed) throw new LogOfflineError(name, 'it is closed')
+    if (this.isClosed) throw new LogOfflineError(name, 'the log is closed')
   }
 }
 
@@ -226,7 +236,7 @@ function boundsOf(config: LogConfig, environment: LogEnvironment): AppendBounds 
   const { limits } = environment
   return {
     segmentBytes: config.segmentBytes,
-    // What is in the active segment cannot be compacted.
+    // The active segment cannot be compacted, so it must roll within `max.compaction.lag.ms`.
     segmentMs: config.isCompacted
       ? Math.min(config.segmentMs, config.maxCompactionLagMs)
       : config.segmentMs,

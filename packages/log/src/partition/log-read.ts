@@ -5,7 +5,7 @@ import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import type { LogRead } from '../types.ts'
 import type { LogCore } from './log-core.ts'
 
-/** The answer to one read, and what it holds on to until `release`. */
+/** The result of one read, and the resources that it holds until `release`. */
 export class LogReadResult implements LogRead {
   readonly errorCode: number
   readonly pieces: readonly Uint8Array[]
@@ -43,19 +43,19 @@ export class LogReadResult implements LogRead {
   }
 
   release(): void {
-    assert(!this.#isReleased, 'a read is released once')
+    assert(!this.#isReleased, 'a read was released twice')
     this.#isReleased = true
     this.#memory?.release()
     for (const block of this.#blocks) block.release()
   }
 }
 
-/** What a read holds on to: leased bytes, or an open file. */
+/** A resource held by a read: leased memory or an open file. */
 interface Releasable {
   release(): void
 }
 
-/** Batches that were found. */
+/** The batches that a read found. */
 export interface ReadSpan {
   readonly pieces: readonly Uint8Array[]
   readonly span?: FileSpan

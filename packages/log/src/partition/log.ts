@@ -48,31 +48,35 @@ import { Serial } from './serial.ts'
 import { syncIndexes } from './sync-files.ts'
 import { restartLog, truncateLog } from './truncate.ts'
 
-/** `flush.ms` from here on means never: the timer could not be set so far ahead. */
+/** A `flush.ms` of at least this value means never, because a timer cannot be set that far ahead. */
 const FLUSH_NEVER_MS = 31_536_000_000
 
-/** What a log asks of whoever opened it. */
+/** What a log needs from the component that opened it. */
 export interface LogOwner {
   /**
-   * The start offset went up by `deleteRecordsBefore`, or down; resolves once it is on the platter, as
-   * far as the recovery point reaches.
+   * Called after the log start offset was raised by `deleteRecordsBefore` or lowered by a truncation. Resolves once
+   * it is durable, capped at the recovery point.
    */
   checkpointStartOffset(log: Log): Promise<void>
-  /** The recovery point went down: what a start goes by must not stay above it. */
+  /** Called after the recovery point was lowered. The checkpoint that startup relies on must not stay above it. */
   checkpointRecoveryPoint(log: Log): Promise<void>
-  /** The log is about to be truncated below its checkpointed high watermark. */
+  /** Called before the log is truncated below its checkpointed high watermark. */
   checkpointHighWatermark?(log: Log): Promise<void>
-  /** The first dirty offset has changed. */
+  /** Called after the first dirty offset has changed. */
   checkpointFirstDirtyOffset(log: Log): Promise<void>
-  /** It is being copied to another directory, and must stay as it is until then. */
+  /**
+   * Whether the log is being copied to another log directory. Its segments must not be rewritten until the copy is
+   * done.
+   */
   isMoving?(log: Log): boolean
-  /** Its files are closed. */
+  /** Called after the log's files are closed. */
   onLogClosed?(log: Log): void
 }
 
 /**
- * A partition's log: the parts around one `LogCore`. Two kinds of exclusion: the append queue
- * (`Appender.exclusive`), taken first, and the serial for work on closed segments and syncs.
+ * A partition's log, composed of parts that share one `LogCore`. It has two levels of mutual exclusion: the append
+ * queue (`Appender.exclusive`), which is always taken first, and the serial executor for syncs and work on closed
+ * segments.
  */
 export class Log implements PartitionLog, AppendHost, DirectoryMember {
   readonly core: LogCore
@@ -200,7 +204,10 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     return this.#steady(() => findMaxTimestamp(this.core))
   }
 
-  /** Looks again where segments were cut or replaced meanwhile: what they had may not have been seen. */
+  /**
+   * Runs a lookup, and repeats it if segments were truncated or replaced meanwhile, because it may have missed
+   * their records.
+   */
   async #steady<Found>(look: () => Promise<Found>): Promise<Found> {
     for (;;) {
       this.core.ensureOnline()
@@ -210,7 +217,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     }
   }
 
-  /** Work on a segment's indexes, with nothing else at work on it. */
+  /** Runs work on a segment's indexes with exclusive access to the segment. */
   #alone(
     segment: Segment,
     work: (environment: LogEnvironment, segment: Segment, config: LogConfig) => Promise<void>,
@@ -240,15 +247,17 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
       core.logStartOffset = startOffset
       this.#listener?.onStartOffset?.(this)
     }
-    // A start beyond the platter is not checkpointed: a log could end below it after a crash.
+    // Flush first: a log start offset above the recovery point is not checkpointed, because the log could end below
+    // it after a crash.
     if (core.logStartOffset > core.recoveryPoint) await this.#flusher.flush('flush')
     await this.#serial.run(() => this.#owner.checkpointStartOffset(this))
-    // Not before: after a crash the log would begin where it did, and its epochs later.
+    // Truncate the epochs only after the checkpoint. Otherwise a crash could restore the old log start offset
+    // without its epochs.
     core.epochs.truncateFromStart(core.logStartOffset)
     return core.logStartOffset
   }
 
-  /** The topic id that its directory has lost, or never had. Rejects with `DiskError`. */
+  /** Writes the topic ID to a partition directory that lost it or never had one. Rejects with `DiskError`. */
   claim(topicId: Uuid): Promise<void> {
     const { environment, identity } = this.core
     return this.#serial.run(async () => {
@@ -265,7 +274,10 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     return this.#cleaning.pausedFor(() => this.#truncate(0, () => restartLog(this.core, at)))
   }
 
-  /** `lowestEnd` is where a crash half way can leave the log. A failure takes the directory offline. */
+  /**
+   * Runs a truncation. `lowestEnd` is the lowest log end offset that a crash midway can leave. A failure takes the
+   * log directory offline.
+   */
   #truncate(lowestEnd: number, work: () => Promise<void>): Promise<void> {
     return this.#appender.exclusive(() =>
       this.#serial.run(async () => {
@@ -274,7 +286,8 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
         try {
           await this.#lowerCheckpoints(lowestEnd)
           await this.core.insist(work)
-          // Counted once more: a read that began during the truncation has seen records that are gone now.
+          // Increment again, because a read that started during the truncation may have seen records that are now
+          // gone.
           this.core.truncations += 1
           if (this.core.logStartOffset < logStartOffset) {
             await this.#owner.checkpointStartOffset(this)
@@ -282,7 +295,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
           if (this.core.recoveryPoint < recoveryPoint) {
             await this.#owner.checkpointRecoveryPoint(this)
           }
-          // What is appended now has to be compacted with what was there before.
+          // New appends at these offsets must count as dirty, so that they are compacted against the older records.
           if (this.core.logEndOffset < firstDirtyOffset) {
             await this.setFirstDirtyOffset(this.core.logEndOffset)
           }
@@ -295,16 +308,22 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     )
   }
 
-  /** For the cleaner: after a crash, a gap above the checkpointed recovery point counts as lost records. */
+  /**
+   * Flushes and checkpoints before a cleaning, because after a crash a gap above the checkpointed recovery point
+   * counts as lost records.
+   */
   async checkpointFlushedUpTo(endOffset: Offset): Promise<void> {
     if (this.core.recoveryPoint < endOffset) await this.flush('flush')
     await this.#owner.checkpointRecoveryPoint(this)
   }
 
-  /** Runs before a truncation, so that a start after a crash does not take the shorter log for a loss. */
+  /**
+   * Lowers the checkpoints before a truncation, so that recovery after a crash does not mistake the shorter log for
+   * data loss.
+   */
   async #lowerCheckpoints(lowestEnd: number): Promise<void> {
     const { core } = this
-    // Below the first segment the log is emptied first.
+    // A truncation below the first segment empties the log first.
     core.truncatingTo = lowestEnd < core.segments.first.baseOffset ? 0 : lowestEnd
     core.loadedHighWatermark = offset(Math.min(core.loadedHighWatermark, lowestEnd))
     if (core.checkpointedEndMax <= core.truncatingTo) return
@@ -313,12 +332,15 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
       await this.#owner.checkpointHighWatermark?.(this)
       core.checkpointedEndMax = core.truncatingTo
     } catch (error) {
-      // On a full disk the truncation is what makes room.
+      // On a full disk, continue anyway: the truncation is what frees space.
       if (!(error instanceof LogPostponedError)) throw error
     }
   }
 
-  /** Not during a truncation: a cleaning would drop records for newer ones that are cut, or bring those back. */
+  /**
+   * False while a cleaning or truncation is running. A cleaning during a truncation could drop records in favor of
+   * newer ones that are being truncated, or restore truncated ones.
+   */
   get mayBeginCleaning(): boolean {
     return this.#cleaning.mayBegin
   }
@@ -327,14 +349,14 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     return this.#cleaning.isUnderWay
   }
 
-  /** Resolves once the cleaning under way has ended early, at once when there is none. */
+  /** Aborts the running cleaning, if any, and resolves once it has stopped. */
   stopCleaning(): Promise<void> {
     return this.#cleaning.end()
   }
 
   /**
-   * Runs a cleaning, one at a time. It reads closed segments and leaves them alone until it calls
-   * `replaceSegments`; appends and reads go on. Truncation and closing tell it to stop, and wait.
+   * Runs a cleaning, one at a time. A cleaning only reads closed segments until it calls `replaceSegments`, so
+   * appends and reads continue. Truncation and closing abort it and wait for it.
    */
   clean<Result>(work: (signal: StopSignal) => Promise<Result>): Promise<Result> {
     return this.#cleaning.run(this.core.environment.clock, work)
@@ -356,13 +378,13 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   /**
-   * `replaceSegments` for a cleaning. False, and nothing done, when retention has taken some of them.
-   * Rejects with the failure that took the directory offline.
+   * Swaps cleaned segments into the log. Returns false and changes nothing if retention has deleted some of the
+   * replaced segments. Rejects with the failure that took the directory offline.
    */
   replaceSegments(cleaned: readonly Segment[], replaced: readonly Segment[]): Promise<boolean> {
     return this.#serial.run(async () => {
       const { core } = this
-      // What made older records superfluous must not be lost when they are gone.
+      // The newer records must be durable before the older records that they supersede are removed.
       await this.#flusher.flushNow('flush')
       if (replaced.some((segment) => segment.isDeleted)) return false
       try {
@@ -380,7 +402,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     await this.#owner.checkpointFirstDirtyOffset(this)
   }
 
-  /** Called by the append queue, which it belongs to. */
+  /** Rolls the log. The caller must hold the append queue. */
   rollNow(): Promise<void> {
     return this.#rolled()
   }
@@ -391,8 +413,8 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
 
   async #rolled(): Promise<void> {
     this.core.ensureOnline()
-    // A replica of the metadata log says how much it has by where its log ends: after a power cut nothing
-    // may be missing before what survived in a newer segment.
+    // A metadata log replica reports its progress by its log end offset, so a power failure must not leave a gap
+    // before data that survived in a newer segment.
     if (this.topicId === METADATA_TOPIC_ID) await this.#flusher.flush('quorum')
     try {
       await rollSegment(this.core)
@@ -406,7 +428,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     return this.#flusher.flush(syncClass)
   }
 
-  /** Its failure has taken the directory offline, which is how it is told. */
+  /** Errors are ignored here, because a failed flush reports itself by taking the directory offline. */
   #flushInBackground(): void {
     this.#flusher.flush('flush').catch(() => undefined)
   }
@@ -436,7 +458,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     this.#listener?.onEndOffset?.(this)
   }
 
-  /** `flush.ms`: the first append after a sync starts the time. */
+  /** Schedules the flush for `flush.ms`, counted from the first append after a sync. */
   #scheduleFlush(): void {
     if (this.#isFlushScheduled) return
     this.#isFlushScheduled = true
@@ -460,8 +482,8 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   /**
-   * Deletes a few segments, and answers whether more may be due. Nothing while the log is cleaned, after which
-   * the cleaner sees to it. Rejects with the failure that took the directory offline.
+   * Deletes a few segments and returns whether more may be due. Does nothing during a cleaning; the cleaner applies
+   * retention afterwards. Rejects with the failure that took the directory offline.
    */
   async retentionStep(highWatermark: Offset, nowMs: number): Promise<boolean> {
     const { core } = this
@@ -495,7 +517,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     const before = core.logStartOffset
     if (core.recoveryPoint < core.segments.at(count)!.baseOffset) {
       await this.#flusher.flushNow('flush').catch((error: unknown) => {
-        // What goes makes the room that is missing.
+        // On a full disk, continue anyway: deleting the segments frees the space.
         if (!(error instanceof LogPostponedError)) throw error
       })
     }
@@ -508,7 +530,10 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     producerState.removeExpired(nowMs, config.producerIdExpirationMs)
   }
 
-  /** All on the platter, indexes and snapshot complete: what a clean start relies on. */
+  /**
+   * Closes the log cleanly. All data, indexes and the producer snapshot are made durable, which a clean start
+   * relies on.
+   */
   async close(): Promise<void> {
     await this.stopCleaning()
     await this.#appender.exclusive(() =>
@@ -545,8 +570,9 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   /**
-   * For a future log whose source has no batches at its end. An empty segment keeps the log end offset, and has to
-   * exist before the swap, or a crash would let those offsets be assigned again. Rejects as `roll`.
+   * Advances the end offset of a future log whose source ends in an offset gap. An empty segment preserves the log
+   * end offset, and must exist before the swap; otherwise a crash would let those offsets be assigned again.
+   * Rejects like `roll`.
    */
   extendTo(endOffset: Offset): Promise<void> {
     if (endOffset <= this.core.logEndOffset) return Promise.resolve()
@@ -561,9 +587,9 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
   }
 
   /**
-   * Goes on in the files of `copy`, in another directory, once `finish` has made them complete and given
-   * them this log's name: appends wait meanwhile, reads go on. Where `finish` resolves with false nothing
-   * changes. Resolves with the segments that were in use, whose readers may not be done.
+   * Switches this log to the files of `copy` in another log directory, once `finish` has completed and renamed
+   * them. Appends wait meanwhile, and reads continue. Nothing changes if `finish` resolves to false. Resolves with
+   * the old segments, which readers may still be using.
    */
   takeOver(copy: Log, finish: () => Promise<boolean>): Promise<readonly Segment[] | undefined> {
     return this.#appender.exclusive(() =>
@@ -581,7 +607,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     )
   }
 
-  /** Refuses all from now on and lets go of the files; what is under way ends first. */
+  /** Waits for in-flight work, then closes the files. All later operations are rejected. */
   async retire(): Promise<void> {
     await this.stopCleaning()
     await this.#appender.exclusive(() =>
@@ -592,7 +618,7 @@ export class Log implements PartitionLog, AppendHost, DirectoryMember {
     await this.abandon()
   }
 
-  /** Lets go of the files, whatever state they are in. */
+  /** Closes the files without flushing them. */
   async abandon(): Promise<void> {
     const { core } = this
     core.isClosed = true

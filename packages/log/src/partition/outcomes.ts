@@ -30,7 +30,10 @@ export function appended(
   }
 }
 
-/** Answers as the first time; that time's append time is the batch's max timestamp, as in Kafka. */
+/**
+ * Returns the original outcome for a duplicate batch. As in Kafka, the log append time is the original batch's max
+ * timestamp.
+ */
 export function duplicateOf(batch: ProducerBatch, logStartOffset: Offset): AppendOutcome {
   return {
     errorCode: ErrorCode.NONE,

@@ -11,9 +11,9 @@ import { appended, duplicateOf, refused } from './outcomes.ts'
 const RELATIVE_OFFSET_MAX = 0x7fffffff
 
 /**
- * Decides what one write to the partition holds: as many of `entries[from … to)`, as fit the
- * group and the active segment, with the offsets they get, and what becomes of the others.
- * Pure: neither the state nor the batches are touched (`stampBatches` patches them). `view` is scratch.
+ * Plans one write to a partition: takes as many of `entries[from … to)` as fit in the group and the active segment,
+ * assigns their offsets, and determines the outcome of entries that are not written. It is pure, and changes
+ * neither the state nor the batches (`stampBatches` patches those). `view` is scratch space.
  */
 export function planAppend(
   state: AppendState,
@@ -31,8 +31,8 @@ export function planAppend(
 }
 
 /**
- * A plan in the making. One per group; most groups hold one entry, so lists are made when they have an
- * item, with room for it alone.
+ * Builds the plan of one append group. Most groups have a single entry, so each list is allocated only for its
+ * first item, with room for just that item.
  */
 class AppendPlanner implements AppendPlan {
   takenCount: number
@@ -55,10 +55,10 @@ class AppendPlanner implements AppendPlan {
   readonly #nowMs: number
   readonly #batch: BatchView
   #latestEpoch: LeaderEpoch
-  /** Of the entry that was looked at last. */
+  /** Last offset and max timestamp of the most recently examined entry. */
   #entryLastOffset: Offset
   #entryMaxTimestamp: number
-  /** The update that was asked for last; it may not be part of the plan yet. */
+  /** The most recently requested producer update. It may not be part of the plan yet. */
   #latestUpdate: ProducerUpdate | undefined
 
   constructor(state: AppendState, nowMs: number, view: BatchView) {
@@ -88,7 +88,7 @@ class AppendPlanner implements AppendPlan {
     this.#latestUpdate = undefined
   }
 
-  /** False when the entry is not part of this group any more. */
+  /** Returns false if the entry does not fit in this group. */
   add(entry: AppendEntry): boolean {
     const { bounds, logStartOffset } = this.#state
     const sizeBytes = entry.bytes.length
@@ -116,12 +116,12 @@ class AppendPlanner implements AppendPlan {
   }
 
   /**
-   * The outcome of an entry that will not be written, undefined when it will; notes its last offset
-   * and max timestamp.
+   * Returns the outcome of an entry that will not be written, or undefined if it will be. Also records the entry's
+   * last offset and max timestamp.
    */
   #examine(entry: AppendEntry): AppendOutcome | undefined {
     const { bounds, logStartOffset } = this.#state
-    // What another replica has taken is taken here too: the limit may have been higher then.
+    // Accept whatever the leader accepted, because the size limit may have been higher then.
     if (entry.bytes.length > bounds.segmentBytes && entry.origin !== 'replication') {
       return refused(ErrorCode.RECORD_LIST_TOO_LARGE, logStartOffset)
     }
@@ -135,7 +135,7 @@ class AppendPlanner implements AppendPlan {
         }
         nextOffset = batch.nextOffset
       } else {
-        // Whoever made it was told where it goes, and what comes behind it relies on that.
+        // The Raft layer assigned this base offset in advance, and later batches depend on it.
         if (entry.origin === 'raft' && batch.baseOffset !== nextOffset) {
           return refused(ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset)
         }
@@ -169,13 +169,13 @@ class AppendPlanner implements AppendPlan {
     return code === ErrorCode.NONE ? undefined : refused(code, logStartOffset)
   }
 
-  /** The batch at a byte of the entry; asserts that it lies whole in it. */
+  /** Returns the batch at `position` in the entry, asserting that the entry contains all of it. */
   #look(entry: AppendEntry, position: number): BatchView {
     const batch = this.#batch.reset(entry.bytes, position)
     const { sizeBytes } = batch
     assert(
       sizeBytes >= RECORD_BATCH_OVERHEAD && position + sizeBytes <= entry.bytes.length,
-      'appended bytes are whole, validated batches',
+      'appended bytes must be whole, validated batches',
     )
     return batch
   }
@@ -195,7 +195,7 @@ class AppendPlanner implements AppendPlan {
     return waitedMs > bounds.segmentMs - segment.rollJitterMs
   }
 
-  /** Adds the batches of an accepted entry; its base offset. */
+  /** Adds the batches of an accepted entry to the plan and returns its base offset. */
   #take(entry: AppendEntry): Offset {
     const isReplicated = entry.origin === 'replication'
     let baseOffset = NO_OFFSET
@@ -265,7 +265,7 @@ class AppendPlanner implements AppendPlan {
   }
 }
 
-/** The list with one more item; the shared empty one is not touched. */
+/** Appends an item to a list, without modifying the shared empty list. */
 function withItem<Item>(list: readonly Item[], item: Item): readonly Item[] {
   if (list.length === 0) return [item]
   const grown = list as Item[]

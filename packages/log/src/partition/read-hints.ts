@@ -1,9 +1,9 @@
 import type { Segment } from '../segment/segment.ts'
 
-/** Readers of one partition that are told apart. */
+/** Maximum number of sequential readers tracked per partition. */
 const HINTS_MAX = 8
 
-/** Where a reader that goes on at `offset` finds it. */
+/** The file position at which a reader that continues at `offset` finds it. */
 export interface ReadHint {
   offset: number
   segment: Segment
@@ -11,8 +11,8 @@ export interface ReadHint {
 }
 
 /**
- * Where the latest reads ended, so that a consumer that reads on needs neither index nor scan. Oldest
- * out first; made on the first read.
+ * Remembers where the most recent reads ended, so that a sequential consumer needs neither an index lookup nor a
+ * scan. The oldest hint is evicted first.
  */
 export class ReadHints {
   #hints: ReadHint[]
@@ -30,7 +30,7 @@ export class ReadHints {
     return undefined
   }
 
-  /** `from` is where the read began: its hint moves on, others stay. */
+  /** Records where a read ended. If a hint exists for its start offset `from`, that hint is advanced. */
   note(from: number, offset: number, segment: Segment, position: number): void {
     const known = this.find(from)
     if (known !== undefined) {
@@ -50,7 +50,7 @@ export class ReadHints {
     oldest.position = position
   }
 
-  /** After a truncation or when segments go. */
+  /** Called after a truncation, or when segments are removed. */
   clear(): void {
     this.#hints = []
     this.#next = 0

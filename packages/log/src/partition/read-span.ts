@@ -8,9 +8,9 @@ import { LogReadResult } from './log-read.ts'
 import { SegmentSpan } from './segment-span.ts'
 
 /**
- * The batches from `position` on as a span of the file, without reading them: it ends with the segment,
- * or where an index entry says that a batch begins. Undefined where that cannot be told at once, or
- * where the first batch is larger than what was asked for: the bytes have to be read then.
+ * Returns the batches from `position` on as a file span, without reading them. The span ends at the segment's end
+ * or at an indexed batch boundary. Returns undefined if no such boundary is available without waiting, or if the
+ * first batch exceeds the requested size; the caller must then read the bytes.
  */
 export function readSpan(
   core: LogCore,
@@ -32,7 +32,8 @@ export function readSpan(
         ? endOf(core, segment)
         : batchBelow(core, segment, position, position + options.maxBytes)
     if (end === undefined || end.nextOffset > options.upTo) return undefined
-    // Whoever reads the bytes checks them; from then on they are sent as they lie.
+    // Unchecked bytes must go through a normal read, which verifies their CRCs. After that they can be sent
+    // straight from the file.
     const needsCheck = core.environment.checks().isOnRead
     if (needsCheck && !segment.isChecked(position, end.position)) return undefined
     const { nextOffset } = end
@@ -46,7 +47,7 @@ export function readSpan(
     const found = { pieces: [], sizeBytes, baseOffset, nextOffset, span }
     return new LogReadResult(core, ErrorCode.NONE, found, span, [])
   } catch (error) {
-    // Whoever reads the bytes meets the same fault, and reports it.
+    // The fallback read will hit the same error and report it.
     if (error instanceof DiskError) return undefined
     throw error
   }
@@ -54,7 +55,7 @@ export function readSpan(
 
 interface BatchPlace {
   readonly position: number
-  /** Offset of the first record there. */
+  /** Offset of the first record at `position`. */
   readonly nextOffset: Offset
 }
 
@@ -67,7 +68,7 @@ function endOf(core: LogCore, segment: Segment): BatchPlace {
   }
 }
 
-/** The last batch that the index knows to begin at or below `limit`, beyond `position`. */
+/** Returns the last indexed batch that starts after `position` and at or before `limit`. */
 function batchBelow(
   core: LogCore,
   segment: Segment,
@@ -80,12 +81,15 @@ function batchBelow(
   const end = offsetIndex.positionAt(entry)
   if (end <= position) return undefined
   const batch = headerAt(core, segment, end)
-  // An index is only a hint: what it points at has to be the batch that it means.
+  // The index is only a hint, so verify that it points to the expected batch.
   if (batch === undefined || batch.lastOffset > offsetIndex.offsetAt(entry)) return undefined
   return { position: end, nextOffset: batch.baseOffset }
 }
 
-/** Valid until the next one is read; undefined where no batch can be. Throws `DiskError`. */
+/**
+ * Reads a batch header, which is valid until the next one is read. Returns undefined if there is no valid batch at
+ * `position`. Throws `DiskError`.
+ */
 function headerAt(core: LogCore, segment: Segment, position: number): BatchView | undefined {
   const { disk, files, headerScratch } = core.environment
   const header = headerScratch.subarray(0, RECORD_BATCH_OVERHEAD)

@@ -13,9 +13,9 @@ import { readSpan } from './read-span.ts'
 import { makeReadable } from './segment-readiness.ts'
 
 /**
- * Reads by offset. In this order: bounds, tail cache, the position where an earlier read ended, the
- * index. A reader that follows in order costs one file read per call; one that jumps costs one more,
- * of one index interval.
+ * Reads a log by offset. It checks the bounds, then tries the tail cache, the position where an earlier read ended,
+ * and finally the index. A sequential reader costs one file read per call. A seek costs one more, of one index
+ * interval.
  */
 export class Reader {
   readonly core: LogCore
@@ -57,16 +57,16 @@ export class Reader {
     this.#readSegment(Math.max(0, index), startOffset, options, done)
   }
 
-  /** Finds the offset in a segment, then reads there. */
+  /** Locates the offset in a segment, then reads from there. */
   #readSegment(index: number, startOffset: Offset, options: ReadOptions, done: ReadDone): void {
     const { segments, environment, config } = this.core
     const segment = segments.at(index)
-    // Compaction has taken all that came behind.
+    // Compaction has removed all later batches.
     if (segment === undefined) return done(emptyRead(this.core, this.core.logEndOffset))
     if (!segment.isReadable) {
       const opening = environment.openings.run(() => makeReadable(environment, segment, config))
       opening.then(
-        // The log may have been cut or rolled meanwhile: from the beginning.
+        // Start over, because the log may have been truncated or rolled meanwhile.
         () => this.read(startOffset, options, done),
         (error: unknown) => this.#failed(segment, startOffset, error, done),
       )
@@ -82,7 +82,10 @@ export class Reader {
     this.#readAt(segment, position, startOffset, options, done)
   }
 
-  /** No batch where the index says: once, the index is made again; then it is the log. */
+  /**
+   * Handles an index entry that does not point to a batch. The index is rebuilt once; if it happens again, the log
+   * itself is corrupt.
+   */
   #rebuild(segment: Segment, startOffset: Offset, options: ReadOptions, done: ReadDone): void {
     const core = this.core
     if (segment.isIndexRebuilt) {
@@ -90,14 +93,14 @@ export class Reader {
     }
     segment.isIndexRebuilt = true
     const { path } = segment.offsetIndex.entries.file
-    core.environment.logger.log('warn', 'index is made again from its log', { path })
+    core.environment.logger.log('warn', 'rebuilding index from its log', { path })
     core.rebuilder(segment).then(
       () => this.read(startOffset, options, done),
       (error: unknown) => this.#failed(segment, startOffset, error, done),
     )
   }
 
-  /** Reads at a batch's beginning; at the end of a segment, in the one behind it. */
+  /** Reads from the batch at `position`, or from the next segment if `position` is the end of this one. */
   #readAt(
     segment: Segment,
     position: number,
@@ -109,7 +112,7 @@ export class Reader {
     if (available <= 0) {
       const index = this.core.segments.indexOf(segment)
       if (index >= 0) return this.#readSegment(index + 1, startOffset, options, done)
-      // Another one has taken its place while it was read.
+      // The segment was replaced during the read.
       this.core.hints.clear()
       return this.read(startOffset, options, done)
     }
@@ -129,12 +132,12 @@ export class Reader {
   }
 }
 
-/** A segment that was replaced ends for its readers where they are. */
+/** A deleted or replaced segment counts as closed, so its readers must locate their offset again. */
 function isOpen(segment: Segment): boolean {
   return !segment.isDeleted && segment.log.descriptor !== CLOSED
 }
 
-/** One read of a segment's file. A first batch larger than what was asked for costs a second one. */
+/** One read of a segment's file. If the first batch is larger than the requested size, a second read is needed. */
 class FileRead {
   readonly #reader: Reader
   readonly #core: LogCore
@@ -191,7 +194,7 @@ class FileRead {
 
   #found(bytes: Uint8Array, count: number): void {
     if (this.#truncations !== this.#core.truncations) {
-      // The log was cut, or goes on in other files.
+      // The log was truncated, or has switched to other files.
       this.#drop()
       return this.#reader.read(this.#startOffset, this.#options, this.#done)
     }
@@ -207,10 +210,10 @@ class FileRead {
     this.#finish(bytes, sound.start, sound.end, sound.baseOffset, sound.nextOffset)
   }
 
-  /** `left` begins with the batch that should have been given. */
+  /** Completes a read that yields no batch. `left` starts with the batch that should have been returned. */
   #nothing(left: Uint8Array, { isCorrupt, end }: BatchRun): void {
     const { logEndOffset } = this.#core
-    // Readers would wait for the end of such a batch for ever.
+    // A batch that claims to end beyond the log end is corrupt. Readers would otherwise wait for it forever.
     const isBeyondLog = !isCorrupt && endOf(left) > logEndOffset
     if (isBeyondLog) this.#noteCorrupt(end, NO_OFFSET)
     const isBad = isCorrupt || isBeyondLog
@@ -231,7 +234,7 @@ class FileRead {
       this.#noteCorrupt(0, NO_OFFSET)
       return this.#done(failedRead(this.#core, ErrorCode.CORRUPT_MESSAGE, this.#startOffset))
     }
-    // Others may have needed its place among the open files.
+    // The file may have been evicted from the file table meanwhile.
     if (isOpen(this.#segment)) this.start(sizeBytes)
     else this.#reader.read(this.#startOffset, this.#options, this.#done)
   }

@@ -3,21 +3,21 @@ import { type BatchView, openRecords } from '@samsa/protocol'
 import { LogCorruptBatchError } from '../errors.ts'
 import type { LogCore } from './log-core.ts'
 
-/** A record's place and time. */
+/** A record's offset and timestamp. */
 export interface RecordTime {
   readonly offset: number
-  /** Exact. */
+  /** The exact timestamp, not rounded. */
   readonly timestamp: number | bigint
 }
 
-/** Which file and byte a batch comes from, for errors. */
+/** A batch's file and byte position, for error messages. */
 export interface BatchPlace {
   readonly path: string
   readonly position: number
 }
 
 /**
- * The first record of a batch at or above `from` with a timestamp ≥ `timestamp`; null when there is
+ * Returns the first record of a batch at or after offset `from` with a timestamp ≥ `timestamp`, or null if there is
  * none. Throws `LogCorruptBatchError`.
  */
 export function recordWithTimestamp(

@@ -4,19 +4,19 @@ import { deleteSegments } from './delete-segments.ts'
 import type { LogCore } from './log-core.ts'
 
 /**
- * Puts new segments in the place of `replaced`, all or none. Those must be neighbours in the list and
- * closed. The new files are complete, synced and end in `.cleaned`. What a start makes of a crash:
+ * Atomically replaces the segments in `replaced`, which must be adjacent and closed. The new files must be
+ * complete, synced and have the `.cleaned` suffix. Recovery handles a crash after each step as follows:
  *
- * | step | then there are | a start |
+ * | step | files on disk | recovery |
  * | --- | --- | --- |
- * | names synced | `.cleaned` and the old ones | drops the new ones |
- * | `.cleaned` → `.swap`, the first segment last | both endings | drops the new ones |
- * | names synced | `.swap` and the old ones | swaps the new ones in |
- * | old ones → `.deleted`, names synced | `.swap` | swaps the new ones in |
- * | `.swap` → their own names, synced segment by segment | the new ones | has nothing to do |
+ * | sync the directory | `.cleaned` and old | drops the new files |
+ * | rename `.cleaned` → `.swap`, first segment last | both suffixes | drops the new files |
+ * | sync the directory | `.swap` and old | swaps the new files in |
+ * | rename old → `.deleted`, sync the directory | `.swap` | swaps the new files in |
+ * | rename `.swap` → final names, syncing after each segment | new | has nothing to do |
  *
- * Readers get the new segments from the third step on; those that are under way go on in the old files.
- * Only for the owner of the serial. Rejects with `DiskError` half done: the caller takes the directory
+ * Readers get the new segments from the third step on, and in-flight reads continue in the old files. The caller
+ * must hold the serial executor. On a `DiskError` the swap is left half done, and the caller takes the directory
  * offline.
  */
 export async function replaceSegments(
@@ -29,7 +29,8 @@ export async function replaceSegments(
   await syncNames()
   for (const segment of cleaned.slice(1))
     await changeSuffix(core, segment, CLEANED_SUFFIX, SWAP_SUFFIX)
-  // The first one decides for all: a start drops every `.swap` behind a `.cleaned`.
+  // Renaming the first segment commits the swap, because recovery drops every `.swap` segment after a `.cleaned`
+  // one.
   if (cleaned.length > 1) await syncNames()
   await changeSuffix(core, cleaned[0]!, CLEANED_SUFFIX, SWAP_SUFFIX)
   await syncNames()
@@ -45,16 +46,16 @@ export async function replaceSegments(
   )
   for (const { log } of replaced) core.corruptBatches.forget(log.path)
   await deleteSegments(core, replaced, keptOffsets)
-  // Else one of them could come back beside what has its batches.
+  // Otherwise a crash could bring back an old segment next to its replacement.
   await syncNames()
-  // In order: a start of Apache Kafka removes all segments between the first `.swap` and the last.
+  // Rename in order, because Apache Kafka's recovery removes all segments between the first `.swap` and the last.
   for (const segment of cleaned) {
     await changeSuffix(core, segment, SWAP_SUFFIX, '')
     await syncNames()
   }
 }
 
-/** Producer snapshots belong to the beginnings of segments. */
+/** Drops the pending producer snapshots of removed segments. A snapshot belongs to a segment's base offset. */
 function forgetSnapshots(core: LogCore, gone: readonly Segment[]): void {
   const offsets = gone.map((segment) => segment.baseOffset)
   core.pendingSnapshots = core.pendingSnapshots.filter(({ at }) => !offsets.includes(at))
@@ -69,7 +70,7 @@ async function changeSuffix(
   const { transactionIndex } = segment
   for (const file of segment.files) {
     const path = file.path.slice(0, file.path.length - from.length) + to
-    // The index of aborted transactions has a file only where there are some.
+    // The transaction index has a file only if the segment has aborted transactions.
     if (file === transactionIndex.entries.file && transactionIndex.isEmpty) file.path = path
     else await core.environment.files.rename(file, path)
   }

@@ -4,14 +4,14 @@ import { deleteSegments } from './delete-segments.ts'
 import type { LogCore } from './log-core.ts'
 import { verifyTimeIndex } from './segment-readiness.ts'
 
-/** Segments that go at a time: each takes five renames, for which flushes of its log and other logs wait. */
+/** Segments deleted per retention step. Each needs five renames, which delay the flushes of this log and others. */
 export const STEP_SEGMENTS = 16
 
 /**
- * How many segments, from the first, retention lets go in one step: wholly below the log start offset, or, where
- * the policy deletes, older than `retention.ms` or beyond `retention.bytes`. Nothing at or above the
- * high watermark; the active segment too, when it has batches (the caller rolls it first). One that
- * compaction has emptied goes with the next one that does. Rejects with `DiskError`.
+ * Returns how many of the first segments retention may delete in one step. A segment qualifies if it is entirely
+ * below the log start offset or, with the delete policy, exceeds `retention.ms` or `retention.bytes`. Nothing at or
+ * above the high watermark is deleted. A non-empty active segment can qualify; the caller then rolls first. A
+ * segment emptied by compaction is deleted along with the next one that qualifies. Rejects with `DiskError`.
  */
 export async function countDeletable(
   core: LogCore,
@@ -42,12 +42,12 @@ export async function countDeletable(
 async function isTooOld(core: LogCore, segment: Segment, nowMs: number): Promise<boolean> {
   const { retentionMs } = core.config
   if (retentionMs < 0) return false
-  // What has been seen of a segment is enough to say that it is young.
+  // A recent timestamp already seen in the segment proves that it has not expired.
   if (segment.maxTimestamp >= 0 && nowMs - segment.maxTimestamp <= retentionMs) return false
   return nowMs - (await largestTimestampOf(core, segment)) > retentionMs
 }
 
-/** Of its batches; when they have none, when the file was last written. */
+/** Returns the largest timestamp of a segment's batches, or the file's modification time if they have none. */
 export async function largestTimestampOf(core: LogCore, segment: Segment): Promise<number> {
   const { environment, config } = core
   await verifyTimeIndex(environment, segment, config)
@@ -57,8 +57,8 @@ export async function largestTimestampOf(core: LogCore, segment: Segment): Promi
 }
 
 /**
- * Takes the first `count` segments away; the active one is never among them. The log start offset
- * moves first, so that no reader is sent to what is going. Rejects with `DiskError`.
+ * Deletes the first `count` segments, which never include the active one. The log start offset advances first, so
+ * that no reader is directed to them. Rejects with `DiskError`.
  */
 export async function dropFirstSegments(core: LogCore, count: number): Promise<void> {
   if (count === 0) return

@@ -5,9 +5,9 @@ import { Segment } from '../segment/segment.ts'
 import type { LogCore } from './log-core.ts'
 
 /**
- * Closes the active segment and begins one at the log end offset. Only for the owner of the append
- * queue. Rejects with `DiskError`, and the log is as before. Nothing is synced here: the next flush
- * brings the old segment, the snapshot and the new names to the platter, in this order.
+ * Closes the active segment and starts a new one at the log end offset. The caller must hold the append queue.
+ * Rejects with `DiskError`, leaving the log unchanged. Nothing is synced here: the next flush makes the old
+ * segment, the producer snapshot and the new directory entries durable.
  */
 export async function rollSegment(core: LogCore): Promise<void> {
   const { environment, segments, producerState } = core
@@ -28,7 +28,7 @@ export async function rollSegment(core: LogCore): Promise<void> {
   core.isDirectoryDirty = true
 }
 
-/** Makes its first files, empty, and leaves them open. Rejects with `DiskError`. */
+/** Creates a segment's initial files, empty, and leaves them open. Rejects with `DiskError`. */
 export async function createSegmentFiles(core: LogCore, segment: Segment): Promise<void> {
   const { files } = core.environment
   try {
@@ -40,7 +40,7 @@ export async function createSegmentFiles(core: LogCore, segment: Segment): Promi
   }
 }
 
-/** A file of that name can only be a leftover of a roll that failed. */
+/** Creates an empty file. An existing file of that name can only be left from a failed roll, and is truncated. */
 async function openEmpty(core: LogCore, file: Segment['log']): Promise<void> {
   const { files, disk } = core.environment
   try {

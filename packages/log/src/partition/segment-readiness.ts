@@ -7,8 +7,8 @@ import { rebuildIndexes } from '../recovery/recover-segment.ts'
 import { FIRST_TIMESTAMP_UNKNOWN, NO_FIRST_TIMESTAMP, type Segment } from '../segment/segment.ts'
 
 /**
- * Takes over a segment's indexes from their files, once: entries, and what follows from the last of
- * them. An index that cannot be true is made again from the log. Rejects with `DiskError`.
+ * Loads a segment's indexes from their files, once, along with the state derived from their last entries. An
+ * implausible index is rebuilt from the log. Rejects with `DiskError`.
  */
 export async function loadIndexes(
   environment: LogEnvironment,
@@ -41,7 +41,7 @@ async function loadIndexesOnce(
     timeIndex.isPlausible() &&
     !(await isMissingEntries(environment, segment, config))
   if (!isTrue) {
-    environment.logger.log('warn', 'index is made again from its log', {
+    environment.logger.log('warn', 'rebuilding index from its log', {
       path: offsetIndex.entries.file.path,
     })
     await rebuildIndexes(environment, segment, config)
@@ -58,7 +58,7 @@ async function loadIndexesOnce(
   segment.isIndexLoaded = true
 }
 
-/** An index without entries beside a log that must have made some: it was lost or replaced. */
+/** Whether an index is empty although its log must have produced entries, which means that it was lost or replaced. */
 async function isMissingEntries(
   environment: LogEnvironment,
   segment: Segment,
@@ -77,9 +77,9 @@ async function isMissingEntries(
 }
 
 /**
- * Makes the indexes again when the last time index entry does not name a batch of its offset and
- * timestamp, or when batches behind the last entries are younger: then the entries of the segment's
- * end were lost. Before look-ups by time and retention go by them. Rejects with `DiskError`.
+ * Verifies a time index before timestamp lookups and retention rely on it. The indexes are rebuilt if its last
+ * entry does not match a batch, or if batches after the last entries have newer timestamps, which means that
+ * entries were lost. Rejects with `DiskError`.
  */
 export async function verifyTimeIndex(
   environment: LogEnvironment,
@@ -95,7 +95,7 @@ export async function verifyTimeIndex(
   ) {
     return
   }
-  environment.logger.log('warn', 'time index is made again from its log', {
+  environment.logger.log('warn', 'rebuilding time index from its log', {
     path: segment.timeIndex.entries.file.path,
   })
   try {
@@ -115,7 +115,10 @@ function isLastTimeTrue(environment: LogEnvironment, segment: Segment, config: L
   return batch.lastOffset === lastOffset && batch.maxTimestamp === lastTimestamp
 }
 
-/** Looks from the last offset index entry on, which is one interval where nothing is missing. */
+/**
+ * Whether any batch after the last offset index entry is newer than the segment's max timestamp. This scans one
+ * index interval if no entries are missing.
+ */
 function hasYoungerTail(environment: LogEnvironment, segment: Segment, config: LogConfig): boolean {
   const { offsetIndex, maxTimestamp } = segment
   const last = offsetIndex.entries.count - 1
@@ -125,7 +128,7 @@ function hasYoungerTail(environment: LogEnvironment, segment: Segment, config: L
   return false
 }
 
-/** Opens what `OffsetIndex.lookup` and a read of the log need. Rejects with `DiskError`. */
+/** Opens the files that `OffsetIndex.lookup` and a log read need. Rejects with `DiskError`. */
 export async function makeReadable(
   environment: LogEnvironment,
   segment: Segment,
@@ -139,7 +142,7 @@ export async function makeReadable(
   })
 }
 
-/** `makeReadable`, and what `TimeIndex.lookup` needs, which few reads do. Rejects with `DiskError`. */
+/** Like `makeReadable`, but also opens the time index, which few reads need. Rejects with `DiskError`. */
 export async function makeSearchable(
   environment: LogEnvironment,
   segment: Segment,
@@ -162,7 +165,7 @@ export function isAppendable(segment: Segment): boolean {
   )
 }
 
-/** Opens the active segment, and reads its first batch's timestamp. Rejects with `DiskError`. */
+/** Opens the active segment and reads its first batch's timestamp. Rejects with `DiskError`. */
 export async function makeAppendable(
   environment: LogEnvironment,
   segment: Segment,

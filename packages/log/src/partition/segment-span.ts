@@ -3,14 +3,14 @@ import type { Segment } from '../segment/segment.ts'
 import type { LogCore } from './log-core.ts'
 
 /**
- * At one go. Measured: less costs calls, more has one peer wait while another's connection is filled
- * (docs/adr/0004-sendfile.md).
+ * Bytes per send call. In measurements, smaller sends cost more system calls, and larger ones make one peer wait
+ * while another's connection is filled (docs/adr/0004-sendfile.md).
  */
 const SEND_BYTES_MAX = 262_144
 
 /**
- * Whole batches where they lie in a segment's file. The file stays open until `release`, also when the
- * segment is deleted or its descriptor makes room for another.
+ * A byte range of whole batches in a segment's file. The file stays open until `release`, even if the segment is
+ * deleted or evicted from the file table.
  */
 export class SegmentSpan implements FileSpan {
   readonly byteLength: number
@@ -60,7 +60,10 @@ export class SegmentSpan implements FileSpan {
     this.#file.release()
   }
 
-  /** An answer that is under way cannot take an error any more; the log can. */
+  /**
+   * A response that is already being sent cannot carry an error code, but a read error must still take the log
+   * directory offline.
+   */
   #done(error: DiskError | null, count: number, done: TransferDone): void {
     const core = this.#core
     if (error !== null && !this.#segment.isDeleted && !core.isOffline) core.fail('read', error)

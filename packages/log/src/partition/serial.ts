@@ -1,4 +1,4 @@
-/** Runs asynchronous pieces of work one after the other, in order of the calls. */
+/** Runs asynchronous tasks one at a time, in call order. */
 export class Serial {
   #last: Promise<unknown>
 
@@ -12,7 +12,7 @@ export class Serial {
     return result
   }
 
-  /** Resolves once all work that was handed in so far has ended. */
+  /** Resolves once all tasks submitted so far have ended. */
   idle(): Promise<void> {
     return this.run(() => Promise.resolve())
   }

@@ -4,8 +4,8 @@ import type { AppendEntry } from '../types.ts'
 import type { AppendPlan } from './append-state.ts'
 
 /**
- * Patches what the plan assigned into the batches, where they lie: base offset and leader epoch. The
- * CRC covers neither. `entries[from]` is the plan's first.
+ * Patches the planned base offset and leader epoch into the batches, in place. The CRC covers neither field.
+ * `entries[from]` is the plan's first entry.
  */
 export function stampBatches(
   plan: AppendPlan,

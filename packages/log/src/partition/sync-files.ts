@@ -4,7 +4,7 @@ import type { LogFile } from '../files/file-table.ts'
 import type { EntryFile } from '../index/entry-file.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/** Brings a file's bytes to the platter. Rejects with `DiskError`. */
+/** Syncs a file's data to disk. Rejects with `DiskError`. */
 export async function syncLogFile(
   environment: LogEnvironment,
   file: LogFile,
@@ -18,7 +18,7 @@ export async function syncLogFile(
   })
 }
 
-/** Writes and syncs what the indexes hold. Rejects with `DiskError`. */
+/** Writes and syncs a segment's indexes. Rejects with `DiskError`. */
 export async function syncIndexes(environment: LogEnvironment, segment: Segment): Promise<void> {
   for (const entries of segment.indexes) await syncEntries(environment, entries)
 }
@@ -31,8 +31,8 @@ export async function syncEntries(environment: LogEnvironment, entries: EntryFil
 }
 
 /**
- * What was noted as done before a sync began, so that changes meanwhile are noted anew, is not where the
- * sync fails: it may be tried again.
+ * Calls `undo` if `sync` fails. Dirty flags are cleared before a sync starts, so that concurrent changes set them
+ * again; a failed sync must restore them so that it can be retried.
  */
 export async function orUndo(sync: Promise<void>, undo: () => void): Promise<void> {
   try {

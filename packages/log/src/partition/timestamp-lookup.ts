@@ -9,9 +9,9 @@ import { type RecordTime, recordWithTimestamp } from './record-times.ts'
 import { makeReadable, makeSearchable } from './segment-readiness.ts'
 
 /**
- * The earliest record at or above the log start with a timestamp ≥ the one asked for, below `upTo`.
- * Segments are passed over by their largest timestamp, batches by theirs; in the first batch that can
- * hold it the records are looked at. Rejects with `DiskError` or `LogCorruptBatchError`.
+ * Finds the earliest record between the log start offset and `upTo` with a timestamp ≥ `timestamp`. Segments and
+ * batches are skipped by their largest timestamp, and records are decoded only in batches that can match. Rejects
+ * with `DiskError` or `LogCorruptBatchError`.
  */
 export async function findOffsetForTimestamp(
   core: LogCore,
@@ -54,14 +54,17 @@ function scanForTimestamp(
   return null
 }
 
-/** Segments and indexes know rounded timestamps: one that is a little older may have been rounded to this. */
+/**
+ * Lowers a timestamp above 2^53 by the rounding error, because segments and indexes store rounded timestamps and a
+ * slightly older one may have been rounded up to it.
+ */
 function beforeRounding(timestamp: number): number {
   return Number.isSafeInteger(timestamp) ? timestamp : timestamp - Math.abs(timestamp) * 2 ** -51
 }
 
 /**
- * The earliest record with the largest timestamp in the files: as with Apache Kafka also one below the log
- * start, while its segment is there. Rejects as `findOffsetForTimestamp`.
+ * Finds the earliest record with the largest timestamp. As in Apache Kafka, it may be below the log start offset
+ * while its segment exists. Rejects like `findOffsetForTimestamp`.
  */
 export async function findMaxTimestamp(core: LogCore): Promise<TimestampOffset | null> {
   const { environment, config } = core

@@ -10,20 +10,20 @@ import { makeAppendable, makeSearchable } from './segment-readiness.ts'
 import { syncIndexes, syncLogFile } from './sync-files.ts'
 
 /**
- * Drops every batch with an offset at or above `to`, on the platter too: what is appended next may
- * begin a new segment, and the recovery point then never comes back to the one that was cut. Only for
- * the owner of append queue and serial. Rejects with `DiskError` half done: the caller takes the
+ * Removes every batch with an offset at or above `to`, and syncs the result. The sync is needed because the next
+ * append may start a new segment, after which no flush returns to the truncated one. The caller must hold the
+ * append queue and the serial executor. On a `DiskError` the truncation is left half done, and the caller takes the
  * directory offline.
  */
 export async function truncateLog(core: LogCore, to: Offset): Promise<void> {
-  // An epoch that begins at the end and got no record is one that nobody else has.
+  // Remove an epoch that starts at the log end and has no records, because no other replica has it.
   if (to >= core.logEndOffset) return core.epochs.truncateFromEnd(to)
   const index = core.segments.floorIndex(to)
   if (index < 0) return restartLog(core, to)
   const { environment, segments, config } = core
   core.forgetPositions()
   await deleteSegments(core, segments.remove(index + 1, segments.length).toReversed())
-  // Else the cut could outlive a crash that brings the later segments back.
+  // Otherwise a crash could keep the truncation but bring back the later segments.
   await environment.disk.syncDirectory(core.identity.path)
   const active = segments.active
   await environment.files.keep(active.files, async () => {
@@ -50,7 +50,7 @@ async function cutSegment(core: LogCore, segment: Segment, to: Offset): Promise<
   const descriptor = await environment.files.open(segment.log, 'write')
   await environment.disk.truncate(descriptor, position)
   segment.sizeBytes = position
-  // Damage that was not cut off is found again.
+  // Any damage that survived the truncation will be detected again.
   segment.isDamaged = false
   await segment.offsetIndex.truncateTo(to)
   await segment.timeIndex.truncateTo(to)
@@ -70,21 +70,24 @@ async function cutSegment(core: LogCore, segment: Segment, to: Offset): Promise<
   segment.createdMs = environment.clock.wallMs()
 }
 
-/** Producer state as of `to`: from the newest snapshot below, and the batches behind it. */
+/**
+ * Rebuilds the producer state as of `to`, from the newest snapshot at or below it and the batches after that
+ * snapshot.
+ */
 async function rewindProducers(core: LogCore, to: Offset): Promise<void> {
   const { producerState, snapshots, environment, segments, config } = core
   core.pendingSnapshots = core.pendingSnapshots.filter((pending) => pending.at <= to)
   await snapshots.remove((at) => at > to)
   if (producerState.endOffset <= to) return
   const loaded = await snapshots.loadNewest(to, (error) => {
-    environment.logger.log('warn', 'producer snapshot dropped', { error })
+    environment.logger.log('warn', 'dropped a corrupt producer snapshot', { error })
   })
   producerState.reset(loaded?.at ?? segments.first.baseOffset, to)
   producerState.load(loaded?.producers ?? [])
   await replayProducers(environment, segments, config, producerState, to)
 }
 
-/** Drops everything, and begins again, empty, at `at`. As `truncateLog`. */
+/** Deletes all segments and restarts the log, empty, at offset `at`. Locking and errors are as for `truncateLog`. */
 export async function restartLog(core: LogCore, at: Offset): Promise<void> {
   const { environment, segments, identity, config } = core
   core.forgetPositions()

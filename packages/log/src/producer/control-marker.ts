@@ -7,7 +7,7 @@ import {
   RecordCursor,
 } from '@samsa/protocol'
 
-/** Content of a commit or abort marker (control records 0 and 1). */
+/** The content of a transaction's commit or abort marker (control record types 0 and 1). */
 export interface EndTransactionMarker {
   readonly isCommit: boolean
   readonly coordinatorEpoch: number
@@ -15,8 +15,8 @@ export interface EndTransactionMarker {
 }
 
 /**
- * The marker that a control batch holds; undefined for other control batches, and for one that the
- * cleaner has emptied. Control batches are never compressed. Throws `InvalidRecordError`.
+ * Decodes the transaction marker in a control batch. Returns undefined for other control batches and for one that
+ * the cleaner has emptied. Control batches are never compressed. Throws `InvalidRecordError`.
  */
 export function endTransactionMarkerOf(batch: BatchView): EndTransactionMarker | undefined {
   if (batch.recordsCount === 0 || batch.isCompressed) return undefined

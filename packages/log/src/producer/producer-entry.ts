@@ -1,18 +1,18 @@
 import { NO_OFFSET, type Offset, type ProducerId } from '@samsa/base'
 import { NO_PRODUCER_EPOCH, NO_SEQUENCE, NO_TIMESTAMP } from '@samsa/protocol'
 
-/** Batches of a producer that are remembered, so that a repeat is known (KIP-98; max.in.flight 5). */
+/** Batches kept per producer for duplicate detection (KIP-98; at most 5 requests in flight). */
 export const PRODUCER_BATCHES_MAX = 5
 
 const SEQUENCE_MAX = 0x7fffffff
 
-/** One batch of an idempotent producer, as it went into the log. */
+/** Metadata of one batch that an idempotent producer appended to the log. */
 export class ProducerBatch {
   readonly lastSequence: number
   readonly lastOffset: Offset
   /** Last offset − first offset. */
   readonly offsetDelta: number
-  /** Its max timestamp. */
+  /** The batch's max timestamp. */
   readonly timestamp: number
 
   constructor(lastSequence: number, lastOffset: Offset, offsetDelta: number, timestamp: number) {
@@ -40,16 +40,16 @@ export function isNextSequence(last: number, next: number): boolean {
   return next === last + 1 || (next === 0 && last === SEQUENCE_MAX)
 }
 
-/** What the log knows of one producer; changed only by an applied `ProducerUpdate`. */
+/** The log's state for one producer. It changes only when a `ProducerUpdate` is applied. */
 export class ProducerEntry {
   readonly producerId: ProducerId
   producerEpoch: number
-  /** Epoch of the transaction coordinator that wrote the last marker; −1 when none. */
+  /** Epoch of the transaction coordinator that wrote the last marker; −1 if there is none. */
   coordinatorEpoch: number
   lastTimestamp: number
-  /** First offset of the open transaction; −1 when none. */
+  /** First offset of the open transaction; −1 if there is none. */
   currentTransactionFirstOffset: Offset
-  /** Oldest first, at most `PRODUCER_BATCHES_MAX`, all of the current epoch. */
+  /** The last batches of the current producer epoch, oldest first, at most `PRODUCER_BATCHES_MAX`. */
   readonly batches: ProducerBatch[]
 
   constructor(producerId: ProducerId) {
@@ -73,7 +73,7 @@ export class ProducerEntry {
     return this.batches.at(-1)?.offsetDelta ?? 0
   }
 
-  /** Takes over an epoch; the batches of another one no longer count. */
+  /** Sets the producer epoch. If it changes, the batches of the previous epoch are discarded. */
   moveToEpoch(producerEpoch: number): void {
     if (this.producerEpoch === producerEpoch) return
     this.producerEpoch = producerEpoch
@@ -92,7 +92,7 @@ export class ProducerEntry {
   }
 }
 
-/** The remembered batch with exactly these sequences; undefined when there is none. */
+/** Returns the batch with exactly these sequence numbers, or undefined if there is none. */
 export function findBatch(
   batches: readonly ProducerBatch[],
   firstSequence: number,

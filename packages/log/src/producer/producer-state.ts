@@ -11,7 +11,7 @@ import { Transactions, type TransactionStep } from './transactions.ts'
 export class ProducerState {
   readonly producers: Map<ProducerId, ProducerEntry>
   readonly transactions: Transactions
-  /** Every batch below it has been seen. */
+  /** The state reflects every batch below this offset. */
   endOffset: Offset
   /** Offset of the newest snapshot on disk. */
   snapshotOffset: Offset
@@ -23,12 +23,15 @@ export class ProducerState {
     this.snapshotOffset = startOffset
   }
 
-  /** Whether a snapshot now would say more than the newest one. */
+  /** Whether the state has advanced since the newest snapshot. */
   get needsSnapshot(): boolean {
     return this.endOffset > this.snapshotOffset
   }
 
-  /** The transactions that it began or ended are told to `transactions`, in the log's order. */
+  /**
+   * Applies an update to its producer's entry. The caller passes the transaction steps to `transactions`
+   * separately, in log order.
+   */
   apply(update: ProducerUpdate): void {
     let entry = this.producers.get(update.producerId)
     if (entry === undefined) {
@@ -38,15 +41,15 @@ export class ProducerState {
     update.applyTo(entry)
   }
 
-  /** Takes over the entries of a snapshot. */
+  /** Loads the entries of a snapshot. */
   load(producers: readonly ProducerEntry[]): void {
     for (const entry of producers) this.producers.set(entry.producerId, entry)
     this.transactions.load(producers)
   }
 
   /**
-   * Learns from a batch that is in the log already: recovery and loading. The transaction that it
-   * aborts, if any.
+   * Updates the state from a batch that is already in the log, during loading or recovery. Returns the transaction
+   * that the batch aborts, if any.
    */
   replay(batch: BatchView): AbortedTransaction | undefined {
     this.endOffset = batch.nextOffset
@@ -69,8 +72,8 @@ export class ProducerState {
   }
 
   /**
-   * Forgets all; the state is that of an empty log at `startOffset`. Which transactions ended below
-   * `endOffset` is still known: no snapshot tells of them.
+   * Resets the state to that of an empty log at `startOffset`. Transactions that ended below `endOffset` are kept,
+   * because snapshots do not contain them.
    */
   reset(startOffset: Offset, endOffset: Offset = offset(0)): void {
     this.producers.clear()

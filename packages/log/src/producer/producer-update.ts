@@ -5,35 +5,36 @@ import type { EndTransactionMarker } from './control-marker.ts'
 import { findBatch, isNextSequence, ProducerBatch, type ProducerEntry } from './producer-entry.ts'
 import type { TransactionStep } from './transactions.ts'
 
-/** From this level of `transaction.version` on a producer's epoch grows with each marker (KIP-890). */
+/** From this `transaction.version` on, every transaction marker bumps the producer epoch (KIP-890). */
 const EPOCH_BUMP_VERSION = 2
 const PRODUCER_EPOCH_MAX = 0x7fff
 
 /**
- * What a group of appends will have changed in one producer's entry, once it is written. Starts as
- * the entry is (`current`, undefined when the log holds nothing of this producer), and is checked and
- * grown batch by batch; the entry itself stays as it is until `applyTo`.
+ * The pending changes that an append group makes to one producer's entry. The update starts from the entry
+ * (`current`, undefined if the log has no state for this producer) and validates and adds batches one by one. The
+ * entry itself is unchanged until `applyTo`.
  *
- * | current state | batch | answer |
+ * | current state | batch | result |
  * | --- | --- | --- |
- * | none | any sequence | taken: all may have expired (KIP-360) |
+ * | none | any sequence | accepted: the state may have expired (KIP-360) |
  * | epoch e | epoch < e | INVALID_PRODUCER_EPOCH |
- * | epoch e | epoch > e, sequence 0 | taken, older batches forgotten |
+ * | epoch e | epoch > e, sequence 0 | accepted; older batches are discarded |
  * | epoch e | epoch > e, other sequence | OUT_OF_ORDER_SEQUENCE_NUMBER |
- * | last sequence s | sequence s + 1 (0 after 2^31−1) | taken |
- * | one of the last five | the same sequences | duplicate (`findDuplicate`, asked before) |
+ * | last sequence s | sequence s + 1 (0 after 2^31−1) | accepted |
+ * | one of the last five | the same sequences | duplicate (`findDuplicate`, called first) |
  * | last sequence s | other | OUT_OF_ORDER_SEQUENCE_NUMBER |
  * | transaction open | in sequence, not transactional | INVALID_TXN_STATE |
  *
- * Markers have no sequence. From `transaction.version` 2 on theirs is a new epoch (KIP-1228):
+ * Markers have no sequence number. From `transaction.version` 2 on, they carry a new epoch (KIP-1228):
  *
- * | current state | marker | answer |
+ * | current state | marker | result |
  * | --- | --- | --- |
  * | epoch e | epoch < e | INVALID_PRODUCER_EPOCH |
- * | epoch e, transaction open | epoch e, version 0 or 1 | taken |
- * | epoch e, transaction open | epoch e, version 2 | INVALID_PRODUCER_EPOCH: late, it ends an earlier one |
- * | epoch e, nothing open | epoch e | taken: sent again by a coordinator that heard no answer |
- * | epoch e | epoch > e | taken |
+ * | epoch e, transaction open | epoch e, version 0 or 1 | accepted |
+ * | epoch e, transaction open | epoch e, version 2 | INVALID_PRODUCER_EPOCH: a late marker of an earlier
+ * transaction |
+ * | epoch e, none open | epoch e | accepted: a retry by a coordinator that got no response |
+ * | epoch e | epoch > e | accepted |
  * | coordinator epoch c | coordinator epoch < c | TRANSACTION_COORDINATOR_FENCED |
  */
 export class ProducerUpdate {
@@ -43,9 +44,9 @@ export class ProducerUpdate {
   #coordinatorEpoch: number
   #lastTimestamp: number
   #transactionFirstOffset: Offset
-  /** Of the group, in `#producerEpoch`. */
+  /** The batches that this append group adds in `#producerEpoch`. */
   readonly #batches: ProducerBatch[]
-  /** Whether the entry's own batches are of `#producerEpoch`. */
+  /** Whether the entry's existing batches belong to `#producerEpoch`. */
   #keepsBatches: boolean
 
   constructor(producerId: ProducerId, current: ProducerEntry | undefined) {
@@ -59,7 +60,7 @@ export class ProducerUpdate {
     this.#keepsBatches = true
   }
 
-  /** The same batch, appended before; undefined when it is new. */
+  /** Returns the earlier batch that this one duplicates, or undefined if it is new. */
   findDuplicate(batch: BatchView): ProducerBatch | undefined {
     if (batch.producerEpoch !== this.#producerEpoch) return undefined
     const { baseSequence, lastSequence } = batch
@@ -69,7 +70,7 @@ export class ProducerUpdate {
     return findBatch(this.#current?.batches ?? [], baseSequence, lastSequence)
   }
 
-  /** Error code with which a data batch is refused; 0 when it may be appended. */
+  /** Validates a data batch. Returns the error code, or NONE if it may be appended. */
   check(batch: BatchView, { origin }: AppendEntry): number {
     if (origin === 'replication') return ErrorCode.NONE
     const { producerEpoch } = batch
@@ -98,7 +99,10 @@ export class ProducerUpdate {
     return this.#keepsBatches ? (this.#current?.lastSequence ?? NO_SEQUENCE) : NO_SEQUENCE
   }
 
-  /** Takes a data batch that will lie at `baseOffset`. The transaction that it begins, if any. */
+  /**
+   * Adds a data batch that will be written at `baseOffset`. Returns the step of the transaction that it starts, if
+   * any.
+   */
   addData(batch: BatchView, baseOffset: Offset): TransactionStep | undefined {
     this.#moveToEpoch(batch.producerEpoch)
     const { lastOffsetDelta, maxTimestamp } = batch
@@ -117,7 +121,7 @@ export class ProducerUpdate {
     }
   }
 
-  /** Error code with which a commit or abort marker is refused; 0 when it may be appended. */
+  /** Validates a commit or abort marker. Returns the error code, or NONE if it may be appended. */
   checkMarker(batch: BatchView, marker: EndTransactionMarker, entry: AppendEntry): number {
     if (entry.origin === 'replication') return ErrorCode.NONE
     const { producerEpoch } = batch
@@ -131,7 +135,10 @@ export class ProducerUpdate {
     return ErrorCode.NONE
   }
 
-  /** As in Apache Kafka a transaction of the very last epoch can be ended all the same. */
+  /**
+   * Whether the marker must bump the producer epoch. As in Apache Kafka, a transaction at the maximum epoch can end
+   * without a bump.
+   */
   #wantsNewEpoch({ transactionVersion = 0 }: AppendEntry): boolean {
     return (
       transactionVersion >= EPOCH_BUMP_VERSION &&
@@ -140,7 +147,10 @@ export class ProducerUpdate {
     )
   }
 
-  /** Takes a marker that will lie at `offset`. The transaction that ends with it, if any was open. */
+  /**
+   * Adds a marker that will be written at `offset`. Returns the step of the transaction that it ends, if one was
+   * open.
+   */
   addMarker(
     batch: BatchView,
     marker: EndTransactionMarker,

@@ -12,7 +12,7 @@ import {
 import { LogFileFormatError } from '../errors.ts'
 import { ProducerBatch, ProducerEntry } from './producer-entry.ts'
 
-/** `<offset>.snapshot`; the tables are in `docs/formats/producer-snapshot.md`. */
+/** Layout of `<offset>.snapshot`. See the tables in `docs/formats/producer-snapshot.md`. */
 const SNAPSHOT_VERSION = 1
 const CRC_OFFSET = 2
 const COUNT_OFFSET = 6
@@ -28,8 +28,8 @@ const COORDINATOR_EPOCH = 34
 const TRANSACTION_OFFSET = 38
 
 /**
- * Taken at every roll, in one synchronous stretch: a partition may know a hundred thousand producers, so
- * each costs no more than its bytes.
+ * Encodes a producer snapshot. This runs synchronously at every roll and a partition may have 100,000 producers, so
+ * it does no more per producer than write its bytes.
  */
 export function encodeProducerSnapshot(
   producers: Iterable<ProducerEntry>,
@@ -59,34 +59,38 @@ function writeEntry(bytes: Uint8Array, at: number, entry: ProducerEntry): void {
   writeInt64(bytes, at + TRANSACTION_OFFSET, entry.currentTransactionFirstOffset)
 }
 
-/** Throws `LogFileFormatError` when version, CRC or structure do not hold. */
+/** Throws `LogFileFormatError` if the version, CRC or structure is invalid. */
 export function decodeProducerSnapshot(
   bytes: Uint8Array,
   checksum: Checksum,
   path: string,
 ): ProducerEntry[] {
-  if (bytes.length < ENTRIES_OFFSET) throw new LogFileFormatError(path, 'it is cut short')
+  if (bytes.length < ENTRIES_OFFSET) throw new LogFileFormatError(path, 'the file is truncated')
   const version = readInt16(bytes, 0)
   if (version !== SNAPSHOT_VERSION) {
-    throw new LogFileFormatError(path, `version ${version} is unknown`)
+    throw new LogFileFormatError(path, `unsupported version ${version}`)
   }
   if (readUint32(bytes, CRC_OFFSET) !== checksum.crc32c(bytes, COUNT_OFFSET, bytes.length)) {
-    throw new LogFileFormatError(path, 'its CRC is wrong')
+    throw new LogFileFormatError(path, 'the CRC is wrong')
   }
   const count = readInt32(bytes, COUNT_OFFSET)
   if (count < 0 || ENTRIES_OFFSET + count * ENTRY_BYTES > bytes.length) {
-    throw new LogFileFormatError(path, `it says ${count} producers and has ${bytes.length} bytes`)
+    throw new LogFileFormatError(
+      path,
+      `the file declares ${count} producers, but has only ${bytes.length} bytes`,
+    )
   }
   const entries: ProducerEntry[] = []
   for (let index = 0; index < count; index++) {
     const at = ENTRIES_OFFSET + index * ENTRY_BYTES
-    // No broker gives out ids beyond 2^53: who chose one itself is forgotten with a restart, alone.
+    // No broker assigns producer IDs above 2^53. A client that made one up loses its state on restart, without
+    // affecting other producers.
     if (Number.isSafeInteger(readInt64(bytes, at))) entries.push(entryAt(bytes, at, path))
   }
   return entries
 }
 
-/** Only the last batch of each producer is stored; the earlier ones are forgotten with a restart. */
+/** Decodes one producer entry. Only a producer's last batch is stored, so the earlier ones are lost on restart. */
 function entryAt(bytes: Uint8Array, at: number, path: string): ProducerEntry {
   const entry = new ProducerEntry(producerId(readInt64(bytes, at)))
   const lastOffset = exactAt(bytes, at + LAST_OFFSET, path)
@@ -104,11 +108,11 @@ function entryAt(bytes: Uint8Array, at: number, path: string): ProducerEntry {
   return entry
 }
 
-/** Offsets are numbers here: what they cannot hold was never one. */
+/** Reads an offset. A value that a JavaScript number cannot hold exactly is never a valid offset. */
 function exactAt(bytes: Uint8Array, at: number, path: string): number {
   const value = readInt64(bytes, at)
   if (!Number.isSafeInteger(value)) {
-    throw new LogFileFormatError(path, `byte ${at} holds no offset`)
+    throw new LogFileFormatError(path, `invalid offset at byte ${at}`)
   }
   return value
 }

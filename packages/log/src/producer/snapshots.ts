@@ -6,15 +6,15 @@ import { offsetFileName, offsetOfFileName, SNAPSHOT_SUFFIX } from '../files/name
 import type { ProducerEntry } from './producer-entry.ts'
 import { decodeProducerSnapshot } from './snapshot-format.ts'
 
-/** Twenty million producers and some: clients that come and go leave one each, for a day. */
+/** Enough for over 20 million producers. Each short-lived client leaves an entry for a day. */
 const SNAPSHOT_BYTES_MAX = 1_073_741_824
 
-/** The snapshot files of one partition. */
+/** The producer snapshot files of one partition. */
 export class ProducerSnapshots {
   readonly #disk: Disk
   readonly #checksum: Checksum
   #directory: string
-  /** Rising. */
+  /** Offsets of the snapshots, ascending. */
   #offsets: Offset[]
 
   constructor(disk: Disk, checksum: Checksum, directory: string, names: readonly string[]) {
@@ -36,12 +36,12 @@ export class ProducerSnapshots {
     return `${this.#directory}/${offsetFileName(at, SNAPSHOT_SUFFIX)}`
   }
 
-  /** The partition's directory has another name now. */
+  /** Updates the path after the partition directory was renamed. */
   moveTo(directory: string): void {
     this.#directory = directory
   }
 
-  /** Written and synced; the directory is the caller's to sync. */
+  /** Writes and syncs a snapshot. The caller must sync the directory. */
   async write(at: Offset, bytes: Uint8Array): Promise<void> {
     await writeNewFile(this.#disk, this.path(at), bytes)
     if (this.#offsets.includes(at)) return
@@ -50,8 +50,8 @@ export class ProducerSnapshots {
   }
 
   /**
-   * The newest snapshot at or below `upTo` and its entries; undefined when there is none. One that
-   * cannot be read is removed, and the next older one is taken.
+   * Loads the newest snapshot at or below `upTo`, or returns undefined if there is none. A corrupt snapshot is
+   * deleted and the next older one is tried.
    */
   async loadNewest(
     upTo: Offset,
@@ -74,12 +74,12 @@ export class ProducerSnapshots {
     }
   }
 
-  /** The files of these offsets are gone, or belong to somebody else now. */
+  /** Stops tracking the snapshots at these offsets, whose files are deleted elsewhere. */
   forget(offsets: readonly Offset[]): void {
     this.#offsets = this.#offsets.filter((at) => !offsets.includes(at))
   }
 
-  /** Removes the files of the offsets that are chosen. */
+  /** Deletes the snapshots whose offsets match `isChosen`. */
   async remove(isChosen: (at: Offset) => boolean): Promise<void> {
     const chosen = this.#offsets.filter(isChosen)
     this.#offsets = this.#offsets.filter((at) => !chosen.includes(at))
@@ -87,8 +87,8 @@ export class ProducerSnapshots {
   }
 
   /**
-   * After a start: a snapshot belongs to the segment that begins at its offset; of the others only the
-   * newest is kept (a clean stop wrote it), if it lies above all segments.
+   * At startup, deletes the snapshots that are not at a segment's base offset. The newest is kept if it is above
+   * all base offsets, because a clean shutdown wrote it.
    */
   async removeStray(baseOffsets: readonly Offset[]): Promise<void> {
     const lastBase = baseOffsets.at(-1) ?? -1

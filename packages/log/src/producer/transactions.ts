@@ -2,12 +2,12 @@ import { NO_OFFSET, type Offset, type ProducerId } from '@samsa/base'
 import type { AbortedTransaction } from '../index/aborted-transaction.ts'
 import type { ProducerEntry } from './producer-entry.ts'
 
-/** What a batch does to a transaction of its producer: it begins one, or ends it. */
+/** The start or the end of a producer's transaction, caused by a batch. */
 export interface TransactionStep {
   readonly producerId: ProducerId
-  /** Of the transaction. */
+  /** First offset of the transaction. */
   readonly firstOffset: Offset
-  /** Of the marker that ends it; −1 where it begins. */
+  /** Offset of the marker if this step ends the transaction; −1 if it starts it. */
   readonly lastOffset: Offset
   readonly isAborted: boolean
 }
@@ -23,15 +23,15 @@ interface EndedTransaction {
 }
 
 /**
- * The transactions of a partition that keep readers of committed records from going on: open ones, and
- * those whose marker is not committed itself, since a new leader may not have it.
+ * The transactions that hold back a partition's last stable offset: open ones, and those whose marker is not yet
+ * below the high watermark, because a new leader may not have that marker.
  */
 export class Transactions {
-  /** By rising first offset; one a producer at most. */
+  /** Open transactions by ascending first offset, at most one per producer. */
   readonly #open: OpenTransaction[]
   /**
-   * By rising last offset, and only those that began before all that ended later: the others are
-   * covered for as long as they matter.
+   * Ended transactions by ascending last offset. One is dropped if a transaction that ended later started earlier,
+   * because that one holds back the last stable offset further and longer.
    */
   readonly #ended: EndedTransaction[]
 
@@ -40,21 +40,24 @@ export class Transactions {
     this.#ended = []
   }
 
-  /** Takes the steps in the log's order. What a transaction leaves in the index when it is aborted. */
+  /**
+   * Applies a step; steps must come in log order. Returns the transaction index entry if the step aborts a
+   * transaction.
+   */
   take(step: TransactionStep): AbortedTransaction | undefined {
     if (step.lastOffset !== NO_OFFSET) return this.#end(step)
     this.#begin(step.producerId, step.firstOffset)
     return undefined
   }
 
-  /** Those that were open when a snapshot was taken. */
+  /** Restores the transactions that were open when a snapshot was taken. */
   load(producers: readonly ProducerEntry[]): void {
     for (const { producerId, currentTransactionFirstOffset: firstOffset } of producers) {
       if (firstOffset !== NO_OFFSET) this.#begin(producerId, firstOffset)
     }
   }
 
-  /** Forgets the open ones, and those that ended at `endOffset` or behind it. */
+  /** Removes all open transactions, and those that ended at or after `endOffset`. */
   truncateTo(endOffset: Offset): void {
     this.#open.length = 0
     const kept = this.#ended.findIndex(({ lastOffset }) => lastOffset >= endOffset)
@@ -62,8 +65,8 @@ export class Transactions {
   }
 
   /**
-   * First offset below `highWatermark` that is not decided, or that itself. A high watermark does not
-   * come back: what ended below it is forgotten.
+   * Returns the first undecided offset, or `highWatermark` if that is lower. The high watermark never decreases, so
+   * transactions that ended below it are dropped.
    */
   lastStableOffset(highWatermark: Offset, logStartOffset: Offset): Offset {
     if (this.#ended.length > 0) this.#forgetBelow(highWatermark)
@@ -74,7 +77,10 @@ export class Transactions {
     return Math.min(first, highWatermark) as Offset
   }
 
-  /** Nearly always the last one; not so where a snapshot is loaded or a group of appends is applied. */
+  /**
+   * Inserts an open transaction in order. It nearly always goes last, except when a snapshot is loaded or an append
+   * group is applied.
+   */
   #begin(producerId: ProducerId, firstOffset: Offset): void {
     const open = this.#open
     let at = open.length

@@ -30,32 +30,31 @@ import { tidyDirectory } from './tidy-directory.ts'
 import { TransactionIndexes } from './transaction-indexes.ts'
 import { type BadBatch, hasLostWrite, wholeBatchBehind } from './whole-batch-behind.ts'
 
-/** What the checkpoints say about a partition that is being loaded. */
+/** What is known about a partition before it is loaded, mostly from the checkpoints. */
 export interface LoadHints {
-  /** What lies in the partition's directory, where that was looked at; else it may have to be made. */
+  /** The file names in the partition directory, if already listed. If absent, the directory may have to be created. */
   readonly files?: readonly string[]
-  /** Never compacted: each segment begins where the one before it ends. */
+  /** Whether the log is never compacted, so each segment starts where the previous one ends. */
   readonly isContiguous: boolean
   /**
-   * From this offset on, a gap between two segments means that a crash lost the end of the first, and the log
-   * is truncated there. Absent if compaction may have left gaps anywhere, or no other replica can fill them.
+   * From this offset on, a gap between two segments means that a crash lost the end of the first, and the log is
+   * truncated there. Absent if compaction may have left gaps anywhere, or if no other replica could fill them.
    */
   readonly contiguousFrom?: number | undefined
-  /** The directory's clean-shutdown marker was there. */
+  /** Whether the log directory had a clean shutdown marker. */
   readonly isCleanStop: boolean
-  /** 0 when not known. */
+  /** 0 if unknown. */
   readonly recoveryPoint: Offset
-  /** 0 when not known. */
+  /** 0 if unknown. */
   readonly logStartOffset: Offset
-  /** Of its log directory; without, it is recovered as soon as it is opened. */
+  /** Limits concurrent recoveries in the log directory. If absent, recovery starts immediately. */
   readonly slots?: Slots
 }
 
 /**
- * Opens a partition's directory. After a clean stop only the last segment's tail is read; otherwise
- * every segment from the recovery point on is walked and cut at its first bad batch, and what lies
- * behind a cut is removed. Doing it twice changes nothing the second time. Rejects with `DiskError`,
- * `LogOldFormatError` or `MetadataLogDamagedError`.
+ * Loads a log from its partition directory. After a clean shutdown, only the tail of the last segment is read.
+ * Otherwise every segment from the recovery point on is scanned, and the log is truncated at the first invalid
+ * batch. Loading is idempotent. Rejects with `DiskError`, `LogOldFormatError` or `MetadataLogDamagedError`.
  */
 export async function loadLog(
   environment: LogEnvironment,
@@ -66,7 +65,7 @@ export async function loadLog(
   return new LogLoader(environment, path, config, hints).load()
 }
 
-/** A last segment of this size is read from its beginning: it costs less than opening its index. */
+/** A last segment up to this size is scanned from its start, which costs less than opening its index. */
 const SMALL_SEGMENT_BYTES = 8192
 
 class LogLoader {
@@ -122,7 +121,7 @@ class LogLoader {
       await this.#loadProducers(before, snapshots, at)
       return before
     })
-    // A log that was closed cleanly without ever a snapshot has seen no idempotent producer.
+    // A log that was closed cleanly and has no snapshot has never had an idempotent producer.
     if (!isRecovered && !hadSnapshots) producers.endOffset = offset(logEndOffset)
     else if (!isRecovered) await this.#loadProducers(producers, snapshots, offset(logEndOffset))
     producers.removeExpired(this.#environment.clock.wallMs(), this.#config.producerIdExpirationMs)
@@ -135,7 +134,8 @@ class LogLoader {
       isRecovered,
       logStartOffset: offset(logStartOffset),
       logEndOffset: offset(logEndOffset),
-      // Not below the start, which is checkpointed up to the recovery point only.
+      // Keep the recovery point at or above the log start offset, which is checkpointed only up to the recovery
+      // point.
       recoveryPoint: offset(
         isRecovered
           ? Math.max(logStartOffset, Math.min(this.#hints.recoveryPoint, logEndOffset))
@@ -145,9 +145,10 @@ class LogLoader {
   }
 
   /**
-   * The checkpointed one. Where the log ends below it: a start is only ever checkpointed when the log
-   * up to it is on the platter, so it was another topic's of the same name, or synced batches were
-   * lost. What is left stays then; only an empty log may begin at it.
+   * Returns the log start offset, normally the checkpointed one. A start offset is checkpointed only once the log
+   * is durable up to it, so if the log ends below it, the entry belongs to an earlier topic of the same name or
+   * synced batches were lost. The remaining records are kept then; only an empty log restarts at the checkpointed
+   * offset.
    */
   #startOffset(logEndOffset: number): number {
     const { logStartOffset } = this.#hints
@@ -157,8 +158,8 @@ class LogLoader {
     this.#environment.logger.log(
       'warn',
       isEmpty
-        ? 'an empty log ends before its start: beginning again at the start'
-        : 'log ends before its checkpointed start, which is ignored',
+        ? 'empty log ends before its checkpointed start offset; restarting it at that offset'
+        : 'log ends before its checkpointed start offset; ignoring the checkpoint',
       { path: this.#path, logEndOffset, logStartOffset },
     )
     return isEmpty ? logStartOffset : baseOffset
@@ -173,7 +174,7 @@ class LogLoader {
     for (const base of bases) {
       const segment = new Segment(this.#environment, this.#path, offset(base), this.#config, 0)
       const status = await this.#environment.disk.status(segment.log.path)
-      // A folder that somebody put there.
+      // Ignore a foreign directory that is named like a segment.
       if (status?.isDirectory === true) continue
       segment.sizeBytes = status?.sizeBytes ?? 0
       segment.writtenBackTo = segment.sizeBytes
@@ -183,7 +184,7 @@ class LogLoader {
     }
   }
 
-  /** A segment without an offset index gets one; its log is taken as it is. */
+  /** Rebuilds the indexes of segments that have no offset index, without changing their log files. */
   async #rebuildMissing(names: readonly string[]): Promise<void> {
     const present = new Set(names)
     for (const segment of this.#segments.all) {
@@ -209,16 +210,21 @@ class LogLoader {
       return new LeaderEpochCache(entries)
     } catch (error) {
       if (!(error instanceof LogFileFormatError)) throw error
-      this.#environment.logger.log('warn', 'leader epochs are lost, and are read from the log', {
-        error,
-      })
+      this.#environment.logger.log(
+        'warn',
+        'leader epoch checkpoint is malformed; rebuilding it from the log',
+        {
+          error,
+        },
+      )
       return this.#rebuildEpochs()
     }
   }
 
   /**
-   * Without its epochs a log cannot be compared with other replicas, and as leader it could not tell followers
-   * where they diverge. A segment that begins in the same epoch as the next one has no other, and is skipped.
+   * Rebuilds the leader epochs from the batch headers. Without them, a log cannot be compared with other replicas,
+   * and a leader cannot find where followers diverge. A segment that starts in the same epoch as the next one has
+   * no other epoch, and is skipped.
    */
   async #rebuildEpochs(): Promise<LeaderEpochCache> {
     const epochs = new LeaderEpochCache()
@@ -241,7 +247,7 @@ class LogLoader {
     return epochs
   }
 
-  /** Log end offset, from the last index entry on; −1 when the tail is not sound. */
+  /** Scans from the last index entry and returns the log end offset, or −1 if the tail is invalid. */
   async #readTail(): Promise<number> {
     const active = this.#segments.active
     if (active.sizeBytes === 0 && this.#segments.length === 1) return active.baseOffset
@@ -257,7 +263,10 @@ class LogLoader {
     return this.#walkTail(active)
   }
 
-  /** −1 when the last index entry does not point at its batch, or the batches do not end well. */
+  /**
+   * Returns −1 if the last index entry does not point to its batch, or if the segment does not end with a valid
+   * batch.
+   */
   #walkTail(active: Segment): number {
     const { offsetIndex } = active
     const last = offsetIndex.entries.count - 1
@@ -278,8 +287,9 @@ class LogLoader {
   }
 
   /**
-   * Damage to the end of a file can leave every header whole. Unnoticed, it would let this replica lead as a
-   * complete one. The metadata log is checked when it is replayed, and must not lose a committed batch here.
+   * Checks the last batch's CRC, because damage to the end of a file can leave every header intact. If it went
+   * unnoticed, this replica could become leader as if it were complete. The metadata log is skipped: it is checked
+   * on replay, and must not lose a committed batch here.
    */
   #isLastBatchValid(active: Segment, position: number): boolean {
     if (this.#hints.isContiguous || position >= active.sizeBytes) return true
@@ -289,7 +299,10 @@ class LogLoader {
     return count === bytes.length && new BatchView(bytes).isValid(checksum)
   }
 
-  /** From the recovery point on; where the log does not reach up to it, it was not this log's. */
+  /**
+   * Recovers from the recovery point on. If the log ends before that point, the checkpoint belongs to another log
+   * and everything is recovered.
+   */
   async #recoverAll(
     epochs: LeaderEpochCache,
     producers: ProducerState,
@@ -301,7 +314,7 @@ class LogLoader {
     if (first === 0 || isCleanStop || logEndOffset >= recoveryPoint) return logEndOffset
     this.#environment.logger.log(
       'warn',
-      'log ends before its recovery point: all of it is checked',
+      'log ends before its recovery point; recovering the whole log',
       {
         path: this.#path,
         logEndOffset,
@@ -312,7 +325,7 @@ class LogLoader {
     return this.#recover(0, epochs, producers, snapshots)
   }
 
-  /** Walks the segments from `first` on; the log end offset. */
+  /** Recovers the segments from index `first` on and returns the log end offset. */
   async #recover(
     first: number,
     epochs: LeaderEpochCache,
@@ -320,7 +333,7 @@ class LogLoader {
     snapshots: ProducerSnapshots,
   ): Promise<number> {
     const start = this.#segments.at(first)!.baseOffset
-    // Entries of epochs that the walk will come upon: stale ones would hide them.
+    // Drop the epochs that the scan will find again, because stale entries would hide them.
     epochs.truncateFromEnd(start)
     await snapshots.remove((at) => at > start)
     await this.#loadProducers(producers, snapshots, start)
@@ -349,33 +362,36 @@ class LogLoader {
   }
 
   /**
-   * A segment can end before the next one begins because compaction removed its last batches, or because
-   * a crash lost them and not the next segment. A replica with such a hole would pass for a complete one.
+   * Checks for an offset gap after a segment, and returns its description or an empty string. A gap comes from
+   * compaction, or from a crash that lost a segment's last batches but not the next segment. In the latter case the
+   * replica would wrongly appear complete.
    */
   #faultBehind(index: number, nextOffset: number): string {
     const next = this.#segments.at(index + 1)
     const { contiguousFrom = Infinity, isContiguous } = this.#hints
     if (next === undefined || next.baseOffset === nextOffset) return ''
     if (!isContiguous && (nextOffset < contiguousFrom || next.baseOffset < nextOffset)) return ''
-    return `the next segment begins at ${next.baseOffset}, this one ends at ${nextOffset}`
+    return `the next segment starts at offset ${next.baseOffset}, but this one ends at ${nextOffset}`
   }
 
   /**
-   * In a quorum's log all but the last group of batches was committed and synced: where whole batches
-   * follow a bad one, it is damage and no torn end, unless its own write never came to the disk.
+   * Throws rather than truncate committed metadata. In the metadata log, all but the last group of batches is
+   * committed and synced. An invalid batch followed by valid ones is therefore damage and not a torn tail, unless
+   * its own write never reached the disk.
    */
   async #refuseToLose(index: number, bad: BadBatch, reason: string): Promise<void> {
     if (!this.#hints.isContiguous) return
     const segment = this.#segments.at(index)!
     const behind = await wholeBatchBehind(this.#environment, segment, bad)
-    // A segment that ends too early lost its end in the crash, as a hole before the next one says.
+    // A segment that ends in an incomplete batch lost its end in the crash, just as with a gap before the next
+    // segment.
     if (behind < 0 && (reason === CUT_SHORT || !(await this.#isWholeAfter(index, bad)))) return
     const end = behind < 0 ? segment.sizeBytes : behind
     if (await hasLostWrite(this.#environment, segment, bad.position, end)) return
     throw new MetadataLogDamagedError(segment.log.path, bad.position, reason)
   }
 
-  /** Whether a later segment begins with a batch or has one. */
+  /** Whether any later segment contains a valid batch. */
   async #isWholeAfter(index: number, { nextOffset }: BadBatch): Promise<boolean> {
     for (let later = index + 1; later < this.#segments.length; later += 1) {
       const from = { position: -1, nextOffset }
@@ -385,7 +401,10 @@ class LogLoader {
     return false
   }
 
-  /** The segment of the recovery point; after a clean stop only the last one can be broken. */
+  /**
+   * Returns the index of the segment that contains the recovery point. After a clean shutdown, only the last
+   * segment needs recovery.
+   */
   #firstToRecover(): number {
     if (this.#hints.isCleanStop) return this.#segments.length - 1
     return Math.max(0, this.#segments.floorIndex(this.#hints.recoveryPoint))
@@ -398,11 +417,11 @@ class LogLoader {
     producers.snapshotOffset = at
   }
 
-  /** Everything behind a bad batch goes, last segment first. */
+  /** Removes all segments after the one with an invalid batch, last segment first. */
   async #cutBehind(index: number, reason: string, truncatedBytes: number): Promise<void> {
     const { logger } = this.#environment
     const later = this.#segments.remove(index + 1, this.#segments.length)
-    logger.log('warn', 'log is cut at its first bad batch', {
+    logger.log('warn', 'log truncated at its first invalid batch', {
       path: this.#segments.active.log.path,
       reason,
       truncatedBytes,
@@ -424,7 +443,7 @@ class LogLoader {
     await snapshots.remove(() => true)
   }
 
-  /** Last segment first, and its log last: a crash in between leaves no hole. */
+  /** Deletes the last segment first, and each segment's `.log` file last, so that a crash in between leaves no gap. */
   async #remove(segments: readonly Segment[]): Promise<void> {
     const { disk } = this.#environment
     for (const segment of segments.toReversed()) {
@@ -440,7 +459,7 @@ class LogLoader {
   ): Promise<void> {
     const { logger } = this.#environment
     const loaded = await snapshots.loadNewest(upTo, (error) => {
-      logger.log('warn', 'producer snapshot dropped', { error })
+      logger.log('warn', 'dropped a corrupt producer snapshot', { error })
     })
     const from = loaded?.at ?? this.#segments.first.baseOffset
     producers.reset(from)
@@ -448,7 +467,7 @@ class LogLoader {
     await replayProducers(this.#environment, this.#segments, this.#config, producers, upTo)
   }
 
-  /** Offset after the last batch of a `.swap` segment. */
+  /** Returns the offset after the last batch of a `.swap` segment. */
   async #swapEnd(name: string): Promise<number> {
     const base = offsetOfFileName(name.slice(0, LOG_NAME_LENGTH), LOG_SUFFIX)
     const segment = new Segment(this.#environment, this.#path, offset(base), this.#config, 0)

@@ -15,39 +15,39 @@ import { isFullDisk } from '../files/disk-faults.ts'
 import { NO_FIRST_TIMESTAMP, type Segment } from '../segment/segment.ts'
 import type { BadBatch } from './whole-batch-behind.ts'
 
-/** Bytes looked at in one step, while the next ones are read. */
+/** Bytes checked per step, while the next step's bytes are being read. */
 const STEP_BYTES = 524_288
-/** Up to here a trip through the disk's pool costs more than the read. */
+/** Segments up to this size are read synchronously, because a round trip through the thread pool would cost more. */
 const READ_NOW_BYTES_MAX = 65_536
-/** Batches up to here are read ahead too; what claims to be larger may not be one. */
+/** Batches up to this size also get a read-ahead buffer. A larger declared size may be corruption. */
 const PAIRED_BYTES_MAX = 4_194_304
 
-/** The reason of a cut where the file ends within a batch. */
-export const CUT_SHORT = 'the last batch is cut short'
+/** The truncation reason for a file that ends in the middle of a batch. */
+export const CUT_SHORT = 'the last batch is incomplete'
 
 export interface RecoveryVisitor {
-  /** A batch that leaves offsets out is a bad one: no CRC covers where a batch begins. */
+  /** Whether a batch that skips offsets is invalid. The CRC does not cover the base offset. */
   readonly isContiguous?: boolean
-  /** Every good batch, in order; the view is valid during the call only. */
+  /** Called for every valid batch, in order. The view is valid only during the call. */
   onBatch(batch: BatchView): void
-  /** Before the log is cut at a bad batch: rejects where it must not be. */
+  /** Called before the log is truncated at an invalid batch. Rejects to prevent the truncation. */
   beforeCut?(bad: BadBatch, reason: string): Promise<void>
 }
 
-/** What recovery made of a segment. */
+/** The result of recovering a segment. */
 export interface RecoveredSegment {
   readonly validBytes: number
   readonly truncatedBytes: number
-  /** Offset after the last good batch; the base offset when there is none. */
+  /** Offset after the last valid batch; the base offset if there is none. */
   readonly nextOffset: number
-  /** Why the rest was cut; empty when nothing was. */
+  /** Why the segment was truncated; empty if it was not. */
   readonly reason: string
 }
 
 /**
- * Walks all batches of a segment, checks size, magic, CRC and offsets, and makes both indexes again;
- * at the first bad batch the log is cut. Rejects with `DiskError`, `LogOldFormatError`
- * or as the visitor does.
+ * Scans all batches of a segment, checks their size, magic, CRC and offsets, and rebuilds the offset and time
+ * indexes. The segment is truncated at the first invalid batch. Rejects with `DiskError`, `LogOldFormatError` or
+ * the visitor's error.
  */
 export async function recoverSegment(
   environment: LogEnvironment,
@@ -82,7 +82,7 @@ export async function recoverSegment(
   }
 }
 
-/** Makes both indexes again, as far as the log is good, and leaves the log as it is. */
+/** Rebuilds the offset and time indexes up to the first invalid batch, without changing the log file. */
 export async function rebuildIndexes(
   environment: LogEnvironment,
   segment: Segment,
@@ -99,7 +99,7 @@ async function scanSegment(
   sizeBytes: number,
   seenBytes?: Counter,
 ): Promise<SegmentScan> {
-  // There may be too many open files: nothing is forgotten before these are open.
+  // Open both indexes before resetting either, because an open can fail with too many open files.
   for (const { entries } of [segment.offsetIndex, segment.timeIndex]) await entries.open()
   await segment.offsetIndex.entries.reset()
   await segment.timeIndex.entries.reset()
@@ -114,7 +114,7 @@ async function scanSegment(
   try {
     await segment.flushIndexes()
   } catch (error) {
-    // What has no room yet is kept, and written by a later flush.
+    // On a full disk the entries stay pending, and a later flush writes them.
     if (!isFullDisk(error)) throw error
   }
   segment.isIndexLoaded = true
@@ -122,8 +122,8 @@ async function scanSegment(
 }
 
 /**
- * Reads on the disk's pool, a step ahead of what is looked at here: a thread for the checksums would need
- * longer (docs/adr/0011-recovery-checksums.md).
+ * Scans a segment, reading one step ahead on the disk's thread pool. Checksums are computed on the main thread,
+ * because a separate thread would take longer (docs/adr/0011-recovery-checksums.md).
  */
 class SegmentScan {
   validBytes: number
@@ -135,7 +135,7 @@ class SegmentScan {
   readonly #visitor: RecoveryVisitor
   readonly #sizeBytes: number
   readonly #batch: BatchView
-  /** What is looked at lies in the first, what comes next is read into the other. */
+  /** The first buffer holds the bytes being checked. The next bytes are read into the second. */
   #buffers: readonly [Uint8Array, Uint8Array]
 
   constructor(
@@ -158,7 +158,7 @@ class SegmentScan {
     this.#batch = new BatchView(this.#buffers[0])
   }
 
-  /** A segment may take minutes: `seenBytes` grows with every step. */
+  /** Updates `seenBytes` after every step, because a segment may take minutes. */
   async run(seenBytes?: Counter): Promise<void> {
     if (this.#sizeBytes === 0) return
     let piece = await this.#read(this.#buffers[0], 0)
@@ -167,7 +167,7 @@ class SegmentScan {
       const next = this.validBytes + this.#wholeBytes(piece)
       const isAhead = next > this.validBytes && next < this.#sizeBytes && spare.length > 0
       const ahead = isAhead ? this.#read(spare, next) : undefined
-      // Where it is not waited for, nobody needs to know that it failed.
+      // A read-ahead error matters only if the read is awaited.
       ahead?.catch(() => undefined)
       const startBytes = this.validBytes
       const needed = this.#takeBatches(piece)
@@ -179,7 +179,7 @@ class SegmentScan {
         this.#buffers = [new Uint8Array(needed), isPaired ? new Uint8Array(needed) : spare]
         piece = await this.#read(this.#buffers[0], this.validBytes)
       } else if (ahead === undefined) {
-        // There was room for it: the file is shorter than it said.
+        // The batch would have fit in the buffer, so the file is shorter than its reported size.
         this.reason = CUT_SHORT
         return
       } else {
@@ -192,7 +192,7 @@ class SegmentScan {
   async #read(into: Uint8Array, position: number): Promise<Uint8Array> {
     const wanted = into.subarray(0, Math.min(into.length, this.#sizeBytes - position))
     const { disk, files } = this.#environment
-    // Others may have needed its place among the open files.
+    // The file may have been evicted from the file table meanwhile.
     const descriptor = await files.open(this.#segment.log, 'write')
     const count =
       this.#sizeBytes <= READ_NOW_BYTES_MAX
@@ -201,7 +201,7 @@ class SegmentScan {
     return wanted.subarray(0, count)
   }
 
-  /** Bytes of the batches that lie whole in `bytes`, as far as their sizes tell. */
+  /** Returns the total size of the complete batches in `bytes`, going by their declared sizes. */
   #wholeBytes(bytes: Uint8Array): number {
     let end = 0
     while (bytes.length - end >= RECORD_BATCH_OVERHEAD) {
@@ -212,7 +212,10 @@ class SegmentScan {
     return end
   }
 
-  /** Takes the whole batches; the size of the next one when it does not lie whole in `bytes`, or 0. */
+  /**
+   * Processes the complete batches in `bytes`. Returns the size of the next batch if it is only partly in `bytes`,
+   * else 0.
+   */
   #takeBatches(bytes: Uint8Array): number {
     const start = this.validBytes
     for (;;) {
@@ -224,8 +227,8 @@ class SegmentScan {
       const batch = this.#batch.reset(bytes, at)
       const { sizeBytes, magic } = batch
       if (magic < MAGIC_V2) this.#refuseOldFormat(bytes, at)
-      if (magic !== MAGIC_V2) return this.#stop(`magic ${magic} is unknown`)
-      if (sizeBytes < RECORD_BATCH_OVERHEAD) return this.#stop(`batch size ${sizeBytes}`)
+      if (magic !== MAGIC_V2) return this.#stop(`unknown magic ${magic}`)
+      if (sizeBytes < RECORD_BATCH_OVERHEAD) return this.#stop(`invalid batch size ${sizeBytes}`)
       if (sizeBytes > left) return this.#stop(CUT_SHORT)
       if (sizeBytes > bytes.length - at) return sizeBytes
       const fault = this.#faultOf(batch)
@@ -239,7 +242,7 @@ class SegmentScan {
     return 0
   }
 
-  /** A good message of an old format is no damage: cutting it off would lose it. */
+  /** Throws for a valid message in an old format. It is not damage, and truncating it would lose data. */
   #refuseOldFormat(bytes: Uint8Array, at: number): void {
     const old = new LegacyBatchView(bytes, at)
     if (batchSizeAt(bytes, at, bytes.length) < 0) return
@@ -254,10 +257,10 @@ class SegmentScan {
 
   #faultOf(batch: BatchView): string {
     if (!batch.isValid(this.#environment.checksum)) return 'the CRC is wrong'
-    if (batch.lastOffsetDelta < 0) return 'offsets run backwards'
-    if (batch.baseOffset < this.nextOffset) return 'offsets run backwards'
+    if (batch.lastOffsetDelta < 0) return 'offsets go backwards'
+    if (batch.baseOffset < this.nextOffset) return 'offsets go backwards'
     if (this.#visitor.isContiguous === true && batch.baseOffset > this.nextOffset) {
-      return 'offsets are left out'
+      return 'there is a gap in the offsets'
     }
     if (!this.#segment.offsetIndex.canHold(batch.lastOffset)) return 'the offset is out of range'
     return ''

@@ -14,12 +14,12 @@ import type { Segment } from '../segment/segment.ts'
 const SCRATCH_BYTES = 65_536
 const STEP_BATCHES = 512
 
-/** Told of transactions that were aborted in what is replayed, by rising marker. */
+/** Called for each transaction aborted in the replayed range, in marker order. */
 export type OnAborted = (transaction: AbortedTransaction) => void
 
 /**
- * Brings the producer state from its end offset up to `upTo`, from batch headers and the bodies of
- * markers. Rejects with `DiskError`.
+ * Advances the producer state from its end offset to `upTo`, reading only batch headers and transaction markers.
+ * Rejects with `DiskError`.
  */
 export async function replayProducers(
   environment: LogEnvironment,
@@ -32,7 +32,7 @@ export async function replayProducers(
   const first = Math.max(0, segments.floorIndex(state.endOffset))
   for (const segment of segments.all.slice(first)) {
     if (segment.baseOffset >= upTo || state.endOffset >= upTo) break
-    // It takes many turns, in which others may need many files.
+    // Pin the file, because the replay takes many event loop turns in which it could be evicted.
     await environment.files.keep([segment.log], async () => {
       await makeReadable(environment, segment, config)
       const { position } = cursorAt(
@@ -72,7 +72,7 @@ function* replay(
   }
 }
 
-/** Markers are looked into; of other batches the header is enough. */
+/** Reads the full batch for a transaction marker. For other batches the header is enough. */
 function wholeBatch(
   environment: LogEnvironment,
   descriptor: FileDescriptor,

@@ -12,18 +12,19 @@ import {
   TRANSACTION_INDEX_SUFFIX,
 } from '../files/names.ts'
 
-/** KRaft snapshots on their way out are the raft log's to remove. */
+/** KRaft snapshots that are being deleted are left for the Raft log to remove. */
 const DELETED_CHECKPOINT_SUFFIX = '.checkpoint.deleted'
 
-/** How far a `.swap` segment's batches go; its `.log` has to be read for that. */
+/** Returns the offset after the last batch of a `.swap` segment, which requires reading its `.log` file. */
 export type SwapEnd = (name: string) => Promise<number>
 
 /**
- * Finishes or undoes what a crash interrupted, as Kafka does: deleted files go; an output of
- * compaction that was not complete (`.cleaned`, and `.swap` at or above the smallest of them) goes;
- * other `.swap` files replace the segments they cover. Indexes without a log go. Of all that others put
- * there nothing is touched. `names` are those in the directory; returns the ones that are left. Rejects
- * with `DiskError`.
+ * Completes or rolls back file operations that a crash interrupted, as Kafka does. `.deleted` files are removed.
+ * Incomplete compaction output is removed: `.cleaned` files, and `.swap` files at or above the lowest of those.
+ * Other `.swap` files replace the segments they cover. Indexes without a log file are removed. Foreign files are
+ * not touched.
+ *
+ * `names` is the directory listing; the remaining names are returned. Rejects with `DiskError`.
  */
 export async function tidyDirectory(
   disk: Disk,
@@ -47,12 +48,12 @@ function isDeleted(name: string): boolean {
   return isOwn(name, DELETED_SUFFIX) && !name.endsWith(DELETED_CHECKPOINT_SUFFIX)
 }
 
-/** All files that are on their way in or out begin with an offset. */
+/** Whether this is one of the log's own files with `suffix`. Their names all start with an offset. */
 function isOwn(name: string, suffix: string): boolean {
   return name.endsWith(suffix) && /^\d{20}[.-]/.test(name)
 }
 
-/** Base offset of a segment's file with a suffix behind its own; −1 for other names. */
+/** Returns the base offset of a segment file that has `suffix` after its normal one, or −1 for other names. */
 function baseOffsetOf(name: string, suffix: string): number {
   if (!name.endsWith(suffix)) return -1
   const inner = name.slice(0, name.length - suffix.length)
@@ -75,7 +76,8 @@ async function dropUnfinished(
   const isUndone = (name: string): boolean =>
     isOwn(name, SWAP_SUFFIX) && baseOffsetOf(name, SWAP_SUFFIX) >= smallest
   const isDropped = (name: string): boolean => isDeleted(name) || isOwn(name, CLEANED_SUFFIX)
-  // These first: without the `.cleaned` before them, they would count as complete after another crash.
+  // Remove these `.swap` files first. Without the `.cleaned` files before them, they would count as complete after
+  // another crash.
   const undone = names.filter(isUndone)
   for (const name of undone) await unlinkIfThere(disk, `${path}/${name}`)
   if (undone.length > 0) await disk.syncDirectory(path)
@@ -92,11 +94,12 @@ async function swapIn(
 ): Promise<void> {
   const swaps = names.filter((name) => isOwn(name, SWAP_SUFFIX))
   const logs = swaps.filter((name) => name.endsWith(LOG_SUFFIX + SWAP_SUFFIX))
-  // Each by itself: a segment between two of them may have got its name before a crash.
+  // Treat each `.swap` as a separate range, because a segment between two of them may have received its final name
+  // before the crash.
   const ranges: { readonly from: number; readonly to: number }[] = []
   for (const name of logs) {
     const from = baseOffsetOf(name, SWAP_SUFFIX)
-    // One without batches takes the place of the segment of its name, with all its indexes.
+    // An empty `.swap` segment still replaces the segment of the same name and all its indexes.
     ranges.push({ from, to: Math.max(from + 1, await swapEnd(name)) })
   }
   for (const name of names) {
@@ -106,7 +109,7 @@ async function swapIn(
   }
   for (const name of swaps) {
     const target = name.slice(0, name.length - SWAP_SUFFIX.length)
-    logger.log('info', 'finishing an interrupted swap', { path: `${path}/${target}` })
+    logger.log('info', 'completing an interrupted segment swap', { path: `${path}/${target}` })
     await disk.rename(`${path}/${name}`, `${path}/${target}`)
   }
 }
@@ -126,7 +129,7 @@ async function dropOrphans(
   const orphans = names.filter(isOrphan)
   if (orphans.length === 0) return names
   for (const name of orphans) {
-    logger.log('warn', 'removing an index without a log', { path: `${path}/${name}` })
+    logger.log('warn', 'removing an index that has no log file', { path: `${path}/${name}` })
     await unlinkIfThere(disk, `${path}/${name}`)
   }
   return names.filter((name) => !orphans.includes(name))

@@ -8,14 +8,14 @@ import type { Segment } from '../segment/segment.ts'
 import { replayProducers } from './replay-producers.ts'
 
 /**
- * The transaction indexes that a start finds. Those of segments that are walked are made anew on the
- * way; the others are taken over, or made again from the log where they cannot be true.
+ * Handles the transaction indexes found at startup. Those of recovered segments are rebuilt during recovery. The
+ * others are loaded, or rebuilt from the log if they are invalid.
  */
 export class TransactionIndexes {
   readonly #environment: LogEnvironment
   readonly #segments: SegmentList
   readonly #config: LogConfig
-  /** Whose files nobody has looked into. */
+  /** Segments whose transaction index file has not been examined yet. */
   readonly #found: Set<Segment>
 
   constructor(environment: LogEnvironment, segments: SegmentList, config: LogConfig) {
@@ -29,14 +29,17 @@ export class TransactionIndexes {
     this.#found.add(segment)
   }
 
-  /** Its segment is about to be walked. Rejects with `DiskError`, as the others do. */
+  /**
+   * Empties the transaction index of a segment that is about to be recovered. Rejects with `DiskError`, like the
+   * other methods.
+   */
   async clear(segment: Segment): Promise<void> {
     const { entries } = segment.transactionIndex
     if (this.#found.delete(segment)) await entries.reset()
     else await entries.truncate(0)
   }
 
-  /** `producersAt` tells the state from which a segment's batches go on. */
+  /** Loads or rebuilds the remaining indexes. `producersAt` returns the producer state at a segment's base offset. */
   async adopt(
     logEndOffset: number,
     producersAt: (at: Offset) => Promise<ProducerState>,
@@ -54,7 +57,7 @@ export class TransactionIndexes {
     const environment = this.#environment
     const { entries } = segment.transactionIndex
     const { path } = entries.file
-    environment.logger.log('warn', 'transaction index is made again from its log', { path })
+    environment.logger.log('warn', 'rebuilding transaction index from its log', { path })
     await entries.reset()
     await replayProducers(environment, this.#segments, this.#config, producers, end, (aborted) =>
       segment.transactionIndex.append(aborted),

@@ -3,23 +3,26 @@ import type { LogEnvironment } from '../environment.ts'
 import type { Job } from '../job/job-runner.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/** Bytes looked at in one step. */
+/** Bytes searched per job step. */
 const STEP_BYTES = 262_144
 
-/** The least that a disk writes as a whole. */
+/** The smallest unit that a disk writes atomically. */
 const SECTOR_BYTES = 512
 
-/** So many zeros at the border of a sector are no accident. */
+/** This many zeros up to a sector boundary are assumed to be a lost write, not data. */
 const LOST_BYTES_MIN = 16
 
-/** Where a walk over a segment stopped. */
+/** The invalid batch at which the scan of a segment stopped. */
 export interface BadBatch {
   readonly position: number
-  /** What the batch's base offset should be. */
+  /** The base offset that the batch should have had. */
   readonly nextOffset: number
 }
 
-/** First byte of the next whole batch with a right CRC and an offset that may follow; −1 for none. */
+/**
+ * Returns the position of the next complete batch after `bad` with a valid CRC and plausible offsets, or −1 if
+ * there is none.
+ */
 export async function wholeBatchBehind(
   environment: LogEnvironment,
   segment: Segment,
@@ -63,9 +66,9 @@ export async function wholeBatchBehind(
 }
 
 /**
- * Whether a write between two bytes of a segment never came to the disk: the power failed before its
- * sync, and what was written after it was luckier. A sector of it is zeros then. Damage to what was
- * synced leaves the rest of a sector as it was.
+ * Whether a write between two positions of a segment never reached the disk, because the power failed before its
+ * sync while a later write did arrive. Such a write leaves a sector of zeros, whereas damage to synced data leaves
+ * the rest of the sector intact.
  */
 export async function hasLostWrite(
   environment: LogEnvironment,

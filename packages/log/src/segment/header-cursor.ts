@@ -5,21 +5,20 @@ import { BatchView, MAGIC_V2, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 export type CursorEnd = 'end' | 'torn' | 'corrupt'
 
 /**
- * Goes through the batch headers of a `.log` file in one synchronous stretch: bodies are skipped, so a
- * small piece at a time is read (`scratch`), and batches larger than it cost one read each. Only the
- * header of `batch` may be looked at.
+ * Iterates synchronously over the batch headers of a `.log` file. Bodies are skipped, so it reads small pieces
+ * (`scratch`), and each batch larger than that costs one read. Only the header fields of `batch` are valid.
  */
 export class HeaderCursor {
   readonly batch: BatchView
-  /** Byte in the file where `batch` begins. */
+  /** File position at which `batch` starts. */
   position: number
-  /** Set once `next` has answered false. */
+  /** Set once `next` has returned false. */
   stopped: CursorEnd
   readonly #disk: Disk
   readonly #file: FileDescriptor
   readonly #endPosition: number
   readonly #scratch: Uint8Array
-  /** The file's bytes that lie in `#scratch`. */
+  /** The range of the file that is in `#scratch`. */
   #loadedStart: number
   #loadedEnd: number
   #nextPosition: number
@@ -43,12 +42,12 @@ export class HeaderCursor {
     this.#nextPosition = position
   }
 
-  /** Byte behind `batch`. */
+  /** File position just after `batch`. */
   get endOfBatch(): number {
     return this.#nextPosition
   }
 
-  /** Moves to the next batch; false at the end, or where no batch can be. Throws `DiskError`. */
+  /** Moves to the next batch. Returns false at the end, or at an incomplete or invalid batch. Throws `DiskError`. */
   next(): boolean {
     const position = this.#nextPosition
     if (position >= this.#endPosition) return false
@@ -65,7 +64,7 @@ export class HeaderCursor {
     return true
   }
 
-  /** The next `next` gives `batch` once more. */
+  /** Makes the following `next` call return the current batch again. */
   stepBack(): void {
     this.#nextPosition = this.position
   }

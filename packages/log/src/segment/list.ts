@@ -1,9 +1,9 @@
 import { assert, type Offset } from '@samsa/base'
 import type { Segment } from './segment.ts'
 
-/** The segments of a log, by rising base offset; never empty once the log is open. */
+/** The segments of a log, by ascending base offset. Never empty once the log is open. */
 export class SegmentList {
-  /** Another array after each change: who goes through them may wait in between. */
+  /** The array is replaced on every change, so that callers can await while they iterate over it. */
   #segments: readonly Segment[]
 
   constructor(segments: readonly Segment[] = []) {
@@ -20,14 +20,14 @@ export class SegmentList {
 
   get first(): Segment {
     const first = this.#segments[0]
-    assert(first !== undefined, 'a log has a segment')
+    assert(first !== undefined, 'a log must have at least one segment')
     return first
   }
 
-  /** The last one, which is appended to. */
+  /** The last segment, which receives the appends. */
   get active(): Segment {
     const active = this.#segments.at(-1)
-    assert(active !== undefined, 'a log has a segment')
+    assert(active !== undefined, 'a log must have at least one segment')
     return active
   }
 
@@ -41,7 +41,7 @@ export class SegmentList {
     return sizeBytes
   }
 
-  /** Index of the last segment that begins at or below `offset`; −1 when all begin above. */
+  /** Returns the index of the last segment that starts at or below `offset`, or −1 if all start above it. */
   floorIndex(offset: number): number {
     let low = 0
     let high = this.#segments.length - 1
@@ -66,23 +66,23 @@ export class SegmentList {
     const last = this.#segments.at(-1)
     assert(
       last === undefined || last.baseOffset < segment.baseOffset,
-      'segments are added in order of their offsets',
+      'segments must be added in offset order',
     )
     this.#segments = [...this.#segments, segment]
   }
 
-  /** Takes out `count` segments from `index` on. */
+  /** Removes and returns `count` segments, starting at `index`. */
   remove(index: number, count: number): Segment[] {
     const removed = this.#segments.slice(index, index + count)
     this.#segments = this.#segments.toSpliced(index, count)
     return removed
   }
 
-  /** Puts `segments` in the place of `count` from `index` on, which begin at the same offset. */
+  /** Replaces `count` segments, starting at `index`, with `segments`. Both must start at the same offset. */
   replace(index: number, count: number, segments: readonly Segment[]): void {
     assert(
       this.#segments[index]?.baseOffset === segments[0]!.baseOffset,
-      'a segment replaces those from its base offset on',
+      'a replacement must start at the base offset of the first replaced segment',
     )
     this.#segments = this.#segments.toSpliced(index, count, ...segments)
   }

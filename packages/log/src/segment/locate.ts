@@ -4,9 +4,8 @@ import { HeaderCursor } from './header-cursor.ts'
 import type { Segment } from './segment.ts'
 
 /**
- * A cursor from the index entry at or below `offset`, or from the beginning where that entry is wrong.
- * The index must be loaded and the files open. Reads one index interval at a time, which is what lies
- * between two entries at most. Throws `DiskError`.
+ * Returns a cursor at the index entry at or below `offset`, or at the segment's start if that entry is wrong. The
+ * index must be loaded and the files open. The cursor reads one index interval at a time. Throws `DiskError`.
  */
 export function cursorAt(
   environment: LogEnvironment,
@@ -20,7 +19,10 @@ export function cursorAt(
   )
 }
 
-/** Undefined where the entry names no batch, or one that begins behind it: those before would be left out. */
+/**
+ * Returns undefined if the index entry points to no batch, or to a batch after the entry's offset, which would skip
+ * earlier batches.
+ */
 function cursorAtEntry(
   environment: LogEnvironment,
   segment: Segment,
@@ -50,8 +52,8 @@ export function cursorFrom(
 }
 
 /**
- * Byte where the first batch with a last offset ≥ `offset` begins; `sizeBytes` of the segment when it
- * has none, −1 when its index or the log is broken before it. Throws `DiskError`.
+ * Returns the position of the first batch with a last offset ≥ `offset`. Returns the segment's size if there is
+ * none, and −1 if the index or the log is corrupt before it. Throws `DiskError`.
  */
 export function positionOf(
   environment: LogEnvironment,

@@ -15,52 +15,52 @@ import { OffsetIndex } from '../index/offset-index.ts'
 import { TimeIndex } from '../index/time-index.ts'
 import { TransactionIndex } from '../index/transaction-index.ts'
 
-/** First timestamp of a segment that was not looked at yet. */
+/** Value of `firstTimestamp` until the segment's first batch has been read. */
 export const FIRST_TIMESTAMP_UNKNOWN = -2
-/** No batch yet, or batches without timestamps. */
+/** Value of `firstTimestamp` if the segment is empty or its batches have no timestamps. */
 export const NO_FIRST_TIMESTAMP = -1
 
-/** A run of batches in a `.log` file, with its indexes. Only the last segment grows. */
+/** A log segment: a `.log` file of batches, with its indexes. Only the last segment grows. */
 export class Segment {
   readonly #environment: LogEnvironment
   readonly baseOffset: Offset
   readonly log: LogFile
   readonly offsetIndex: OffsetIndex
   readonly timeIndex: TimeIndex
-  /** Known from the start, unlike the other two. */
+  /** Loaded at startup, unlike the offset and time indexes. */
   readonly transactionIndex: TransactionIndex
-  /** Of the `.log` file, written batches only. */
+  /** Size of the batches written to the `.log` file, excluding preallocated space. */
   sizeBytes: number
-  /** `WrittenBack`. */
+  /** File position up to which write-back has been requested. See `WriteBackSegment`. */
   writtenBackTo: number
-  /** The `.log` file is larger than its batches: `preallocate`. */
+  /** Whether the `.log` file has preallocated space after its batches. */
   hasSpareRoom: boolean
-  /** Whether offset and time index have been taken over from their files. */
+  /** Whether the offset and time indexes have been loaded from their files. */
   isIndexLoaded: boolean
   indexLoading: Promise<void> | undefined
-  /** Whether the indexes were made again after a look-up went wrong: it is done once. */
+  /** Whether the indexes were rebuilt after a failed lookup. That is done at most once. */
   isIndexRebuilt: boolean
-  /** Whether the last time index entry was compared with its batch. */
+  /** Whether the last time index entry was verified against its batch. */
   isTimeIndexVerified: boolean
-  /** Largest timestamp so far; −1 when there is none. Valid once the index is loaded. */
+  /** Largest timestamp so far; −1 if there is none. Valid once the indexes are loaded. */
   maxTimestamp: number
-  /** Last offset of the first batch that has it. */
+  /** Last offset of the first batch that has `maxTimestamp`. */
   maxTimestampOffset: Offset
-  /** Max timestamp of the first batch: what a roll by age counts from. */
+  /** Max timestamp of the first batch, from which `segment.ms` is measured. */
   firstTimestamp: number
-  /** When it was made or loaded: a roll by age counts from it when batches have no timestamps. */
+  /** When the segment was created or loaded. `segment.ms` is measured from this if batches have no timestamps. */
   createdMs: number
-  /** How much earlier than others of its age it rolls. */
+  /** Random amount by which this segment rolls earlier than `segment.ms`. */
   readonly rollJitterMs: number
-  /** Bytes behind the position of the last index entry. */
+  /** Bytes appended since the position of the last index entry. */
   bytesSinceIndexEntry: number
-  /** Renamed to be removed: readers may still hold its descriptor. */
+  /** Whether the segment was renamed for deletion. Readers may still hold its descriptor. */
   isDeleted: boolean
-  /** A batch of it was found corrupt. */
+  /** Whether a corrupt batch was found in the segment. */
   isDamaged: boolean
-  /** From this byte on it was written by this process, which knows what it wrote. */
+  /** Data from this position on was written by this process, and needs no CRC check. */
   writtenFrom: number
-  /** Made with the first check: most segments are never read again. */
+  /** Created lazily, because most segments are never read again. */
   #checked: CheckedRanges | undefined
 
   constructor(
@@ -111,13 +111,13 @@ export class Segment {
     this.#checked = undefined
   }
 
-  /** Whether the CRCs of the batches between these bytes need no look. */
+  /** Whether the batches in this byte range need no CRC check. */
   isChecked(from: number, to: number): boolean {
     if (from >= this.writtenFrom) return true
     return this.#checked?.has(from, Math.min(to, this.writtenFrom)) ?? false
   }
 
-  /** Something in it is not as it was written, whatever was known of it before. */
+  /** Marks all bytes as unchecked, after corruption was found in the segment. */
   distrust(): void {
     this.writtenFrom = Number.POSITIVE_INFINITY
     this.#checked = undefined
@@ -128,7 +128,7 @@ export class Segment {
     this.#checked.add(from, to)
   }
 
-  /** Whether `OffsetIndex.lookup` can be asked and the log be read, without waiting. */
+  /** Whether `OffsetIndex.lookup` and a log read can run without opening files first. */
   get isReadable(): boolean {
     return (
       this.isIndexLoaded && this.log.descriptor !== CLOSED && this.offsetIndex.entries.isReadable
@@ -143,7 +143,7 @@ export class Segment {
     return this.timeIndex.room
   }
 
-  /** State of a segment that has just been made: empty, indexes too. */
+  /** Sets the state of a newly created segment, whose log file and indexes are empty. */
   initialise(): void {
     this.isIndexLoaded = true
     this.isTimeIndexVerified = true
@@ -151,14 +151,14 @@ export class Segment {
     this.writtenFrom = 0
   }
 
-  /** `preallocate`: the open `.log` file, still empty, gets its full size. Rejects with `DiskError`. */
+  /** With `preallocate`, extends the open, empty `.log` file to its full size. Rejects with `DiskError`. */
   async takeRoom({ preallocate, segmentBytes }: LogConfig): Promise<void> {
     if (!preallocate) return
     this.hasSpareRoom = true
     await this.#environment.disk.truncate(this.log.descriptor, segmentBytes)
   }
 
-  /** Cuts the `.log` file behind its last batch, as every closed segment's is. Rejects with `DiskError`. */
+  /** Truncates the `.log` file after its last batch, as is required of a closed segment. Rejects with `DiskError`. */
   async giveRoomBack(): Promise<void> {
     if (!this.hasSpareRoom) return
     const descriptor = await this.#environment.files.open(this.log, 'write')
@@ -166,20 +166,20 @@ export class Segment {
     this.hasSpareRoom = false
   }
 
-  /** Remembers the largest timestamp, which the time index entries are made of. */
+  /** Tracks the largest timestamp, from which the time index entries are built. */
   noteTimestamp(maxTimestamp: number, lastOffset: number): void {
     if (maxTimestamp <= this.maxTimestamp) return
     this.maxTimestamp = maxTimestamp
     this.maxTimestampOffset = asOffset(lastOffset)
   }
 
-  /** The last time index entry: what retention and look-ups by time go by once it is closed. */
+  /** Adds the final time index entry, which retention and timestamp lookups rely on once the segment is closed. */
   completeTimeIndex(): void {
     if (this.maxTimestamp < 0) return
     this.timeIndex.append(this.maxTimestamp, this.maxTimestampOffset)
   }
 
-  /** Whether index entries are not on the platter yet. */
+  /** Whether some index entries are not durable yet. */
   get needsIndexSync(): boolean {
     return this.indexes.some(({ hasPending, needsSync }) => hasPending || needsSync)
   }
@@ -193,30 +193,30 @@ export class Segment {
     return [this.offsetIndex.entries, this.timeIndex.entries, this.transactionIndex.entries]
   }
 
-  /** All that it can have, also when they are only being opened. */
+  /** All files that the segment can have, whether or not they exist or are open. */
   get files(): readonly LogFile[] {
     return [...this.firstFiles, this.transactionIndex.entries.file]
   }
 
-  /** Those that it is made with. */
+  /** The files that a new segment is created with. */
   get firstFiles(): readonly LogFile[] {
     return [this.log, this.offsetIndex.entries.file, this.timeIndex.entries.file]
   }
 
-  /** Its files lie in a directory of another name now. */
+  /** Updates the file paths after the partition directory was renamed. */
   moveTo(directory: string): void {
     for (const file of this.files) {
       file.path = `${directory}/${file.path.slice(file.path.lastIndexOf('/') + 1)}`
     }
   }
 
-  /** Lets go of the files; index entries that are not written yet are lost. */
+  /** Closes the files. Pending index entries are lost. */
   async close(): Promise<void> {
     for (const file of this.files) await this.#environment.files.close(file)
   }
 }
 
-/** So that partitions that were made at one moment do not all roll at another. */
+/** Returns a random roll jitter, so that partitions created together do not all roll together. */
 function jitterOf({ segmentMs, segmentJitterMs }: LogConfig, { random }: LogEnvironment): number {
   if (segmentJitterMs === 0) return 0
   return Math.floor(random.fraction() * Math.min(segmentJitterMs, segmentMs))

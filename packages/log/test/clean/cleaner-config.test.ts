@@ -7,7 +7,7 @@ import { compactedConfig, logOf, write } from '../support/compacted.ts'
 import { formatted } from '../support/formatted.ts'
 import type { Workshop } from '../support/workshop.ts'
 
-/** Notes what the cleaner's tasks are given, and lets them wait while it is told to. */
+/** Records the inputs of the cleaner's tasks, and can hold the tasks back. */
 class WatchedCompute implements Compute {
   readonly #below: Compute
   readonly tasks: { readonly name: string; readonly bytes: number; readonly mapBytes: number }[]
@@ -41,7 +41,7 @@ class WatchedCompute implements Compute {
 interface Watched {
   readonly manager: LogManager
   readonly compute: WatchedCompute
-  /** Changes what holds from now on. */
+  /** Changes the cleaner's configuration. */
   readonly set: (change: Partial<CleanerConfig>) => void
 }
 
@@ -61,7 +61,7 @@ async function watched(workshop: Workshop, first: Partial<CleanerConfig> = {}): 
   return { manager, compute, set }
 }
 
-/** Appends `count` records with keys of their own, and closes the segment. */
+/** Appends `count` records with distinct keys, and rolls the segment. */
 async function dirty(manager: LogManager, count: number, partition: number = 0): Promise<void> {
   const log = await logOf(manager, { segmentBytes: 100_000 }, partition)
   for (let at = 0; at < count; at += 50) {
@@ -77,14 +77,14 @@ test.for([true, false])('log.cleaner.enable=%s', async (isEnabled) => {
   await using workshop = await formatted()
   const { manager, compute } = await watched(workshop, { isEnabled, backoffMs: 1 })
   await dirty(manager, 50)
-  // A cleaner that is off gives no sign to wait for: it gets 200 of its back-offs to do wrong.
+  // A disabled cleaner produces no event to wait for, so give it 200 backoff periods in which to misbehave.
   for (let turn = 0; !isEnabled && turn < 200; turn += 1) {
     await new Promise<void>((resolve) => workshop.clock.setTimer(1, resolve))
   }
   await expect.poll(() => compute.tasks.length > 0).toBe(isEnabled)
 })
 
-test('log.cleaner.dedupe.buffer.size bounds the memory for keys, and what one cleaning takes', async () => {
+test('log.cleaner.dedupe.buffer.size limits the offset map, and so the range of one cleaning', async () => {
   await using workshop = await formatted()
   const { manager, compute, set } = await watched(workshop)
   set({ dedupeBufferBytes: 3200 })
@@ -100,7 +100,7 @@ test('log.cleaner.dedupe.buffer.size bounds the memory for keys, and what one cl
   expect(cleanings()).toBe(4)
 })
 
-test('log.cleaner.io.buffer.load.factor says how full that memory may get', async () => {
+test('log.cleaner.io.buffer.load.factor sets how full the offset map may get', async () => {
   await using workshop = await formatted()
   const { manager, set } = await watched(workshop)
   const partsOf = async (loadFactor: number): Promise<number> => {
@@ -114,7 +114,7 @@ test('log.cleaner.io.buffer.load.factor says how full that memory may get', asyn
   expect(await partsOf(0.75)).toBe(1)
 })
 
-test('log.cleaner.io.buffer.size bounds what is read at once, all log.cleaner.threads together', async () => {
+test('log.cleaner.io.buffer.size limits the read size, shared by all log.cleaner.threads', async () => {
   await using workshop = await formatted()
   const { manager, compute, set } = await watched(workshop)
   const largestOf = async (change: Partial<CleanerConfig>): Promise<number> => {
@@ -129,7 +129,7 @@ test('log.cleaner.io.buffer.size bounds what is read at once, all log.cleaner.th
   expect(await largestOf({ ioBufferBytes: 400_000 })).toBeGreaterThan(13_400)
 })
 
-test('log.cleaner.threads logs are cleaned at a time, from the moment it is changed', async () => {
+test('log.cleaner.threads sets how many logs are cleaned at once, and a change applies immediately', async () => {
   await using workshop = await formatted()
   const { manager, compute, set } = await watched(workshop)
   for (let partition = 0; partition < 3; partition += 1) await dirty(manager, 50, partition)

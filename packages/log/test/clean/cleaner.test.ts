@@ -10,7 +10,7 @@ import { tools, type Workshop } from '../support/workshop.ts'
 
 const abc = ['a', 'b', 'c']
 
-/** The checkpoint of `t-0`, as Kafka's file has it. */
+/** Returns the content of the cleaner checkpoint file. */
 function checkpointOf(workshop: Workshop): string {
   return readFileSync(join(workshop.directory, 'cleaner-offset-checkpoint'), 'utf8')
 }
@@ -26,7 +26,7 @@ test('only closed segments below the last stable offset are cleaned', async () =
   }
   await write(log, ['a'])
   await manager.runCleaner()
-  // The second segment reaches up to 6.
+  // The second segment ends at offset 6, above the high watermark.
   expect(await contentOf(log)).toHaveLength(4)
   expect(checkpointOf(workshop)).toBe('0\n1\nt 0 3\n')
   highWatermark = 9
@@ -35,7 +35,7 @@ test('only closed segments below the last stable offset are cleaned', async () =
   expect(checkpointOf(workshop)).toBe('0\n1\nt 0 9\n')
 })
 
-test('a log is cleaned once enough of it is new, and the dirtiest first', async () => {
+test('a log is cleaned once it is dirty enough, dirtiest first', async () => {
   await using workshop = await formatted()
   const config = { minCleanableDirtyRatio: 0.5 }
   const manager = await openCompacted(workshop)
@@ -79,7 +79,7 @@ test('records stay for min.compaction.lag.ms, and are cleaned after max.compacti
   expect(await contentOf(old)).toEqual([['0 stays'], ['4 a', '5 b', '6 c']])
 })
 
-test('a compacted log rolls before its records are too old to be cleaned', async () => {
+test('a compacted log rolls within max.compaction.lag.ms', async () => {
   await using workshop = await formatted()
   const manager = await openCompacted(workshop)
   const log = await logOf(manager, { maxCompactionLagMs: 500, segmentBytes: 100_000 })
@@ -90,7 +90,7 @@ test('a compacted log rolls before its records are too old to be cleaned', async
   expect(log.segmentCount).toBe(2)
 })
 
-test('tombstones stay for delete.retention.ms after all that is older is gone', async () => {
+test('tombstones stay for delete.retention.ms after the older values are removed', async () => {
   await using workshop = await formatted()
   workshop.clock.setWallMs(5000)
   const manager = await openCompacted(workshop)
@@ -109,7 +109,7 @@ test('tombstones stay for delete.retention.ms after all that is older is gone', 
   expect(await cleanAt(5100)).toEqual([['1 b'], ['5 dirt']])
 })
 
-test('the last batch of a producer stays without records, until the log forgets the producer', async () => {
+test("a producer's last batch is kept, empty, until the producer expires", async () => {
   await using workshop = await formatted()
   workshop.clock.setWallMs(2000)
   const manager = await openCompacted(workshop)
@@ -132,7 +132,7 @@ test('the last batch of a producer stays without records, until the log forgets 
   expect(await contentOf(found)).toEqual([['3 a', '4 b', '5 c'], ['6 d']])
 })
 
-test('segments that have shrunk become one', async () => {
+test('segments that have shrunk are merged', async () => {
   await using workshop = await formatted()
   const manager = await openCompacted(workshop)
   const log = await logOf(manager)
@@ -151,7 +151,7 @@ test('segments that have shrunk become one', async () => {
   expect(log.sizeBytes).toBe((await contentOf(log)).length * 97)
 })
 
-test('where old records are deleted as well, they are, whatever compaction has left before them', async () => {
+test('with cleanup.policy=compact,delete, expired segments are deleted whatever compaction left before them', async () => {
   await using workshop = await formatted()
   workshop.clock.setWallMs(10_000)
   const manager = await openCompacted(workshop)
@@ -168,7 +168,7 @@ test('where old records are deleted as well, they are, whatever compaction has l
   expect(log.logStartOffset).toBe(2)
 })
 
-test('whoever reads while a log is cleaned gets what it was promised', async () => {
+test('a read that is in flight during a cleaning returns its original records', async () => {
   await using workshop = await formatted({ limits: { spanBytesMin: 1, tailCacheBytesMax: 0 } })
   const manager = await openCompacted(workshop)
   const log = await logOf(manager)
@@ -194,7 +194,7 @@ test('whoever reads while a log is cleaned gets what it was promised', async () 
   next.release()
 })
 
-test('a log with records that cannot be read, under a CRC that holds, is left alone and reported, and the others are cleaned', async () => {
+test('a log with unreadable records and a valid CRC is reported and skipped, and other logs are still cleaned', async () => {
   await using workshop = await formatted()
   const metrics = createMetrics()
   const manager = await workshop.openManager({ metrics })
@@ -209,7 +209,7 @@ test('a log with records that cannot be read, under a CRC that holds, is left al
   }
   const path = workshop.path(`${'0'.repeat(20)}.log`)
   const bytes = readFileSync(path)
-  // The length of the first record, and the CRC of its batch.
+  // Corrupt the first record's length and recompute the batch's CRC.
   bytes[61] = 0x7e
   bytes.writeUInt32BE(tools.checksum.crc32c(bytes, 21, 12 + bytes.readInt32BE(8)), 17)
   writeFileSync(path, bytes)
@@ -218,7 +218,9 @@ test('a log with records that cannot be read, under a CRC that holds, is left al
   expect(await contentOf(good)).toEqual([['3 a', '4 b', '5 c']])
   expect(readFileSync(path)).toEqual(bytes)
   const told = workshop.logger.lines.filter((line) => line.startsWith('error'))
-  expect(told).toEqual(['error a log cannot be cleaned, and is left alone until the next start'])
+  expect(told).toEqual([
+    'error log cleaning failed; the log is marked uncleanable until the next restart',
+  ])
   const values = new Map<string, unknown>()
   metrics.visit((name, _labels, instrument) => {
     if ('value' in instrument) values.set(name, instrument.value)
@@ -229,7 +231,7 @@ test('a log with records that cannot be read, under a CRC that holds, is left al
   expect(bad.isOffline).toBe(false)
 })
 
-test('what is appended after a truncation is dirty, also after a restart', async () => {
+test('records appended after a truncation are dirty, also after a restart', async () => {
   await using workshop = await formatted()
   const manager = await openCompacted(workshop)
   const log = await logOf(manager)
@@ -250,7 +252,7 @@ test('what is appended after a truncation is dirty, also after a restart', async
   expect(await contentOf(found)).toEqual([['4 d', '5 e', '6 f', '7 g']])
 })
 
-test('a topic of the same name does not inherit how far the old one was cleaned', async () => {
+test("a recreated topic does not inherit the old topic's cleaner checkpoint", async () => {
   await using workshop = await formatted()
   const manager = await openCompacted(workshop)
   const log = await logOf(manager)
@@ -262,7 +264,7 @@ test('a topic of the same name does not inherit how far the old one was cleaned'
   expect((await logOf(manager)).core.firstDirtyOffset).toBe(-1)
 })
 
-test('cleaning reads and writes no faster than it may, and stops at once when the log closes', async () => {
+test('cleaning I/O is throttled, and stops immediately when the log closes', async () => {
   await using workshop = await formatted()
   const cleaner = { ioBytesPerSecondMax: 1000, ioBufferBytes: 8192 }
   const manager = await openCompacted(workshop, { cleaner })
@@ -271,7 +273,7 @@ test('cleaning reads and writes no faster than it may, and stops at once when th
   await log.roll()
   const startMs = workshop.clock.monotonicMs()
   await manager.runCleaner()
-  // 485 bytes twice, and 97 written.
+  // 485 bytes are read twice, and 97 are written.
   expect(workshop.clock.monotonicMs() - startMs).toBeGreaterThan(900)
   for (let round = 0; round < 500; round += 1) await write(log, abc)
   await log.roll()
@@ -279,13 +281,13 @@ test('cleaning reads and writes no faster than it may, and stops at once when th
   await expect.poll(() => log.isBeingCleaned).toBe(true)
   const closeMs = workshop.clock.monotonicMs()
   await manager.close()
-  // At its rate the cleaning would take over 90 s.
+  // At the throttled rate, the cleaning would take over 90 s.
   expect(workshop.clock.monotonicMs() - closeMs).toBeLessThan(30_000)
   await cleaning
   expect(readdirSync(workshop.path('.')).filter((name) => name.includes('cleaned'))).toEqual([])
 })
 
-test('no cleaning begins while a log is truncated', async () => {
+test('no cleaning starts while a log is being truncated', async () => {
   await using workshop = await formatted()
   const manager = await openCompacted(workshop)
   const log = await logOf(manager)
@@ -302,7 +304,7 @@ test('no cleaning begins while a log is truncated', async () => {
   expect((await contentOf(log)).flat()).toEqual(['3 a', '4 b', '5 c'])
 })
 
-test('a cleaning whose flush has to wait is tried again', async () => {
+test('a cleaning whose flush hits a full disk is retried', async () => {
   await using directories = await Directories.make()
   const manager = await openCompacted(directories.workshop, { directories: directories.paths })
   const log = await logOf(manager)

@@ -91,10 +91,10 @@ async function play(steps: readonly Step[], dedupeBufferBytes: number): Promise<
 
 test.each([
   ['all keys at once', 1_048_576],
-  // Eight keys.
+  // Room for eight keys.
   ['a few keys at a time', 64 + 9 * 16],
 ])(
-  'whatever was written, compaction keeps the newest of each key and what producers need, %s',
+  'for any history, compaction keeps the newest record of each key and the batches that producers need, %s',
   async (_how, dedupeBufferBytes) => {
     const steps = fc.array(step, { minLength: 5, maxLength: 60, size: 'max' })
     const property = fc.asyncProperty(steps, (all) => play(all, dedupeBufferBytes))

@@ -7,7 +7,7 @@ import { formatted } from '../support/formatted.ts'
 import { read } from '../support/log-calls.ts'
 import { appendAsCoordinator, markerOf, readCommitted } from '../support/transactions.ts'
 
-/** Tombstones go with the second cleaning that meets them. */
+/** A tombstone is removed by the second cleaning that sees it. */
 const config = { deleteRetentionMs: 0, segmentBytes: 1000 }
 
 /** Flips a bit of the segment's last batch, or flips it back. */
@@ -25,7 +25,7 @@ async function segments(log: Log, ...contents: readonly (readonly string[])[]): 
   }
 }
 
-/** A cleaning that finds damage ends there, and the next one goes around it. */
+/** A cleaning that finds damage stops there, and the next one skips the damaged segment. */
 async function cleanThrice(manager: LogManager, log: Log): Promise<void> {
   for (let round = 0; round < 3; round += 1) {
     await segments(log, ['z'])
@@ -37,7 +37,7 @@ async function keysOf(log: Log): Promise<string[]> {
   return (await contentOf(log)).flat().map((record) => record.split(' ')[1]!)
 }
 
-test('a log is cleaned around a corrupt batch, and no key comes back once that can be read again', async () => {
+test('compaction skips a corrupt batch, and no deleted key reappears once the batch is readable again', async () => {
   await using workshop = await formatted()
   const manager = await openCompacted(workshop)
   const log = await logOf(manager, config)
@@ -57,7 +57,10 @@ test('a log is cleaned around a corrupt batch, and no key comes back once that c
 const inTransaction = (producerId: number, baseSequence: number) =>
   ({ producerId, producerEpoch: 0, baseSequence, isTransactional: true }) as const
 
-/** Producer 1 aborts within the second segment and commits later; 2 and 3 end behind it what they began in it. */
+/**
+ * Producer 1 aborts in the second segment and commits later. Producers 2 and 3 start transactions in it and end
+ * them after it.
+ */
 async function transactions(log: Log): Promise<void> {
   await write(log, ['aborted'], inTransaction(1, 0))
   await log.roll()
@@ -75,7 +78,7 @@ async function transactions(log: Log): Promise<void> {
   }
 }
 
-test('transactions that reach into a damaged segment keep their outcomes', async () => {
+test('transactions that overlap a damaged segment keep their outcomes', async () => {
   await using workshop = await formatted()
   const manager = await openCompacted(workshop)
   const log = await logOf(manager, config)
@@ -95,7 +98,7 @@ async function mend(log: Log, from: Log): Promise<void> {
   expect([log.canBeMended(log.logEndOffset), log.corruptBatches]).toEqual([false, []])
 }
 
-test('a mended log has no value whose tombstone the other replica has dropped already', async () => {
+test('a repaired log has no value whose tombstone the other replica has already dropped', async () => {
   await using workshop = await formatted()
   const manager = await openCompacted(workshop)
   const [log, other] = [await logOf(manager, config), await logOf(manager, config, 1)]
@@ -106,7 +109,7 @@ test('a mended log has no value whose tombstone the other replica has dropped al
   expect(await keysOf(log)).toEqual(['b', 'c', 'z'])
 })
 
-test('a log that is mended from one that was never cleaned knows what was aborted', async () => {
+test('a log repaired from a replica that was never cleaned has the right aborted transactions', async () => {
   await using workshop = await formatted()
   const manager = await openCompacted(workshop)
   const log = await logOf(manager, config)

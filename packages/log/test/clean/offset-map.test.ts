@@ -12,7 +12,7 @@ import {
 
 const key = Int32Array.of(0x833d3433, 0x009f389f, 0x2398e64f, 0x417acf39)
 
-/** Of the bytes 0, 1, 2, …; by the authors of the hash. */
+/** Test vectors from the hash's authors, for the inputs 0, 1, 2, …. */
 const tags: readonly (readonly [length: number, tag: string])[] = [
   [0, '792e8fe5 75ce87aa 2d1450b5 1191970b'],
   [1, '13a9307b 50e62c89 4577bd88 c0bbdc18'],
@@ -27,7 +27,7 @@ const randomOf = (seed: number): Random => ({
   integer: () => 0,
   fraction: () => 0,
   uuid: () => {
-    throw new Error('not asked for')
+    throw new Error('unexpected call')
   },
 })
 
@@ -51,7 +51,7 @@ function get(map: OffsetMap, text: string): number {
   return map.get(2)
 }
 
-test.each(tags)('the hash of %i bytes is that of its authors', (length, tag) => {
+test.each(tags)('the hash of %i bytes matches the reference test vector', (length, tag) => {
   const hash = new KeyHash(key)
   const bytes = Uint8Array.from({ length: 40 }, (_, at) => at - 3)
   hash.update(bytes, 3, length)
@@ -59,7 +59,7 @@ test.each(tags)('the hash of %i bytes is that of its authors', (length, tag) => 
   expect(words.map((word) => (word >>> 0).toString(16).padStart(8, '0')).join(' ')).toBe(tag)
 })
 
-test('keys that collide under one secret do not under another', () => {
+test('keys that collide under one hash key do not collide under another', () => {
   const texts = Array.from({ length: 400 }, (_, at) => `key ${at}`)
   const placesUnder = (seed: number): Map<number, string[]> => {
     const hash = new KeyHash(new Int32Array(randomOf(seed).bytes(16).buffer))
@@ -75,7 +75,7 @@ test('keys that collide under one secret do not under another', () => {
   expect(together(placesUnder(2)).filter((all) => first.includes(all))).toEqual([])
 })
 
-test('a map knows the newest offset of every key, and of no other', () => {
+test('the map returns the newest offset of every key in it, and −1 for other keys', () => {
   const puts = fc.array(fc.tuple(fc.string({ maxLength: 40 }), fc.nat(OFFSET_RANGE_MAX - 1)))
   fc.assert(
     fc.property(puts, fc.nat(2 ** 40), (all, base) => {
@@ -83,7 +83,7 @@ test('a map knows the newest offset of every key, and of no other', () => {
       const memory = memoryFor(3, base, size)
       const expected = new Map<string, number>()
       for (const [text, relative] of all) {
-        // Another view each time, as tasks have it.
+        // Use a new view each time, as the cleaner tasks do.
         const map = new OffsetMap(memory)
         expect(map.isFullFor(base + relative)).toBe(false)
         put(map, text, base + relative)
@@ -100,7 +100,7 @@ test('a map knows the newest offset of every key, and of no other', () => {
   )
 })
 
-test('a map takes as many keys as the load factor lets it, within its memory', () => {
+test('the map holds as many keys as the load factor allows, within its memory limit', () => {
   const size = { bytesMax: 64 + 16 * 100, loadFactor: 0.75, recordsMax: 1_000_000 }
   const memory = memoryFor(4, 50, size)
   expect(memory.byteLength).toBeLessThanOrEqual(size.bytesMax)
@@ -116,7 +116,7 @@ test('a map takes as many keys as the load factor lets it, within its memory', (
   expect(map.isFullFor(50 + OFFSET_RANGE_MAX)).toBe(true)
 })
 
-test('a map that grows keeps every key', () => {
+test('the map keeps every key when it grows', () => {
   const size = { bytesMax: 1_000_000, loadFactor: 0.9, recordsMax: 1_000_000 }
   const map = new OffsetMap(memoryFor(6, 0, size))
   const textOf = (at: number): string => `key ${(at * 7919) % 30_011}`
@@ -130,7 +130,7 @@ test('a map that grows keeps every key', () => {
   expect(wrong).toEqual([])
 })
 
-test('a small stretch of a log needs a small map, whatever the load factor', () => {
+test('a small offset range needs only a small map, whatever the load factor', () => {
   for (const loadFactor of [0.9, 0.001, -1, 7]) {
     const size = { bytesMax: 134_217_728, loadFactor, recordsMax: 10 }
     const memory = memoryFor(5, 0, size)

@@ -2,10 +2,10 @@ import { BatchBuilder } from '@samsa/protocol'
 import { tools } from './workshop.ts'
 
 export interface TestBatch {
-  /** Records; default 1. */
+  /** Number of records; defaults to 1. */
   readonly count?: number
   readonly valueBytes?: number
-  /** Of the first record; the others follow by one ms. Default 1000. */
+  /** Timestamp of the first record; each later one adds 1 ms. Defaults to 1000. */
   readonly timestamp?: number
   readonly timestamps?: readonly (number | bigint)[]
   readonly baseOffset?: number
@@ -15,11 +15,11 @@ export interface TestBatch {
   readonly baseSequence?: number
   readonly isTransactional?: boolean
   readonly codec?: number
-  /** Makes the values differ. */
+  /** Varies the record values. */
   readonly seed?: number
 }
 
-/** A batch as a producer would send it, in an array of its own. */
+/** Builds a batch as a producer would send it, in its own buffer. */
 export function batchOf(options: TestBatch = {}): Uint8Array {
   const { count = options.timestamps?.length ?? 1, valueBytes = 10, timestamp = 1000 } = options
   const { baseOffset, leaderEpoch, producerId, producerEpoch, baseSequence } = options

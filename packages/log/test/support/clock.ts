@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '@samsa/base'
 import { NodeClock } from '@samsa/base/node'
 
-/** The real clock, whose wall time can be set; it then stands still. */
+/** The real clock, except that its wall time can be set, which freezes it. */
 export class SettableClock implements Clock {
   readonly #clock: NodeClock
   #wallMs: number | undefined
@@ -15,7 +15,7 @@ export class SettableClock implements Clock {
     this.#stoppedMs = undefined
   }
 
-  /** Monotonic time stands still: nothing takes any time. */
+  /** Freezes monotonic time, so that operations appear to take no time. */
   stop(): void {
     this.#stoppedMs = this.#clock.monotonicMs()
   }
@@ -24,7 +24,7 @@ export class SettableClock implements Clock {
     this.#wallMs = wallMs
   }
 
-  /** Lets monotonic time jump ahead; timers do not notice. */
+  /** Advances monotonic time without affecting timers. */
   skip(ms: number): void {
     this.#skippedMs += ms
   }

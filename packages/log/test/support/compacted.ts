@@ -6,7 +6,7 @@ import type { Log } from '../../src/partition/log.ts'
 import { append, readAll } from './log-calls.ts'
 import { TOPIC_ID, tools, type Workshop } from './workshop.ts'
 
-/** Three batches of a few small records a segment. */
+/** A segment holds about three batches of a few small records. */
 export const compactedConfig: LogConfig = {
   ...defaultLogConfig,
   isCompacted: true,
@@ -22,11 +22,11 @@ export interface CompactedOptions {
   readonly config?: Partial<LogConfig>
   readonly cleaner?: Partial<CleanerConfig>
   readonly highWatermark?: (end: Offset) => number
-  /** The workshop's own by default. */
+  /** Defaults to the fixture's own directory. */
   readonly directories?: readonly string[]
 }
 
-/** A manager that cleans when it is told to. */
+/** Opens a log manager that cleans only on request. */
 export async function openCompacted(
   workshop: Workshop,
   options: CompactedOptions = {},
@@ -54,7 +54,7 @@ export async function logOf(
   return (await manager.getOrCreate('t', TOPIC_ID, partition, whole)) as Log
 }
 
-/** Appends a batch with these keys; one that ends in `!` has no value. */
+/** Appends a batch with these keys. A key that ends in `!` is a tombstone. */
 export async function write(
   log: Log,
   keys: readonly string[],
@@ -68,11 +68,11 @@ export async function write(
     builder.append({ key: Buffer.from(key.replace('!', '')), value, timestamp })
   }
   const { errorCode, baseOffset } = await append(log, builder.build())
-  if (errorCode !== 0) throw new Error(`append answered ${errorCode}`)
+  if (errorCode !== 0) throw new Error(`append returned ${errorCode}`)
   return baseOffset
 }
 
-/** What is in the log: a list of `offset key` for each batch, empty for one without records. */
+/** Returns the log's content as a list of `offset key` strings per batch. */
 export async function contentOf(log: Log): Promise<string[][]> {
   const batches: string[][] = []
   const walker = new BatchWalker(await readAll(log, log.logStartOffset))

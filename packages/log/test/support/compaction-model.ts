@@ -3,14 +3,14 @@ import type { AppendOrigin, LogManager, LogRead, PartitionLog } from '@samsa/log
 import { BatchBuilder, BatchView, buildEndMarker, records } from '@samsa/protocol'
 import { tools } from './workshop.ts'
 
-/** Something that is done to a compacted log and to the model of it. */
+/** An operation applied to both a compacted log and its model. */
 export type Step =
   | {
       readonly kind: 'append'
-      /** Number of the key, and whether it is deleted. */
+      /** Each record's key number, and whether it is a tombstone. */
       readonly records: readonly (readonly [key: number, isTombstone: boolean])[]
       readonly codec: number
-      /** None, an idempotent one, or one that works in transactions. */
+      /** No producer ID, an idempotent producer, or a transactional one. */
       readonly producer: 'none' | 'sequences' | 'transactions'
     }
   | { readonly kind: 'end transaction'; readonly outcome: 'commit' | 'abort' }
@@ -23,11 +23,11 @@ interface Written {
   readonly key: string
   readonly value: string | null
   readonly timestamp: number
-  /** Of a transaction that is open or was aborted: it counts for nobody yet, or never. */
+  /** False for a record of an open or aborted transaction, which does not supersede other records. */
   isCounted: boolean
 }
 
-/** A record as it lies in the log. */
+/** A record as stored in the log. */
 interface Found {
   readonly offset: number
   readonly key: string
@@ -41,8 +41,8 @@ const TRANSACTIONS = 6
 const EPOCH = 2
 
 /**
- * What was written to a log, and what compaction may have left of it. Every check holds the whole log
- * against that.
+ * Models what was written to a log and what compaction may leave of it. Every check compares the whole log with the
+ * model.
  */
 export class CompactionModel {
   readonly #written: Written[]
@@ -92,7 +92,7 @@ export class CompactionModel {
     await appendTo(log, buildEndMarker(tools, outcome, 0, this.nowMs, fields), 'coordinator')
   }
 
-  /** Cleans all there is, and compares what was there before with what is left. */
+  /** Runs the cleaner, and compares the records before and after. */
   async clean(
     manager: LogManager,
     log: PartitionLog,
@@ -116,7 +116,7 @@ export class CompactionModel {
     for (const record of after.values()) this.#checkHorizon(record, cleanedTo)
   }
 
-  /** The newest of those below `cleanedTo` that count, unless its time is over. */
+  /** Whether the record is the newest counted one of its key below `cleanedTo`, and not an expired tombstone. */
   #isKept(record: Found, cleanedTo: number): boolean {
     if (record.value === null && (record.deleteHorizonMs ?? Infinity) <= this.nowMs) return false
     const newest = this.#written.findLast(
@@ -125,13 +125,13 @@ export class CompactionModel {
     return newest?.offset === record.offset
   }
 
-  /** A tombstone that was cleaned around says when it may go. */
+  /** A tombstone that survived a cleaning must have a delete horizon. */
   #checkHorizon({ value, offset: at, deleteHorizonMs }: Found, cleanedTo: number): void {
     if (value !== null || at >= cleanedTo) return
-    if (deleteHorizonMs === undefined) throw new Error(`tombstone ${at} would stay for ever`)
+    if (deleteHorizonMs === undefined) throw new Error(`tombstone ${at} would stay forever`)
   }
 
-  /** What is there is what was written, in order; whoever reads committed records misses none. */
+  /** Checks that the log has only written records, in order, and that a read_committed consumer misses no key. */
   async check(log: PartitionLog): Promise<void> {
     const found = await recordsOf(log)
     let last = -1
@@ -176,12 +176,12 @@ function appendTo(log: PartitionLog, bytes: Uint8Array, origin: AppendOrigin): P
   const entry = { origin, leaderEpoch: leaderEpoch(4), bytes } as const
   return new Promise((resolve, reject) => {
     log.append(entry, ({ errorCode }) =>
-      errorCode === 0 ? resolve() : reject(new Error(`append answered ${errorCode}`)),
+      errorCode === 0 ? resolve() : reject(new Error(`append returned ${errorCode}`)),
     )
   })
 }
 
-/** All data records, as a reader that takes small steps gets them. Checks every batch. */
+/** Reads all data records in small steps, and checks every batch. */
 async function recordsOf(log: PartitionLog): Promise<Found[]> {
   const found: Found[] = []
   for (let at: number = log.logStartOffset; at < log.logEndOffset;) {
@@ -190,8 +190,8 @@ async function recordsOf(log: PartitionLog): Promise<Found[]> {
     const bytes = Buffer.concat(got.pieces)
     const { errorCode, nextOffset } = got
     got.release()
-    if (errorCode !== 0) throw new Error(`a read at ${at} answered ${errorCode}`)
-    if (nextOffset <= at) throw new Error(`a read at ${at} gave nothing`)
+    if (errorCode !== 0) throw new Error(`a read at ${at} returned ${errorCode}`)
+    if (nextOffset <= at) throw new Error(`a read at ${at} returned nothing`)
     found.push(...dataRecords(bytes))
     at = nextOffset
   }

@@ -9,16 +9,13 @@ import type {
   TransferDone,
 } from '@samsa/base'
 
-/** Bytes that were read from files of one kind. */
+/** Reads from files with one suffix. */
 export interface ReadCount {
   reads: number
   bytes: number
 }
 
-/**
- * A disk that counts what is read from which kind of file, and fails on request. All else goes to the
- * disk below.
- */
+/** Wraps a disk to count reads per file suffix and to inject failures. */
 export function countingDisk(below: Disk): CountingDisk {
   return new CountingDisk(below)
 }
@@ -27,9 +24,9 @@ export class CountingDisk implements Disk {
   protected readonly below: Disk
   readonly #paths: Map<FileDescriptor, string>
   readonly #counts: Map<string, ReadCount>
-  /** Writes of so many bytes succeed, then they fail with DISK_FULL. */
+  /** Writes succeed for this many more bytes, then fail with DISK_FULL. */
   bytesLeft: number
-  /** At most so many bytes are taken by one write. */
+  /** Maximum bytes that one write accepts. */
   writeBytesMax: number
   isTruncateFailing: boolean
   isSyncFailing: boolean
@@ -53,7 +50,7 @@ export class CountingDisk implements Disk {
     this.writes = 0
   }
 
-  /** What was read of files with this ending (`.log`) since the last `reset`. */
+  /** Returns the reads of files with this suffix (`.log`) since the last `reset`. */
   count(suffix: string): ReadCount {
     let count = this.#counts.get(suffix)
     if (count === undefined) {
@@ -87,7 +84,7 @@ export class CountingDisk implements Disk {
   }
 
   async open(path: string, mode: OpenMode): Promise<FileDescriptor> {
-    if (this.isOpenFailing) throw new DiskError('DISK_FULL', 'open', path, 'asked for by the test')
+    if (this.isOpenFailing) throw new DiskError('DISK_FULL', 'open', path, 'injected by the test')
     const file = await this.below.open(path, mode)
     this.#paths.set(file, path)
     return file
@@ -152,7 +149,7 @@ export class CountingDisk implements Disk {
     return this.below.writevNow(file, shortened, position)
   }
 
-  /** What a write takes; undefined when the disk is full. */
+  /** Returns the bytes that a write accepts, or undefined if the disk is full. */
   #shorten(pieces: readonly Uint8Array[]): Uint8Array[] | undefined {
     this.writes += 1
     let left = Math.min(this.bytesLeft, this.writeBytesMax)
@@ -178,7 +175,7 @@ export class CountingDisk implements Disk {
   }
 
   #failure(operation: string, file: FileDescriptor, code: 'DISK_IO' | 'DISK_FULL'): DiskError {
-    return new DiskError(code, operation, this.#paths.get(file) ?? '', 'asked for by the test')
+    return new DiskError(code, operation, this.#paths.get(file) ?? '', 'injected by the test')
   }
 
   close: Disk['close'] = (file) => this.below.close(file)

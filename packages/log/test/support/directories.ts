@@ -23,14 +23,17 @@ export const config: LogConfig = {
 type ManagerOptions = Partial<Parameters<typeof openLogManager>[0]>
 
 interface Metadata extends Partial<PlacedPartition> {
-  /** False: `t-0` is not assigned to this broker. */
+  /** If false, `t-0` is not assigned to this broker. */
   readonly isAssigned?: boolean
   readonly knowsDirectories?: boolean
   readonly missing?: readonly Uuid[]
   readonly dropped?: readonly Uuid[]
 }
 
-/** Metadata with the one partition `t-0`; by default its only replica is here, in no named directory. */
+/**
+ * Builds metadata with the single partition `t-0`. By default its only replica is on this broker, with no assigned
+ * directory.
+ */
 export function placesOf(metadata: Metadata = {}): PartitionPlaces {
   const { isAssigned = true, knowsDirectories = true, missing = [], dropped = [] } = metadata
   const placed = { topic: 't', topicId: TOPIC_ID, partition: 0, directoryId: ZERO_UUID }
@@ -46,11 +49,11 @@ export function placesOf(metadata: Metadata = {}): PartitionPlaces {
   }
 }
 
-/** Three formatted log directories, on a disk that fails where it is told to. */
+/** Three formatted log directories on a disk with injectable failures. */
 export class Directories implements AsyncDisposable {
   readonly workshop: Workshop
   readonly paths: readonly string[]
-  /** What the manager told of lost directories. */
+  /** The directory failures that the log manager reported. */
   readonly lost: string[]
   #failing: FailingDisk | undefined
 
@@ -103,13 +106,13 @@ export class Directories implements AsyncDisposable {
     return manager
   }
 
-  /** Partition `t-0`, in the first directory. */
+  /** Creates a partition of topic `t` in the first directory. */
   make(manager: LogManager, partition: number = 0): Promise<PartitionLog> {
     const { directoryId } = manager.directories[0]!.meta
     return manager.getOrCreate('t', TOPIC_ID, partition, config, { isNew: true, directoryId })
   }
 
-  /** Folders of partitions, of whatever state, by the last letter of their directory. */
+  /** Lists the partition directories in any state, each prefixed with the last letter of its log directory. */
   folders(): string[] {
     return this.paths.flatMap((path) =>
       readdirSync(path)

@@ -1,7 +1,7 @@
 import { type Finding, partitionsIn, verifyDirectory } from '@samsa/log/inspect'
 import { tools, type Workshop } from './workshop.ts'
 
-/** What `samsa log verify` would say of the directory. */
+/** Returns what `samsa log verify` would report for the directory. */
 export async function findingsIn({
   disk,
   directory,

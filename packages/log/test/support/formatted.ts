@@ -1,7 +1,7 @@
 import { writeMetaProperties } from '@samsa/log'
 import { CLUSTER_ID, DIRECTORY_ID, Workshop, type WorkshopOptions } from './workshop.ts'
 
-/** A workshop whose directory a manager can open. */
+/** Creates a fixture with a formatted directory, which a log manager can open. */
 export async function formatted(options: WorkshopOptions = {}): Promise<Workshop> {
   const workshop = new Workshop(options)
   const meta = { clusterId: CLUSTER_ID, nodeId: 1, directoryId: DIRECTORY_ID }

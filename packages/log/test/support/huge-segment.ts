@@ -4,12 +4,12 @@ import { writeInt32 } from '../../src/bytes.ts'
 import { batchOf } from './batches.ts'
 import { CountingDisk } from './counting-disk.ts'
 
-/** Index entries as the interval of 4096 bytes makes them. */
+/** The default index interval. */
 const INTERVAL_BYTES = 4096
 
 /**
- * A disk on which every `.log` is a segment of equal batches, made up as it is read: a gigabyte that
- * takes no room. All else is a real file below.
+ * A disk on which every `.log` file is a segment of equal batches, generated as it is read, so that a gigabyte
+ * takes no space. All other files are real.
  */
 export class HugeSegmentDisk extends CountingDisk {
   readonly batchBytes: number
@@ -29,7 +29,7 @@ export class HugeSegmentDisk extends CountingDisk {
     return this.logBytes / this.batchBytes
   }
 
-  /** The `.index` file that belongs to the segment. */
+  /** Builds the segment's `.index` file. */
   indexBytes(): Uint8Array {
     const entries: number[] = []
     let since = 0

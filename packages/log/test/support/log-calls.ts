@@ -7,7 +7,7 @@ export interface AppendOptions {
   readonly leaderEpoch?: number
 }
 
-/** `append` as a promise. The bytes are copied: the log patches its own. */
+/** Promise wrapper around `append`. The bytes are copied, because the log patches them in place. */
 export function append(
   log: PartitionLog,
   bytes: Uint8Array,
@@ -21,7 +21,7 @@ export function append(
   return new Promise((resolve) => log.append(entry, resolve))
 }
 
-/** What a read gave, copied, with the read released. */
+/** A copy of a read's result, taken before the read was released. */
 export interface ReadCopy {
   readonly errorCode: number
   readonly bytes: Uint8Array
@@ -49,7 +49,7 @@ export function copyOf(got: LogRead): ReadCopy {
   return { errorCode, bytes, baseOffset, nextOffset, logStartOffset, logEndOffset }
 }
 
-/** Base and last offset of every batch in some bytes. */
+/** Returns the base and last offset of every batch in a buffer. */
 export function batchRanges(bytes: Uint8Array): [number, number][] {
   const ranges: [number, number][] = []
   const batch = new BatchView(bytes)
@@ -60,7 +60,7 @@ export function batchRanges(bytes: Uint8Array): [number, number][] {
   return ranges
 }
 
-/** All batches from `from` to the end, read in steps of `maxBytes`. */
+/** Reads all batches from `from` to the log end, in steps of `maxBytes`. */
 export async function readAll(
   log: PartitionLog,
   from: number,
@@ -70,8 +70,8 @@ export async function readAll(
   let at = from
   while (at < log.logEndOffset) {
     const got = await read(log, at, { maxBytes })
-    if (got.errorCode !== 0) throw new Error(`read at ${at} gave error ${got.errorCode}`)
-    if (got.nextOffset <= at) throw new Error(`read at ${at} gave nothing`)
+    if (got.errorCode !== 0) throw new Error(`read at ${at} returned error ${got.errorCode}`)
+    if (got.nextOffset <= at) throw new Error(`read at ${at} returned nothing`)
     parts.push(got.bytes)
     at = got.nextOffset
   }

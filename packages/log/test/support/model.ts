@@ -5,7 +5,7 @@ import fc from 'fast-check'
 import { batchOf, sequenced } from './batches.ts'
 import { append, read } from './log-calls.ts'
 
-/** Something that is done to a log and to the model of it. */
+/** An operation applied to both a log and its model. */
 export type Command =
   | { kind: 'append'; count: number; valueBytes: number; timestamp: number }
   | { kind: 'appendSequenced'; count: number; valueBytes: number }
@@ -25,7 +25,7 @@ const fraction = fc.double({ min: 0, max: 1, noNaN: true })
 const valueBytes = fc.oneof(fc.nat(80), fc.nat(1500))
 const timestamp = fc.integer({ min: 1000, max: 1100 })
 
-/** Commands; appends and reads are the most frequent. */
+/** Random commands, of which appends and reads are the most frequent. */
 export const command: fc.Arbitrary<Command> = fc.oneof(
   {
     weight: 10,
@@ -80,17 +80,17 @@ interface ModelBatch {
   readonly nextOffset: number
   readonly bytes: Uint8Array
   readonly timestamps: readonly number[]
-  /** −1 for batches without producer. */
+  /** −1 for batches without a producer ID. */
   readonly baseSequence: number
 }
 
-/** What the model needs of the log's surroundings. */
+/** Operations on the log that the test provides to the model. */
 export interface ModelHost {
   reopen(log: OwnedPartitionLog, isClean: boolean): Promise<OwnedPartitionLog>
   retain(log: PartitionLog, bytes: number): Promise<void>
 }
 
-/** A log as a list of batches. Each step does the same to the real log, and compares. */
+/** Models a log as a list of batches. Each step is also applied to the real log, and the results are compared. */
 export class LogModel {
   log: OwnedPartitionLog
   readonly #host: ModelHost
@@ -116,12 +116,12 @@ export class LogModel {
     same('end offset', this.log.logEndOffset, this.#endOffset)
   }
 
-  /** Every batch, from the start to the end. */
+  /** Checks every batch from the log start to the log end. */
   async checkAll(): Promise<void> {
     let at = this.#startOffset
     while (at < this.#endOffset) {
       const next = await this.#checkRead(at, 3000, this.#endOffset, true)
-      if (next === at) throw new Error(`a read at ${at} gives nothing`)
+      if (next === at) throw new Error(`a read at ${at} returns nothing`)
       at = next
     }
   }
@@ -209,7 +209,7 @@ export class LogModel {
   async #skipSequence(): Promise<void> {
     if (this.#lastSequenced() === undefined) return
     const outcome = await append(this.log, sequenced(this.#nextSequence + 1))
-    same('gap refused', outcome.errorCode, 45)
+    same('gap rejected', outcome.errorCode, 45)
   }
 
   async #read(step: Command & { kind: 'read' }): Promise<void> {
@@ -218,7 +218,7 @@ export class LogModel {
     await this.#checkRead(at, step.maxBytes, upTo, step.minOneBatch)
   }
 
-  /** The answer must be a beginning of what the model would give, and something if that is. */
+  /** The result must be a prefix of the model's, and non-empty if the model's is. */
   async #checkRead(
     at: number,
     maxBytes: number,
@@ -254,13 +254,13 @@ export class LogModel {
       break
     }
     const found = await this.log.offsetForTimestamp(timestamp, this.log.logEndOffset)
-    same(`look-up of ${timestamp}`, found === null ? [] : [found.offset, found.timestamp], expected)
+    same(`lookup of ${timestamp}`, found === null ? [] : [found.offset, found.timestamp], expected)
   }
 
   async #latest(): Promise<void> {
     const found = await this.log.maxTimestampOffset()
     const times = this.#batches.flatMap((batch) => batch.timestamps)
-    // One below the log start may be later.
+    // A record below the log start offset may have a later timestamp.
     same('none is later', Math.max(-1, ...times) <= (found?.timestamp ?? -1), true)
   }
 
@@ -283,7 +283,7 @@ export class LogModel {
     this.#forget()
   }
 
-  /** At a batch's beginning, where replication and raft cut. */
+  /** Truncates at a batch boundary, as replication and Raft do. */
   async #truncate(share: number): Promise<void> {
     const batch = this.#batches[Math.floor(this.#batches.length * share)]
     if (batch === undefined || batch.baseOffset < this.#startOffset) return
@@ -292,7 +292,7 @@ export class LogModel {
     this.#endOffset = batch.baseOffset
     const last = this.#lastSequenced()
     if (last !== undefined) this.#nextSequence = last.baseSequence + last.timestamps.length
-    // A state that the log no longer holds batches of may live on in memory.
+    // A producer's state may stay in memory after all its batches are gone.
     else this.#nextSequence = (this.log.activeProducers()[0]?.lastSequence ?? -1) + 1
   }
 

@@ -20,7 +20,7 @@ export interface PlanStateOptions {
   readonly latestLeaderEpoch?: number
 }
 
-/** A log's state as planning sees it. */
+/** Builds the log state that `planAppend` reads. */
 export function planState(options: PlanStateOptions = {}): AppendState & {
   readonly producerState: ProducerState
 } {
@@ -75,7 +75,7 @@ export function planOf(
   )
 }
 
-/** The state after the batch has been appended at its base offset. */
+/** Updates the state as if the batch had been appended at its base offset. */
 export function learn(state: { producerState: ProducerState }, bytes: Uint8Array): void {
   state.producerState.replay(new BatchView(bytes))
 }

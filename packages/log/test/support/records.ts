@@ -1,6 +1,6 @@
 import { BatchView, type Compression, records } from '@samsa/protocol'
 
-/** A record as the kit's `expect/` lists it. */
+/** A record as listed in the sample kit's `expect/` directory. */
 export interface ExpectedRecord {
   readonly offset: number
   readonly leader_epoch: number
@@ -13,7 +13,7 @@ export interface ExpectedRecord {
 
 export type ExpectedBytes = string | null | { readonly base64: string }
 
-/** Data records of whole batches at or above `from`; control batches are stepped over. */
+/** Returns the data records at or above `from`, skipping control batches. */
 export function recordsOf(
   bytes: Uint8Array,
   compression: Compression,
@@ -47,7 +47,7 @@ export function recordsOf(
   return found
 }
 
-/** Text where it is text without control characters, else base64: the kit's own rule. */
+/** Follows the sample kit's rule: text without control characters stays text, and anything else is base64. */
 function expectedBytes(bytes: Uint8Array | null): ExpectedBytes {
   if (bytes === null) return null
   const buffer = Buffer.from(bytes)

@@ -6,11 +6,11 @@ import type { ExpectedRecord } from './records.ts'
 const kit = process.env['SAMSA_PEERS_KIT']
 const folder = kit === undefined ? undefined : join(kit, 'data-samples')
 
-/** Why the tests on Apache's data directories are skipped; undefined when they run. */
+/** Why the tests on Apache Kafka's data directories are skipped; undefined if they run. */
 export const samplesMissing: string | undefined =
   folder !== undefined && existsSync(folder)
     ? undefined
-    : 'SAMSA_PEERS_KIT does not name the kit with data directories of Apache Kafka'
+    : "SAMSA_PEERS_KIT does not point to the kit with Apache Kafka's data directories"
 
 export interface SampleNode {
   readonly sample: string
@@ -22,7 +22,7 @@ export interface SampleNode {
   readonly expect: string
 }
 
-/** Every data directory that Apache Kafka wrote. */
+/** Lists the sample data directories that Apache Kafka wrote. */
 export function sampleNodes(): SampleNode[] {
   if (samplesMissing !== undefined || folder === undefined) return []
   const nodes: SampleNode[] = []
@@ -44,7 +44,7 @@ export function sampleNodes(): SampleNode[] {
   return nodes
 }
 
-/** Partitions whose files were damaged on purpose. */
+/** Whether the partition's files were damaged on purpose. */
 export function isDamaged(node: SampleNode, partition: string): boolean {
   return node.isKilled && /^(torn|corrupt)-/.test(partition)
 }
@@ -55,7 +55,7 @@ export function partitionsOf(node: SampleNode): string[] {
     .map((entry) => entry.name)
 }
 
-/** Records that the kit's Java consumer read; undefined for partitions it did not read. */
+/** Returns the records that the kit's Java consumer read, or undefined if it did not read the partition. */
 export function expectedRecords(node: SampleNode, partition: string): ExpectedRecord[] | undefined {
   const path = join(node.expect, `${partition}.jsonl`)
   if (!existsSync(path)) return undefined
@@ -69,9 +69,9 @@ export interface ExpectedPartition {
   readonly end: number
   readonly log_start: number
   readonly last_stable: number
-  /** Ranges, both ends included. */
+  /** Inclusive offset ranges. */
   readonly read_committed_offsets?: string
-  /** By id. */
+  /** Sorted by producer ID. */
   readonly producers?: readonly {
     readonly producer_id: number
     readonly epoch: number

@@ -10,12 +10,12 @@ import {
   transactional,
 } from './transactions.ts'
 
-/** Something that is done to a log with transactions. Appends of one turn are written as one group. */
+/** An operation on a log with transactions. The appends of one event loop turn are written as one group. */
 export type Step =
   | { kind: 'write'; producer: number; count: number }
   | { kind: 'plain'; count: number }
   | { kind: 'end'; producer: number; outcome: 'commit' | 'abort' }
-  /** What is written so far is committed up to a part of it. */
+  /** Advances the high watermark over a fraction of the log. */
   | { kind: 'advance'; part: number }
   | { kind: 'roll' | 'flush' }
   | { kind: 'truncate'; part: number }
@@ -50,7 +50,7 @@ export const step: fc.Arbitrary<Step> = fc.oneof(
 
 export type Reopen = (log: OwnedPartitionLog, isClean: boolean) => Promise<OwnedPartitionLog>
 
-/** Does the steps to a log, and holds what it says of its transactions against its batches. */
+/** Applies steps to a log, and compares the transaction state that it reports with its batches. */
 export class TransactionModel {
   #log: OwnedPartitionLog
   readonly #reopen: Reopen
@@ -94,7 +94,7 @@ export class TransactionModel {
     }
   }
 
-  /** Every high watermark on the way is asked about. */
+  /** Checks the last stable offset at every intermediate high watermark. */
   async #advance(share: number): Promise<void> {
     const naive = await NaiveTransactions.of(this.#log)
     const ends = naive.batches.map(({ nextOffset }) => nextOffset)
@@ -106,7 +106,7 @@ export class TransactionModel {
     }
   }
 
-  /** To the beginning of a batch that is not committed. */
+  /** Truncates to the start of a batch above the high watermark. */
   async #truncate(share: number): Promise<void> {
     const { batches } = await NaiveTransactions.of(this.#log)
     const cut = batches.filter(({ baseOffset }) => baseOffset >= this.#highWatermark)

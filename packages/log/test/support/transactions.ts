@@ -5,10 +5,10 @@ import { type TestBatch, batchOf } from './batches.ts'
 import { endTransactionMarkerOf } from '../../src/producer/control-marker.ts'
 import { tools } from './workshop.ts'
 
-/** Of every record in these tests. */
+/** The timestamp of every record in these tests. */
 const TIMESTAMP = 1000
 
-/** A producer's part of a transaction, as the offsets that a group's coordinator writes in one. */
+/** Builds a transactional batch, like the offsets that a group coordinator writes in a transaction. */
 export function transactional(id: number, options: TestBatch = {}): Uint8Array {
   return batchOf({ producerId: id, producerEpoch: 0, isTransactional: true, ...options })
 }
@@ -23,7 +23,7 @@ export function markerOf(
   return buildEndMarker(tools, outcome, coordinatorEpoch, TIMESTAMP, fields)
 }
 
-/** Appends as a coordinator does: no sequences, markers allowed. */
+/** Appends as a coordinator does: without sequence checks, and with markers allowed. */
 export function appendAsCoordinator(
   log: PartitionLog,
   bytes: Uint8Array,
@@ -34,16 +34,16 @@ export function appendAsCoordinator(
   return new Promise((resolve) => log.append(entry, resolve))
 }
 
-/** A batch of a log, as far as transactions go. */
+/** The fields of a batch that matter for transactions. */
 interface Seen {
   readonly baseOffset: number
   readonly nextOffset: number
-  /** −1 outside of transactions. */
+  /** −1 for a non-transactional batch. */
   readonly producerId: number
   readonly kind: 'data' | 'commit' | 'abort'
 }
 
-/** A transaction as the batches of a log tell of it; `lastOffset` is infinite while it is open. */
+/** A transaction as derived from a log's batches. `lastOffset` is Infinity while it is open. */
 interface NaiveTransaction {
   readonly producerId: number
   readonly firstOffset: number
@@ -52,10 +52,7 @@ interface NaiveTransaction {
   lastStableOffset: number
 }
 
-/**
- * The transactions of a log that has lost none of its batches, found by going through all of them: the
- * judge of what the log remembers.
- */
+/** Reference implementation that derives transactions by scanning all batches of a log that has lost none. */
 export class NaiveTransactions {
   readonly batches: readonly Seen[]
   readonly #all: NaiveTransaction[]
@@ -73,7 +70,7 @@ export class NaiveTransactions {
       const got = await new Promise<LogRead>((resolve) => log.read(offset(at), options, resolve))
       const batch = new BatchView(Buffer.concat(got.pieces))
       got.release()
-      // A power cut can leave a hole before a last segment that is empty.
+      // A power failure can leave a gap before an empty last segment.
       if (got.sizeBytes === 0) break
       batches.push(seen(batch))
       at = batch.nextOffset
@@ -115,7 +112,7 @@ export class NaiveTransactions {
       }))
   }
 
-  /** Offsets of the records from `from` on that somebody sees who wants committed ones only. */
+  /** Returns the offsets from `from` on that a read_committed consumer sees. */
   committedOffsets(from: number, highWatermark: number): number[] {
     const end = this.lastStableOffset(highWatermark)
     const aborted = this.#all.filter(({ isAborted }) => isAborted)
@@ -143,9 +140,8 @@ function seen(batch: BatchView): Seen {
 }
 
 /**
- * Offsets that a Java consumer with `isolation.level=read_committed` makes of what it is told: from the
- * first offset of an aborted transaction on the producer's batches are left out, up to its next abort
- * marker.
+ * Reads like a Java consumer with `isolation.level=read_committed` and returns the offsets. From the first offset
+ * of an aborted transaction, that producer's batches are skipped up to its next abort marker.
  */
 export async function readCommitted(
   log: PartitionLog,
@@ -159,7 +155,7 @@ export async function readCommitted(
   for (let at = from; at < upTo;) {
     const options = { maxBytes, upTo, minOneBatch: true, isCommitted: true, ...more }
     const got = await new Promise<LogRead>((resolve) => log.read(offset(at), options, resolve))
-    if (got.errorCode !== 0) throw new Error(`a read at ${at} answered ${got.errorCode}`)
+    if (got.errorCode !== 0) throw new Error(`a read at ${at} returned ${got.errorCode}`)
     const bytes = got.span === undefined ? Buffer.concat(got.pieces) : await bytesOf(got)
     offsets.push(...visible(bytes, got.abortedTransactions, at))
     const { nextOffset, sizeBytes } = got
@@ -176,7 +172,7 @@ function bytesOf({ span }: LogRead): Promise<Uint8Array> {
     const from = (at: number): void => {
       if (at === bytes.length) return resolve(bytes)
       span!.read(bytes.subarray(at), at, (error, count) =>
-        error === null && count > 0 ? from(at + count) : reject(error ?? new Error('cut short')),
+        error === null && count > 0 ? from(at + count) : reject(error ?? new Error('short read')),
       )
     }
     from(0)

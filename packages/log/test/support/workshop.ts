@@ -26,7 +26,7 @@ export const tools: { readonly checksum: Checksum; readonly compression: Compres
   compression: createCompression(),
 }
 
-/** A logger that remembers what it was told. */
+/** A logger that records its lines. */
 export class HeardLogger implements Logger {
   readonly lines: string[] = []
 
@@ -48,15 +48,15 @@ export class HeardLogger implements Logger {
 }
 
 export interface WorkshopOptions {
-  /** Another disk than the real one, counted; built on the real one. */
+  /** Wraps the real disk in a custom counting disk. */
   readonly diskOn?: (below: Disk) => CountingDisk
   readonly config?: Partial<LogConfig>
   readonly limits?: Partial<LogLimits>
 }
 
 /**
- * A temporary directory on the real disk and the doors to it. `dispose` checks that no lease is left,
- * closes what was opened and removes the directory.
+ * Test fixture: a temporary directory on the real disk, with its doors. Disposing it closes what was opened,
+ * removes the directory and checks that no memory lease is left.
  */
 export class Workshop implements AsyncDisposable {
   readonly directory: string
@@ -94,12 +94,15 @@ export class Workshop implements AsyncDisposable {
     }
   }
 
-  /** What was appended is being written, or is where writes are immediate. */
+  /**
+   * Resolves at the end of the event loop turn, when gathered appends are being written or, with inline writes, are
+   * done.
+   */
   turnEnd(): Promise<void> {
     return new Promise((resolve) => this.clock.endOfTurn(resolve))
   }
 
-  /** Opens (or makes) partition 0 of topic `t`. */
+  /** Opens or creates partition 0 of topic `t`. */
   async open(
     options: Partial<Parameters<typeof openPartitionLog>[0]> = {},
   ): Promise<OwnedPartitionLog> {
@@ -140,6 +143,6 @@ export class Workshop implements AsyncDisposable {
     for (const log of this.#logs) await log.abandon()
     await this.#doors.compute.close()
     rmSync(this.directory, { recursive: true, force: true })
-    assert(this.memory.leasedBytes === 0, 'all leases are given back')
+    assert(this.memory.leasedBytes === 0, 'all memory leases must be released')
   }
 }
