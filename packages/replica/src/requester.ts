@@ -2,7 +2,7 @@ import type { NodeId, Uuid } from '@samsa/base'
 import type { FetchResponse, ProduceResponseTopicPartition } from '@samsa/protocol'
 import type { TopicResource } from './partition/hosted-topic.ts'
 
-/** Addresses of leaders that an answer names, each once (KIP-951). */
+/** Addresses of the leaders that a response refers to, each listed once (KIP-951). */
 export type NodeEndpoints = FetchResponse['nodeEndpoints']
 
 export type CurrentLeader = ProduceResponseTopicPartition['currentLeader']
@@ -10,37 +10,40 @@ export type CurrentLeader = ProduceResponseTopicPartition['currentLeader']
 /** The other end of a connection. */
 export interface Peer {
   /**
-   * Runs once when the peer has hung up or the connection ends, so that what is parked for it finishes
-   * now; returns a function that takes the callback back.
+   * Calls `callback` once when the peer disconnects or the connection ends, so that its parked requests finish now.
+   * Returns an unsubscribe function.
    */
   onClose(callback: () => void): () => void
 }
 
-/** The client's `consumer_byte_rate`. */
+/** The client's `consumer_byte_rate` quota. */
 interface FetchQuota {
-  /** Bytes of records that a fetch should read at most. */
+  /** Returns the maximum record bytes that a fetch should read. */
   fetchBytesMax(): number
-  /** Charges the records of an answer; false where they must be withheld. */
+  /** Charges a response's records to the quota. Returns false if they must be withheld. */
   takeFetched(sizeBytes: number): boolean
 }
 
-/** Who has sent a Produce or Fetch request, as far as replicas have to know. */
+/** The sender of a Produce or Fetch request, as far as the replica layer needs to know it. */
 export interface Requester {
-  /** Of the request. */
+  /** API version of the request. */
   readonly version: number
   readonly peer: Peer
-  /** Undefined where no quota applies. */
+  /** Undefined if no quota applies. */
   readonly quota: FetchQuota | undefined
-  /** The same value for as long as its rights stay the same. */
+  /** An opaque value that stays the same for as long as the client's permissions do. */
   readonly rights: unknown
   mayRead(topic: TopicResource): boolean
-  /** Whether it may read as a replica does. */
+  /** Whether the client may fetch as a replica. */
   mayReplicate(): boolean
-  /** Null for a broker that has none, is fenced, or lacks the listener that this client uses. */
+  /** Returns a broker's rack, or null if it has none, is fenced, or lacks the listener that this client uses. */
   rackOf(broker: NodeId): string | null
-  /** `release` runs once the response's bytes have left, or the connection has died. */
+  /** Calls `release` once the response has been sent or the connection has closed. */
   onSent(release: () => void): void
-  /** The leader of a partition as the metadata has it; its address is added to `endpoints`, once. */
+  /**
+   * Returns a partition's leader according to the metadata, and adds its address to `endpoints` unless it is
+   * already there.
+   */
   currentLeaderOf(
     topic: { readonly name: string; readonly id: Uuid },
     partition: number,

@@ -2,7 +2,7 @@ import { produceRequestTopic, produceRequestTopicPartition } from '@samsa/protoc
 import { expect, test } from 'vitest'
 import { lastOfEach } from '../src/produce/inspect-request.ts'
 
-test('a topic that is named again and again is merged in linear time', () => {
+test('a topic that is listed many times is merged in linear time', () => {
   const length = 1000
   let reads = 0
   const topics = Array.from({ length }, (_, index) => {

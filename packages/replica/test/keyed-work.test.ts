@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { KeyedWork } from '../src/partition/keyed-work.ts'
 
-/** Work that the test ends. */
+/** Tasks that end when the test says so. */
 class Gate {
   readonly started: string[] = []
   readonly #open: Map<string, () => void> = new Map()
@@ -23,7 +23,7 @@ const failNever = (): void => {
   throw new Error('no work fails here')
 }
 
-test('work on one key runs in order, on different keys side by side', async () => {
+test('tasks run in order for one key, and concurrently for different keys', async () => {
   const gate = new Gate()
   const keyed = new KeyedWork(8, failNever)
   keyed.add('a', gate.work('a1'))
@@ -35,7 +35,7 @@ test('work on one key runs in order, on different keys side by side', async () =
   expect(gate.started).toEqual(['a1', 'b1', 'a2'])
 })
 
-test('no more keys are worked on at once than allowed', async () => {
+test('no more keys run at once than the limit allows', async () => {
   const gate = new Gate()
   const keyed = new KeyedWork(2, failNever)
   for (const name of ['a', 'b', 'c', 'd']) keyed.add(name, gate.work(name))
@@ -44,7 +44,7 @@ test('no more keys are worked on at once than allowed', async () => {
   expect(gate.started).toEqual(['a', 'b', 'c'])
 })
 
-test('work that fails is told of and keeps nobody waiting', async () => {
+test('a failed task is reported and does not block other tasks', async () => {
   const told: unknown[] = []
   const seen: string[] = []
   const keyed = new KeyedWork(1, (key, error) => told.push([key, (error as Error).message]))
@@ -56,7 +56,7 @@ test('work that fails is told of and keeps nobody waiting', async () => {
   expect(seen).toEqual(['a2', 'b1'])
 })
 
-test('idle means that nothing runs and nothing waits', async () => {
+test('whenIdle resolves only when no task is running or queued', async () => {
   const gate = new Gate()
   const keyed = new KeyedWork(1, failNever)
   await keyed.whenIdle()

@@ -22,21 +22,24 @@ interface Asked {
 }
 
 /**
- * Node 1 leads a partition, as far as it knows. Requests reach the controller late, its answers and the metadata
- * come back late, and other nodes may have led in between. Followers lose nothing that they have.
+ * Models node 1, which believes that it leads a partition. Requests to the controller, its responses and metadata
+ * updates all arrive late, and other nodes may have led in between. Followers never lose records.
  */
 export class LeaderModel {
   highWatermark = 0
-  /** What leaders in between have committed: node 1 has it, and does not know. */
+  /**
+   * The offset that intervening leaders have committed. Node 1 has those records without knowing that they are
+   * committed.
+   */
   #committedByOthers = 0
   readonly #minInSync: number
   readonly #replicas: PartitionReplicas
-  /** How much of each replica's log is what node 1 has; its own entry is where its log ends. */
+  /** How far each replica's log matches node 1's. The entry for node 1 is its log end offset. */
   readonly #ends: Map<number, number> = new Map(REPLICAS.map((id) => [id, 0]))
   #nowMs = 0
-  /** As the controller has it. */
+  /** The partition state on the controller. */
   #image: PartitionImage = imageOf(REPLICAS)
-  /** Versions that node 1 has not heard of, in order. */
+  /** Partition states that node 1 has not received yet, in order. */
   #unheard: PartitionImage[] = []
   #published: PartitionImage = this.#image
   #asked: Asked | undefined
@@ -49,7 +52,7 @@ export class LeaderModel {
       nodeId: SELF,
       clock: { monotonicMs: () => this.#nowMs },
       replicaLagMsMax: LAG_MS,
-      // Whoever asks looks at the role.
+      // The model reads proposals from the role instead.
       inSyncChanges: { propose: () => {} } as never,
       inSyncCounts: { shrinks: 0, expands: 0, failures: 0 },
       brokers: () => this.#brokers,
@@ -62,12 +65,12 @@ export class LeaderModel {
     return this.#replicas.leading!
   }
 
-  /** Who can be elected without loss: in sync as the controller has it. */
+  /** The controller's ISR: the replicas that can be elected without data loss. */
   get electable(): readonly NodeId[] {
     return this.#image.isr
   }
 
-  /** Acknowledged by somebody. */
+  /** The offset that any leader has committed. */
   get committed(): number {
     return Math.max(this.highWatermark, this.#committedByOthers)
   }
@@ -92,7 +95,7 @@ export class LeaderModel {
     this.#advance()
   }
 
-  /** A follower in the epoch of today is refused by a leader that has not heard of it. */
+  /** A leader that has not learned of the current epoch rejects a follower that is in it. */
   #fetch(id: number, gets: number): void {
     if (this.role.epoch !== this.#image.leaderEpoch) return
     const [at, logEndOffset] = [offset(this.endOf(id)), offset(this.endOf(1))]
@@ -110,7 +113,7 @@ export class LeaderModel {
     this.#replicas.dropLagging(this.role, offset(this.endOf(1)), this.#nowMs - LAG_MS)
   }
 
-  /** The controller gets the leader's request, which may be out of date by now. */
+  /** The controller receives the leader's request, which may be stale by now. */
   #decide(): void {
     const { epoch, partitionEpoch, proposal } = this.role
     this.#asked ??= proposal && { proposal, leaderEpoch: epoch, partitionEpoch }
@@ -146,13 +149,13 @@ export class LeaderModel {
     }
   }
 
-  /** The controller takes a broker that is gone out of sync. */
+  /** The controller removes a dead broker from the ISR. */
   #fence(id: number): void {
     const isr = this.#image.isr.filter((other) => other !== id)
     if (isr.length < this.#image.isr.length) this.#change({ isr }, 0)
   }
 
-  /** Another replica in sync leads for a while, and everybody's log becomes like its own. */
+  /** Another ISR member leads for a while, and the other logs are truncated to match its log. */
   #usurp(id: number): void {
     if (!this.#image.isr.includes(nodeId(id))) return
     for (const other of REPLICAS) {

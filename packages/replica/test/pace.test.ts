@@ -3,7 +3,7 @@ import { Pace } from '../src/throttle/pace.ts'
 
 const RATE = 100_000
 
-/** What takers with batches of these sizes get in a minute, each asking again when it is told to. */
+/** Returns the bytes that callers with these batch sizes get in a minute, each retrying after the wait it is given. */
 function shares(batches: readonly number[], leavesAtMs: number = Infinity): number[] {
   let nowMs = 0
   const pace = new Pace<number>({ monotonicMs: () => nowMs }, () => RATE)
@@ -26,7 +26,7 @@ function shares(batches: readonly number[], leavesAtMs: number = Infinity): numb
   return taken
 }
 
-test('takers share one rate, and large batches neither starve nor keep the others out', () => {
+test('callers share one rate, and large batches neither starve nor block the others', () => {
   for (const batches of [
     [100, 100, 100],
     [200_000, 200_000, 200_000],
@@ -38,7 +38,7 @@ test('takers share one rate, and large batches neither starve nor keep the other
   }
 })
 
-test('the time until the first bytes of a copy is not made up for, later delays are', () => {
+test('time before the first bytes of a copy earns no credit, but later delays do', () => {
   let nowMs = 0
   const pace = new Pace<number>({ monotonicMs: () => nowMs }, () => RATE)
   const turnAfterDelay = (): number => {
@@ -52,6 +52,6 @@ test('the time until the first bytes of a copy is not made up for, later delays 
   expect(turnAfterDelay()).toBe(RATE * 0.4)
 })
 
-test('one that leaves while it is next in the queue takes nothing with it', () => {
+test('a caller that leaves while first in the queue takes no quota with it', () => {
   expect(shares([500_000, 100], 1000)[1]! / (60 * RATE)).toBeCloseTo(1, 1)
 })

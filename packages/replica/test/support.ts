@@ -16,7 +16,7 @@ import { begun, type Leading, roleOf, unassigned } from '../src/partition/role/r
 export const SELF: NodeId = nodeId(1)
 export const UNKNOWN_TOPIC: Uuid = ZERO_UUID
 
-/** Registered in epoch 1, not fenced; `changes` by node id. */
+/** Builds brokers that are registered with epoch 1 and not fenced. `changes` overrides fields by node ID. */
 export function brokersOf(
   ids: readonly number[],
   changes: Readonly<Record<number, Partial<BrokerRegistrationImage>>> = {},
@@ -24,7 +24,7 @@ export function brokersOf(
   return new Map(ids.map((id) => [nodeId(id), brokerImage(id, changes[id])]))
 }
 
-/** A partition with these replicas; all of them are in sync unless `more` says otherwise. */
+/** Builds a partition with these replicas, all in the ISR unless `more` overrides that. */
 export function imageOf(
   replicas: readonly number[],
   more: Partial<PartitionImage> = {},
@@ -32,7 +32,7 @@ export function imageOf(
   return { ...partitionImage(replicas), ...more }
 }
 
-/** Node 1 leads since time 0, from offset `start` on. */
+/** Builds the role of node 1 as leader since time 0, with its epoch starting at offset `start`. */
 export function leadingOf(
   replicas: readonly number[],
   isr: readonly number[],
@@ -42,7 +42,7 @@ export function leadingOf(
   return begun(roleOf(image, SELF, unassigned) as Leading, offset(start), 0)
 }
 
-/** The same leader, with what it knows of one follower. */
+/** Returns the same leader role with one follower's progress replaced. */
 export function knowing(role: Leading, id: number, known: Partial<FollowerProgress>): Leading {
   const followers = role.followers.map((follower) =>
     follower.id === id ? { ...unheard(follower.id), brokerEpoch: 1, ...known } : follower,

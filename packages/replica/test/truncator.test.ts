@@ -62,7 +62,7 @@ test('a truncation below the high watermark is copied first, logged as an error 
   expect(await new Follower().truncate(9)).toEqual(lossy(9))
 })
 
-test('so is any truncation after an unclean election, although its leader has recovered since', async () => {
+test('any truncation after an unclean election counts as lossy, even if the leader has recovered since', async () => {
   const follower = new Follower()
   follower.replay([2], 1)
   follower.replay([2, 3], 0)
@@ -87,6 +87,6 @@ test('a snapshot in which the replica is outside the ISR may hide an unclean ele
   expect([await outcomeWith([2]), await outcomeWith([2, 1])]).toEqual([lossy(15), routine(15)])
 })
 
-test('the log stays as it is if the leader changes while the records are copied', async () => {
+test('the log is unchanged if the leader changes while the records are being copied', async () => {
   expect(await new Follower().truncate(5, true)).toMatchObject({ levels: [], end: 20, count: 0 })
 })

@@ -11,20 +11,23 @@ import {
 import type { Requester } from '../requester.ts'
 import type { FetchPartition } from './fetch-partition.ts'
 
-/** The right leader is named beside an error from here on (KIP-951). */
+/** First Fetch version whose errors include the current leader (KIP-951). */
 const LEADER_HINT_VERSION = 16
-/** Clients before it do not know KAFKA_STORAGE_ERROR (KIP-112). */
+/** First Fetch version whose clients know KAFKA_STORAGE_ERROR (KIP-112). */
 const STORAGE_ERROR_VERSION = 6
 
 type AbortedTransactions = NonNullable<FetchResponseTopicPartition['abortedTransactions']>
 
-/** An answer in the making: partitions in order, those of one topic together while they follow. */
+/**
+ * Builds a Fetch response. Partitions keep their order, and consecutive partitions of a topic share one topic
+ * entry.
+ */
 export class FetchAnswer {
   readonly response: FetchResponse
   readonly #requester: Requester
   readonly #isReadCommitted: boolean
   #topic: FetchResponseTopic | undefined
-  /** What the records refer to. */
+  /** The log reads that back the response's records. */
   #reads: LogRead[] | undefined
 
   constructor(requester: Requester, isReadCommitted: boolean) {
@@ -35,7 +38,7 @@ export class FetchAnswer {
     this.#reads = undefined
   }
 
-  /** Takes over the partition's read. */
+  /** Adds a partition to the response and takes ownership of its read. */
   add(partition: FetchPartition): void {
     this.#place(partition, this.#partitionOf(partition))
     const { read } = partition
@@ -48,7 +51,7 @@ export class FetchAnswer {
     else this.#reads.push(read)
   }
 
-  /** The response; the memory of its records goes back once it is sent. */
+  /** Returns the response. The memory of its records is released once it has been sent. */
   finish(sessionId: number): FetchResponse {
     const reads = this.#reads
     if (reads !== undefined) this.#requester.onSent(() => releaseAll(reads))
@@ -56,7 +59,7 @@ export class FetchAnswer {
     return this.response
   }
 
-  /** Lists begin with their first item: one that grows from nothing has room for many. */
+  /** Arrays are created with their first item, because pushing to an empty array allocates room for many. */
   #place({ topic, topicId }: FetchPartition, answer: FetchResponseTopicPartition): void {
     const last = this.#topic
     if (last !== undefined && last.topicId === topicId && last.topic === topic) {
@@ -81,7 +84,8 @@ export class FetchAnswer {
       divergingEpoch: DEFAULTS.divergingEpoch,
       currentLeader: DEFAULTS.currentLeader,
       snapshotId: DEFAULTS.snapshotId,
-      // As Apache Kafka has it: none where the log was not asked, null where nobody wants to know.
+      // As in Apache Kafka: an empty list if the log was not consulted, and null unless this is a successful
+      // read_committed fetch.
       abortedTransactions:
         partition.isErroneous || (this.#isReadCommitted && !isError) ? abortedIn(read) : null,
       preferredReadReplica: partition.nearbyReplica,
@@ -111,7 +115,7 @@ export class FetchAnswer {
   }
 }
 
-/** An answer without partitions. */
+/** Creates a Fetch response without partitions. */
 export function fetchResponseOf(errorCode: number, sessionId: number): FetchResponse {
   return {
     throttleTimeMs: 0,
@@ -143,6 +147,6 @@ function releaseAll(reads: readonly LogRead[]): void {
   for (const read of reads) read.release()
 }
 
-/** Shared by all answers: never written to. */
+/** Shared by all responses, so it must never be modified. */
 const DEFAULTS: Readonly<FetchResponseTopicPartition> = fetchResponseTopicPartition()
 const NO_TRANSACTIONS: AbortedTransactions = []

@@ -1,14 +1,13 @@
 import type { NodeConfig } from '@samsa/config'
 
-/** Bounds of one fetch. */
+/** Limits that apply to every fetch. */
 export interface FetchLimits {
   /**
-   * Records of one answer: the smaller of `fetch.max.bytes` and `samsa.fetch.response.bytes.max`,
-   * so that a client that does not read costs a bounded amount. A first batch that is larger is
-   * given all the same (KIP-74).
+   * Maximum record bytes in one response: the smaller of `fetch.max.bytes` and `samsa.fetch.response.bytes.max`.
+   * This bounds the cost of a client that does not read. A larger first batch is still returned (KIP-74).
    */
   readonly responseBytesMax: number
-  /** A fetch is answered after so long, whatever it asked for: connections live no longer idle. */
+  /** Upper bound on a fetch's wait time, whatever the request says. Idle connections do not live longer than this. */
   readonly waitMsMax: number
 }
 
@@ -27,14 +26,14 @@ export function fetchLimitsOf(config: NodeConfig): FetchLimits {
   }
 }
 
-/** A fetch that finds nothing may wait so much longer than it was asked to, as a part of that … */
+/** An empty fetch may wait longer than requested, by this fraction of its wait time. */
 const WAIT_SLACK_PART = 1 / 32
-/** … and in all. */
+/** Upper bound on the extra wait of an empty fetch. */
 export const WAIT_SLACK_MS_MAX = 16
 
 /**
- * When a wait of `waitMs` ends, in `monotonicMs` terms. On an idle node fetches end at the ticks of a
- * coarse clock, many together: waking up for each of a thousand consumers costs more than the answers.
+ * Returns the `monotonicMs` deadline for a wait of `waitMs`, rounded up to a coarse tick so that many idle fetches
+ * expire together. Waking separately for each of a thousand consumers would cost more than their responses.
  */
 export function waitEndMs(nowMs: number, waitMs: number): number {
   const slackMs = Math.min(waitMs * WAIT_SLACK_PART, WAIT_SLACK_MS_MAX)

@@ -13,56 +13,56 @@ import { isCounted, type LeaderPace } from './leader-throttle.ts'
 import { endOf, isCommitUntold } from './look.ts'
 import { isServed } from './nearby.ts'
 
-/** What the fetches of a node share. */
+/** State and services shared by all fetches of a node. */
 export interface FetchEnvironment {
   readonly replicas: ReplicaManager
   readonly clock: Clock
   readonly wheel: Wheel
   readonly limits: FetchLimits
   readonly pace: LeaderPace
-  /** Consumers are sent to a replica in their rack. */
+  /** Whether consumers are redirected to a replica in their rack. */
   readonly selectsByRack: boolean
-  /** Fetches that are answered later. */
+  /** Number of fetches whose response is pending. */
   waitingCount: number
-  /** `operation.onWoken` is called once the current turn is over. */
+  /** Schedules `operation.onWoken` for the end of the current event loop turn. */
   wake(operation: FetchOperation): void
-  /** It had no session, and may be used for another fetch. */
+  /** Returns a sessionless operation to the pool, for reuse by another fetch. */
   giveBack(operation: FetchOperation): void
-  /** A session of these partitions; undefined when there is no place for it. */
+  /** Creates a fetch session for these partitions. Returns undefined if the session cache has no room. */
   create(
     replicaId: number,
     usesTopicIds: boolean,
     partitions: readonly FetchPartition[],
   ): FetchSession | undefined
-  /** The connection of the session's latest poll is gone. */
+  /** Called when the connection of the session's latest request has closed. */
   leave(session: FetchSession): void
 }
 
 /**
- * A Fetch under way. A session uses one object for all its polls.
+ * A Fetch request in progress. A session reuses one object for all its requests.
  *
- * | state   | event                                            | next                          |
- * | ------- | ------------------------------------------------ | ----------------------------- |
- * | idle    | begin                                            | looking                       |
- * | looking | enough, an error, nothing to wait for, or final  | idle, answered                |
- * | looking | too little                                       | parked                        |
- * | parked  | a partition changed: enough by now               | looking, final                |
- * | parked  | a partition changed: still too little            | parked                        |
- * | parked  | a throttled partition may have its turn          | looking                       |
- * | parked  | deadline                                         | looking, final                |
- * | any     | connection closed, or the session polled anew    | idle, answered with nothing   |
+ * | state | event | next state |
+ * | --- | --- | --- |
+ * | idle | begin | sweeping |
+ * | sweeping | enough data, an error, nothing to wait for, or final pass | idle; response sent |
+ * | sweeping | too little data | parked |
+ * | parked | a partition changed, and there is enough data | sweeping, final pass |
+ * | parked | a partition changed, but there is still too little | parked |
+ * | parked | a throttled partition may send again | sweeping |
+ * | parked | deadline | sweeping, final pass |
+ * | any | connection closed, or new request in the session | idle; empty response sent |
  *
- * Changes are only noted when they come, in the middle of somebody's append; the work is done in a
- * turn of its own (`FetchEnvironment.wake`).
+ * Partition changes arrive in the middle of an append, so they are only recorded then. The work runs later, in a
+ * separate step (`FetchEnvironment.wake`).
  */
 export class FetchOperation implements SessionPoll {
   readonly #environment: FetchEnvironment
-  /** Undefined without one; a full fetch gets it with its answer. */
+  /** Undefined for a sessionless fetch. A full fetch creates its session when it responds. */
   readonly #session: FetchSession | undefined
   readonly #sweep: FetchSweep
   readonly #onDeadline: () => void
   readonly #onClose: () => void
-  #state: 'idle' | 'looking' | 'parked'
+  #state: 'idle' | 'sweeping' | 'parked'
   #isFinal: boolean
   #isQueued: boolean
   #wantsSession: boolean
@@ -110,7 +110,7 @@ export class FetchOperation implements SessionPoll {
     this.#stopWatching = undefined
   }
 
-  /** Ready for another `begin`. */
+  /** Whether the operation is ready for another `begin`. */
   get isIdle(): boolean {
     return this.#state === 'idle' && this.#sweep.isIdle
   }
@@ -119,7 +119,10 @@ export class FetchOperation implements SessionPoll {
     return this.#state === 'parked'
   }
 
-  /** `partitions` is kept, and what is added to it while the fetch waits belongs to it too. */
+  /**
+   * Starts a fetch. The `partitions` array is retained, and partitions added to it while the fetch is parked become
+   * part of the fetch.
+   */
   begin(
     request: FetchRequest,
     requester: Requester,
@@ -138,7 +141,7 @@ export class FetchOperation implements SessionPoll {
     this.#minBytes = Math.min(request.minBytes, this.#bytesMax)
     this.#waitMs = Math.min(request.maxWaitMs, limits.waitMsMax)
     this.#deadlineMs = this.#waitMs > 0 ? waitEndMs(clock.monotonicMs(), this.#waitMs) : 0
-    // A session counts its polls itself.
+    // A session counts its requests itself.
     if (this.#session === undefined) countFetches(partitions)
     this.#look()
     const answer = this.#answer
@@ -153,7 +156,7 @@ export class FetchOperation implements SessionPoll {
     return completion
   }
 
-  /** Ends it now with an answer that names no partition. */
+  /** Ends the fetch immediately with a response that has no partitions. */
   abandon(errorCode: number): void {
     if (this.#state === 'idle') return
     this.#sweep.stop()
@@ -165,7 +168,7 @@ export class FetchOperation implements SessionPoll {
     this.#finish(fetchResponseOf(errorCode, this.#session?.id ?? 0))
   }
 
-  /** Its session is gone: the connection is not listened to any more. */
+  /** Stops listening for the connection to close, because the session has ended. */
   close(): void {
     this.#stopWatching?.()
     this.#stopWatching = undefined
@@ -178,7 +181,7 @@ export class FetchOperation implements SessionPoll {
     this.#environment.wake(this)
   }
 
-  /** In a turn of its own. A bug ends this fetch's connection and nobody else's. */
+  /** Runs at the end of an event loop turn. An unexpected error closes only this fetch's connection. */
   onWoken(): void {
     this.#isQueued = false
     if (this.#state !== 'parked') return
@@ -190,7 +193,7 @@ export class FetchOperation implements SessionPoll {
   }
 
   #look(): void {
-    this.#state = 'looking'
+    this.#state = 'sweeping'
     this.#turnTimer?.cancel()
     this.#turnTimer = undefined
     sortByOrder(this.#partitions)
@@ -200,8 +203,9 @@ export class FetchOperation implements SessionPoll {
   #swept(): void {
     const { countedBytes, erroneousCount, mustAnswer } = this.#sweep
     const count = this.#session?.size ?? this.#partitions.length
-    // A follower may know a new topic first. It has to ask again: only a request that has just come counts
-    // as its progress, and appends to a partition that is not here yet would not wake this one.
+    // Respond to a follower immediately if any partition was rejected, since it may learn of a new topic before
+    // this broker does. It must fetch again: only a fresh request counts as its progress, and appends to a
+    // partition that does not exist yet would not wake this fetch.
     const isFollowerRefused = erroneousCount > 0 && this.#terms!.follower !== undefined
     const isRefused = isFollowerRefused || erroneousCount === count
     const isEnough = countedBytes >= this.#minBytes || mustAnswer || isRefused
@@ -223,7 +227,7 @@ export class FetchOperation implements SessionPoll {
     this.#check()
   }
 
-  /** Enough by now: everything is looked at once more, for the answer. Else it waits on. */
+  /** If there is enough data now, reads all partitions once more for the response. Otherwise the fetch stays parked. */
   #check(): void {
     const bytes = this.#countNow()
     if (bytes >= 0 && bytes < this.#minBytes) {
@@ -236,7 +240,7 @@ export class FetchOperation implements SessionPoll {
     this.#look()
   }
 
-  /** Bytes there by now, infinite when an answer cannot wait; −1 when only a look can tell. */
+  /** Returns the bytes available now: Infinity if the response cannot wait, or −1 if only a read can determine it. */
   #countNow(): number {
     const terms = this.#terms!
     let bytes = 0
@@ -258,7 +262,7 @@ export class FetchOperation implements SessionPoll {
   #expire(): void {
     this.#timer = undefined
     this.#isFinal = true
-    // While it looks the pass that is under way becomes the last one.
+    // If a sweep is in progress, it becomes the final one.
     this.#lookAgain()
   }
 
@@ -288,7 +292,8 @@ export class FetchOperation implements SessionPoll {
   #respond(): void {
     const session = this.#session
     if (this.#requester!.quota?.takeFetched(readBytesOf(this.#partitions)) === false) {
-      // Nothing counts as sent: a session finds the same news at its next poll, a full fetch gets no session.
+      // The fetch quota is exceeded, so nothing counts as sent. A session gets the same data on its next request,
+      // and a full fetch gets no session.
       if (session?.isClosed === true) session.unwatchAll()
       return this.abandon(ErrorCode.NONE)
     }
@@ -307,7 +312,7 @@ export class FetchOperation implements SessionPoll {
     this.#finish(answer.finish(created?.id ?? 0))
   }
 
-  /** Those that were refused at the door come last, as Apache Kafka has it. */
+  /** Adds either the normal or the erroneous partitions. As in Apache Kafka, the erroneous ones come last. */
   #addTo(answer: FetchAnswer, isErroneous: boolean): void {
     const session = this.#session
     for (const partition of this.#partitions) {
@@ -322,10 +327,10 @@ export class FetchOperation implements SessionPoll {
     }
   }
 
-  /** Its order is that of the answer. */
+  /** Creates a session whose partitions are in the order of the response. */
   #createSession(hasErroneous: boolean): FetchSession | undefined {
     const { follower, replicaId, usesTopicIds } = this.#terms!
-    // A follower's session may evict others, so a client must not get one by naming a replica id.
+    // A follower's session can evict other sessions, so a client must not get one just by setting a replica ID.
     if (follower !== undefined && !this.#requester!.mayReplicate()) return undefined
     const partitions = this.#partitions
     if (hasErroneous) partitions.sort(erroneousLast)
@@ -334,13 +339,13 @@ export class FetchOperation implements SessionPoll {
     return session
   }
 
-  /** Without a session nobody looks at them again. */
+  /** Stops watching the partitions of a sessionless fetch, which are not used again. */
   #leavePartitions(): void {
     if (this.#session !== undefined) return
     for (const partition of this.#partitions) partition.unwatch()
   }
 
-  /** The very last thing: settling may begin this session's next poll. */
+  /** Must be the last step, because completing the request may start the session's next one. */
   #finish(response: FetchResponse): void {
     this.#state = 'idle'
     this.#timer?.cancel()
@@ -359,7 +364,7 @@ export class FetchOperation implements SessionPoll {
     else completion.resolve(response)
   }
 
-  /** Whoever waits for the answer waits no longer. */
+  /** Takes the pending completion, if any, and decrements the count of waiting fetches. */
   #takeCompletion(): Completion<FetchResponse> | undefined {
     const completion = this.#completion
     if (completion === undefined) return undefined
@@ -368,7 +373,7 @@ export class FetchOperation implements SessionPoll {
     return completion
   }
 
-  /** A session listens to its connection once, not once per poll. */
+  /** Listens for the connection to close. A session registers once per connection, not once per request. */
   #watch(peer: Peer): void {
     if (this.#peer === peer) return
     this.close()
@@ -385,7 +390,7 @@ function countFetches(partitions: readonly FetchPartition[]): void {
   }
 }
 
-/** Replicas in sync are never held back, but leave less of the rate to the others. */
+/** In-sync replicas are never throttled, but their bytes count against the rate that the others share. */
 function countUnpaced(partitions: readonly FetchPartition[], pace: LeaderPace): void {
   for (const { isPaced, read, replica } of partitions) {
     if (read !== undefined && !isPaced && isCounted(replica!, pace)) pace.count(read.sizeBytes)
@@ -398,12 +403,12 @@ function readBytesOf(partitions: readonly FetchPartition[]): number {
   return bytes
 }
 
-/** `sort` is stable. */
+/** Comparator that moves erroneous partitions last. `sort` is stable, so the order is otherwise kept. */
 function erroneousLast(one: FetchPartition, other: FetchPartition): number {
   return Number(one.isErroneous) - Number(other.isErroneous)
 }
 
-/** Nearly always in order already. */
+/** Sorts only if needed, because the partitions are nearly always in order already. */
 function sortByOrder(partitions: FetchPartition[]): void {
   for (let index = 1; index < partitions.length; index++) {
     if (partitions[index - 1]!.order > partitions[index]!.order) {

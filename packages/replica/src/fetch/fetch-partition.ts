@@ -7,66 +7,69 @@ import { isServed } from './nearby.ts'
 import { CONSUMER, readsToEnd } from './replica-id.ts'
 import type { LocalPartition } from '../partition/local-partition.ts'
 
-/** The session, or the fetch without one, that a partition is fetched by. */
+/** The session or sessionless fetch that a `FetchPartition` belongs to. */
 export interface FetchOwner {
-  /** Inside the partition's change: note it, act later. */
+  /** Called in the middle of the partition's change. Only record it here, and act later. */
   onPartitionChange(partition: FetchPartition): void
 }
 
 /**
- * One partition as somebody fetches it. In a session it lives from poll to poll: what was asked, what
- * the client was told last, and whether anything may have changed since (`isDirty`). One that is not
- * dirty watches its partition; so a poll looks only at what changed.
+ * One partition of a fetch. In a session it persists between requests, and holds what the client requested, what it
+ * was last sent, and whether anything may have changed since (`isDirty`). A clean partition watches its replica, so
+ * a request only examines partitions that changed.
  */
 export class FetchPartition extends Watcher {
   owner: FetchOwner
-  /** '' until the id is known here; then it stays, even when the topic is deleted. */
+  /** Topic name; '' until the topic ID is resolved. It then stays, even if the topic is deleted. */
   topic: string
-  /** Zero when the client named the topic. */
+  /** Zero if the client identified the topic by name. */
   readonly topicId: Uuid
   readonly index: number
   replica: LocalPartition | undefined
 
-  /** As the client asked last; epochs are −1 for none. */
+  /** The values from the client's latest request. An epoch of −1 means none. */
   fetchOffset: Offset
   maxBytes: number
   currentLeaderEpoch: number
   lastFetchedEpoch: number
-  /** Where the log of the replica begins that asks; −1 for whoever is none. */
+  /** Log start offset of the fetching follower; −1 for a consumer. */
   replicaLogStart: Offset
-  /** Of who looked at it last; below 0 for whoever is none. */
+  /** Replica ID of the request that last examined this partition; negative for a consumer. */
   replicaId: number
   acceptsFollower: boolean
 
-  /** As the client was told last; −1 for never, or in an error. */
+  /** The values last sent to the client; −1 if never sent, or after an error. */
   toldHighWatermark: Offset
   toldLogStart: Offset
-  /** Place in the session's order, which begins with the smallest. */
+  /** Position in the session's partition order, ascending. */
   order: number
   isDirty: boolean
   isForgotten: boolean
 
-  /** What the latest look found. */
+  /** The results of the latest examination of the partition. */
   errorCode: number
-  /** Refused before its log was asked: unknown, or not for this client. */
+  /** Whether the partition was rejected before its log was consulted, because it is unknown or not authorized. */
   isErroneous: boolean
-  /** No look of this request has found its log yet: only until then can it be erroneous. */
+  /** Whether the current request has not found the partition's log yet. It can become erroneous only until then. */
   isAtDoor: boolean
   divergingEpoch: EpochEndOffset | undefined
-  /** Where the client is to read instead; −1 for here. */
+  /** The preferred read replica for the client; −1 to keep reading from this broker. */
   nearbyReplica: NodeId
   highWatermark: Offset
   lastStableOffset: Offset
   logStartOffset: Offset
-  /** First offset that might not be given at the latest look. */
+  /** First offset that could not be returned at the latest examination. */
   upTo: Offset
   read: LogRead | undefined
-  /** Its follower gets records by the turns of the leader's throttle. */
+  /** Whether the follower's reads of this partition are subject to the leader's replication throttle. */
   isPaced: boolean
-  /** Bytes that lay there for it at the latest look, and `LocalPartition.appendedBytes` then. */
+  /** Bytes available at the latest examination, and `LocalPartition.appendedBytes` at that time. */
   availableBytes: number
   appendedBytesThen: number
-  /** Records lay at `upTo` or behind it then, or came by replication: nobody counted their bytes. */
+  /**
+   * Whether the log then had records at or after `upTo`, or was a follower's. The bytes of such records were not
+   * counted.
+   */
   hadMore: boolean
 
   constructor(owner: FetchOwner, topic: string, topicId: Uuid, asked: FetchRequestTopicPartition) {
@@ -117,7 +120,7 @@ export class FetchPartition extends Watcher {
     this.owner.onPartitionChange(this)
   }
 
-  /** Forgets what an earlier look found. */
+  /** Clears the results of the previous examination. */
   beginLook(replicaId: number, acceptsFollower: boolean): void {
     this.replicaId = replicaId
     this.acceptsFollower = acceptsFollower
@@ -132,7 +135,7 @@ export class FetchPartition extends Watcher {
     this.availableBytes = 0
   }
 
-  /** Errors tell nothing else. */
+  /** Sets an error code and clears the offsets, which are not sent with an error. */
   fail(errorCode: number): void {
     this.errorCode = errorCode
     this.divergingEpoch = undefined
@@ -156,19 +159,20 @@ export class FetchPartition extends Watcher {
     return readsToEnd(this.replicaId) ? endWatchers : watchers
   }
 
-  /** Bytes that lie there below `upTo` by now, without reading; −1 when that cannot be told. */
+  /** Returns the bytes now available below `upTo` without reading the log, or −1 if that cannot be determined. */
   bytesNow(replica: LocalPartition, upTo: Offset): number {
     if (upTo <= this.fetchOffset || this.isPaced) return 0
     let bytes = this.availableBytes
     if (upTo !== this.upTo) {
-      // Only what came since was counted: it has to be all that may be given now, and no less.
+      // Only bytes appended since the last examination are counted, so they must be exactly the newly readable
+      // ones.
       if (this.hadMore || !replica.isLeader || upTo < replica.log.logEndOffset) return -1
       bytes += replica.appendedBytes - this.appendedBytesThen
     }
     return Math.min(bytes, Math.max(0, this.maxBytes))
   }
 
-  /** Whether an incremental answer has to name it. */
+  /** Whether an incremental response must include this partition. */
   get hasNews(): boolean {
     return (
       this.read !== undefined ||
@@ -181,14 +185,15 @@ export class FetchPartition extends Watcher {
   }
 
   /**
-   * For one that was told nothing yet: only a later high watermark ends its wait, or a follower without a session
-   * would never wait. It is named in the answer all the same, for its log start.
+   * Sets a baseline high watermark for a partition that has not been sent one yet. Only a later high watermark then
+   * ends the wait; otherwise a sessionless follower would never wait. The partition is still included in the
+   * response, for its log start offset.
    */
   assumeTold(highWatermark: Offset): void {
     if (this.toldHighWatermark === NO_OFFSET) this.toldHighWatermark = highWatermark
   }
 
-  /** The client is told what the latest look found. */
+  /** Records that the results of the latest examination were sent to the client. */
   tell(): void {
     const isError = this.errorCode !== ErrorCode.NONE
     this.toldHighWatermark = isError ? NO_OFFSET : this.highWatermark
@@ -196,9 +201,9 @@ export class FetchPartition extends Watcher {
   }
 
   /**
-   * Whether the client knows all that `replica` has: nothing to give, nothing to tell. Judged by the
-   * high watermark whatever the isolation level, which may change from poll to poll. A follower that is not
-   * in sync is looked at each time: that is how it gets in.
+   * Whether the client has everything that `replica` has, so there is nothing to send. This uses the high watermark
+   * regardless of isolation level, which may change between requests. A follower outside the ISR is never up to
+   * date, because examining its fetches is how it joins.
    */
   isUpToDate(replica: LocalPartition): boolean {
     return (
@@ -218,7 +223,7 @@ export class FetchPartition extends Watcher {
     return readsToEnd(this.replicaId) ? replica.log.logEndOffset : replica.highWatermark
   }
 
-  /** Nothing lies there now; what comes from here on counts. */
+  /** Marks the partition as clean and watches it. Only bytes appended from now on count as available. */
   rest(replica: LocalPartition): void {
     this.isDirty = false
     this.availableBytes = 0
@@ -227,12 +232,15 @@ export class FetchPartition extends Watcher {
     this.#watchersOf(replica).add(this)
   }
 
-  /** It has rested until a poll at `polledMs`: a follower had everything then. */
+  /**
+   * Records that a follower was fully caught up until its request at `polledMs`, during the time this partition was
+   * clean.
+   */
   endRest(polledMs: number): void {
     if (this.replicaId >= 0) this.replica?.noteRest(this.replicaId as NodeId, polledMs)
   }
 
-  /** What later counting begins with. */
+  /** Records the baseline from which `bytesNow` counts. */
   noteLog(replica: LocalPartition, upTo: Offset): void {
     this.upTo = upTo
     this.appendedBytesThen = replica.appendedBytes

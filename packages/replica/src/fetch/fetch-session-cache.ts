@@ -17,27 +17,27 @@ export interface FetchSessionCacheOptions {
   readonly clock: Clock
   readonly wheel: Wheel
   readonly random: Random
-  /** Where fetches that were woken wait for the end of the turn. */
+  /** Queue in which woken fetches wait for the end of the event loop turn. */
   readonly turns: TurnQueue
   readonly limits: FetchLimits
   /** `max.incremental.fetch.session.cache.slots` */
   readonly slotsMax: number
-  /** `leader.replication.throttled.rate`, as it is now. */
+  /** Returns the current `leader.replication.throttled.rate`. */
   readonly throttledBytesPerSecond: () => number
-  /** `replica.selector.class` is the one that goes by racks. */
+  /** Whether `replica.selector.class` is the rack-aware selector. */
   readonly selectsByRack?: boolean
 }
 
-/** Session ids are positive int32; 0 means none. */
+/** Session IDs are positive int32 values; 0 means no session. */
 const SESSION_ID_MAX = 0x7fffffff
 
-/** Fetches that were woken are answered so many at a time; then I/O has its turn. */
+/** Maximum woken fetches processed before yielding to I/O. */
 const WOKEN_PER_TURN_MAX = 100
 
-/** Objects of fetches without a session that are kept: many clients know no sessions. */
+/** Size of the pool of sessionless fetch operations. Many clients do not support sessions. */
 const IDLE_OPERATIONS_MAX = 64
 
-/** Incremental fetch sessions of a node (KIP-227), and what all of its fetches share. */
+/** A node's incremental fetch sessions (KIP-227), and the state that all its fetches share. */
 export class FetchSessionCache implements FetchSessions, FetchEnvironment, SessionStore, TurnJob {
   readonly replicas: ReplicaManager
   readonly clock: Clock
@@ -45,15 +45,15 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
   readonly limits: FetchLimits
   readonly pace: LeaderPace
   readonly selectsByRack: boolean
-  /** Fetches that are answered later. */
+  /** Number of fetches whose response is pending. */
   waitingCount: number
-  /** Sessions that made room for others. */
+  /** Number of sessions evicted to make room for others. */
   evictionCount: number
   readonly #turns: TurnQueue
-  /** Waiting fetches of whose partitions one has changed, in order. */
+  /** Parked fetches that have a changed partition, in the order they were woken. */
   #woken: FetchOperation[]
   #isTurnDue: boolean
-  /** Of fetches without a session, to be used again. */
+  /** Pool of operations for sessionless fetches. */
   readonly #idleOperations: FetchOperation[]
   readonly #random: Random
   readonly #table: SessionTable
@@ -87,7 +87,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     return count
   }
 
-  /** Brings the traffic of all topics up to date. */
+  /** Adds the sessions' requests to the traffic counters of their topics. */
   countPolls(): void {
     for (const session of this.#table.values()) session.countPolls()
   }
@@ -100,7 +100,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     return this.#table.get(id)
   }
 
-  /** `operation` is looked at again once the current turn is over. */
+  /** Schedules `operation` to be checked at the end of the current event loop turn. */
   wake(operation: FetchOperation): void {
     this.#woken.push(operation)
     if (this.#isTurnDue) return
@@ -116,12 +116,12 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     for (const operation of woken) operation.onWoken()
   }
 
-  /** A number that no other request has. */
+  /** Returns a number that is unique to one request. */
   nextTicket(): number {
     return ++this.#lastTicket
   }
 
-  /** A session of these partitions; undefined when there is no place for it. */
+  /** Creates a session for these partitions. Returns undefined if the cache is full and no session can be evicted. */
   create(
     replicaId: number,
     usesTopicIds: boolean,
@@ -140,13 +140,13 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     return session
   }
 
-  /** A request of the session's epoch has come: the next one has the next. */
+  /** Advances the session epoch after a request with the expected epoch. */
   advance(session: FetchSession): void {
     session.advance()
     this.#table.touch(session, this.clock.monotonicMs())
   }
 
-  /** The connection of its latest poll is gone. A follower's place is kept. */
+  /** Called when the connection of the session's latest request has closed. A follower's session keeps its slot. */
   leave(session: FetchSession): void {
     if (!session.isClosed && !session.isPrivileged) this.#table.leave(session)
   }
@@ -158,11 +158,14 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     this.#table.delete(session)
     const { operation } = session
     operation?.close()
-    // A fetch that is under way ends as it would have; it lets go of the partitions itself.
+    // An in-flight fetch completes normally and unwatches the partitions itself.
     if (operation === undefined || operation.isIdle) session.unwatchAll()
   }
 
-  /** The object for the session's next poll: the last one again, unless a read of it still runs. */
+  /**
+   * Returns the operation for the session's next request. The previous one is reused unless it still has a read in
+   * flight.
+   */
   operationFor(session: FetchSession): SessionPoll {
     const { operation } = session
     if (operation?.isIdle === true) return operation
@@ -171,7 +174,7 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
     return fresh
   }
 
-  /** For a fetch without a session, or the first one of a session. */
+  /** Returns an operation for a sessionless fetch, or for the first fetch of a session. */
   takeOperation(): FetchOperation {
     return this.#idleOperations.pop() ?? new FetchOperation(this, undefined)
   }
@@ -188,7 +191,6 @@ export class FetchSessionCache implements FetchSessions, FetchEnvironment, Sessi
   }
 }
 
-/** The fetch sessions of a node. */
 export function createFetchSessions(options: FetchSessionCacheOptions): FetchSessionCache {
   return new FetchSessionCache(options)
 }

@@ -6,7 +6,7 @@ import { type FetchOwner, FetchPartition } from './fetch-partition.ts'
 import type { FetchOutcome } from './fetch-sessions.ts'
 import { SessionTopic } from './session-topic.ts'
 
-/** Session epochs (KIP-227): 0 asks for a new session, −1 for none. */
+/** Special session epochs (KIP-227): 0 requests a new session, and −1 requests none. */
 export const INITIAL_EPOCH = 0
 export const FINAL_EPOCH = -1
 const EPOCH_MAX = 0x7fffffff
@@ -16,48 +16,51 @@ export function nextEpoch(epoch: number): number {
   return epoch === EPOCH_MAX ? 1 : epoch + 1
 }
 
-/** Answers the polls of a session, one after the other. */
+/** Handles the requests of a fetch session, one at a time. */
 export interface SessionPoll extends FetchOwner {
-  /** Ready for another `begin`. */
+  /** Whether the operation is ready for another `begin`. */
   readonly isIdle: boolean
-  /** `partitions` is kept, and what is added to it while the fetch waits belongs to it too. */
+  /**
+   * Starts a fetch. The `partitions` array is retained, and partitions added to it while the fetch is parked become
+   * part of the fetch.
+   */
   begin(
     request: FetchRequest,
     requester: Requester,
     partitions: FetchPartition[],
     wantsSession: boolean,
   ): FetchOutcome
-  /** Ends it now with an answer that names no partition. */
+  /** Ends the fetch immediately with a response that has no partitions. */
   abandon(errorCode: number): void
-  /** The session is gone: the connection is not listened to any more. */
+  /** Stops listening for the connection to close, because the session has ended. */
   close(): void
 }
 
 /**
- * An incremental fetch session: the partitions a client fetches, in the order in which they get their
- * share of an answer. One that gave data goes to the end, so that none starves.
+ * An incremental fetch session: the partitions that a client fetches, in the order in which they get their share of
+ * a response. A partition that returned data moves to the end, so that none starves.
  */
 export class FetchSession implements FetchOwner {
   readonly id: number
   readonly usesTopicIds: boolean
-  /** A follower's. */
+  /** Whether this is a follower's session. */
   readonly isPrivileged: boolean
   readonly createdMs: number
   lastUsedMs: number
-  /** Neighbours in the table's order of use. */
+  /** Neighbors in the session table's LRU list. */
   older: FetchSession | undefined
   newer: FetchSession | undefined
-  /** Of the next request. */
+  /** The session epoch that the next request must have. */
   epoch: number
-  /** As the latest poll named it: who sees more than the one before has to look at everything. */
+  /** Replica ID of the latest request. If it changes, the client may see more, so all partitions are examined again. */
   replicaId: number
-  /** `Requester.rights` of the latest incremental poll, likewise. */
+  /** `Requester.rights` of the latest incremental request. If it changes, all partitions are examined again. */
   rights: unknown
-  /** Taken out of the cache; a fetch that is under way still ends. */
+  /** Whether the session was removed from the cache. An in-flight fetch still completes. */
   isClosed: boolean
-  /** The one that is under way, or the last one, which is used again. */
+  /** The in-flight operation, or the previous one, which is reused. */
   operation: SessionPoll | undefined
-  /** What has to be looked at in the next poll; whoever polls sorts it. */
+  /** The partitions that the next request must examine. That request sorts the list. */
   dirty: FetchPartition[]
   readonly #topics: Map<string, SessionTopic>
   #polls: number
@@ -84,7 +87,7 @@ export class FetchSession implements FetchOwner {
     this.#lastOrder = 0
   }
 
-  /** Partitions in it. */
+  /** Number of partitions in the session. */
   get size(): number {
     return this.#size
   }
@@ -93,31 +96,31 @@ export class FetchSession implements FetchOwner {
     for (const topic of this.#topics.values()) yield* topic.values()
   }
 
-  /** Takes over the partitions of a full fetch, in the order in which they were answered. */
+  /** Adds the partitions of a full fetch, in the order of its response. */
   adopt(partitions: readonly FetchPartition[]): void {
     for (const partition of partitions) {
       this.#add(this.#topicOf(partition.topic, partition.topicId), partition)
     }
   }
 
-  /** What an incremental request adds and changes, then what it forgets. */
+  /** Applies an incremental request: first its added and changed partitions, then its forgotten ones. */
   update(request: FetchRequest): void {
     for (const topic of request.topics) this.#updateTopic(topic)
     for (const topic of request.forgottenTopicsData) this.#forget(topic)
   }
 
-  /** An incremental request has come. */
+  /** Called for each incremental request. */
   advance(): void {
     this.epoch = nextEpoch(this.epoch)
     this.#polls++
   }
 
-  /** Tells the traffic of its topics of all polls so far. */
+  /** Adds all requests so far to the traffic counters of the session's topics. */
   countPolls(): void {
     for (const topic of this.#topics.values()) topic.countUpTo(this.#polls)
   }
 
-  /** It gave data: the others come first next time. */
+  /** Moves a partition that returned data to the end, so that the others go first next time. */
   moveToEnd(partition: FetchPartition): void {
     partition.order = ++this.#lastOrder
   }
@@ -127,12 +130,12 @@ export class FetchSession implements FetchOwner {
     this.operation?.onPartitionChange(partition)
   }
 
-  /** Everything has to be looked at, whatever is known. */
+  /** Marks all partitions as dirty. */
   touchAll(): void {
     for (const partition of this.partitions()) this.#touch(partition)
   }
 
-  /** After an answer: only what may have more to tell is looked at in the next poll. */
+  /** Called after a response. Only partitions that may have more to send stay dirty for the next request. */
   settle(): void {
     const { dirty } = this
     let kept = 0
@@ -145,7 +148,7 @@ export class FetchSession implements FetchOwner {
     dirty.length = kept
   }
 
-  /** Nobody will poll it again. */
+  /** Stops watching all partitions, because the session will get no more requests. */
   unwatchAll(): void {
     for (const partition of this.partitions()) this.#unwatch(partition)
   }

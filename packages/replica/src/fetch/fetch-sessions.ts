@@ -2,15 +2,15 @@ import type { Completion } from '@samsa/base'
 import type { FetchRequest, FetchResponse } from '@samsa/protocol'
 import type { Requester } from '../requester.ts'
 
-/** Answered now, or later. */
+/** A Fetch response, either immediate or pending. */
 export type FetchOutcome = FetchResponse | Completion<FetchResponse>
 
-/** Fetches of this node, and the incremental sessions that some of them belong to (KIP-227). */
+/** Handles a node's fetches and their incremental fetch sessions (KIP-227). */
 export interface FetchSessions {
-  /** Sessions. */
+  /** Number of sessions. */
   readonly size: number
-  /** Partitions of all of them. */
+  /** Total number of partitions in all sessions. */
   readonly partitionCount: number
-  /** Answers a Fetch, at once or when there is enough to give. */
+  /** Responds to a Fetch request, immediately or once there is enough data. */
   fetch(request: FetchRequest, requester: Requester): FetchOutcome
 }

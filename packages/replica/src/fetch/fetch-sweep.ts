@@ -6,10 +6,10 @@ import type { FetchPartition } from './fetch-partition.ts'
 import { isPaced, type LeaderPace } from './leader-throttle.ts'
 import { type FetchTerms, isCommitUntold, lookAt } from './look.ts'
 
-/** So many partitions are looked at in a turn of the event loop. */
+/** Maximum partitions examined per event loop turn. */
 const TURN_PARTITIONS_MAX = 1024
 
-/** Of one read at a time: the log keeps it until the read is done. */
+/** Reusable options for one read at a time. The log keeps a reference until the read is done. */
 class SweepRead implements ReadOptions {
   maxBytes = 0
   upTo: Offset = offset(0)
@@ -19,31 +19,33 @@ class SweepRead implements ReadOptions {
 }
 
 /**
- * One pass over a fetch's partitions: looks at each and reads, in order, as long as there is room
- * (KIP-74: the first that has data gives one batch at least). Reads that complete at once cost no
- * promise and no callback of their own; one that has to wait suspends the pass, and so does the end of
- * a turn.
+ * One pass over a fetch's partitions, which examines and reads each in order while the response has room. The first
+ * partition with data returns at least one batch (KIP-74). Synchronous reads cost no promise or callback
+ * allocation. The pass is suspended for an asynchronous read and at the end of an event loop turn.
  */
 export class FetchSweep {
-  /** Bytes that count for `minBytes`: a partition that has more than fits counts in full. */
+  /** Bytes that count toward `minBytes`. A partition with more data than fits counts with its full limit. */
   countedBytes: number
-  /** Refused without a look at their logs. */
+  /** Number of partitions rejected before their logs were consulted. */
   erroneousCount: number
-  /** There is what cannot wait: a log's error, where it diverged, another replica, a commit, a throttled turn. */
+  /**
+   * Whether the response must not wait: there is a log error, a diverging epoch, a preferred read replica, a new
+   * high watermark to send, or throttled data that may go now.
+   */
   mustAnswer: boolean
-  /** Until a partition that the throttle held back may have its turn; infinite where none was. */
+  /** Time until a throttled partition may send again; Infinity if none was throttled. */
   heldMs: number
   readonly #clock: Clock
   readonly #pace: LeaderPace
   readonly #onSwept: () => void
-  /** A bug in a later turn, where no caller would catch it. */
+  /** Handles an unexpected error in a later event loop turn, where no caller could catch it. */
   readonly #onFailure: (error: Error) => void
   readonly #onRead: (read: LogRead) => void
   readonly #options: SweepRead
   #partitions: FetchPartition[]
   #terms: FetchTerms | undefined
   #at: number
-  /** The first partition of the next turn. */
+  /** Index of the first partition that is left for the next event loop turn. */
   #turnEnd: number
   #isBetweenTurns: boolean
   #bytesLeft: number
@@ -80,14 +82,17 @@ export class FetchSweep {
     this.#isSuspended = false
   }
 
-  /** False while a read or the next turn is awaited, also by a sweep that was stopped. */
+  /** False while a read or the next event loop turn is pending, even if the sweep was stopped. */
   get isIdle(): boolean {
     return !this.#isRunning && !this.#isReadOut && !this.#isBetweenTurns
   }
 
-  /** `onSwept` is called in here, unless the pass is suspended. What is added meanwhile is looked at too. */
+  /**
+   * Starts the pass. `onSwept` is called synchronously unless the pass is suspended. Partitions added meanwhile are
+   * examined too.
+   */
   start(partitions: FetchPartition[], terms: FetchTerms, bytesMax: number): void {
-    assert(this.isIdle, 'a sweep begins when the one before has ended')
+    assert(this.isIdle, 'a sweep must not start before the previous one has ended')
     this.countedBytes = 0
     this.erroneousCount = 0
     this.mustAnswer = false
@@ -102,7 +107,7 @@ export class FetchSweep {
     this.#go()
   }
 
-  /** Nobody wants the result any more. */
+  /** Stops the sweep because its result is no longer needed. */
   stop(): void {
     this.#isRunning = false
     this.#isSuspended = false
@@ -119,7 +124,7 @@ export class FetchSweep {
       const hasData = lookAt(partition, terms) && !this.#isHeld(partition)
       if (hasData && this.#mayReadFrom(partition) && !this.#read(partition)) return
       this.#note(partition)
-      // As in Apache Kafka a limit below 0 hits one partition only.
+      // As in Apache Kafka, a negative limit affects only one partition.
       if (this.#bytesLeft < 0) this.#bytesLeft = 0
     }
     this.#isRunning = false
@@ -155,7 +160,10 @@ export class FetchSweep {
     return waitMs > 0
   }
 
-  /** False for a batch that is larger than the turn: it is sent once it is paid for. */
+  /**
+   * Charges a read to the throttle. Returns false for a batch larger than one grant, which is sent once enough
+   * quota has accumulated.
+   */
   #takeTurn(sizeBytes: number): boolean {
     const pace = this.#pace
     const { id } = this.#terms!.follower!
@@ -172,12 +180,12 @@ export class FetchSweep {
 
   #mayReadFrom(partition: FetchPartition): boolean {
     const maxBytes = Math.min(partition.maxBytes, this.#bytesLeft)
-    // Apache Kafka fails on a negative size, and gives nothing for 0 once something was given.
+    // Apache Kafka fails on a negative size, and returns nothing for size 0 once the response has data.
     if (maxBytes < 0) partition.fail(ErrorCode.UNKNOWN_SERVER_ERROR)
     return maxBytes > 0 || (maxBytes === 0 && !this.#hasData)
   }
 
-  /** False when the read has to wait. */
+  /** Returns false if the read is asynchronous. */
   #read(partition: FetchPartition): boolean {
     const options = this.#options
     options.maxBytes = Math.min(partition.maxBytes, this.#bytesLeft)

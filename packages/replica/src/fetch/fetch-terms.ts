@@ -8,11 +8,11 @@ import type { FetchTerms } from './look.ts'
 import { nearbyReplicaOf } from './nearby.ts'
 import { readsToEnd } from './replica-id.ts'
 
-/** The replica id lies in a structure of its own from here on (KIP-903). */
+/** First Fetch version with the replica ID in the `replicaState` field (KIP-903). */
 const REPLICA_STATE_VERSION = 15
-/** Consumers name their rack, and may read from followers, from here on (KIP-392). */
+/** First Fetch version in which consumers send their rack and may read from followers (KIP-392). */
 const RACK_VERSION = 11
-/** Topics are named by id from here on (KIP-516). */
+/** First Fetch version that identifies topics by ID (KIP-516). */
 export const TOPIC_ID_VERSION = 13
 
 export const READ_UNCOMMITTED = 0
@@ -22,7 +22,7 @@ export function replicaIdOf(request: FetchRequest, version: number): number {
   return version < REPLICA_STATE_VERSION ? request.replicaId : request.replicaState.replicaId
 }
 
-/** Undefined for whoever is no replica. */
+/** Returns undefined if the request is not from a replica. */
 function followerOf(request: FetchRequest, version: number): FollowerIdentity | undefined {
   const id = replicaIdOf(request, version) as NodeId
   if (id < 0) return undefined
@@ -30,7 +30,7 @@ function followerOf(request: FetchRequest, version: number): FollowerIdentity | 
   return { id, brokerEpoch: isTold ? request.replicaState.replicaEpoch : UNTOLD_BROKER_EPOCH }
 }
 
-/** What one request may see. Rights are asked for once per run of partitions of the same topic. */
+/** The `FetchParams` of one request. Authorization is checked once per run of partitions of the same topic. */
 export class RequestTerms implements FetchTerms {
   readonly replicas: ReplicaManager
   readonly usesTopicIds: boolean
@@ -41,7 +41,7 @@ export class RequestTerms implements FetchTerms {
   readonly acceptsFollower: boolean
   readonly tellsCommits: boolean
   isNews: boolean
-  /** Of a consumer that may be sent to another replica; else ''. */
+  /** The consumer's rack if it may be redirected to another replica; otherwise ''. */
   readonly #rack: string
   readonly #requester: Requester
   #topic: string | undefined
@@ -81,7 +81,7 @@ export class RequestTerms implements FetchTerms {
     return nearbyReplicaOf(role, this.#rack, at, this.#requester)
   }
 
-  /** Rights may be withdrawn while a fetch is parked. */
+  /** Clears the cached authorization, because permissions may be revoked while a fetch is parked. */
   forgetRights(): void {
     this.#topic = undefined
   }

@@ -4,16 +4,19 @@ import type { LocalPartition } from '../partition/local-partition.ts'
 import { isMaximallyInSync } from '../partition/role/role.ts'
 import type { Pace } from '../throttle/pace.ts'
 
-/** `leader.replication.throttled.rate`, shared by the followers that fetch from this node. */
+/** The throttle for `leader.replication.throttled.rate`, shared by all followers that fetch from this node. */
 export type LeaderPace = Pace<NodeId>
 
-/** Whether what followers get of the partition counts for the rate. */
+/** Whether the bytes that followers fetch from this partition count against the throttle rate. */
 export function isCounted(replica: LocalPartition, pace: LeaderPace): boolean {
   const { hosted, partition, leader } = replica
   return isThrottled(hosted.config.leaderThrottled, partition, leader) && pace.isLimited
 }
 
-/** Whether the follower has to wait for turns: not one that is in sync or joins, as commits wait for it. */
+/**
+ * Whether the follower must wait for the throttle. A follower that is in or joining the ISR does not, because
+ * commits wait for it.
+ */
 export function isPaced(replica: LocalPartition, follower: NodeId, pace: LeaderPace): boolean {
   const { role } = replica
   return isCounted(replica, pace) && role.name === 'leading' && !isMaximallyInSync(role, follower)

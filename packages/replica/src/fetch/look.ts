@@ -6,37 +6,37 @@ import type { ReplicaManager } from '../partition/replica-manager.ts'
 import type { FetchPartition } from './fetch-partition.ts'
 import { isServed } from './nearby.ts'
 
-/** Whose eyes a partition is looked at with. */
+/** Parameters of a Fetch request that apply to all its partitions. */
 export interface FetchTerms {
   readonly replicas: ReplicaManager
-  /** Topics are named by id; the zero id is one that nobody has. */
+  /** Whether topics are identified by ID. The zero ID then matches no topic. */
   readonly usesTopicIds: boolean
-  /** Below 0 for whoever is none. */
+  /** Negative for a consumer. */
   readonly replicaId: number
-  /** Who asks for replication: another broker, or somebody who says so. */
+  /** Set for a replication fetch, from another broker or a client that claims to be one. */
   readonly follower: FollowerIdentity | undefined
-  /** Wants neither open transactions nor aborted ones. */
+  /** Whether records of open and aborted transactions must be excluded. */
   readonly isReadCommitted: boolean
-  /** Reads to the log's end, committed or not. */
+  /** Whether the fetch reads to the log end offset, beyond the high watermark. */
   readonly isReadToEnd: boolean
-  /** A consumer that is served by followers too, up to their high watermark. */
+  /** Whether this is a consumer that followers may also serve, up to their high watermark. */
   readonly acceptsFollower: boolean
   /**
-   * A follower is told of a new high watermark at once. Only where consumers are sent to followers: it doubles
-   * the fetches of a partition that is written to now and then.
+   * Whether a follower is sent a new high watermark immediately. This is enabled only with follower fetching,
+   * because it doubles the fetches of a partition with occasional writes.
    */
   readonly tellsCommits: boolean
-  /** The request has just come: what a follower asks for tells what it has. */
+  /** Whether the request has just arrived, so that a follower's fetch offset reflects its current progress. */
   readonly isNews: boolean
   mayRead(topic: string): boolean
-  /** Another replica that is to be read from; −1 for this one. */
+  /** Returns the replica that the consumer should read from instead, or −1 for this one. */
   nearbyReplica(replica: LocalPartition, at: Offset): NodeId
 }
 
 /**
- * Finds out what a partition has for its client, short of reading; true when there is something to
- * read below `upTo`. In Apache Kafka's order: unknown, forbidden, offline, another topic's id, wrong
- * epoch, no leader, diverged, out of range.
+ * Examines a partition without reading it. Returns true if there are records to read below `upTo`. Errors are
+ * checked in Apache Kafka's order: unknown, unauthorized, offline, inconsistent topic ID, wrong epoch, not leader,
+ * diverged, out of range.
  */
 export function lookAt(partition: FetchPartition, terms: FetchTerms): boolean {
   partition.beginLook(terms.replicaId, terms.acceptsFollower)
@@ -70,7 +70,7 @@ export function lookAt(partition: FetchPartition, terms: FetchTerms): boolean {
   return partition.nearbyReplica < 0 && partition.fetchOffset < partition.upTo
 }
 
-/** Whether a follower that consumers may be sent to has to hear of the high watermark now. */
+/** Whether an in-sync follower that may serve consumers must be sent the high watermark now. */
 export function isCommitUntold(
   partition: FetchPartition,
   replica: LocalPartition,
@@ -80,18 +80,18 @@ export function isCommitUntold(
   return replica.isInSync(follower!.id)
 }
 
-/** First offset that may not be given. */
+/** Returns the first offset that this fetch must not read. */
 export function endOf(replica: LocalPartition, terms: FetchTerms): Offset {
   if (terms.isReadToEnd) return replica.log.logEndOffset
   return terms.isReadCommitted ? replica.lastStableOffset : replica.highWatermark
 }
 
-/** The replica here; undefined with the reason in the partition. */
+/** Returns the local replica, or undefined after setting the partition's error code. */
 function resolve(partition: FetchPartition, terms: FetchTerms): LocalPartition | undefined {
   const { replicas } = terms
   if (partition.topic === '' && terms.usesTopicIds) {
     partition.topic = replicas.topicName(partition.topicId) ?? ''
-    // A follower's right is to the cluster, and is checked before anything is revealed.
+    // A follower is authorized on the cluster, and that is checked before revealing whether the topic exists.
     const isUnknown = partition.topic === '' && (terms.follower === undefined || terms.mayRead(''))
     if (isUnknown) return refuse(partition, ErrorCode.UNKNOWN_TOPIC_ID, true)
   }
@@ -112,7 +112,10 @@ function resolve(partition: FetchPartition, terms: FetchTerms): LocalPartition |
   return isAnother ? refuse(partition, ErrorCode.INCONSISTENT_TOPIC_ID, false) : replica
 }
 
-/** What vanishes while the fetch is parked has been let in: it is an error like those of its log. */
+/**
+ * Sets an error. A partition that disappears while the fetch is parked was already resolved, so it counts as a log
+ * error and not as erroneous.
+ */
 function refuse(partition: FetchPartition, errorCode: number, isAtDoor: boolean): undefined {
   partition.fail(errorCode)
   if (!isAtDoor) partition.isAtDoor = false
@@ -131,15 +134,15 @@ function refusalOf(
   if (epochRefusal !== ErrorCode.NONE) return epochRefusal
   if (!isServed(replica, acceptsFollower)) return refusal
   if (follower === undefined || replica.isFollowedBy(follower.id)) return ErrorCode.NONE
-  // It may have heard of the replicas of today before this node.
+  // The follower may have learned the current replica set before this broker.
   return partition.currentLeaderEpoch === NO_LEADER_EPOCH
     ? ErrorCode.NOT_LEADER_OR_FOLLOWER
     : ErrorCode.UNKNOWN_LEADER_EPOCH
 }
 
 /**
- * Whether the log has what is asked for. It may have been cut off since, and gone on in another way: then
- * `divergingEpoch` says so (KIP-595).
+ * Checks that the fetch offset is in the log. If the follower's log has diverged from this one, sets
+ * `divergingEpoch` (KIP-595).
  */
 function positionRefusalOf(partition: FetchPartition, { log }: LocalPartition): number {
   const { lastFetchedEpoch, fetchOffset } = partition

@@ -5,7 +5,7 @@ import type { FollowerProgress } from '../partition/role/follower-progress.ts'
 import type { Leading } from '../partition/role/role.ts'
 import type { Requester } from '../requester.ts'
 
-/** Whether the replica answers for its log; `acceptsFollower` for those that may read where it is not led. */
+/** Whether this replica can serve a fetch. With `acceptsFollower`, it may do so as a follower. */
 export function isServed(replica: LocalPartition, acceptsFollower: boolean): boolean {
   const { refusal } = replica
   if (refusal === ErrorCode.NONE) return true
@@ -14,8 +14,9 @@ export function isServed(replica: LocalPartition, acceptsFollower: boolean): boo
 }
 
 /**
- * The follower that a consumer in `rack` is to read `at` from (KIP-392): in that rack, in sync, and known to have
- * the offset; of several the one that is furthest. −1 where there is none, or the leader is in the rack itself.
+ * Selects the follower from which a consumer in `rack` should read offset `at` (KIP-392). It must be in that rack,
+ * in the ISR, and known to have the offset; the most caught-up one wins. Returns −1 if there is none, or if the
+ * leader is in that rack.
  */
 export function nearbyReplicaOf(
   role: Leading,

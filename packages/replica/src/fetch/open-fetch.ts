@@ -10,29 +10,30 @@ import { replicaIdOf, TOPIC_ID_VERSION } from './fetch-terms.ts'
 
 const NO_SESSION = 0
 
-/** Where a fetch finds its session, and the object that answers it. */
+/** Provides a fetch with its session and with the operation that handles it. */
 export interface SessionStore {
   readonly replicas: ReplicaManager
   get(id: number): FetchSession | undefined
   remove(session: FetchSession): void
-  /** A request of the session's epoch has come: the next one has the next. */
+  /** Advances the session epoch after a request with the expected epoch. */
   advance(session: FetchSession): void
-  /** For the session's next poll. */
+  /** Returns the operation for the session's next request. */
   operationFor(session: FetchSession): SessionPoll
-  /** For a fetch without a session, or the first one of a session. */
+  /** Returns an operation for a sessionless fetch, or for the first fetch of a session. */
   takeOperation(): FetchOperation
-  /** A number that no other request has. */
+  /** Returns a number that is unique to one request. */
   nextTicket(): number
 }
 
 /**
- * Begins a fetch, by session id and epoch:
+ * Starts a fetch according to its session epoch:
  *
- * | id    | epoch    | what                                                                        |
- * | ----- | -------- | --------------------------------------------------------------------------- |
- * | any   | 0        | full fetch, in a new session if there is a place; a session of that id ends  |
- * | any   | −1       | full fetch without one; a session of that id ends                           |
- * | any   | other    | incremental: FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH, FETCH_SESSION_TOPIC_ID_ERROR, or what is new |
+ * | epoch | behavior |
+ * | --- | --- |
+ * | 0 | full fetch, in a new session if the cache has room; the session named in the request ends |
+ * | −1 | full fetch without a session; the session named in the request ends |
+ * | other | incremental fetch, or FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH or
+ * FETCH_SESSION_TOPIC_ID_ERROR |
  */
 export function openFetch(
   store: SessionStore,
@@ -77,7 +78,7 @@ function openIncremental(
   if (session.usesTopicIds !== usesTopicIds) {
     return fetchResponseOf(ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR, NO_SESSION)
   }
-  // The client has given up the poll before, and sends its successor on another connection.
+  // If the previous request is still parked, the client has abandoned it and sent this one on another connection.
   session.operation?.abandon(ErrorCode.INVALID_FETCH_SESSION_EPOCH)
   session.update(request)
   if (session.size === 0) {
@@ -86,7 +87,7 @@ function openIncremental(
   }
   store.advance(session)
   const replicaId = replicaIdOf(request, requester.version)
-  // Rights may have changed, which no partition tells of.
+  // A change of permissions does not mark any partition as dirty, so check for it here.
   const { rights } = requester
   if (rights !== session.rights || replicaId !== session.replicaId) session.touchAll()
   session.rights = rights
@@ -94,7 +95,7 @@ function openIncremental(
   return store.operationFor(session).begin(request, requester, session.dirty, false)
 }
 
-/** What a full fetch names; a partition that is named twice counts once, as it is named last. */
+/** Returns the partitions of a full fetch. A partition that is listed twice appears once, with its last parameters. */
 function partitionsOf(
   store: SessionStore,
   request: FetchRequest,

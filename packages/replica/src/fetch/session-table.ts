@@ -1,29 +1,28 @@
 import type { FetchSession } from './fetch-session.ts'
 
-/** Age and idle time from which a session may have to give way, as in Kafka. */
+/** Age or idle time after which a session can be evicted, as in Kafka. */
 export const EVICTION_MS = 120_000
-/** A full table is searched through at most so often. */
+/** Minimum interval between searches of a full table for eviction candidates. */
 const SEARCH_INTERVAL_MS = 1000
 
 /**
- * Sessions by id, and in the order in which they were polled last: a list that the sessions are the
- * links of, since a poll moves one of them to the end. In a full table a new session takes the
- * place of
- * 1. one whose client has hung up, or was not heard of for two minutes; or else, if it is a follower's,
- * 2. the smallest that is not; or else
- * 3. the smallest that is two minutes old, if it has fewer partitions than the new one.
+ * Fetch sessions by ID and in LRU order. The list is intrusive, because every request moves its session to the end.
+ * If the table is full, a new session evicts, in order of preference:
+ * 1. a session whose client has disconnected or has been idle for two minutes;
+ * 2. if the new session is a follower's, the smallest session that is not;
+ * 3. the smallest session older than two minutes, if it has fewer partitions than the new one.
  */
 export class SessionTable {
   readonly #slotsMax: number
   readonly #byId: Map<number, FetchSession>
-  /** Polled longest ago. */
+  /** The least recently used session. */
   #oldest: FetchSession | undefined
-  /** Polled last. */
+  /** The most recently used session. */
   #newest: FetchSession | undefined
   #searchedMs: number
-  /** As the latest search found them, the least valuable last: those two minutes old … */
+  /** Eviction candidates from the latest search, least valuable last: the sessions older than two minutes. */
   #old: FetchSession[]
-  /** … and those that also have to give way to a follower's. */
+  /** Eviction candidates for a follower's session: `#old` plus all non-follower sessions. */
   #lesser: FetchSession[]
 
   constructor(slotsMax: number) {
@@ -57,7 +56,7 @@ export class SessionTable {
     if (this.#byId.delete(session.id)) this.#unlink(session)
   }
 
-  /** It is polled: last in the line. */
+  /** Marks a session as most recently used. */
   touch(session: FetchSession, nowMs: number): void {
     session.lastUsedMs = nowMs
     if (session === this.#newest) return
@@ -65,7 +64,10 @@ export class SessionTable {
     this.#link(session)
   }
 
-  /** Its client has hung up: it may come back, and until then it is the first to go. */
+  /**
+   * Called when the session's client disconnects. The client may return, but until then the session is the first to
+   * be evicted.
+   */
   leave(session: FetchSession): void {
     session.lastUsedMs = Number.NEGATIVE_INFINITY
     if (session === this.#oldest) return
@@ -80,7 +82,7 @@ export class SessionTable {
     return this.#byId.size >= this.#slotsMax
   }
 
-  /** The one that has to go for a session of `size` partitions; undefined when that gets no place. */
+  /** Returns the session to evict for a new one with `size` partitions, or undefined if none can be evicted. */
   victimFor(isPrivileged: boolean, size: number, nowMs: number): FetchSession | undefined {
     const oldest = this.#oldest
     if (oldest !== undefined && nowMs - oldest.lastUsedMs > EVICTION_MS) return oldest

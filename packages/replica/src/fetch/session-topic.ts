@@ -1,8 +1,8 @@
 import type { FetchPartition } from './fetch-partition.ts'
 
-/** Partitions of one topic in a session, by number. */
+/** The partitions of one topic in a fetch session, by partition index. */
 export class SessionTopic extends Map<number, FetchPartition> {
-  /** Polls of the session that the topic's traffic knows of. */
+  /** Number of the session's requests already added to the topic's traffic counters. */
   #countedPolls: number
 
   constructor(polls: number) {
@@ -11,8 +11,9 @@ export class SessionTopic extends Map<number, FetchPartition> {
   }
 
   /**
-   * Each poll asks for all of them, though it looks at few: what that makes is added up before their number
-   * changes, and when somebody wants to know.
+   * Adds the session's requests to the topic's fetch count. Each request counts once per partition, although it
+   * examines few of them, so the total is added lazily: before the number of partitions changes, and when metrics
+   * are read.
    */
   countUpTo(polls: number): void {
     const count = (polls - this.#countedPolls) * this.size

@@ -32,26 +32,26 @@ export interface FollowersOptions extends Pick<
   readonly config: Pick<NodeConfig, 'number' | 'onChange'>
   readonly nodeId: NodeId
   readonly truncator: Truncator
-  /** That of the node's registration, −1 before it has one. */
+  /** The broker epoch of this node's registration; −1 before it has registered. */
   brokerEpoch(): number
-  /** Where other brokers reach a node; undefined while that is not known. Asked anew at each dial. */
+  /** Returns a node's inter-broker address, or undefined if unknown. Called for every connection attempt. */
   addressOf(nodeId: NodeId): Address | undefined
   readonly addressConflictOf?: ReplicationTools['addressConflictOf']
-  /** Whether the metadata has this node among the partition's replicas in sync. */
+  /** Whether the metadata has this node in the partition's ISR. */
   isInSync(partition: FollowedPartition): boolean
 }
 
-/** `Followers`, for whoever made them. */
+/** `Followers`, plus the metrics and lifecycle methods for its owner. */
 export interface RunningFollowers extends Followers {
-  /** How many records the leader has committed and the partition lacks; −1 while that is not known. */
+  /** Returns how many committed records of the leader the partition lacks, or −1 if unknown. */
   lag(partition: FollowedPartition): number
-  /** The largest `lag` of the partitions that are replicated; 0 where there is none. */
+  /** Returns the largest `lag` among the followed partitions, or 0 if there are none. */
   maxLag(): number
-  /** Of batches that were fetched and appended since the node began. */
+  /** Bytes fetched and appended since the node started. */
   readonly bytesIn: number
   /**
-   * Ends all replication, before the wheel is closed; nothing is followed any more. `unfollow` still says when what
-   * was begun on a log has ended.
+   * Stops all replication. Call it before the timer wheel is closed. `unfollow` still reports when in-flight work
+   * on a log has ended.
    */
   close(): void
 }
@@ -62,7 +62,7 @@ export function createFollowers(options: FollowersOptions): RunningFollowers {
   return new NodeFollowers(options)
 }
 
-/** A partition that is followed, or was until now. */
+/** The state of a partition that is followed, or was until just now. */
 interface Place extends FollowerState {
   replication: Replication | undefined
 }
@@ -72,7 +72,7 @@ class NodeFollowers implements RunningFollowers {
   readonly #fetching: FetcherOptions
   readonly #tools: ReplicationTools
   readonly #places: Map<FollowedPartition, Place>
-  /** By leader, then by the number that a partition's name gives. */
+  /** Fetchers by leader, then by a number derived from the partition name. */
   readonly #fetchers: Map<NodeId, Map<number, Fetcher>>
   readonly #mender: Mender
   readonly #unsubscribe: () => void
@@ -180,7 +180,7 @@ class NodeFollowers implements RunningFollowers {
     return place
   }
 
-  /** In place of the present one, once that has let go of the log. */
+  /** Replaces the partition's current fetcher. The new one starts once the old one has released the log. */
   #begin(place: Place, partition: FollowedPartition, leader: NodeId): void {
     const replication = new Replication(partition, leader, place, this.#tools)
     place.replication?.end()
@@ -209,7 +209,7 @@ class NodeFollowers implements RunningFollowers {
     if (fetchers?.size === 0) this.#fetchers.delete(leader)
   }
 
-  /** There are more fetchers now, or fewer. */
+  /** Redistributes the partitions after `num.replica.fetchers` has changed. */
   #shareAnew(): void {
     for (const [partition, place] of this.#places) {
       const { replication } = place

@@ -15,37 +15,40 @@ import type { Replication, ReplicationOwner } from './replication.ts'
 import { ThrottledTurns, type ThrottledTurnsOptions } from './throttled-turns.ts'
 
 export interface FetcherOptions extends LeaderLineOptions, ThrottledTurnsOptions {
-  /** −1 before the node has registered. */
+  /** Returns −1 before the node has registered. */
   brokerEpoch(): number
 }
 
-/** First version that names topics by id: every broker of a cluster with a metadata quorum serves it. */
+/** First Fetch version that identifies topics by ID. Every broker of a KRaft cluster supports it. */
 const TOPIC_ID_VERSION = 13
-/** First version that says in which life of the follower it fetches (KIP-903). */
+/** First Fetch version that carries the follower's broker epoch (KIP-903). */
 const REPLICA_STATE_VERSION = 15
-/** So much earlier than it wanted a partition is tried again, where others are due. */
+/** Retries that are due within this window run together. */
 const RETRY_SLACK_MS = 10
-/** So much is checked in a turn of the event loop; a partition costs as much as some of its bytes, with none, too. */
+/**
+ * Bytes of a response that are processed per event loop turn. Each partition also has a fixed cost, even without
+ * records.
+ */
 const TURN_BYTES_MAX = 1_048_576
 const PARTITION_COST_BYTES = 2048
-/** A fetch that finds nothing waits no longer while the log of a partition is being cut. */
+/** Maximum wait of an empty fetch while some partition's log is being truncated. */
 const CUT_WAIT_MS = 25
 
 /**
- * Fetches what a node follows of one leader: one connection, one request at a time, in a session. The next
- * request waits until all that the last one brought is written, so that no more than one answer is held.
+ * Fetches this node's partitions from one leader, over one connection and fetch session, one request at a time. The
+ * next request waits until the previous response is fully written, so at most one response is held in memory.
  */
 export class Fetcher implements ReplicationOwner {
   readonly #options: FetcherOptions
   readonly #line: LeaderLine
   readonly #session: FollowerSession<Replication>
-  /** In the order in which they get their share of an answer that has room for some only. */
+  /** All partitions, in the order in which they get their share of a response that cannot hold them all. */
   readonly #members: Set<Replication>
-  /** Those that cannot be fetched now. */
+  /** Partitions that cannot be fetched right now. */
   readonly #resting: Set<Replication>
-  /** Those whose leader has to say what it has. */
+  /** Partitions that need the leader's log start and end offsets. */
   readonly #locating: Set<Replication>
-  /** Those of which the leader may have to hear. */
+  /** Partitions that may have to be updated in the next request. */
   readonly #changed: Set<Replication>
   readonly #patience: Patience
   readonly #turns: ThrottledTurns
@@ -56,7 +59,7 @@ export class Fetcher implements ReplicationOwner {
   #isRunning: boolean
   #isClosed: boolean
 
-  /** It ends when there is nothing to fetch any more, which `onEmpty` tells: then it takes no more. */
+  /** The fetcher stops when it has no partitions left and calls `onEmpty`. No partitions may be added after that. */
   constructor(leader: NodeId, options: FetcherOptions, onEmpty: () => void) {
     this.#options = options
     this.#line = new LeaderLine(leader, options)
@@ -130,7 +133,7 @@ export class Fetcher implements ReplicationOwner {
     this.#onEmpty()
   }
 
-  /** Resolves when a partition has changed, or one that is held back may have its turn. */
+  /** Resolves when a partition has changed, or a throttled one may be fetched again. */
   #change(): Promise<void> {
     const { clock, wheel } = this.#options
     const { waitMs } = this.#turns
@@ -145,7 +148,7 @@ export class Fetcher implements ReplicationOwner {
     })
   }
 
-  /** False when the connection has failed. */
+  /** Returns false if the connection has failed. */
   async #poll(connection: ClientConnection): Promise<boolean> {
     try {
       if (this.#locating.size > 0) await this.#locate(connection)
@@ -169,7 +172,7 @@ export class Fetcher implements ReplicationOwner {
   async #fetch(connection: ClientConnection): Promise<void> {
     const version = connection.versionOf(fetchApi)
     if (version < TOPIC_ID_VERSION) {
-      return this.#line.noteFailure(`It serves Fetch only up to v${version}.`)
+      return this.#line.noteFailure(`The leader supports Fetch only up to v${version}.`)
     }
     const request = this.#nextRequest(version)
     const sent = connection.send(fetchApi, version, request)
@@ -181,14 +184,14 @@ export class Fetcher implements ReplicationOwner {
     if (response.throttleTimeMs > 0) await this.#line.pause(response.throttleTimeMs)
   }
 
-  /** Resolves as `answer` does, which the leader may hold back for `waitMs`. */
+  /** Awaits a response, which the leader may delay by `waitMs`, under the watchdog. */
   async #ask<Answer>(
     connection: ClientConnection,
     waitMs: number,
     answer: Promise<Answer>,
   ): Promise<Answer> {
     let isAnswered = false
-    // One that was closed meanwhile has failed already.
+    // If the connection was closed meanwhile, the request has already failed.
     if (connection.isOpen) this.#patience.begin(waitMs, () => connection.close())
     try {
       const value = await answer
@@ -220,7 +223,10 @@ export class Fetcher implements ReplicationOwner {
     return request
   }
 
-  /** Until others want to be fetched too: the leader would hold the request back for longer. */
+  /**
+   * Returns the request's max wait time, shortened so that the leader responds by the time other partitions are due
+   * to be fetched.
+   */
   #waitMs(): number {
     const { clock, settings } = this.#options
     const waitMsMax = Math.min(settings.waitMsMax, this.#turns.waitMs)
@@ -233,7 +239,10 @@ export class Fetcher implements ReplicationOwner {
     return Math.max(0, Math.ceil(untilMs - nowMs))
   }
 
-  /** Resolves once all that it brought is written. A large answer is gone through in turns with all else. */
+  /**
+   * Applies a response and resolves once all its records are written. A large response is processed over several
+   * event loop turns.
+   */
   async #take({ responses }: FetchResponse, connection: ClientConnection): Promise<void> {
     const { clock } = this.#options
     const writes: Promise<void>[] = []

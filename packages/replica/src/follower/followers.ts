@@ -2,7 +2,7 @@ import type { LeaderEpoch, NodeId, Offset, Uuid } from '@samsa/base'
 import type { TopicConfig } from '@samsa/config'
 import type { PartitionLog } from '@samsa/log'
 
-/** A replica on this node that another node leads, as far as replication has to know it. */
+/** A follower replica on this node, with the fields that replication needs. */
 export interface FollowedPartition {
   readonly topic: string
   readonly topicId: Uuid
@@ -11,19 +11,22 @@ export interface FollowedPartition {
   readonly leaderEpoch: LeaderEpoch
   readonly log: PartitionLog
   readonly highWatermark: Offset
-  /** What the leader has told beside records; those are in the log by now. */
+  /** Applies the leader's high watermark and log start offset, after the fetched records are in the log. */
   followed(highWatermark: Offset, logStartOffset: Offset): void
 }
 
 /** Replicates partitions from their leaders. */
 export interface Followers {
-  /** It follows `leader` in its present epoch from now on, whomever it has followed before. */
+  /** Makes the partition follow `leader` in its current leader epoch, replacing any previous leader. */
   follow(partition: FollowedPartition, leader: NodeId): void
   /**
-   * It follows nobody. `done` is called once replication has let go of its log, perhaps at once: only then
-   * may it be led, deleted or moved.
+   * Stops replicating the partition. `done` is called, possibly synchronously, once replication has released the
+   * log. Only then may the partition become leader, be deleted or be moved.
    */
   unfollow(partition: FollowedPartition, done: () => void): void
-  /** Its log begins later now: a leader must not send consumers here for what is gone. */
+  /**
+   * Called when the partition's log start offset has advanced. The leader must learn this, so that it does not
+   * redirect consumers here for deleted records.
+   */
   noteLogStart(partition: FollowedPartition): void
 }

@@ -24,26 +24,29 @@ export interface LeaderLineOptions {
   readonly logger: Logger
   readonly nodeId: NodeId
   readonly settings: FetchSettings
-  /** Where a node is reached by other brokers; undefined while that is not known. */
+  /** Returns a node's inter-broker address, or undefined if unknown. */
   addressOf(nodeId: NodeId): Address | undefined
 }
 
-/** A batch may be as large as the leader took it: one that is refused could never be got past. */
+/**
+ * Responses have no practical size limit, because a follower could never get past a batch that the leader accepted
+ * and it rejects.
+ */
 const RESPONSE_BYTES_MAX = 0x7fffffff
 
-/** A fail-over is shorter, and so is a restart. */
+/** An unreachable leader is logged only after this long. A normal failover or restart is shorter. */
 const TELL_AFTER_MS = 5000
 
 /**
- * The connection to a leader, one at a time: dialled when it is asked for, again and again until the leader
- * answers. What goes wrong once is tried again at once; people are told of what lasts, and when it is over.
+ * Manages the single connection to a leader. It connects on demand and retries until the leader responds. A single
+ * failure is retried immediately; a persistent one is logged, as is the recovery from it.
  */
 export class LeaderLine {
   readonly #leader: NodeId
   readonly #options: LeaderLineOptions
   readonly #connecting: ClientConnectionOptions
   #connection: ClientConnection | undefined
-  /** Monotonic; since when it does not answer as it should; −1 while it does. */
+  /** Monotonic time since which the leader has been failing; −1 while it responds normally. */
   #awaySinceMs: number
   #isToldAway: boolean
   #isClosed: boolean
@@ -72,7 +75,10 @@ export class LeaderLine {
     this.#dialledAtMs = 0
   }
 
-  /** Resolves with the connection once it stands; undefined when `isWanted` no longer holds, or it is closed. */
+  /**
+   * Resolves with the connection once it is established, or with undefined if `isWanted` becomes false or `close`
+   * is called.
+   */
   async connect(isWanted: () => boolean): Promise<ClientConnection | undefined> {
     while (!this.#isClosed && isWanted()) {
       const { attemptMsMax, pauseMs } = dialTerms(this.#awayMs(), this.#options.settings.backOffMs)
@@ -85,16 +91,16 @@ export class LeaderLine {
     return undefined
   }
 
-  /** It has answered as it should. */
+  /** Records a valid response from the leader. */
   noteAnswer(): void {
     if (this.#awaySinceMs < 0) return
     this.#awaySinceMs = -1
     if (!this.#isToldAway) return
     this.#isToldAway = false
-    this.#options.logger.log('info', 'a leader can be fetched from again', { leader: this.#leader })
+    this.#options.logger.log('info', 'fetching from leader has recovered', { leader: this.#leader })
   }
 
-  /** It cannot be reached, or answers with nonsense. */
+  /** Records that the leader is unreachable or sent an invalid response. */
   noteFailure(reason: string): void {
     if (this.#isClosed) return
     if (this.#awaySinceMs < 0) {
@@ -104,10 +110,10 @@ export class LeaderLine {
     if (this.#isToldAway || this.#awayMs() < TELL_AFTER_MS) return
     this.#isToldAway = true
     const fields = { leader: this.#leader, reason }
-    this.#options.logger.log('warn', 'a leader cannot be fetched from', fields)
+    this.#options.logger.log('warn', 'cannot fetch from leader', fields)
   }
 
-  /** There is reason to believe that the leader is back: where it is dialled, that begins anew. */
+  /** Resets the backoff and restarts a slow connection attempt, because the leader is probably back. */
   hurry(): void {
     if (this.#awaySinceMs < 0) return
     this.#awaySinceMs = this.#options.clock.monotonicMs()
@@ -116,7 +122,7 @@ export class LeaderLine {
     if (clock.monotonicMs() - this.#dialledAtMs > ATTEMPT_MS_MIN) this.#giveUpDial?.()
   }
 
-  /** Resolves after so long, or when the line is closed. */
+  /** Resolves after `ms`, or on `close`. */
   pause(ms: number): Promise<void> {
     if (this.#isClosed) return Promise.resolve()
     const { clock, wheel } = this.#options
@@ -145,7 +151,7 @@ export class LeaderLine {
     const { clock, wheel } = this.#options
     const address = this.#options.addressOf(this.#leader)
     if (address === undefined) {
-      this.noteFailure('its address is not known')
+      this.noteFailure("the leader's address is unknown")
       return undefined
     }
     const connection = ClientConnection.dial(address, this.#connecting)
@@ -164,7 +170,7 @@ export class LeaderLine {
     } catch (error) {
       if (!(error instanceof ClientError)) throw error
       const passedMs = Math.round(clock.monotonicMs() - this.#dialledAtMs)
-      const late = `${addressText(address)}: no answer within ${passedMs} ms.`
+      const late = `${addressText(address)}: connection timed out after ${passedMs} ms.`
       this.noteFailure(isLate ? late : error.message)
       return undefined
     } finally {

@@ -14,7 +14,10 @@ import type { Replication } from './replication.ts'
 const LATEST = -1n
 const EARLIEST = -2n
 
-/** Asks the leader where the logs of these partitions begin and end, and tells them. Rejects with `ClientError`. */
+/**
+ * Requests the log start and end offsets of these partitions from the leader, and passes the results to them.
+ * Rejects with `ClientError`.
+ */
 export async function askLeaderRanges(
   connection: ClientConnection,
   nodeId: NodeId,
@@ -22,7 +25,8 @@ export async function askLeaderRanges(
 ): Promise<void> {
   const ask = (timestamp: bigint): Promise<OffsetsByName> =>
     askOffsets(connection, nodeId, replications, timestamp)
-  // The end first: a log that changes in between only has more, as its leader's epoch is the same.
+  // Request the end offset first. Within one leader epoch, a log that changes between the two requests can only
+  // have grown.
   const [ends, starts] = await Promise.all([ask(LATEST), ask(EARLIEST)])
   for (const replication of replications) {
     const end = ends.get(replication.name)

@@ -1,6 +1,6 @@
 /**
- * Keeps count of the work that replication has under way on a partition's log: who takes the log over, or
- * begins to follow another leader, waits until there is none.
+ * Counts replication's in-flight operations on a partition's log. Becoming leader, or following another leader,
+ * waits until there are none.
  */
 export class LogUse {
   #count: number
@@ -24,7 +24,7 @@ export class LogUse {
     this.#goOn()
   }
 
-  /** Runs `next` once nothing is under way, perhaps at once; after those that wait already. */
+  /** Runs `next`, possibly synchronously, once no operation is in flight and earlier waiters have run. */
   whenFree(next: () => void): void {
     this.#waiting.push(next)
     this.#goOn()

@@ -14,27 +14,27 @@ import { checkFetched } from './core/fetched-batches.ts'
 import { LeaderLine, type LeaderLineOptions } from './leader-line.ts'
 import type { Replication } from './replication.ts'
 
-/** Between two looks for damaged logs. */
+/** Interval between scans for damaged logs. */
 const LOOK_INTERVAL_MS = 15_000
-/** A mending reads the whole log: one that has failed is not begun again at once. */
+/** Delay before a failed repair is retried. It is long because a repair reads the whole log. */
 const RETRY_MS = 300_000
 const FETCH_BYTES_MAX = 1_048_576
 
 /**
- * Mends the followed logs that have a corrupt batch from their leaders, one at a time, while they go on being
- * replicated. It reads as a consumer does, on a connection of its own: a follower's fetch of old offsets would
- * tell the leader that the rest is missing here.
+ * Repairs follower logs that have a corrupt batch from their leaders, one at a time, while replication continues.
+ * It fetches as a consumer, on its own connection, because a follower fetch of old offsets would make the leader
+ * think that the later records are missing here.
  */
 export class Mender {
   readonly #options: LeaderLineOptions
   readonly #checksum: Checksum
   readonly #replications: () => readonly Replication[]
-  /** Monotonic. A new leader makes a new replication, which is tried at once. */
+  /** Monotonic time of the next attempt. A new leader gets a new `PartitionFetcher`, so it is tried without delay. */
   readonly #retryAtMs: WeakMap<Replication, number>
   #timer: Timer | undefined
   #underWay: { readonly replication: Replication; readonly line: LeaderLine } | undefined
 
-  /** `replications` are those that are not over. */
+  /** `replications` returns the active partition fetchers. */
   constructor(
     options: LeaderLineOptions,
     checksum: Checksum,
@@ -48,14 +48,14 @@ export class Mender {
     this.#underWay = undefined
   }
 
-  /** A replication has begun or ended. */
+  /** Called when a partition fetcher has started or ended. */
   onChange(): void {
     if (this.#underWay?.replication.isOver === true) this.#underWay.line.close()
     const { clock, wheel } = this.#options
     this.#timer ??= wheel.schedule(clock.monotonicMs() + LOOK_INTERVAL_MS, () => void this.#look())
   }
 
-  /** After all replications have ended. */
+  /** Call after all partition fetchers have ended. */
   close(): void {
     this.#timer?.cancel()
     this.#underWay?.line.close()
@@ -69,7 +69,10 @@ export class Mender {
     if (this.#replications().length > 0) this.onChange()
   }
 
-  /** The leader has answered: what it has below the high watermark is what should be here. */
+  /**
+   * A repair is due only once the leader has responded, which confirms that its records below the high watermark
+   * are the right ones.
+   */
   #isDue(replication: Replication): boolean {
     const { isOver, lag, partition } = replication
     if (isOver || lag < 0 || !partition.log.canBeMended(partition.highWatermark)) return false
@@ -86,13 +89,13 @@ export class Mender {
       await partition.log.mend(async (from) => {
         let attempts = 0
         const connection = await line.connect(() => !replication.isOver && attempts++ < 2)
-        if (connection === undefined) throw new LogMendError(name, 'the leader cannot be reached')
+        if (connection === undefined) throw new LogMendError(name, 'the leader is unreachable')
         return this.#fetch(line, connection, replication, from)
       })
-      logger.log('info', 'a log with a corrupt batch was mended from its leader', fields)
+      logger.log('info', 'repaired a corrupt batch by copying the log from the leader', fields)
     } catch (error) {
       this.#retryAtMs.set(replication, clock.monotonicMs() + RETRY_MS)
-      const message = 'a log with a corrupt batch cannot be mended from its leader for now'
+      const message = 'failed to repair a corrupt batch from the leader; will retry later'
       if (!replication.isOver) logger.log('warn', message, { ...fields, error })
     } finally {
       this.#underWay = undefined
@@ -117,15 +120,15 @@ export class Mender {
     const response = await connection.send(fetchApi, connection.versionOf(fetchApi), request)
     const answer = response.responses[0]?.partitions[0]
     if (answer === undefined && response.throttleTimeMs > 0) {
-      // Over a consumer's quota the leader names no partition (KIP-219).
+      // If the consumer quota is exceeded, the leader's response has no partitions (KIP-219).
       await line.pause(response.throttleTimeMs)
       return undefined
     }
     if (answer?.errorCode !== ErrorCode.NONE) {
       const error = errorName(answer?.errorCode ?? response.errorCode)
-      throw new LogMendError(name, `the leader answers ${error} at offset ${from}`)
+      throw new LogMendError(name, `the leader returned ${error} at offset ${from}`)
     }
-    // As for a log that is empty: the first batch may begin before the offset.
+    // Validate as for an empty log, because the first batch may start before the requested offset.
     const place = { logStartOffset: from, logEndOffset: from }
     const records = answer.records?.pieces[0] ?? new Uint8Array(0)
     const { bytes, fault } = checkFetched(records, place, leaderEpoch, this.#checksum)

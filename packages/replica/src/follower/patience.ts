@@ -1,31 +1,36 @@
 import type { Clock, Timer, Wheel } from '@samsa/base'
 
-/** So long a newcomer waits for the answer under way. Most come sooner; those that do not bring nothing. */
+/**
+ * How long a newly added partition waits for the in-flight response. Most responses come sooner, and those that do
+ * not are empty.
+ */
 const NEWCOMER_MS = 50
-/** Between two requests that are given up for newcomers. */
+/** Minimum interval between requests that are aborted for newly added partitions. */
 const PAUSE_MS_MIN = 1000
-/** A new session names every partition: the more there are, the less often that is worth it. */
+/** A new session lists every partition, so the more there are, the less often an abort is worthwhile. */
 const PAUSE_MS_PER_MEMBER = 1
-/** An answer may come so much later than the leader was to hold it back, at the least. */
+/** Minimum time by which a response may exceed the request's max wait time. */
 const DELAY_MS_MIN = 1000
-/** How much longer than the last answer took the next one may take. */
+/** Multiple of the last response's delay that the next response is allowed. */
 const DELAY_FACTOR = 4
 
 /**
- * Ends requests early, by ending their connection, where the leader is silent.
+ * Aborts a request by closing its connection if the leader stays silent, which has two causes.
  *
- * It may be silent for good: its machine was replaced, or something between has forgotten the connection. Then
- * nothing would come until `replica.socket.timeout.ms` is over. Answers that only take long get more time.
+ * The connection may be dead, because the leader's machine was replaced or a middlebox dropped it. Without an
+ * abort, nothing would happen until `replica.socket.timeout.ms`. The timeout adapts to responses that are merely
+ * slow.
  *
- * Or it holds the request back, and partitions have come that it does not name: after a fail-over they would wait
- * half a second for their first fetch. Never twice without an answer in between, as a slow one would never come.
+ * Or the leader has parked the fetch, and partitions were added that it does not include. After a failover, they
+ * would wait half a second for their first fetch. This abort never happens twice without a response in between, or
+ * a slow response would never arrive.
  */
 export class Patience {
   readonly #clock: Clock
   readonly #wheel: Wheel
   readonly #answerMsMax: number
   #giveUp: (() => void) | undefined
-  /** When the leader was to answer at the latest. */
+  /** The time by which the leader should have responded. */
   #dueMs: number
   #delayMsMax: number
   #silenceTimer: Timer | undefined
@@ -46,7 +51,7 @@ export class Patience {
     this.#isAnswerDue = false
   }
 
-  /** A request is on its way, which the leader may hold back for `waitMs`, and `giveUp` ends. */
+  /** Starts watching a request that the leader may delay by `waitMs`. `abort` cancels the request. */
   begin(waitMs: number, giveUp: () => void): void {
     const nowMs = this.#clock.monotonicMs()
     const limitMs = Math.min(waitMs + this.#delayMsMax, this.#answerMsMax)
@@ -58,7 +63,7 @@ export class Patience {
     })
   }
 
-  /** It was answered, or came to nothing. */
+  /** Called when the request got a response or failed. */
   end(isAnswered: boolean): void {
     this.#giveUp = undefined
     this.#silenceTimer?.cancel()
@@ -70,7 +75,10 @@ export class Patience {
     this.#delayMsMax = Math.max(DELAY_MS_MIN, this.#delayMsMax / 2, delayMs * DELAY_FACTOR)
   }
 
-  /** One of `count` partitions wants to be fetched, and the request does not name it. */
+  /**
+   * Called when a partition is added that the in-flight request does not include. `count` is the fetcher's number
+   * of partitions.
+   */
   onNewcomer(count: number): void {
     if (this.#giveUp === undefined || this.#newcomerTimer !== undefined || this.#isAnswerDue) return
     const pauseMs = Math.max(PAUSE_MS_MIN, count * PAUSE_MS_PER_MEMBER)

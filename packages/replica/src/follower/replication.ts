@@ -43,49 +43,53 @@ import type { LogUse } from './log-use.ts'
 
 const MISSED_TOMBSTONES = 'the leader may have removed tombstones that this replica has not fetched'
 const LOST_SUCCESSORS =
-  'this replica has removed values in favour of later records that the leader does not have'
+  'this replica has compacted away values in favor of later records that the leader does not have'
 const UNKNOWN_EPOCHS = 'this replica has leader epochs that the metadata has lost'
 const UNFINISHED = 'its log was found unusable at start, or an earlier attempt was interrupted'
 
-/** What the replications of a node share. */
+/** Services shared by all partition fetchers of a node. */
 export interface ReplicationTools {
   readonly clock: Clock
   readonly logger: Logger
   readonly checksum: Checksum
   readonly backOffMs: number
-  /** For the log: a description if another broker advertises the leader's address too. */
+  /** Returns a description for the log message if another broker also advertises the leader's address. */
   readonly addressConflictOf?: ((leader: NodeId) => string | undefined) | undefined
   readonly truncator: Truncator
-  /** Of all batches that they have appended. */
+  /** Total size of the batches that the fetchers have appended. */
   readonly traffic: { bytesIn: number }
   /** Whether the metadata has this node in the partition's ISR or ELR. */
   isElectable(partition: FollowedPartition): boolean
   /**
-   * Records on disk that the replica may lack acknowledged records, until it is in the ISR again, and whether its
-   * log has yet to be dropped.
+   * Durably records that the replica may lack acknowledged records until it rejoins the ISR, and whether its log
+   * still has to be discarded.
    */
   markIncomplete(log: PartitionLog, needsRecopy: boolean): Promise<void>
-  /** As last marked, or as found when the log was loaded. */
+  /** Whether the log must be discarded and copied again, as last marked or as found when it was loaded. */
   needsRecopy(log: PartitionLog): boolean
-  /** The reason for that is leader epochs which the metadata has lost, so the leader may lack its records. */
+  /**
+   * Whether the recopy is needed because the log has leader epochs that the metadata has lost. The leader may then
+   * lack its records.
+   */
   hasUnknownEpochs(log: PartitionLog): boolean
 }
 
-/** The state of a followed replica that outlasts a change of leader. */
+/** The state of a follower replica that survives a leader change. */
 export interface FollowerState {
   readonly use: LogUse
   readonly tombstones: TombstoneWindow
 }
 
-/** Who asks the leader on behalf of a replication. */
+/** The fetcher that sends a partition's requests to the leader. */
 export interface ReplicationOwner {
-  /** Its phase or its log has changed, outside `onAnswer`. */
+  /** Called when the partition's phase or log has changed outside `onResponse`. */
   onChange(replication: Replication): void
 }
 
 /**
- * Replicates one partition from one leader, in one epoch: `core/fetch-state.ts` decides, this works on the log.
- * Once it is over it begins nothing more, and `use` says when what it had begun has ended.
+ * Replicates one partition from one leader, in one leader epoch. `core/fetch-state.ts` makes the decisions, and
+ * this class applies them to the log. Once it has ended it starts no new work, and `use` signals when its in-flight
+ * work is done.
  */
 export class Replication implements SessionMember {
   readonly partition: FollowedPartition
@@ -94,13 +98,16 @@ export class Replication implements SessionMember {
   readonly name: string
   readonly topicId: Uuid
   readonly index: number
-  /** The leader's high watermark less the own log end; −1 while the leader has not been heard. */
+  /** The leader's high watermark minus the local log end offset; −1 until the leader has responded. */
   lag: number
   isOver: boolean
   heard: object
-  /** Monotonic; when its pause is over. */
+  /** Monotonic time at which the backoff ends. */
   retryAtMs: number
-  /** What its throttle lets it ask for: 0 while it is held back, undefined where it needs no turn. */
+  /**
+   * Bytes that the throttle allows the next request: 0 while the partition must wait, undefined if it is not
+   * throttled.
+   */
   turnBytes: number | undefined
   readonly #log: PartitionLog
   readonly #use: LogUse
@@ -168,7 +175,10 @@ export class Replication implements SessionMember {
     this.#owner?.onChange(this)
   }
 
-  /** Undefined where nothing was fetched; else resolves once it is written, and its bytes are free. */
+  /**
+   * Handles a Fetch response. Returns undefined if there is nothing to append; otherwise resolves once the records
+   * are written and their buffer is free.
+   */
   onAnswer(
     { fetchOffset }: FetchPosition,
     answer: FetchResponseTopicPartition,
@@ -185,14 +195,14 @@ export class Replication implements SessionMember {
     return undefined
   }
 
-  /** The leader has told what its log has. */
+  /** Handles the leader's log start and end offsets. */
   onLeaderRange(range: LeaderRange): void {
     if (this.isOver || this.phase !== 'locating') return
     if (this.#tools.needsRecopy(this.#log)) void this.#resumeRecopy()
     else this.#enter(onLeaderRange(this.#state, this.#log, range, this.#terms))
   }
 
-  /** The leader refuses to. */
+  /** Handles an error in the request for the leader's offsets. */
   onNotLocated(errorCode: number): void {
     if (this.isOver || this.phase !== 'locating') return
     this.#enter(onError(this.#state, errorCode, this.#terms))
@@ -209,8 +219,8 @@ export class Replication implements SessionMember {
   }
 
   /**
-   * After an outage the metadata may name a leader that is dead, and this log may be the best one left. So it is
-   * dropped only once the leader has responded, to a request that cannot put the replica into the ISR.
+   * Contacts the leader before the log is discarded. After an outage the metadata may name a dead leader, and this
+   * log may be the best one left. The request used cannot put the replica into the ISR.
    */
   #awaitLeader(): void {
     this.#state = { ...this.#state, phase: 'locating' }
@@ -220,7 +230,7 @@ export class Replication implements SessionMember {
     const { clock, logger } = this.#tools
     const fields = { partition: this.name, leader: this.leader }
     if (this.#state.told !== '' && state.told === '') {
-      logger.log('info', 'a partition is replicated again', fields)
+      logger.log('info', 'partition replication resumed', fields)
     }
     this.#state = state
     if (effect.kind !== 'keepUp' && effect.kind !== 'append') this.heard = {}
@@ -230,7 +240,7 @@ export class Replication implements SessionMember {
     this.retryAtMs = clock.monotonicMs() + effect.ms
     if (effect.news === '') return
     const cause = this.#tools.addressConflictOf?.(this.leader)
-    const message = `a partition is not replicated${cause === undefined ? '' : `: ${cause}`}`
+    const message = `cannot replicate partition${cause === undefined ? '' : `: ${cause}`}`
     logger.log('warn', message, { ...fields, reason: effect.news })
   }
 
@@ -253,7 +263,7 @@ export class Replication implements SessionMember {
       if (this.isOver) return
       if (errorCode === ErrorCode.NONE) this.#enter(onAppended())
       else this.#refused(errorCode)
-      // On a full disk too: what the leader has deleted makes room.
+      // Do this on a full disk too, because applying the leader's deletions frees space.
       if (!this.isOver) this.#keepUp(answer)
     })
   }
@@ -266,16 +276,16 @@ export class Replication implements SessionMember {
     const decision = this.#tombstones.decide({ nowMs, deleteRetentionMs, lastTimestampMs })
     if (decision === 'append and warn') {
       const message =
-        'copying a compacted partition takes too long for delete.retention.ms: this replica may keep deleted keys. ' +
-        'Raise delete.retention.ms, then reassign the partition away from this broker and back'
+        'copying a compacted partition takes too long for delete.retention.ms: this replica may keep ' +
+        'deleted keys. Raise delete.retention.ms, then reassign the partition to another broker and back'
       logger.log('warn', message, { partition: this.name, leader: this.leader, deleteRetentionMs })
     }
     return decision === 'recopy'
   }
 
   /**
-   * Drops the log, so that the next fetch starts at `startOffset`. The decision is on disk before `truncate` or the
-   * drop erases its evidence, so it survives a crash and a leader change.
+   * Discards the log, so that the next fetch starts at `startOffset`. The decision is written to disk before any
+   * truncation erases the evidence for it, so it survives a crash and a leader change.
    */
   async #recopy(
     startOffset: Offset,
@@ -298,8 +308,9 @@ export class Replication implements SessionMember {
   }
 
   /**
-   * Runs before any fetch, which could put the replica into the ISR. So it is not known where the logs diverge, and
-   * after an unclean election or a loss of metadata the truncator keeps all records.
+   * Resumes a pending recopy before any fetch, because a fetch could put the replica into the ISR. The divergence
+   * point is therefore unknown, so after an unclean election or a loss of metadata the truncator keeps a copy of
+   * all records.
    */
   #resumeRecopy(): Promise<void> {
     const { log, partition, topicId } = this.partition
@@ -344,16 +355,19 @@ export class Replication implements SessionMember {
     this.#onTruncated()
   }
 
-  /** Nothing is lost: the leader has deleted what is dropped here, or sends it again. */
+  /**
+   * Empties the log and restarts it at `at`. No data is lost, because the leader has deleted these records or will
+   * send them again.
+   */
   async #startAt(at: Offset): Promise<void> {
     const { logEndOffset: from } = this.#log
     await this.#log.truncateFullyAndStartAt(at)
     const fields = { partition: this.name, leader: this.leader, from, to: at }
-    this.#tools.logger.log('info', "a log begins anew, where its leader's log begins", fields)
+    this.#tools.logger.log('info', "restarted log at the leader's log start offset", fields)
     this.#onTruncated()
   }
 
-  /** The high watermark falls with the log end, whoever leads by now. */
+  /** Lowers the high watermark to the log end offset, even if the leader has changed meanwhile. */
   #onTruncated(): void {
     const { logEndOffset, logStartOffset } = this.#log
     const { partition } = this
@@ -361,7 +375,10 @@ export class Replication implements SessionMember {
     partition.followed(offset(Math.min(partition.highWatermark, logEndOffset)), logStartOffset)
   }
 
-  /** Between two answers there is one such work; whoever waits for the log waits for its end. */
+  /**
+   * Runs one operation on the log; there is at most one between two responses. Callers that wait for the log wait
+   * until it ends.
+   */
   async #work(run: () => Promise<void>): Promise<void> {
     this.#use.begin()
     try {
@@ -375,8 +392,9 @@ export class Replication implements SessionMember {
   }
 
   /**
-   * The log's epochs were lost. Without the last one the leader could not tell that the logs diverge, and to cut
-   * at the high watermark instead would throw away what may be nowhere else.
+   * Recovers the last leader epoch from the last batch, after the log's epochs were lost. Without it the leader
+   * cannot detect divergence, and truncating to the high watermark instead could discard records that exist nowhere
+   * else.
    */
   #findLastEpoch(): Promise<void> {
     const log = this.#log
@@ -388,20 +406,30 @@ export class Replication implements SessionMember {
     })
   }
 
-  /** The log does not take it. One that is offline, or closed, is no longer replicated, and says so itself. */
+  /**
+   * Handles an error from the local log. An offline or closed log is no longer replicated, and reports its own
+   * failure.
+   */
   #refused(errorCode: number): void {
     if (this.#log.isOffline) this.end()
     else this.#enter(onError(this.#state, errorCode, this.#terms))
   }
 
-  /** A bug of ours: other partitions go on. */
+  /** Handles an unexpected error by stopping only this partition's replication. */
   #fail(error: unknown): void {
     const fields = { partition: this.name, leader: this.leader, error }
-    this.#tools.logger.log('error', 'the replication of a partition has failed', fields)
+    this.#tools.logger.log(
+      'error',
+      'partition replication stopped after an unexpected error',
+      fields,
+    )
     this.end()
   }
 
-  /** The log does not diverge from the leader's: high watermark and log start hold as far as it reaches. */
+  /**
+   * The log has not diverged from the leader's, so apply the leader's high watermark and log start offset, up to
+   * the local log end.
+   */
   #keepUp(answer: FetchResponseTopicPartition): void {
     const log = this.#log
     const { logEndOffset } = log
@@ -417,7 +445,8 @@ export class Replication implements SessionMember {
 
   /**
    * Whether the log has every record that the leader can have compacted. A new leader's high watermark may be far
-   * below those, so reaching it counts only in the leader's own epoch, or if the leader had nothing more to send.
+   * below those records, so reaching it counts only in the leader's own epoch, or if the leader had nothing more to
+   * send.
    */
   #isCaughtUp({ highWatermark, records }: FetchResponseTopicPartition): boolean {
     const { latestLeaderEpoch, logEndOffset } = this.#log
@@ -426,7 +455,10 @@ export class Replication implements SessionMember {
     return highWatermark === logEndOffset && (records?.sizeBytes ?? 0) === 0
   }
 
-  /** The start moves at once, and is on disk later; where it does not get there the log says so. */
+  /**
+   * The log start offset advances immediately and becomes durable later. The log itself reports a failure to write
+   * it.
+   */
   async #deleteBefore(startOffset: Offset): Promise<void> {
     this.#use.begin()
     try {
@@ -438,14 +470,14 @@ export class Replication implements SessionMember {
   }
 }
 
-/** The error code of the outcome. */
+/** Appends an entry and resolves with the error code. */
 function appended(log: PartitionLog, entry: AppendEntry): Promise<number> {
   return new Promise((resolve) => {
     log.append(entry, ({ errorCode }) => resolve(errorCode))
   })
 }
 
-/** Header fields of the log's last batch; −1 if it cannot be read. */
+/** Returns header fields of the log's last batch, or −1 for each if it cannot be read. */
 function lastBatchOf(
   log: PartitionLog,
 ): Promise<Pick<BatchView, 'baseOffset' | 'leaderEpoch' | 'maxTimestamp'>> {

@@ -1,14 +1,14 @@
 import type { NodeConfig } from '@samsa/config'
 
-/** How followers fetch, as the node was started. */
+/** Follower fetch settings, fixed at node startup. */
 export interface FetchSettings {
   /** `replica.fetch.wait.max.ms` */
   readonly waitMsMax: number
   /** `replica.fetch.min.bytes` */
   readonly bytesMin: number
-  /** `replica.fetch.response.max.bytes`: of one answer, unless its first batch is larger. */
+  /** `replica.fetch.response.max.bytes`: limit for one response, unless its first batch is larger. */
   readonly bytesMax: number
-  /** `replica.fetch.max.bytes`: of one partition, likewise. */
+  /** `replica.fetch.max.bytes`: limit for one partition, unless its first batch is larger. */
   readonly partitionBytesMax: number
   /** `replica.socket.timeout.ms` */
   readonly answerMsMax: number

@@ -9,42 +9,45 @@ export interface ThrottledTurnsOptions {
   readonly clock: Clock
   readonly nodeId: NodeId
   readonly settings: FetchSettings
-  /** `follower.replication.throttled.rate`, shared by the node's fetchers. */
+  /** The throttle for `follower.replication.throttled.rate`, shared by the node's fetchers. */
   readonly pace: Pace<object>
-  /** As the metadata has it. */
+  /** Whether the metadata has this node in the partition's ISR. */
   isInSync(partition: FollowedPartition): boolean
 }
 
 /**
- * The throttled partitions of one fetcher (KIP-73). One that is behind is left out of the requests until it has a
- * turn, and then asks for no more than the turn is worth; the others of the fetcher go on meanwhile.
+ * The throttled partitions of one fetcher (KIP-73). A lagging partition is left out of requests until the throttle
+ * grants it bytes, and then requests no more than that grant. The fetcher's other partitions continue meanwhile.
  *
- * | state | event | next |
+ * | state | event | next state |
  * | --- | --- | --- |
- * | free | it is throttled, and behind | held |
- * | held | the rate allows it, and those before it had their turn | admitted; free when it has all by now |
- * | held | the throttle is gone | free |
- * | admitted | an answer has records for any that is admitted, or none comes | held |
- * | admitted | it lacks nothing | free |
+ * | free | it is throttled and lagging | held |
+ * | held | the rate allows it, and earlier partitions had their grant | admitted, or free if it has caught up |
+ * | held | the throttle is removed | free |
+ * | admitted | a response has records for any admitted partition, or the request fails | held |
+ * | admitted | it has caught up | free |
  *
- * A turn outlasts answers without records: a batch that is larger than the turn comes only once the partition has
- * moved to the front of the leader's session.
+ * A grant outlasts responses without records, because a batch larger than the grant is sent only once the partition
+ * is at the front of the leader's session.
  */
 export class ThrottledTurns {
-  /** Until `admit` may have something to do; infinite while none is held. */
+  /** Time until `admit` may have work to do; Infinity while no partition is held. */
   waitMs: number
   readonly #options: ThrottledTurnsOptions
   readonly #onChange: (replication: Replication) => void
-  /** In the order of their turns. */
+  /** Partitions that are waiting for a grant, in order. */
   readonly #held: Set<Replication>
   readonly #admitted: Set<Replication>
-  /** Their latest turn brought records. They wait for it even when those were the last: it is part of the copy. */
+  /**
+   * Partitions whose latest grant returned records. They wait out that grant even if those were the last records,
+   * because it counts as part of the copy.
+   */
   readonly #owing: Set<Replication>
   #takenBytes: number
   #hasBrought: boolean
   #reviewAtMs: number
 
-  /** `onChange` has to call `note`. */
+  /** `onChange` must call `update`. */
   constructor(options: ThrottledTurnsOptions, onChange: (replication: Replication) => void) {
     this.waitMs = Infinity
     this.#options = options
@@ -57,12 +60,12 @@ export class ThrottledTurns {
     this.#reviewAtMs = 0
   }
 
-  /** Those that could be fetched, but for the throttle. */
+  /** Number of partitions that only the throttle keeps from being fetched. */
   get heldCount(): number {
     return this.#held.size
   }
 
-  /** Something about it has changed. */
+  /** Re-evaluates a partition after its state has changed. */
   note(replication: Replication): void {
     if (replication.isOver || !this.#isPaced(replication)) return this.#free(replication)
     const isFetching = replication.phase === 'fetching'
@@ -73,7 +76,7 @@ export class ThrottledTurns {
     else this.#held.delete(replication)
   }
 
-  /** Before a request. */
+  /** Grants bytes to held partitions, if the rate allows. Call before each request. */
   admit(): void {
     this.waitMs = Infinity
     if (this.#held.size === 0) return
@@ -95,12 +98,12 @@ export class ThrottledTurns {
       }
       this.#onChange(replication)
     }
-    // Ahead of the answer, so that other fetchers do not spend the same bytes.
+    // Reserve the bytes before the response arrives, so that other fetchers do not spend them too.
     pace.reserve(this.#takenBytes)
     pace.endTurn(this)
   }
 
-  /** An answer has so many bytes of records for it. */
+  /** Accounts for the record bytes that a response has for a partition. */
   count(replication: Replication, bytes: number): void {
     if (bytes === 0 || !this.#isCounted(replication)) return
     const { pace } = this.#options
@@ -111,7 +114,7 @@ export class ThrottledTurns {
     this.#hasBrought = true
   }
 
-  /** After a request, or a try to make one. */
+  /** Call after each request, or after a failed attempt to send one. */
   settle(isAnswered: boolean): void {
     this.#giveBack()
     const isOver = this.#hasBrought || !isAnswered
@@ -128,7 +131,7 @@ export class ThrottledTurns {
     this.#takenBytes = 0
   }
 
-  /** Frees those whose throttle is gone; not before each request, as there may be thousands. */
+  /** Frees the partitions that are no longer throttled. This is rate-limited, because there may be thousands. */
   #review(): void {
     const { clock, pace } = this.#options
     const nowMs = clock.monotonicMs()
@@ -155,7 +158,7 @@ export class ThrottledTurns {
   #isPaced(replication: Replication): boolean {
     if (!this.#isCounted(replication)) return false
     const { lag, partition } = replication
-    // One that lacks committed records is not in sync, whatever this node's metadata still says.
+    // A replica that lacks committed records is not in sync, even if this node's metadata still has it in the ISR.
     if (lag > 0) return true
     return (lag < 0 || this.#owing.has(replication)) && !this.#options.isInSync(partition)
   }

@@ -10,7 +10,7 @@ import { UNTOLD_BROKER_EPOCH } from '../partition/role/follower-progress.ts'
 import { followerIn, type InSyncProposal, type Leading } from '../partition/role/role.ts'
 import type { ProposalAnswer } from './proposals.ts'
 
-/** The leader of a partition with what it proposes. */
+/** An ISR change that a partition's leader proposes. */
 export interface ProposedChange {
   readonly topicId: Uuid
   readonly partition: number
@@ -18,7 +18,7 @@ export interface ProposedChange {
   readonly proposal: InSyncProposal
 }
 
-/** AlterPartition as a broker sends it, from v3 on: every replica in sync is named with its broker epoch. */
+/** Builds an AlterPartition request (v3 and later), which lists every ISR member with its broker epoch. */
 export function alterPartitionOf(
   brokerId: NodeId,
   brokerEpoch: number,
@@ -48,7 +48,10 @@ export function alterPartitionOf(
   return alterPartitionRequest({ brokerId, brokerEpoch, topics })
 }
 
-/** What it says of a partition; undefined when it says nothing. */
+/**
+ * Indexes an AlterPartition response. The returned function gives a partition's result, or undefined if it has
+ * none.
+ */
 export function answersIn(
   response: AlterPartitionResponse,
 ): (topicId: Uuid, partition: number) => ProposalAnswer | undefined {

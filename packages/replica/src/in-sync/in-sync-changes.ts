@@ -5,25 +5,28 @@ import type { InSyncProposal, Leading } from '../partition/role/role.ts'
 import { alterPartitionOf, answersIn, type ProposedChange } from './alter-partition.ts'
 import type { ProposalAnswer } from './proposals.ts'
 
-/** After an answer that is none for any partition. */
+/** Retry delay for ISR changes that got no definite result. */
 const AGAIN_MS = 50
-/** Both ends go through a request and its answer in one turn each. */
+/** Maximum partitions per request, because both sides process a request or response in one event loop turn. */
 const REQUEST_PARTITIONS_MAX = 1000
 
-/** A partition that this node leads, or did. */
+/** A partition that this node leads, or led. */
 export interface ProposingPartition {
   readonly topicId: Uuid
   readonly partition: number
-  /** With its proposal, if there still is one. */
+  /** The leader role, including any pending proposal; undefined if this node is not the leader. */
   readonly leading: Leading | undefined
-  /** True when it has to be asked for again; a proposal that has ended meanwhile is nobody's. */
+  /**
+   * Applies the controller's result. Returns true if the proposal must be sent again. A proposal that has ended
+   * meanwhile is ignored.
+   */
   onProposalAnswer(proposal: InSyncProposal, answer: ProposalAnswer): boolean
 }
 
 export interface InSyncChangesOptions {
   readonly nodeId: NodeId
   readonly controller: ControllerChannel
-  /** Of this node, as it is registered now. */
+  /** Returns the broker epoch of this node's current registration. */
   brokerEpoch(): number
   readonly clock: Pick<Clock, 'endOfTurn' | 'monotonicMs'>
   readonly wheel: Wheel
@@ -31,15 +34,15 @@ export interface InSyncChangesOptions {
 }
 
 /**
- * Asks the active controller for other replicas in sync (KIP-497): one request at a time, with all that is due
- * by then, up to a limit. What has no answer is asked for again until metadata ends it.
+ * Sends ISR changes to the active controller (KIP-497), one request at a time, batching the pending changes up to a
+ * limit. A change without a result is retried until a metadata update ends it.
  */
 export class InSyncChanges {
   readonly #options: InSyncChangesOptions
   readonly #due: Set<ProposingPartition>
-  /** A request is under way or about to be made. */
+  /** Whether a request is in flight or scheduled. */
   #isBusy: boolean
-  /** Told once, until there is an answer again. */
+  /** Whether a failure was logged. It is not logged again until a request succeeds. */
   #isFailing: boolean
 
   constructor(options: InSyncChangesOptions) {
@@ -49,12 +52,12 @@ export class InSyncChanges {
     this.#isFailing = false
   }
 
-  /** It has a new proposal. */
+  /** Queues a partition that has a new ISR proposal. */
   propose(partition: ProposingPartition): void {
     this.#due.add(partition)
     if (this.#isBusy) return
     this.#isBusy = true
-    // A fetch tells of many partitions.
+    // Wait for the end of the event loop turn, because one fetch can produce proposals for many partitions.
     this.#options.clock.endOfTurn(() => this.#send())
   }
 
@@ -111,7 +114,7 @@ export class InSyncChanges {
   #noteFailure(fields: { error: Error } | { errorCode: number }): void {
     if (this.#isFailing) return
     this.#isFailing = true
-    const message = 'the controller does not change replicas in sync; it is asked again'
+    const message = 'AlterPartition request for an ISR change failed; retrying'
     this.#options.logger.log('warn', message, fields)
   }
 }

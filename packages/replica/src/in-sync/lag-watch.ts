@@ -1,8 +1,8 @@
 import type { Clock, Wheel } from '@samsa/base'
 
-/** How often it looks within the lag that is allowed, as Apache Kafka does. */
+/** Number of checks per `replica.lag.time.max.ms`, as in Apache Kafka. */
 const LOOKS_PER_LAG = 2
-/** Being late by such a part of it says that this process stood still. */
+/** If a check is late by this fraction of the maximum lag, this process is assumed to have stalled. */
 const STALL_PART = 1 / 10
 
 export interface LagWatchOptions {
@@ -11,15 +11,15 @@ export interface LagWatchOptions {
   /** `replica.lag.time.max.ms`. */
   readonly lagMsMax: number
   /**
-   * Followers that have not caught up since `sinceMs` are no longer in sync. False when there are none at all:
-   * it looks no more until it is started again.
+   * Removes from the ISR the followers that have not caught up since `sinceMs`. Returns false if there are no
+   * followers at all, which stops the checks until the next `start`.
    */
   look(sinceMs: number): boolean
 }
 
 /**
- * Looks for followers that have fallen behind. After a stall of this process all of them have the whole time
- * once more: it was not they who were silent.
+ * Periodically checks for lagging followers. After a stall of this process, every follower gets the full lag time
+ * again, because the silence was not theirs.
  */
 export class LagWatch {
   readonly #options: LagWatchOptions
@@ -36,7 +36,7 @@ export class LagWatch {
     this.#judgesFromMs = -Infinity
   }
 
-  /** There are followers. */
+  /** Starts the checks. Call it when a partition has followers. */
   start(): void {
     if (this.#isRunning) return
     this.#isRunning = true
@@ -50,7 +50,7 @@ export class LagWatch {
     wheel.schedule(this.#lookAtMs, () => this.#look())
   }
 
-  /** The wheel has let a turn of I/O pass where it is late: what followers have sent is known. */
+  /** A late timer lets pending I/O run first, so the followers' latest fetches have been processed by now. */
   #look(): void {
     const { clock, lagMsMax } = this.#options
     const nowMs = clock.monotonicMs()

@@ -4,8 +4,9 @@ import { type Brokers, isCaughtUp, isEligible } from '../partition/role/follower
 import { followerIn, type InSyncProposal, type Leading } from '../partition/role/role.ts'
 
 /**
- * A follower joins once it has all that is committed, and all that the leader had when its epoch began: some
- * of that may be committed without the leader knowing it yet. One change at a time.
+ * Proposes adding a follower to the ISR. It must have reached the high watermark and the start of the leader's
+ * epoch, because records before that may be committed without the leader knowing yet. Only one proposal is pending
+ * at a time.
  */
 export function expansionOf(
   role: Leading,
@@ -19,14 +20,14 @@ export function expansionOf(
   const { logEndOffset } = follower
   if (logEndOffset < highWatermark || logEndOffset < role.epochStartOffset) return undefined
   if (!isEligible(follower, brokers)) return undefined
-  // By id, as Apache Kafka's leaders name them: tools print them as they stand.
+  // Sort by ID, as Apache Kafka's leaders do, because tools print the ISR in its stored order.
   return {
     inSync: [...role.inSync, id].sort((one, other) => one - other),
     followers: role.followers,
   }
 }
 
-/** Who has not caught up since `sinceMs` leaves. */
+/** Proposes removing from the ISR the followers that have not caught up since `sinceMs`. */
 export function shrinkOf(
   role: Leading,
   logEndOffset: Offset,
@@ -40,7 +41,10 @@ export function shrinkOf(
   return inSync.length === role.inSync.length ? undefined : { inSync, followers: role.followers }
 }
 
-/** What the controller says to a proposal; all but the code is of the partition as it is then. */
+/**
+ * The controller's result for an ISR proposal. All fields but the error code describe the partition's state at that
+ * time.
+ */
 export interface ProposalAnswer {
   readonly errorCode: number
   readonly leaderEpoch: LeaderEpoch
@@ -49,16 +53,21 @@ export interface ProposalAnswer {
 }
 
 /**
- * | answer                                        | what becomes of the proposal                       |
- * | --------------------------------------------- | -------------------------------------------------- |
- * | committed                                     | it is what is in sync                              |
- * | refused, and the leader is up to date         | dropped                                            |
- * | the leader is out of date, or led until now   | kept, as it may have been committed; metadata ends it |
- * | anything else                                 | asked for again                                    |
+ * What happens to an ISR proposal after the controller responds:
+ *
+ * | result | outcome |
+ * | --- | --- |
+ * | committed | it becomes the ISR |
+ * | rejected, and the leader is up to date | dropped |
+ * | the leader is out of date, or no longer leader | kept until a metadata update, as it may be committed |
+ * | anything else | sent again |
  */
 export type ProposalOutcome = 'committed' | 'dropped' | 'kept' | 'again'
 
-/** The controller has not done it, and never will: it has looked at the latest state of the partition. */
+/**
+ * Errors that mean the change was not applied and never will be, because the controller evaluated the latest
+ * partition state.
+ */
 const refusals: ReadonlySet<number> = new Set([
   ErrorCode.INELIGIBLE_REPLICA,
   ErrorCode.OPERATION_NOT_ATTEMPTED,
@@ -83,7 +92,7 @@ export function outcomeOf(role: Leading, answer: ProposalAnswer): ProposalOutcom
   return outOfDate.has(errorCode) ? 'kept' : 'again'
 }
 
-/** The leader's role after that. */
+/** Returns the leader role after applying a proposal's outcome. */
 export function settled(role: Leading, answer: ProposalAnswer, outcome: ProposalOutcome): Leading {
   if (outcome === 'dropped') return { ...role, proposal: undefined }
   if (outcome !== 'committed') return role

@@ -1,21 +1,21 @@
-/** A place in the order of a partition's appends, taken before the bytes are ready for the log. */
+/** An append's slot in a partition's append order, reserved before its bytes are ready for the log. */
 export interface AppendPlace {
-  /** False while somebody else still looks at the bytes. */
+  /** False while the bytes are still being validated. */
   readonly isReady: boolean
   readonly bytes: Uint8Array
-  /** Its turn has come: hands its bytes to the log, or answers that there are none. */
+  /** Called when the slot reaches the front. Passes its bytes to the log, or completes with an error. */
   enter(): void
 }
 
 interface Waiting {
   readonly place: AppendPlace
-  /** When it came: its bytes may be others when it enters. */
+  /** Size at submission. The bytes may have been replaced by the time the append enters the log. */
   readonly sizeBytes: number
 }
 
 /**
- * Keeps appends in order of arrival while one of them is still being validated in another thread. It
- * is empty otherwise, and whatever comes goes straight to the log's own queue.
+ * Keeps appends in arrival order while one of them is still being validated in another thread. Otherwise it is
+ * empty, and appends go straight to the log's own queue.
  */
 export class AppendQueue {
   #waiting: Waiting[]
@@ -26,7 +26,7 @@ export class AppendQueue {
     this.#waitingBytes = 0
   }
 
-  /** Of what has a place here and is not in the log's queue. */
+  /** Size of the appends that wait here and are not in the log's queue yet. */
   get waitingBytes(): number {
     return this.#waitingBytes
   }
@@ -38,7 +38,7 @@ export class AppendQueue {
     this.#waitingBytes += sizeBytes
   }
 
-  /** Lets everything in that is ready and has nothing before it. */
+  /** Passes all ready appends at the front of the queue to the log. */
   drain(): void {
     for (;;) {
       const first = this.#waiting[0]

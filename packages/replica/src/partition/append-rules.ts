@@ -8,10 +8,10 @@ import {
 } from '@samsa/protocol'
 import type { CompressionSetting, TopicConfig } from '@samsa/config'
 
-/** Versions of Produce that may carry zstd begin here (KIP-110); the rules differ in nothing else. */
+/** First Produce version that may carry zstd (KIP-110). The append rules differ by version in nothing else. */
 export const ZSTD_PRODUCE_VERSION = 7
 
-/** What a topic's config says of the batches that clients append to one of its partitions. */
+/** Derives the validation rules for client batches from a topic's config. */
 export function appendRulesOf(
   config: TopicConfig,
   partitionName: string,
@@ -37,7 +37,7 @@ function targetCodecOf(setting: CompressionSetting): number {
   return codecOfName(setting) ?? CODEC_OF_PRODUCER
 }
 
-/** The rules of one partition, made anew when the topic's config is another object. */
+/** Caches a partition's append rules, and rebuilds them when the topic's config object changes. */
 export class AppendRulesCache {
   readonly #partitionName: string
   #config: TopicConfig | undefined

@@ -1,6 +1,6 @@
 import { assert, Completion } from '@samsa/base'
 
-/** Answers of several partitions, some of which come later: for requests off the hot path. */
+/** Collects per-partition results, some of them asynchronous, into one response. For requests off the hot path. */
 export class Gathering<Response> {
   readonly #response: Response
   #pending: number
@@ -12,14 +12,17 @@ export class Gathering<Response> {
     this.#completion = undefined
   }
 
-  /** `work` writes its part into the response; it handles its own errors. */
+  /** Adds a pending part. `work` writes its result into the response and must handle its own errors. */
   wait(work: Promise<void>): void {
-    assert(this.#completion === undefined, 'all parts are known before the answer is asked for')
+    assert(
+      this.#completion === undefined,
+      'all parts must be added before the response is requested',
+    )
     this.#pending++
     void work.then(() => this.#arrived())
   }
 
-  /** Asked for once: the response when nothing is waited for, else its completion. */
+  /** Returns the response, or a completion for it if parts are pending. Call only once. */
   answer(): Response | Completion<Response> {
     if (this.#pending === 0) return this.#response
     this.#completion = new Completion()

@@ -4,7 +4,7 @@ import type { TopicConfig } from '@samsa/config'
 import type { LocalPartition } from './local-partition.ts'
 import { TopicTraffic } from './topic-traffic.ts'
 
-/** A topic as access rules name it. */
+/** A topic as an ACL resource. */
 export interface TopicResource {
   readonly type: 'topic'
   readonly name: string
@@ -15,9 +15,9 @@ export class HostedTopic {
   readonly name: string
   readonly id: Uuid
   readonly isInternal: boolean
-  /** For the authorizer: made once. */
+  /** The topic's resource for the authorizer, created once. */
   readonly resource: TopicResource
-  /** By partition number; holes are partitions of other nodes. */
+  /** Indexed by partition number, with holes for partitions hosted on other nodes. */
   readonly partitions: (LocalPartition | undefined)[]
   readonly traffic: TopicTraffic
   config: TopicConfig
@@ -32,7 +32,10 @@ export class HostedTopic {
     this.config = config
   }
 
-  /** This node leads the partition, but cannot serve it before it has its log, open and for itself. */
+  /**
+   * Whether this node leads the partition but cannot serve it yet, because its log is not open or is still held by
+   * replication.
+   */
   isOpening(partition: number): boolean {
     const hosted = this.partitions[partition]
     return hosted?.isOpening === true && hosted.isLeader

@@ -1,15 +1,15 @@
-/** Asynchronous work: in order of the calls for one key, side by side for different keys. */
+/** Runs asynchronous tasks in call order for each key, and concurrently for different keys. */
 export class KeyedWork {
   readonly #sideBySideMax: number
   readonly #onError: (key: string, error: unknown) => void
-  /** Work that waits behind what runs for its key. */
+  /** Queued tasks of each key. */
   readonly #waiting: Map<string, (() => Promise<void>)[]>
-  /** Keys that may start as soon as there is room. */
+  /** Keys that can start as soon as a slot is free. */
   readonly #due: string[]
   readonly #idleCallbacks: (() => void)[]
   #running: number
 
-  /** `sideBySideMax` keys are worked on at once. */
+  /** At most `concurrencyMax` keys run at once. */
   constructor(sideBySideMax: number, onError: (key: string, error: unknown) => void) {
     this.#sideBySideMax = sideBySideMax
     this.#onError = onError
@@ -19,7 +19,7 @@ export class KeyedWork {
     this.#running = 0
   }
 
-  /** Whether something runs or waits for the key. */
+  /** Whether a task is running or queued for the key. */
   has(key: string): boolean {
     return this.#waiting.has(key)
   }
@@ -35,7 +35,7 @@ export class KeyedWork {
     this.#start()
   }
 
-  /** Resolves once nothing runs or waits; at once when that is so now. */
+  /** Resolves once no task is running or queued. */
   whenIdle(): Promise<void> {
     if (this.#waiting.size === 0) return Promise.resolve()
     return new Promise((resolve) => this.#idleCallbacks.push(resolve))

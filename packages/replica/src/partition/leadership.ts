@@ -3,7 +3,7 @@ import type { HostedTopic } from './hosted-topic.ts'
 import type { LocalPartition } from './local-partition.ts'
 import type { LeadershipListener } from './replica-manager.ts'
 
-/** Who wants to know which partitions of a topic this node leads. */
+/** Notifies listeners of which partitions of a topic this node leads. */
 export class Leadership {
   readonly #listeners: Map<string, Set<LeadershipListener>>
 
@@ -11,7 +11,7 @@ export class Leadership {
     this.#listeners = new Map()
   }
 
-  /** Tells of those led already (of `hosted`, when the topic is here), then of changes. */
+  /** Notifies the listener of the partitions of `hosted` that are already led here, and then of every change. */
   subscribe(
     topic: string,
     hosted: HostedTopic | undefined,

@@ -28,7 +28,7 @@ import { followerIn, minInSyncOf, type Role } from './role/role.ts'
 import type { TopicTraffic } from './topic-traffic.ts'
 import { appendWritten } from './written-append.ts'
 
-/** What a partition has in common with the others of its topic on this node. */
+/** The state that a topic's partitions on this node share. */
 export interface PartitionTopic {
   readonly name: string
   readonly id: Uuid
@@ -37,22 +37,21 @@ export interface PartitionTopic {
 }
 
 /**
- * A replica on this node. `refusal` says what clients are told:
+ * A replica on this node. `errorCode` is what clients get:
  *
- * | state   | refusal                    | becomes                                                   |
- * | ------- | -------------------------- | --------------------------------------------------------- |
- * | opening | NOT_LEADER_OR_FOLLOWER     | leads or follows, when its log is open; offline; stopped  |
- * | leads   | NONE                       | follows, by a new leader; offline; stopped                |
- * | follows | NOT_LEADER_OR_FOLLOWER     | opening, by a new leader epoch; offline; stopped          |
- * | offline | KAFKA_STORAGE_ERROR        | stopped                                                   |
- * | stopped | UNKNOWN_TOPIC_OR_PARTITION | –                                                         |
+ * | state | error code | next states |
+ * | --- | --- | --- |
+ * | opening | NOT_LEADER_OR_FOLLOWER | leader or follower, once its log is open; offline; stopped |
+ * | leader | NONE | follower, on a new leader; offline; stopped |
+ * | follower | NOT_LEADER_OR_FOLLOWER | opening, on a new leader epoch; offline; stopped |
+ * | offline | KAFKA_STORAGE_ERROR | stopped |
+ * | stopped | UNKNOWN_TOPIC_OR_PARTITION | – |
  *
- * One that is stopped because it has moved to other nodes says NOT_LEADER_OR_FOLLOWER.
+ * A replica that was stopped because of a reassignment returns NOT_LEADER_OR_FOLLOWER. A follower that becomes
+ * leader is opening until replication has released its log.
  *
- * One that is to lead after it has followed is opening until replication has let go of its log.
- *
- * The high watermark is what all replicas in sync have (`committedEndOf`), and stays where it is while there
- * are fewer of them than `min.insync.replicas` (KIP-966). A leader begins with the one that it knew as a
+ * The high watermark is the offset that all ISR members have reached (`committedEndOf`). It does not advance while
+ * the ISR is smaller than `min.insync.replicas` (KIP-966). A new leader starts with the high watermark it had as a
  * follower.
  */
 export class LocalPartition implements Partition, FollowedPartition, LogListener {
@@ -63,18 +62,21 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   refusal: number
   isStopped: boolean
   highWatermark: Offset
-  /** Moves with the high watermark, and with the log start; never further than the former. */
+  /** Advances with the high watermark and the log start offset, and never exceeds the high watermark. */
   lastStableOffset: Offset
-  /** Bytes of all appends of this node's life: two values tell how much came in between. */
+  /**
+   * Total bytes appended since the node started. The difference of two readings gives the bytes appended in
+   * between.
+   */
   appendedBytes: number
-  /** Of the last Produce that named it: tells a partition that is named twice. */
+  /** Ticket of the last Produce request that included this partition, used to detect duplicates within a request. */
   produceTicket: number
-  /** The same for Fetch, and where in it the partition stands. */
+  /** Ticket of the last Fetch request that included this partition, and the partition's index in that request. */
   fetchTicket: number
   fetchPlace: number
-  /** Told of everything but records that are not committed. */
+  /** Notified of every change except uncommitted appends. */
   readonly watchers: WatchList
-  /** Told of those too. */
+  /** Notified of every change, including uncommitted appends. */
   readonly endWatchers: WatchList
   readonly rules: AppendRulesCache
   readonly #environment: PartitionEnvironment<LocalPartition>
@@ -83,13 +85,13 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   readonly #commits: CommitWaiters
   readonly #removals: Removals
   readonly #appends: AppendQueue
-  /** Who waits until fewer bytes wait for the disk. */
+  /** Producers that wait for the append queue to drop below its limit. */
   #waitingForRoom: Completion<void>[]
   readonly #openingWaiters: Set<OpeningWaiter>
   #log: PartitionLog | undefined
   #isOffline: boolean
   #stopRefusal: number
-  /** Something waits until what this node appended in an earlier epoch is written. */
+  /** Whether a state change is waiting for this node's appends from an earlier epoch to be written. */
   #isQueueAwaited: boolean
 
   constructor(
@@ -137,7 +139,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.#replicas.role
   }
 
-  /** −1 while there is none. */
+  /** −1 while the partition has no leader. */
   get leader(): NodeId {
     return this.#replicas.role.leader
   }
@@ -146,12 +148,12 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.#replicas.role.epoch
   }
 
-  /** As the metadata has it, whether it can lead yet or not. */
+  /** Whether the metadata names this node as leader, even if it cannot serve yet. */
   get isLeader(): boolean {
     return this.#replicas.role.name === 'leading'
   }
 
-  /** Where the leader epoch began; −1 where this node does not lead. */
+  /** Start offset of the current leader epoch; −1 if this node is not the leader. */
   get epochStartOffset(): Offset {
     return this.#replicas.leading?.epochStartOffset ?? NO_OFFSET
   }
@@ -160,34 +162,34 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.#log !== undefined
   }
 
-  /** The first state of the table. */
+  /** Whether the replica is waiting for its log to be opened or, as a new leader, released by replication. */
   get isOpening(): boolean {
     if (this.#isOffline || this.isStopped) return false
     return this.#log === undefined || (this.isLeader && !this.#hold.isFree)
   }
 
-  /** Its log is open, and neither replication nor an earlier append is writing to it. */
+  /** Whether the log is open and neither replication nor an earlier append is writing to it. */
   get isLogAtRest(): boolean {
     return this.#log?.appendQueueBytes === 0 && this.#hold.isFree
   }
 
-  /** Asserts that it is open: whoever has no refusal knows it. */
+  /** The log, which must be open. It always is if `errorCode` is NONE. */
   get log(): PartitionLog {
-    // Not `assert`: the sentence would be made each time.
+    // Not `assert`, which would build the message on every call.
     if (this.#log === undefined) {
       throw new AssertionError(`${this.name} is used before its log is open`)
     }
     return this.#log
   }
 
-  /** Led here, with fewer replicas in sync than acks=all asks for. */
+  /** Whether this node is the leader and the ISR is smaller than acks=all requires. */
   get isUnderMinInSync(): boolean {
     const { role } = this.#replicas
     if (role.name !== 'leading') return false
     return role.inSync.length < minInSyncOf(role, this.hosted.config.minInsyncReplicas)
   }
 
-  /** What a client that believes in `currentLeaderEpoch` (−1: in none) is told; 0 when it is right. */
+  /** Checks a client's `currentLeaderEpoch` (−1 for none) and returns the error code, or NONE if it matches. */
   epochRefusal(currentLeaderEpoch: number): number {
     if (currentLeaderEpoch === NO_LEADER_EPOCH) return ErrorCode.NONE
     const { leaderEpoch } = this
@@ -197,13 +199,13 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
       : ErrorCode.UNKNOWN_LEADER_EPOCH
   }
 
-  /** Committed metadata says how it stands; nothing happens when something newer is known. */
+  /** Applies the partition's committed metadata, unless a newer state is already known. */
   apply(image: PartitionImage): void {
     const { leaderEpoch } = this
     if (this.#replicas.apply(image)) this.#changed(image.leaderEpoch > leaderEpoch)
   }
 
-  /** Its log is open; `checkpointed` is the high watermark it had when the node stopped, −1 for none. */
+  /** Called when the log is open. `checkpointed` is its high watermark at the last shutdown, or −1. */
   opened(log: PartitionLog, checkpointed: Offset): void {
     this.#log = log
     this.#moveHighWatermark(log, withinLog(log, checkpointed))
@@ -212,13 +214,13 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.#changed(true)
   }
 
-  /** Its log could not be opened: the disk is at fault. */
+  /** Marks the replica as offline, because its log failed or could not be opened. */
   failed(): void {
     this.#isOffline = true
     this.#changed(false)
   }
 
-  /** It is deleted, or hosted elsewhere from now on: `refusal` tells clients which. */
+  /** Stops a replica that was deleted or reassigned. Clients get `errorCode`, which distinguishes the two. */
   stop(refusal: number): void {
     this.#stopRefusal = refusal
     this.isStopped = true
@@ -226,12 +228,12 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.#changed(false)
   }
 
-  /** For one that is stopped: resolves once nobody writes to its log any more. */
+  /** For a stopped replica, resolves once nothing writes to its log any more. */
   whenLeft(): Promise<void> {
     return this.#hold.whenFree()
   }
 
-  /** It is being opened: `waiter` is told once, in the call that ends that. */
+  /** Notifies `waiter` once, synchronously, when opening ends. The partition must be opening. */
   awaitOpening(waiter: OpeningWaiter): void {
     assert(this.isOpening, `${this.name} is not being opened`)
     this.#openingWaiters.add(waiter)
@@ -256,7 +258,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.failed()
   }
 
-  /** For replication, until it has let go of the log. */
+  /** Applies the leader's offsets. Replication may call this until it has released the log. */
   followed(highWatermark: Offset, logStartOffset: Offset): void {
     if (this.#hold.isFree) return
     const { log } = this
@@ -264,24 +266,24 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.#moveHighWatermark(log, withinLog(log, highWatermark))
     if (this.highWatermark !== before) this.#wakeAll()
     if (logStartOffset <= log.logStartOffset) return
-    // What makes it fail takes the directory offline, which is how it is told.
+    // Errors are ignored here, because a failure reports itself by taking the log directory offline.
     log.deleteRecordsBefore(logStartOffset).catch(() => undefined)
   }
 
-  /** Whether a replica of it is on that node; for a leader. */
+  /** Whether this node is the leader and node `id` is one of its followers. */
   isFollowedBy(id: NodeId): boolean {
     const { leading } = this.#replicas
     return leading !== undefined && followerIn(leading, id) !== undefined
   }
 
-  /** Whether the node's replica is in sync; for a leader. */
+  /** Whether this node is the leader and node `id` is in the ISR. */
   isInSync(id: NodeId): boolean {
     return this.#replicas.leading?.inSync.includes(id) === true
   }
 
   /**
-   * A follower fetches from `at` on: it has everything below. False, and nothing is noted, when the request is
-   * from a life of its node that is over.
+   * Records a follower's fetch from offset `at`, which means that it has everything below. Returns false and
+   * records nothing if the request has a stale broker epoch.
    */
   noteFetch(follower: FollowerIdentity, at: Offset, logStartOffset: Offset): boolean {
     const { highWatermark } = this
@@ -294,12 +296,12 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return true
   }
 
-  /** A follower that had everything went on asking for more until `untilMs`, which was not noted. */
+  /** Records that a caught-up follower kept fetching until `untilMs`. Those fetches were not recorded individually. */
   noteRest(id: NodeId, untilMs: number): void {
     this.#replicas.noteRest(id, untilMs)
   }
 
-  /** Followers that have not caught up since `sinceMs` are to leave the replicas in sync. */
+  /** Proposes removing from the ISR the followers that have not caught up since `sinceMs`. */
   dropLagging(sinceMs: number): void {
     const { leading } = this.#replicas
     if (this.refusal !== ErrorCode.NONE || leading === undefined) return
@@ -307,15 +309,15 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.recheck()
   }
 
-  /** Brokers have changed or time has passed: some followers may not be waited for any longer. */
+  /** Recomputes the watermarks after brokers changed or time passed, since some followers may no longer count. */
   recheck(): void {
     if (this.#advanceHighWatermark()) this.#wakeAll()
     this.#noteRemoved()
   }
 
   /**
-   * Deletes the records before `upTo`, which is committed; answered once every live replica has, or after
-   * `timeoutMs`. Rejects with the log's error.
+   * Deletes the records before `upTo`, which must be committed. Resolves once every live replica has deleted them,
+   * or after `timeoutMs`. Rejects with the log's error.
    */
   async deleteRecords(upTo: Offset, timeoutMs: number): Promise<RemovalOutcome> {
     await this.log.deleteRecordsBefore(upTo)
@@ -328,7 +330,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.#removals.wait(upTo, lowWatermark, wheel, deadlineMs).toPromise()
   }
 
-  /** Undefined where it is not led. */
+  /** Returns undefined if this node is not the leader. */
   #lowWatermark(): Offset | undefined {
     const { leading } = this.#replicas
     if (this.refusal !== ErrorCode.NONE || leading === undefined) return undefined
@@ -341,20 +343,20 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     if (lowWatermark !== undefined) this.#removals.advance(lowWatermark)
   }
 
-  /** Puts an append into its place in the order; it enters the log at once when nothing is before it. */
+  /** Queues an append in arrival order. It goes to the log immediately if nothing is ahead of it. */
   submit(place: AppendPlace): void {
     this.#appends.submit(place)
   }
 
-  /** What had a place is ready for the log, or will not come. */
+  /** Called when a queued append has become ready for the log or has been rejected. */
   placeReady(): void {
     this.#appends.drain()
     this.#noteRoom()
   }
 
   /**
-   * Undefined while what waits for the disk, or to be looked at, is within the log's limit; else
-   * settles once it is again.
+   * Returns undefined if the appends waiting for validation or the disk are within the log's limit. Otherwise
+   * returns a completion that settles once they are.
    */
   roomForAppends(): Completion<void> | undefined {
     if (!this.#isAppendQueueFull()) return undefined
@@ -372,11 +374,11 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     if (this.#waitingForRoom.length === 0 || this.#isAppendQueueFull()) return
     const waiting = this.#waitingForRoom
     this.#waitingForRoom = []
-    // Who goes on may fill the queue again at once: the others take their turns all the same.
+    // Resume all waiters, even if the first one fills the queue again immediately.
     for (const room of waiting) room.resolve()
   }
 
-  /** An append of `bytes` has left the log's queue, written or not. */
+  /** Called when an append of `bytes` has left the log's queue, whether or not it was written. */
   noteAppended(
     { baseOffset, errorCode, isDuplicate, lastOffset }: AppendOutcome,
     bytes: number,
@@ -392,7 +394,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   }
 
   whenCommitted(waiter: CommitWaiter): void {
-    // Where another node leads, that offset may be another record by now.
+    // If another node is the leader, that offset may hold a different record by now.
     if (this.refusal !== ErrorCode.NONE) waiter.onRefused(this.refusal)
     else if (this.highWatermark >= waiter.awaitedOffset) waiter.onCommitted()
     else this.#commits.add(waiter)
@@ -402,7 +404,10 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.#commits.remove(waiter)
   }
 
-  /** What a client is told of an append that failed here: a log that is deleted answers as offline. */
+  /**
+   * Maps a failed append's error code to the one for the client. A deleted log reports a storage error, which is
+   * replaced by the reason for stopping.
+   */
   appendRefusal(errorCode: number): number {
     const isGone = this.isStopped && errorCode === ErrorCode.KAFKA_STORAGE_ERROR
     return isGone ? this.#stopRefusal : errorCode
@@ -419,7 +424,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return ErrorCode.NONE
   }
 
-  /** The one place where the state of the table changes. */
+  /** The only place where the replica's state changes. */
   #changed(isNewEpoch: boolean): void {
     const wasLeading = this.refusal === ErrorCode.NONE
     if (this.#leaderToFollow() === undefined) this.#hold.release()
@@ -448,14 +453,14 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
   #beginEpoch(): void {
     const { log } = this
     const { leading } = this.#replicas
-    assert(leading !== undefined, `an epoch of ${this.name} begins where it is led`)
+    assert(leading !== undefined, `a leader epoch of ${this.name} can only start on its leader`)
     this.#replicas.begin(leading, log.logEndOffset)
     this.#assignEpoch(log)
-    // A follower's log may have been cut since it was told.
+    // The log may have been truncated since this replica, as a follower, received the high watermark.
     if (this.highWatermark > log.logEndOffset) this.#moveHighWatermark(log, log.logEndOffset)
   }
 
-  /** What this node appended in an epoch before comes first. */
+  /** Starts the epoch in the log, after any queued appends from an earlier epoch are written. */
   #assignEpoch(log: PartitionLog): void {
     if (log.appendQueueBytes > 0) this.#isQueueAwaited = true
     else log.assignEpochStartOffset(this.leaderEpoch, log.logEndOffset)
@@ -473,7 +478,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     return this.#log === undefined || this.#isOffline || this.isStopped ? undefined : leader
   }
 
-  /** Its log goes to replication once what this node appended as the leader is written. */
+  /** Hands the log to replication, once the appends that this node accepted as leader are written. */
   #followLeader(isNewEpoch: boolean): void {
     const leader = this.#leaderToFollow()
     if (leader === undefined) return
@@ -487,7 +492,7 @@ export class LocalPartition implements Partition, FollowedPartition, LogListener
     this.endWatchers.wakeAll()
   }
 
-  /** Whether it has moved; those who waited for it are told. */
+  /** Advances the high watermark if possible and notifies the commit waiters. Returns whether it moved. */
   #advanceHighWatermark(): boolean {
     const { role } = this.#replicas
     if (this.refusal !== ErrorCode.NONE || role.name !== 'leading') return false

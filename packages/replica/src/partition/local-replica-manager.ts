@@ -36,41 +36,41 @@ import { TopicTraffic } from './topic-traffic.ts'
 
 export interface ReplicaManagerOptions extends ClientAppendsOptions {
   readonly nodeId: NodeId
-  /** Loaded already: `load` has run. */
+  /** The log manager, on which `load` has already run. */
   readonly logs: LogManager
-  /** Told of a change of the metadata before this publisher. */
+  /** Must receive metadata changes before this publisher does. */
   readonly topicConfigs: TopicConfigs
-  /** Told of every log that a partition begins to use, and again where the metadata forgets its place. */
+  /** Called for every log that a partition starts to use, and again if the metadata loses its directory assignment. */
   readonly onOpened?: (log: PartitionLog) => void
-  /** Replicates what other nodes lead; without it their partitions are as they were left here. */
+  /** Replicates the partitions that other nodes lead. Without it, follower logs are never updated. */
   readonly followers?: Followers
-  /** Where a leader asks for other replicas in sync; without it they are what the metadata says. */
+  /** The controller to which a leader sends ISR changes. Without it, the ISR changes only through the metadata. */
   readonly controller?: BrokersController
   /** `replica.lag.time.max.ms`. */
   readonly replicaLagMsMax?: number
 }
 
-/** The active controller, as this broker may speak to it. */
+/** This broker's connection to the active controller. */
 export interface BrokersController {
   readonly channel: ControllerChannel
-  /** Of this node, as it is registered now. */
+  /** Returns the broker epoch of this node's current registration. */
   brokerEpoch(): number
 }
 
-/** Kafka's default. */
+/** Kafka's default for `replica.lag.time.max.ms`. */
 const REPLICA_LAG_MS_MAX = 30_000
 
-/** Logs that are opened or deleted side by side. */
+/** Maximum number of logs opened or deleted concurrently. */
 const LOGS_SIDE_BY_SIDE_MAX = 16
-/** After a log could not be made for want of room. */
+/** Retry delay after a log could not be created for lack of space. */
 const OPEN_AGAIN_MS = 5000
 
 /**
- * The replica manager of a node. Subscribe it to the metadata behind the configuration; it follows
- * every delta at once, and opens and deletes logs in the background: until a partition's log is open,
- * clients are told NOT_LEADER_OR_FOLLOWER, as Apache Kafka does while it applies the same change.
- * Whoever tells clients of a partition asks first whether it is being opened (`whenOpened`, or
- * `HostedTopic.isOpening`), so that hardly any of them comes too early.
+ * Creates a node's replica manager. Subscribe it to the metadata after the configuration. It applies every delta
+ * immediately, and opens and deletes logs in the background. Until a partition's log is open, clients get
+ * NOT_LEADER_OR_FOLLOWER, as they do from Apache Kafka. Code that announces a partition to clients should first
+ * check whether it is still opening (`whenOpened` or `HostedTopic.isOpening`), so that few clients arrive too
+ * early.
  */
 export function createReplicaManager(options: ReplicaManagerOptions): LocalReplicaManager {
   return new LocalReplicaManager(options)
@@ -83,13 +83,13 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
   readonly #byName: Map<string, HostedTopic>
   readonly #byId: Map<Uuid, HostedTopic>
   readonly inSyncCounts: InSyncCounts
-  /** Of topics that are hosted here no more. */
+  /** Accumulated traffic of topics that are no longer hosted here. */
   readonly #pastTraffic: TopicTraffic
   readonly #leadership: Leadership
   readonly #environment: PartitionEnvironment<LocalPartition>
   readonly #lagWatch: LagWatch
   readonly #work: KeyedWork
-  /** Their logs lie in a directory that is not here, and no other node is known to have what they held. */
+  /** Partitions whose logs are in an unavailable directory, and whose records no other node is known to have. */
   readonly #awaited: Set<LocalPartition>
   #image: MetadataImage | undefined
 
@@ -109,9 +109,9 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
       look: (sinceMs) => this.#dropLagging(sinceMs),
     })
     this.#work = new KeyedWork(LOGS_SIDE_BY_SIDE_MAX, (partition, error) => {
-      // That of its log directory, or of its several logs, is told once for all of them.
+      // The log manager has already logged an offline directory or a withheld replica.
       if (error instanceof LogOfflineError || error instanceof LogWithheldError) return
-      options.logger.log('error', 'a partition cannot be opened or deleted', { partition, error })
+      options.logger.log('error', 'failed to open or delete a partition', { partition, error })
     })
     this.#awaited = new Set()
     this.#image = undefined
@@ -148,7 +148,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     })
   }
 
-  /** False when nobody follows. */
+  /** Returns false if no partition has followers. */
   #dropLagging(sinceMs: number): boolean {
     let hasFollowers = false
     for (const partition of this.all()) {
@@ -214,7 +214,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     return this.#leadership.subscribe(topic, this.#byName.get(topic), listener)
   }
 
-  /** Of which partitions are hosted here. */
+  /** The topics that have partitions on this node. */
   topics(): Iterable<HostedTopic> {
     return this.#byName.values()
   }
@@ -226,7 +226,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     }
   }
 
-  /** Of all topics together, of those too that are gone. */
+  /** Returns the combined traffic of all topics, including those no longer hosted here. */
   totalTraffic(): TopicTraffic {
     const total = new TopicTraffic()
     total.add(this.#pastTraffic)
@@ -234,13 +234,13 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     return total
   }
 
-  /** For the checkpoint of high watermarks; undefined for a log that no partition uses yet. */
+  /** Returns the high watermark to checkpoint, or undefined for a log that no partition uses yet. */
   highWatermark(log: PartitionLog): Offset | undefined {
     const partition = this.#byName.get(log.topic)?.partitions[log.partition]
     return partition?.isOpen === true ? partition.highWatermark : undefined
   }
 
-  /** Resolves once every log that the metadata asked for is open, and every deleted one gone. */
+  /** Resolves once every log that the metadata requires is open and every deleted one is gone. */
   whenSettled(): Promise<void> {
     return this.#work.whenIdle()
   }
@@ -257,7 +257,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     for (const partition of this.all()) if (hasFollower(partition)) partition.recheck()
   }
 
-  /** Moves have gone on between the loading of the logs and the first image that comes here. */
+  /** Deletes the logs that were reassigned to other brokers between loading and the first metadata image. */
   #deleteMovedAway({ topics }: MetadataImage): void {
     const { logs, nodeId } = this.#options
     for (const { name, partition, topic, topicId } of [...logs.all()]) {
@@ -277,7 +277,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     }
   }
 
-  /** Partitions that are there at the start have logs; what comes `later` is new. */
+  /** Partitions in the first metadata image should already have logs. Those that appear later (`isLater`) are new. */
   #applyTopic(topic: TopicImage, changed: readonly number[], isLater: boolean): void {
     const { nodeId } = this.#options
     for (const index of changed) {
@@ -299,7 +299,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
         const isReplicated = image.replicas.length > 1
         this.#open(partition, { isNew, isReplicated, isHeldElsewhere, directoryId })
       } else if (directoryId === UNASSIGNED_DIRECTORY && partition.isOpen) {
-        // A replica that has left and come back within one delta keeps its log.
+        // A replica that was removed and added back within one delta keeps its log.
         this.#options.onOpened?.(partition.log)
       }
     }
@@ -330,7 +330,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     this.#pastTraffic.add(hosted.traffic)
   }
 
-  /** The partition ends now, its log as soon as what is at work on it has ended. */
+  /** Stops the partition now, and deletes its log once in-flight work has ended. */
   #abandon(partition: LocalPartition, refusal: number): void {
     partition.stop(refusal)
     this.#awaited.delete(partition)
@@ -341,7 +341,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     })
   }
 
-  /** `isAgain` where it has been told that this log cannot be made yet. */
+  /** `isRetry` means that the failure to create this log has already been logged. */
   #open(partition: LocalPartition, placement: LogPlacement, isAgain: boolean = false): void {
     const { logs } = this.#options
     const { topic, topicId, partition: index, name } = partition
@@ -380,7 +380,7 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     else this.#open(partition, { ...placement, isHeldElsewhere: true })
   }
 
-  /** There was no room for its log, or too many files were open. */
+  /** Retries later, because the disk was full or too many files were open. */
   #openLater(partition: LocalPartition, placement: LogPlacement): void {
     const { clock, wheel } = this.#options
     if (wheel.isClosed) return
@@ -396,10 +396,14 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
       return await logs.getOrCreate(topic, topicId, index, hosted.config.log, placement)
     } catch (error) {
       if (!(error instanceof LogTopicIdMismatchError)) throw error
-      logger.log('warn', 'a directory of another topic of the same name gives way', {
-        partition: partition.name,
-        error,
-      })
+      logger.log(
+        'warn',
+        'partition directory belongs to an earlier topic with the same name; renaming it to a stray',
+        {
+          partition: partition.name,
+          error,
+        },
+      )
       await logs.moveStrayAside(topic, index)
       return logs.getOrCreate(topic, topicId, index, hosted.config.log, placement)
     }
@@ -419,14 +423,14 @@ export class LocalReplicaManager implements ReplicaManager, MetadataPublisher {
     if (config === hosted.config) return
     hosted.config = config
     logs.updateConfig(hosted.name, config.log)
-    // `min.insync.replicas` may have held the high watermark back.
+    // The old `min.insync.replicas` may have held back the high watermark.
     for (const partition of hosted.partitions) {
       if (partition !== undefined && hasFollower(partition)) partition.recheck()
     }
   }
 }
 
-/** It is led here, and has replicas on other nodes. */
+/** Whether this node leads the partition and it has replicas on other nodes. */
 function hasFollower({ role }: LocalPartition): boolean {
   return role.name === 'leading' && role.followers.length > 0
 }

@@ -2,15 +2,15 @@ import type { NodeId } from '@samsa/base'
 import type { FollowedPartition, Followers } from '../follower/followers.ts'
 
 /**
- * Who writes to the log of a replica: this node while it leads, or replication.
+ * Tracks whether replication holds a replica's log. The node may append as leader only while the log is free.
  *
- * | state   | event                                | next                                              |
- * | ------- | ------------------------------------ | ------------------------------------------------- |
- * | free    | follow                               | taken                                             |
- * | taken   | follow, in another epoch             | taken                                             |
- * | taken   | release                              | leaving, or free where replication lets go at once |
- * | leaving | follow, release                      | leaving                                           |
- * | leaving | replication has let go               | free; `onFree` says whom to follow then           |
+ * | state | event | next state |
+ * | --- | --- | --- |
+ * | free | follow | taken |
+ * | taken | follow, in another epoch | taken |
+ * | taken | release | leaving, or free if replication releases the log at once |
+ * | leaving | follow, release | leaving |
+ * | leaving | replication has released the log | free; `onFree` then decides which leader to follow |
  */
 export class LogHold {
   readonly #followers: Followers | undefined
@@ -19,7 +19,7 @@ export class LogHold {
   #state: 'free' | 'taken' | 'leaving'
   #awaiting: (() => void)[]
 
-  /** Nobody ever follows without `followers`. */
+  /** Without `followers`, the log is never replicated. */
   constructor(followers: Followers | undefined, partition: FollowedPartition, onFree: () => void) {
     this.#followers = followers
     this.#partition = partition
@@ -32,14 +32,17 @@ export class LogHold {
     return this.#state === 'free'
   }
 
-  /** Replication writes to it: what the leader tells comes from there. */
+  /** Hands the log to replication, which fetches from `leader` and writes to it. */
   follow(leader: NodeId): void {
     if (this.#followers === undefined || this.#state === 'leaving') return
     this.#state = 'taken'
     this.#followers.follow(this.#partition, leader)
   }
 
-  /** `onFree` is called later, and not at all when the log is free as this returns. */
+  /**
+   * Takes the log back from replication. `onFree` is called later, unless the log is already free when this
+   * returns.
+   */
   release(): void {
     if (this.#state !== 'taken') return
     this.#state = 'leaving'
@@ -52,7 +55,7 @@ export class LogHold {
     isLater = true
   }
 
-  /** For who has released it: resolves once it is free. */
+  /** Resolves once the log is free. Call it after `release`. */
   whenFree(): Promise<void> {
     if (this.isFree) return Promise.resolve()
     return new Promise((resolve) => this.#awaiting.push(resolve))

@@ -4,7 +4,7 @@ import type { TimestampOffset } from '@samsa/log'
 import { ErrorCode } from '@samsa/protocol'
 import type { LocalPartition } from './local-partition.ts'
 
-/** Timestamps of ListOffsets that are none. */
+/** Special timestamp values of ListOffsets. */
 export const LATEST = -1
 export const EARLIEST = -2
 /** KIP-734. */
@@ -16,7 +16,7 @@ export const LATEST_TIERED = -5
 /** KIP-1023. */
 export const EARLIEST_PENDING_UPLOAD = -6
 
-/** First version of ListOffsets for −1, −2, …; what lies below is no timestamp at all. */
+/** First ListOffsets version that supports the special timestamps −1, −2, …. Lower values are invalid. */
 const FIRST_VERSIONS: readonly number[] = [1, 1, 7, 8, 9, 11]
 
 export function isSupportedTimestamp(timestamp: bigint, version: number): boolean {
@@ -25,13 +25,13 @@ export function isSupportedTimestamp(timestamp: bigint, version: number): boolea
   return first !== undefined && version >= first
 }
 
-/** Who asks, which decides how far it may see. */
+/** Properties of a ListOffsets caller that determine how far it may read. */
 export interface OffsetTerms {
   readonly isClient: boolean
   readonly isReadCommitted: boolean
 }
 
-/** An offset with what is known of it; offset −1 when there is none. */
+/** The result of an offset lookup. The offset is −1 if there is none. */
 export interface FoundOffset {
   readonly errorCode: number
   readonly timestamp: number | bigint
@@ -39,7 +39,10 @@ export interface FoundOffset {
   readonly leaderEpoch: LeaderEpoch
 }
 
-/** At once where no file has to be read, else later; rejects with the log's error. */
+/**
+ * Looks up an offset for ListOffsets. The result is synchronous unless a file must be read. Rejects with the log's
+ * error.
+ */
 export function lookUpOffset(
   partition: LocalPartition,
   timestamp: bigint,
@@ -49,7 +52,7 @@ export function lookUpOffset(
   const isBehind = terms.isClient && partition.epochStartOffset > partition.highWatermark
   switch (timestamp) {
     case BigInt(LATEST):
-      // A new leader does not know yet what the old one had committed.
+      // A new leader does not yet know how much the previous one had committed.
       if (isBehind) return NOT_AVAILABLE
       return at(fetchableEnd(partition, terms), leaderEpoch)
     case BigInt(EARLIEST):
@@ -86,7 +89,7 @@ async function search(
 const below = (found: TimestampOffset | null, upTo: Offset): TimestampOffset | null =>
   found !== null && found.offset < upTo ? found : null
 
-/** An end of the log has no timestamp. */
+/** Builds the result for the log's start or end, which has no timestamp. */
 const at = (offset: Offset, leaderEpoch: LeaderEpoch): FoundOffset => ({
   errorCode: ErrorCode.NONE,
   timestamp: -1,

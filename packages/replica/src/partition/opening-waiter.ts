@@ -3,22 +3,19 @@ import type { Timer, Wheel } from '@samsa/base'
 
 /** A partition that is being opened. */
 export interface OpeningPartition {
-  /** `waiter.onOpeningEnded` is called once, in the call that ends the opening. */
+  /** `waiter.onOpeningEnded` is called once, synchronously, when opening ends. */
   awaitOpening(waiter: OpeningWaiter): void
   forgetOpening(waiter: OpeningWaiter): void
 }
 
-/**
- * Somebody who waits until partitions are no longer being opened, whatever came of it, or until the
- * deadline.
- */
+/** Waits until some partitions have finished opening, successfully or not, or until a deadline. */
 export class OpeningWaiter {
-  /** Settles in the call that ends the last opening, or at the deadline. */
+  /** Settles synchronously when the last partition finishes opening, or at the deadline. */
   readonly completion: Completion<void>
   readonly #opening: Set<OpeningPartition>
   readonly #timer: Timer
 
-  /** `partitions` are being opened, one at least; `deadlineMs` is of the monotonic clock. */
+  /** `partitions` must be non-empty and still opening. `deadlineMs` is monotonic time. */
   constructor(partitions: readonly OpeningPartition[], wheel: Wheel, deadlineMs: number) {
     this.completion = new Completion()
     this.#opening = new Set(partitions)
@@ -26,7 +23,7 @@ export class OpeningWaiter {
     for (const partition of partitions) partition.awaitOpening(this)
   }
 
-  /** For the partition: it is open, or will never be. */
+  /** Called by a partition once it is open or can never be opened. */
   onOpeningEnded(partition: OpeningPartition): void {
     this.#opening.delete(partition)
     if (this.#opening.size > 0) return

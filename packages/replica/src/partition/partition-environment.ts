@@ -3,34 +3,34 @@ import type { Followers } from '../follower/followers.ts'
 import type { InSyncChanges } from '../in-sync/in-sync-changes.ts'
 import type { Brokers } from './role/follower-progress.ts'
 
-/** Of partitions led here. */
+/** ISR change counters for the partitions that this node leads. */
 export interface InSyncCounts {
-  /** How often the replicas in sync became fewer, and more. */
+  /** Number of ISR shrinks and expansions. */
   shrinks: number
   expands: number
-  /** Changes that this node has asked for, and that the controller did not make. */
+  /** ISR changes that this node requested and the controller did not apply. */
   failures: number
 }
 
-/** What a node knows of the brokers that its partitions have replicas on. */
+/** The node state that a partition needs to track its replicas on other brokers. */
 export interface ReplicaEnvironment {
   readonly nodeId: NodeId
   readonly clock: Pick<Clock, 'monotonicMs'>
   /** `replica.lag.time.max.ms`. */
   readonly replicaLagMsMax: number
-  /** Undefined where this node changes no replicas in sync. */
+  /** Undefined if this node never changes an ISR. */
   readonly inSyncChanges: InSyncChanges | undefined
   readonly inSyncCounts: InSyncCounts
-  /** As they are now. */
+  /** Returns the current broker registrations. */
   readonly brokers: () => Brokers
 }
 
-/** What the partitions of a node share; `Owned` is a partition. */
+/** State shared by the partitions of a node. `Owned` is the partition type. */
 export interface PartitionEnvironment<Owned> extends ReplicaEnvironment {
   readonly wheel: Wheel
-  /** Undefined where nothing is replicated from other nodes. */
+  /** Undefined if this node replicates nothing from other nodes. */
   readonly followers: Followers | undefined
-  /** The partition begins to be led here, perhaps once more in a new epoch. */
+  /** Called when this node becomes the partition's leader, and again for each new leader epoch. */
   onLeading(partition: Owned): void
   onResigned(partition: Owned): void
 }

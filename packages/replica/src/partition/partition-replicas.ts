@@ -30,18 +30,18 @@ import {
   withProgress,
 } from './role/role.ts'
 
-/** The leader's log and high watermark when a follower fetches from `at` on. */
+/** A follower's fetch offset `at`, with the leader's log end offset and high watermark at that time. */
 export interface FetchedLog {
   readonly at: Offset
-  /** Of the follower's log. */
+  /** The follower's log start offset. */
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
   readonly highWatermark: Offset
 }
 
 /**
- * What this node knows of the replicas of one partition: its own role, and as the leader how far the others
- * are. Keeps the state that the functions in `role/` and `in-sync/` decide about.
+ * This node's view of one partition's replicas: its own role and, as leader, the followers' progress. It holds the
+ * state on which the functions in `role/` and `in-sync/` operate.
  */
 export class PartitionReplicas implements ProposingPartition {
   readonly topicId: Uuid
@@ -50,7 +50,7 @@ export class PartitionReplicas implements ProposingPartition {
   readonly #onInSyncAnswer: () => void
   #role: Role
 
-  /** `onInSyncAnswer`: the controller has answered, and other replicas may be in sync. */
+  /** `onIsrResult` is called when the controller has responded, so the ISR may have changed. */
   constructor(
     topicId: Uuid,
     partition: number,
@@ -68,24 +68,27 @@ export class PartitionReplicas implements ProposingPartition {
     return this.#role
   }
 
-  /** Undefined while another node leads, or none. */
+  /** Undefined unless this node is the leader. */
   get leading(): Leading | undefined {
     return this.#role.name === 'leading' ? this.#role : undefined
   }
 
-  /** False, and nothing changes, for metadata that is older than what is known. */
+  /** Returns false and changes nothing if the metadata is older than the current state. */
   apply(image: PartitionImage): boolean {
     if (image.partitionEpoch < this.#role.partitionEpoch) return false
     this.#become(roleOf(image, this.#environment.nodeId, this.#role))
     return true
   }
 
-  /** This node can lead now, with the log as it is. */
+  /** Starts leading, with the log at `logEndOffset`. */
   begin(role: Leading, logEndOffset: Offset): void {
     this.#role = begun(role, logEndOffset, this.#environment.clock.monotonicMs())
   }
 
-  /** How far the high watermark may rise; −1 under min ISR, so that eligible leader replicas lack nothing (KIP-966). */
+  /**
+   * Returns how far the high watermark may advance. It is −1 below min ISR, so that eligible leader replicas miss
+   * no committed records (KIP-966).
+   */
   committedEnd(role: Leading, logEndOffset: Offset, minInSync: number): Offset {
     if (role.inSync.length < minInSyncOf(role, minInSync)) return NO_OFFSET
     if (role.followers.length === 0) return logEndOffset
@@ -99,8 +102,8 @@ export class PartitionReplicas implements ProposingPartition {
   }
 
   /**
-   * What was known of the follower before; undefined, and nothing is noted, for a request from a life of its
-   * node that is over.
+   * Records a follower's fetch and returns its previous progress. Returns undefined and records nothing if the
+   * request has a stale broker epoch.
    */
   noteFetch(follower: FollowerIdentity, log: FetchedLog): FollowerProgress | undefined {
     const { brokers, clock } = this.#environment
@@ -119,14 +122,14 @@ export class PartitionReplicas implements ProposingPartition {
     return known
   }
 
-  /** A follower that had everything went on asking for more until `untilMs`, which was not noted. */
+  /** Records that a caught-up follower kept fetching until `untilMs`. Those fetches were not recorded individually. */
   noteRest(id: NodeId, untilMs: number): void {
     const role = this.leading
     const known = role && followerIn(role, id)
     if (role && known) this.#role = withProgress(role, rested(known, untilMs))
   }
 
-  /** Followers that have not caught up since `sinceMs` are to leave the replicas in sync. */
+  /** Proposes removing from the ISR the followers that have not caught up since `sinceMs`. */
   dropLagging(role: Leading, logEndOffset: Offset, sinceMs: number): void {
     this.#propose(role, shrinkOf(role, logEndOffset, sinceMs))
   }

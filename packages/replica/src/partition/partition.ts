@@ -13,13 +13,13 @@ export interface Partition {
   readonly highWatermark: Offset
   readonly lastStableOffset: Offset
   /**
-   * Appends one batch that this node made itself (coordinators): validated by its maker, offsets
-   * assigned here. Settles once it is in this node's log, or refused: `whenCommitted` tells of its commit.
+   * Appends one batch that a coordinator on this node has built and validated. The log assigns the offsets. Settles
+   * once the batch is in the local log or is rejected; use `whenCommitted` to wait for its commit.
    */
   appendWritten(batch: Uint8Array, expectedLeaderEpoch: LeaderEpoch): Completion<InternalAppend>
   /**
-   * Tells `waiter` once, now or later: the high watermark is at its offset, or will not get there while this
-   * node leads.
+   * Notifies `waiter` once, possibly synchronously, when the high watermark reaches its offset or can no longer do
+   * so under this leader.
    */
   whenCommitted(waiter: CommitWaiter): void
 }

@@ -1,4 +1,4 @@
-/** Partitions of a request, gathered by topic in the order in which they are first named. */
+/** The partitions of a request, grouped by topic in order of first appearance. */
 export class PartitionsInRequest<Asked> {
   readonly #topics: Map<string, Map<number, Asked>>
   readonly #repeated: Map<string, Set<number>>
@@ -8,7 +8,7 @@ export class PartitionsInRequest<Asked> {
     this.#repeated = new Map()
   }
 
-  /** Named again, it is there once, as it is named last. */
+  /** Adds a partition. If it is listed again, the last value wins. */
   add(topic: string, partition: number, asked: Asked): void {
     let partitions = this.#topics.get(topic)
     if (partitions === undefined) {

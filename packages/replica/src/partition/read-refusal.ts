@@ -2,7 +2,7 @@ import { ErrorCode } from '@samsa/protocol'
 import type { LocalPartition } from './local-partition.ts'
 import type { ReplicaManager } from './replica-manager.ts'
 
-/** A partition that answers for its log here, or the error code that says why not. */
+/** Returns the partition if this node can serve it as leader, or else the error code. */
 export function leaderOf(
   replicas: ReplicaManager,
   topic: string,
@@ -14,7 +14,7 @@ export function leaderOf(
   return partition.refusal === ErrorCode.NONE ? partition : partition.refusal
 }
 
-/** The same, whether this node leads it or follows. */
+/** Returns the partition if this node has its log open as leader or follower, or else the error code. */
 export function replicaOf(
   replicas: ReplicaManager,
   topic: string,
@@ -30,7 +30,7 @@ export function replicaOf(
   return partition.isOpen ? partition : refusal
 }
 
-/** What a client is told when work on a log has thrown. */
+/** Maps an exception from a log operation to the error code for the client. */
 export function codeOfLogFailure(error: unknown): number {
   const code = (error as { code?: unknown }).code
   return code === 'LOG_CORRUPT_BATCH' ? ErrorCode.CORRUPT_MESSAGE : ErrorCode.KAFKA_STORAGE_ERROR

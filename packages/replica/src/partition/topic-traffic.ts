@@ -1,22 +1,22 @@
 import { ErrorCode } from '@samsa/protocol'
 
 /**
- * What clients have sent to and taken from a topic here, since the node began to host it. Whoever does the
- * work counts, in these fields.
+ * Traffic counters of a topic since this node started hosting it. The produce and fetch code increments the fields
+ * directly.
  */
 export class TopicTraffic {
-  /** Records that were appended. */
+  /** Number of records appended. */
   messagesIn: number
   bytesIn: number
   bytesOut: number
-  /** What replicas on other nodes have taken: no part of the above. */
+  /** Bytes fetched by followers, which are not included in `bytesOut`. */
   replicationBytesOut: number
-  /** Of batches that were too large. */
+  /** Size of the batches rejected as too large. */
   bytesRejected: number
-  /** Appends and reads of a partition each. */
+  /** Each partition in a request counts as one request. */
   produceRequests: number
   fetchRequests: number
-  /** Those that ended in an error which says that something is wrong. */
+  /** Requests that failed with an unexpected error. */
   failedProduceRequests: number
   failedFetchRequests: number
 
@@ -44,7 +44,7 @@ export class TopicTraffic {
     this.failedFetchRequests += other.failedFetchRequests
   }
 
-  /** A batch of `bytes` was refused. */
+  /** Records that a batch of `bytes` was rejected. */
   refuseProduce(errorCode: number, bytes: number): void {
     if (errorCode === ErrorCode.MESSAGE_TOO_LARGE) this.bytesRejected += bytes
     if (!ordinary.has(errorCode)) this.failedProduceRequests++
@@ -55,7 +55,10 @@ export class TopicTraffic {
   }
 }
 
-/** Errors of a working cluster: as in Apache Kafka no failures, or every new leader would raise alarms. */
+/**
+ * Errors that occur in a healthy cluster. As in Apache Kafka they do not count as failures, or every leader change
+ * would trigger alerts.
+ */
 const ordinary: ReadonlySet<number> = new Set([
   ErrorCode.CORRUPT_MESSAGE,
   ErrorCode.FENCED_LEADER_EPOCH,

@@ -6,24 +6,24 @@ import type { AppendPlace } from './append-queue.ts'
 import type { InternalAppend } from './partition.ts'
 import type { TopicTraffic } from './topic-traffic.ts'
 
-/** The partition that an append goes to. */
+/** The partition that receives a coordinator's append. */
 export interface WrittenAppendTarget {
-  /** NONE while it leads. */
+  /** NONE while this node is the leader. */
   readonly refusal: number
   readonly leaderEpoch: LeaderEpoch
   readonly isUnderMinInSync: boolean
   readonly log: PartitionLog
   readonly hosted: { readonly traffic: TopicTraffic }
   submit(place: AppendPlace): void
-  /** An append of `bytes` has left the log's queue, written or not. */
+  /** Called when an append of `bytes` has left the log's queue, whether or not it was written. */
   noteAppended(outcome: AppendOutcome, bytes: number): void
-  /** What the maker of an append is told that failed with this code. */
+  /** Maps a failed append's error code to the one for the caller. */
   appendRefusal(errorCode: number): number
 }
 
 /**
- * Appends one batch of a coordinator. Settles once it is in this node's log; `whenCommitted` tells of
- * its commit. NOT_ENOUGH_REPLICAS where that could not come, as for a producer with acks=all.
+ * Appends one batch of a coordinator. Settles once it is in the local log; use `whenCommitted` to wait for its
+ * commit. Fails with NOT_ENOUGH_REPLICAS below min ISR, as for a producer with acks=all.
  */
 export function appendWritten(
   partition: WrittenAppendTarget,
@@ -35,7 +35,7 @@ export function appendWritten(
   return append.completion
 }
 
-/** One batch of a coordinator on its way into the log. */
+/** One pending append of a coordinator's batch. */
 class WrittenAppendPlace implements AppendEntry, AppendPlace {
   readonly origin = 'coordinator'
   readonly isReady = true

@@ -16,14 +16,14 @@ export interface ClientAppendsOptions {
   readonly tools: BatchTools
 }
 
-/** What the appends of Produce requests share: one validator, and the way to other threads. */
+/** State shared by the appends of Produce requests: one batch validator, and access to the worker threads. */
 export class ClientAppends {
   readonly clock: Clock
   readonly wheel: Wheel
   readonly logger: Logger
   readonly validator: BatchValidator
   readonly postponed: PostponedBatches
-  /** Requests whose records are written and wait for other replicas. */
+  /** Number of requests whose records are written and waiting for replication. */
   waitingCount: number
   readonly #compute: Compute
   readonly #task: ComputeTask<ValidationInput, RecordsVerdict>
@@ -41,12 +41,12 @@ export class ClientAppends {
     this.#lastTicket = 0
   }
 
-  /** A number that no other request has. */
+  /** Returns a number that is unique to one request. */
   nextTicket(): number {
     return ++this.#lastTicket
   }
 
-  /** Looks at a batch's records where the event loop does not wait for it. */
+  /** Validates a batch's records in a worker thread, off the event loop. */
   judgeElsewhere(
     input: ValidationInput,
     onVerdict: (verdict: RecordsVerdict) => void,

@@ -14,20 +14,19 @@ import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ReplicaManager } from '../partition/replica-manager.ts'
 import type { TopicResource } from '../partition/hosted-topic.ts'
 
-/** Smallest batch whose attributes can be looked at. */
+/** Minimum size of a batch whose attributes can be read. */
 const ATTRIBUTES_END = 23
 
-/** What refuses a whole request, before anything of it is done. */
+/** An error that rejects a whole Produce request before any of it is appended. */
 export interface RequestRefusal {
   readonly errorCode: number
   readonly message: string | null
 }
 
 /**
- * Looks at the first batch of every partition. One that cannot be a batch at all fails the whole
- * request, since Apache Kafka looks for transactional batches first and stumbles there. A batch that
- * is transactional needs the right to the request's transactional id, which nobody has: transactions
- * are not served yet.
+ * Checks the first batch of every partition. A malformed one fails the whole request, as in Apache Kafka, which
+ * hits it while scanning for transactional batches. A transactional batch needs authorization for the request's
+ * transactional ID, which is always denied because transactions are not supported yet.
  */
 export function refusalOf(request: ProduceRequest): RequestRefusal | undefined {
   let view: BatchView | undefined
@@ -54,13 +53,13 @@ const NO_TRANSACTIONS: RequestRefusal = {
 
 function reason(why: number): string {
   return why === BAD_BATCH_LENGTH
-    ? 'A record batch is shorter than any can be: nothing of the request was appended.'
-    : 'A record batch has an unknown format: nothing of the request was appended.'
+    ? 'A record batch is shorter than the minimum batch size. Nothing in the request was appended.'
+    : 'A record batch has an unknown format. Nothing in the request was appended.'
 }
 
 /**
- * True when a partition that is served here is named twice. Stamps the partitions with `ticket`, a
- * number that no request had before. Denied topics do not count: a merged answer would reveal that they exist.
+ * Whether the request lists a locally hosted partition twice. Stamps the partitions with `ticket`, which must be
+ * unique to this request. Unauthorized topics do not count, because a merged response would reveal that they exist.
  */
 export function hasDuplicates(
   topics: readonly ProduceRequestTopic[],
@@ -82,7 +81,7 @@ export function hasDuplicates(
   return false
 }
 
-/** Each partition once, in the place where it is first named, with the batch that is named last. */
+/** Deduplicates partitions, keeping the position of the first occurrence and the batch of the last. */
 export function lastOfEach(topics: readonly ProduceRequestTopic[]): ProduceRequestTopic[] {
   const byTopic = Map.groupBy(topics, ({ name, topicId }) => (name === '' ? topicId : name))
   return Array.from(byTopic.values(), (entries) => {

@@ -16,22 +16,22 @@ import type { LocalPartition } from '../partition/local-partition.ts'
 import type { ClientAppends } from './client-appends.ts'
 import { type BatchWork, takesSteps } from './postponed-batches.ts'
 
-/** The request that a partition's part belongs to. */
+/** Callbacks from one partition's append to its Produce request. */
 export interface ProduceParts {
-  /** acks=all: answered once it is committed. */
+  /** Whether acks=all, so that the response waits for the commit. */
   readonly awaitsCommit: boolean
-  /** The part's append has been written or refused: it changes nothing more. */
+  /** Called once the partition's append was written or rejected, and has no further effect on the log. */
   partAppended(): void
-  /** Told in place of nothing: the part will be told of its commit later. */
+  /** The batch is appended but not committed. `partCommitted` follows. */
   partWaits(part: PartitionProduce): void
   partCommitted(part: PartitionProduce): void
 }
 
-/** One partition's batch of a Produce request: validation, its place in the order, append, commit. */
+/** Handles one partition's batch of a Produce request: validation, ordering, append and commit. */
 export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter {
   readonly origin = 'client'
   readonly partition: LocalPartition
-  /** Filled in as it becomes known. */
+  /** The partition's response, filled in as the append progresses. */
   readonly response: ProduceResponseTopicPartition
   isReady: boolean
   leaderEpoch: LeaderEpoch
@@ -39,7 +39,7 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
   awaitedOffset: Offset
   readonly #parts: ProduceParts
   readonly #done: AppendDone
-  /** The batch was refused while others had places behind it. */
+  /** Whether the batch was rejected after it had reserved its slot in the append order. */
   #isRefused: boolean
 
   constructor(
@@ -59,7 +59,7 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
     this.#isRefused = false
   }
 
-  /** Everything may be over when this returns; `isPostponed`: nothing but its place is taken now. */
+  /** Starts the append, which may complete synchronously. With `isPostponed`, only its slot is reserved now. */
   begin(appends: ClientAppends, apiVersion: number, nowMs: number, isPostponed: boolean): void {
     const { partition } = this
     const { traffic } = partition.hosted
@@ -87,7 +87,7 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
     partition.submit(this)
   }
 
-  /** Before it was looked at: what comes later to this partition waits behind it. */
+  /** Reserves the batch's slot before validation, so that later appends to this partition wait for it. */
   #takePlace(): void {
     this.isReady = false
     this.partition.submit(this)
@@ -120,9 +120,9 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
     this.#ready()
   }
 
-  /** The node stops, or no thread has time for it: the client sends it again. */
+  /** Validation did not run, because the node is stopping or the workers are overloaded. The client will retry. */
   #notJudged(appends: ClientAppends, error: Error): void {
-    appends.logger.log('warn', 'a batch could not be validated', {
+    appends.logger.log('warn', 'failed to validate a batch', {
       partition: this.partition.name,
       error,
     })
@@ -139,7 +139,7 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
   enter(): void {
     const { partition } = this
     if (!this.#isRefused) {
-      // The leader may have changed while another thread had the batch.
+      // The leader may have changed while a worker thread was validating the batch.
       const isStale = partition.leaderEpoch !== this.leaderEpoch
       const refusal = isStale ? ErrorCode.NOT_LEADER_OR_FOLLOWER : partition.refusal
       if (refusal === ErrorCode.NONE) {
@@ -173,7 +173,7 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
       this.awaitedOffset = (lastOffset + 1) as Offset
       this.#parts.partWaits(this)
     } else if (partition.isUnderMinInSync) {
-      // A repeated batch was committed while there were more.
+      // The batch is a duplicate that was committed while the ISR was larger.
       this.response.errorCode = ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND
     }
   }
@@ -182,13 +182,13 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
     this.#parts.partCommitted(this)
   }
 
-  /** It is written: where, the client is told all the same. */
+  /** The commit failed after the append. The response keeps the base offset. */
   onRefused(errorCode: number): void {
     this.response.errorCode = errorCode
     this.#parts.partCommitted(this)
   }
 
-  /** It is written, and not committed in time: whether it will be, nobody knows. */
+  /** The batch was written but not committed within the timeout. It may still be committed later. */
   expire(): void {
     this.partition.forgetCommit(this)
     this.response.errorCode = ErrorCode.REQUEST_TIMED_OUT
@@ -218,7 +218,7 @@ export class PartitionProduce implements AppendEntry, AppendPlace, CommitWaiter 
   }
 }
 
-/** Errors that Apache Kafka answers without having looked at the log. */
+/** Errors that Apache Kafka returns without a log start offset. */
 function hasNoLogStart(errorCode: number): boolean {
   return (
     errorCode === ErrorCode.CORRUPT_MESSAGE ||

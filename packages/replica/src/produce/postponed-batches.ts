@@ -1,16 +1,15 @@
 import type { Clock } from '@samsa/base'
 
 /**
- * So much of a request is looked at in the turn in which it comes: 0.3 ms where records are large, 1 ms
- * where they are small. Of all that was postponed a turn takes a quarter of that, since those who wait
- * meet every one of these turns.
+ * Bytes of a request that are validated in the event loop turn in which it arrives: 0.3 ms with large records, 1 ms
+ * with small ones. Later turns validate a quarter of that, because other requests are delayed by each of them.
  */
 const FIRST_TURN_BYTES_MAX = 1_048_576
 const TURN_BYTES_MAX = 262_144
-/** What a batch costs whatever its size, as so many bytes more. */
+/** Fixed cost of a batch, expressed in bytes. */
 const BATCH_BYTES = 8_192
 
-/** A step takes as long as a quarter of a mebibyte, or as the whole batch where that is smaller. */
+/** Validation work in steps. Each step covers at most 256 KiB of the batch. */
 export type BatchWork = Generator<void, void, void>
 
 interface Postponed {
@@ -18,7 +17,7 @@ interface Postponed {
   readonly work: BatchWork
 }
 
-/** Adds up what is looked at in the turn in which a request comes. */
+/** Counts the bytes validated in the event loop turn in which a request arrives. */
 export class FirstTurn {
   #bytes: number
 
@@ -26,7 +25,7 @@ export class FirstTurn {
     this.#bytes = 0
   }
 
-  /** False for a batch that has to be postponed. */
+  /** Returns false if the batch must be postponed. */
   takes(sizeBytes: number): boolean {
     const hasTime = this.#bytes < FIRST_TURN_BYTES_MAX && sizeBytes < 2 * FIRST_TURN_BYTES_MAX
     this.#bytes += sizeBytes + BATCH_BYTES
@@ -34,21 +33,21 @@ export class FirstTurn {
   }
 }
 
-/** Whether a batch that was postponed takes several turns. */
+/** Whether a postponed batch needs several event loop turns. */
 export function takesSteps(sizeBytes: number): boolean {
   return sizeBytes > TURN_BYTES_MAX
 }
 
 /**
- * Batches of requests that hold a lot. They have their places in the partitions' queues, and are looked
- * at in order, so many in each turn of the event loop: a request of 100 MB that was looked at as a whole
- * would keep everybody else waiting for tens of milliseconds.
+ * Validates the batches of large requests in order, a limited amount per event loop turn. They already hold their
+ * slots in the partitions' queues. Validating a 100 MB request at once would block all other work for tens of
+ * milliseconds.
  */
 export class PostponedBatches {
   readonly #clock: Pick<Clock, 'endOfTurn'>
   readonly #onTurn: () => void
   #waiting: Postponed[]
-  /** Those before it are done. */
+  /** Index of the first unfinished entry in `#waiting`. */
   #next: number
   #isTurnDue: boolean
 
@@ -60,7 +59,7 @@ export class PostponedBatches {
     this.#isTurnDue = false
   }
 
-  /** `work` is done in later turns. */
+  /** Queues `work` to run in later event loop turns. */
   add(sizeBytes: number, work: BatchWork): void {
     this.#waiting.push({ stepBytes: Math.min(sizeBytes, TURN_BYTES_MAX) + BATCH_BYTES, work })
     this.#schedule()
@@ -81,7 +80,7 @@ export class PostponedBatches {
         if (this.#step(work)) this.#next++
       }
     } finally {
-      // A batch that met a bug must not take the others with it.
+      // An exception in one batch must not stop the others.
       if (this.#next < this.#waiting.length) this.#schedule()
       else {
         this.#waiting = []
@@ -90,7 +89,7 @@ export class PostponedBatches {
     }
   }
 
-  /** True when the work is over, by an exception too. */
+  /** Runs one step and returns true if the work is finished. An exception also ends the work. */
   #step(work: BatchWork): boolean {
     try {
       return work.next().done === true

@@ -23,8 +23,8 @@ export const ACKS_LEADER = 1
 export const ACKS_ALL = -1
 
 /**
- * A Produce request under way. Its parts may all be over before `admission` is asked for, and with
- * small batches they are; then nothing but the answer was made.
+ * A Produce request in progress. With small batches, all its appends usually finish before `admission` is called,
+ * and nothing but the response is allocated.
  */
 export class ProduceOperation implements ProduceParts {
   readonly awaitsCommit: boolean
@@ -36,9 +36,9 @@ export class ProduceOperation implements ProduceParts {
   readonly #nowMs: number
   readonly #firstTurn: FirstTurn
   #appendsPending: number
-  /** Of partitions whose queues are full with it. */
+  /** One entry per full append queue. The connection is not read until all of them drain. */
   #rooms: Completion<void>[] | undefined
-  /** Written, and waiting for the high watermark. */
+  /** Appends that are written and waiting for the high watermark. */
   #waiting: Set<PartitionProduce> | undefined
   #timer: Timer | undefined
   #effect: Completion<void> | undefined
@@ -72,7 +72,7 @@ export class ProduceOperation implements ProduceParts {
     response: ProduceResponseTopicPartition,
     { records }: ProduceRequestTopicPartition,
   ): void {
-    // A frame holds a partition's records in one piece.
+    // A request frame holds a partition's records in one piece.
     const bytes = records?.pieces[0] ?? NO_BYTES
     const part = new PartitionProduce(this, partition, response, bytes)
     this.#appendsPending++
@@ -82,7 +82,7 @@ export class ProduceOperation implements ProduceParts {
     if (room !== undefined) (this.#rooms ??= []).push(room)
   }
 
-  /** To be asked for once, after the last `append`. */
+  /** Call once, after the last `append`. */
   admission(): Admission<Answer<ProduceResponse>> {
     const readAfter = this.#rooms
     if (this.#isOver()) return { effect: undefined, response: this.#finalAnswer(), readAfter }
@@ -96,7 +96,7 @@ export class ProduceOperation implements ProduceParts {
     this.#appendsPending--
     if (this.#appendsPending > 0 || this.#answer === undefined) return
     this.#startTimer()
-    // The answer first: once the effect has settled, the connection may go on with its next request.
+    // Settle the response first, because the connection may start its next request as soon as the effect settles.
     this.#settle()
     this.#effect?.resolve()
   }
@@ -122,7 +122,7 @@ export class ProduceOperation implements ProduceParts {
     this.#answer.resolve(this.#finalAnswer())
   }
 
-  /** `timeout.ms` bounds the wait for other replicas, not the write. */
+  /** `timeout.ms` limits the wait for replication, not the local write. */
   #startTimer(): void {
     if (this.#appendsPending > 0 || this.#isOver()) return
     const { clock, wheel } = this.#appends
@@ -151,7 +151,7 @@ export class ProduceOperation implements ProduceParts {
     return hasError ? CLOSE_CONNECTION : NO_RESPONSE
   }
 
-  /** Names the right leader beside NOT_LEADER_OR_FOLLOWER; answers whether there is any error. */
+  /** Adds the current leader to NOT_LEADER_OR_FOLLOWER errors. Returns whether any partition has an error. */
   #explainErrors(): boolean {
     const { responses, nodeEndpoints } = this.response
     let hasError = false

@@ -3,13 +3,16 @@ import { type LogManager, readTextFile, replaceFile, Serial, unlinkIfThere } fro
 import type { MetadataDelta, MetadataImage, MetadataPublisher, TopicImage } from '@samsa/metadata'
 import { parseUuid } from '@samsa/protocol'
 
-/** In every log directory, so that it outlasts the loss of one; docs/formats/incomplete-replicas.md. */
+/**
+ * The file is written to every log directory, so that it survives the loss of one. See
+ * docs/formats/incomplete-replicas.md.
+ */
 const FILE_NAME = 'incomplete-replicas'
 const FILE_BYTES_MAX = 67_108_864
 const FILE_HEAD =
   '# Replicas that may lack records they once acknowledged, until they are in the ISR again.\n' +
   '# topic id, partition, and the directory.id of the missing log directory if that is the cause\n'
-/** Marks a line of its own after the replica's, which an older release skips. */
+/** These markers go on a separate line after the replica's own, which older releases skip. */
 const RECOPY = 'recopy'
 const UNKNOWN_EPOCHS = 'unknown-epochs'
 
@@ -23,30 +26,34 @@ export interface IncompleteReplicasOptions {
 interface IncompleteReplica {
   readonly topicId: Uuid
   readonly partition: number
-  /** Set if the log is in a directory that is missing: the replica is intact again if that returns. */
+  /** Set if the log is in a missing log directory. The replica is intact again if that directory returns. */
   readonly missingDirectoryId: Uuid | undefined
-  /** The log may differ from a leader's in a way that leader epochs do not show, so a follower must not continue it. */
+  /**
+   * Whether the log may differ from the leader's in a way that leader epochs do not show, so that a follower must
+   * not continue it.
+   */
   readonly needsRecopy?: boolean
-  /** Only with `needsRecopy`: the log had leader epochs that the metadata had not reached. */
+  /** Only with `needsRecopy`: whether the log had leader epochs that the metadata had not reached. */
   readonly hasUnknownEpochs?: boolean
 }
 
 /**
- * The replicas on this broker that have lost records, which unclean recovery must not count as intact. The
- * evidence (a missing folder, a checkpoint past the log end) is gone once the broker runs, so it is stored.
+ * The replicas on this broker that have lost records, which unclean recovery must not count as intact. The list is
+ * persisted because the evidence (a missing directory, a checkpoint past the log end) disappears once the broker
+ * runs.
  *
- * | a replica is added when | and removed when |
- * | --- | --- |
- * | at start it has no log, or one that ends before its checkpoints | it is in the ISR again |
- * | at start its log has a leader epoch that the metadata has not reached | as above |
- * | the follower drops its log to copy it again | it is no longer assigned here, or its missing directory is back |
+ * A replica is added if at startup it has no log, a log that ends before its checkpoints, or a leader epoch that
+ * the metadata has not reached. It is also added when the follower discards its log to copy it again.
+ *
+ * A replica is removed when it rejoins the ISR, is no longer assigned to this broker, or its missing directory is
+ * back.
  */
 export class IncompleteReplicas implements MetadataPublisher {
   readonly name = 'incomplete replicas'
   readonly #options: IncompleteReplicasOptions
   readonly #replicas: Map<string, IncompleteReplica>
   readonly #writes: Serial
-  /** The write that has not begun yet; later changes share it. */
+  /** A queued write that has not started. Later changes share it. */
   #nextWrite: Promise<void> | undefined
   #isClosed: boolean
 
@@ -117,7 +124,10 @@ export class IncompleteReplicas implements MetadataPublisher {
     return this.#save()
   }
 
-  /** Subscribe after the registration: before it, an ISR with this broker is about its previous process. */
+  /**
+   * Subscribe only after the broker has registered. Before that, an ISR that includes this broker refers to its
+   * previous incarnation.
+   */
   publish({ topics: changes }: MetadataDelta, { topics }: MetadataImage): void {
     const { count } = this
     if (count === 0) return
@@ -137,7 +147,7 @@ export class IncompleteReplicas implements MetadataPublisher {
     if (this.count < count) void this.#save()
   }
 
-  /** Resolves once nothing is written any more. */
+  /** Resolves once no write is in flight. */
   close(): Promise<void> {
     this.#isClosed = true
     return this.#writes.idle()
@@ -174,7 +184,7 @@ export class IncompleteReplicas implements MetadataPublisher {
     return this.#options.logs.directories.filter(({ isOffline }) => !isOffline)
   }
 
-  /** The union of all directories' files, since a directory may have been offline for the last write. */
+  /** Reads the union of all directories' files, because a directory may have been offline during the last write. */
   async #read(): Promise<ReadonlyMap<string, IncompleteReplica>> {
     const stored = new Map<string, IncompleteReplica>()
     await this.#inEachDirectory('read', async (path) => {
@@ -203,14 +213,17 @@ export class IncompleteReplicas implements MetadataPublisher {
     return this.#nextWrite
   }
 
-  /** A full or failing disk must not keep the broker from replicating what it has lost. */
+  /**
+   * Disk errors are only logged, because a full or failing disk must not keep the broker from replicating what it
+   * has lost.
+   */
   async #inEachDirectory(action: string, work: (path: string) => Promise<void>): Promise<void> {
     for (const { path } of this.#onlineDirectories()) {
       try {
         await work(path)
       } catch (error) {
         if (!(error instanceof DiskError)) throw error
-        const message = `cannot ${action} the list of incomplete replicas`
+        const message = `failed to ${action} the list of incomplete replicas`
         this.#options.logger.log('warn', message, { path: `${path}/${FILE_NAME}`, error })
       }
     }

@@ -19,11 +19,11 @@ export interface LeaderlessReplicasOptions {
   readonly nodeId: NodeId
   readonly replicas: Pick<ReplicaManager, 'topicById'>
   readonly incomplete: Pick<IncompleteReplicas, 'has'>
-  /** Whether a new disk has taken the place of this log directory, as opposed to one that may return. */
+  /** Whether this log directory was replaced by a new disk, as opposed to being temporarily unavailable. */
   isReplaced(directoryId: Uuid): boolean
   /** The replicas that the log manager did not open at start. */
   readonly withheld: Iterable<WithheldReplica>
-  /** There is more to report than the last heartbeat had. */
+  /** Called when there is more to report than the last heartbeat contained. */
   onChange(): void
 }
 
@@ -36,7 +36,7 @@ const NO_LOG: ReplicaLogEnd = {
   isIntact: false,
 }
 
-/** Where a replica's log ends, for unclean recovery and for `samsa partition elect`. */
+/** Returns a replica's last leader epoch and log end offset, for unclean recovery and `samsa partition elect`. */
 export function replicaLogEnd(
   { log, topicId, partition }: LocalPartition,
   incomplete: Pick<IncompleteReplicas, 'has'>,
@@ -46,13 +46,13 @@ export function replicaLogEnd(
 }
 
 /**
- * The replicas on this broker whose partition has no leader. Heartbeats report their logs, from which the
- * controller elects the most complete. Subscribe it to the metadata after the replica manager.
+ * The replicas on this broker whose partition has no leader. Heartbeats report their logs, and the controller
+ * elects the most complete one. Subscribe it to the metadata after the replica manager.
  *
  * | replica | report |
  * | --- | --- |
  * | its log is being opened, or a write is in flight | none yet |
- * | its log is at rest | last leader epoch, log end offset, and whether it is intact |
+ * | its log is idle | last leader epoch, log end offset, and whether it is intact |
  * | its disk was replaced, or it has only strays or future logs | no log, not intact |
  * | offline for another reason, so its records may return | none |
  */
@@ -60,9 +60,9 @@ export class LeaderlessReplicas implements MetadataPublisher {
   readonly name = 'leaderless replicas'
   readonly #options: LeaderlessReplicasOptions
   readonly #leaderless: Map<LocalPartition, PartitionImage>
-  /** Leaderless, and `onChange` has not been called for them yet. */
+  /** Leaderless partitions for which `onChange` has not been called yet. */
   readonly #unannounced: Set<LocalPartition>
-  /** By topic id and partition. */
+  /** Replicas that have only strays or future logs, keyed by topic ID and partition. */
   readonly #withOnlyLeftovers: ReadonlySet<string>
   #timer: Timer | undefined
 

@@ -48,18 +48,17 @@ const READ_BYTES = 262_144
 const EXPIRY_CHECK_MS = 60_000
 
 /**
- * Copies of the records that truncations removed although they may have been acknowledged: one file for each
- * truncation, in the log directory beside the partition's folder. Deleting a
- * file clears its entry in `samsa status`. When the size limit is reached, older files stay and the new one
- * gets as many of its first batches as fit.
+ * Keeps copies of truncated records that may have been acknowledged: one file per truncation, in the log directory
+ * next to the partition directory. Deleting a file clears its entry in `samsa status`. At the size limit, older
+ * files are kept and the new one gets as many of its first batches as fit.
  */
 export class TruncatedRecords {
   readonly #options: TruncatedRecordsOptions
-  /** By absolute path. */
+  /** The files, keyed by absolute path. */
   #files: Map<string, KeptFile>
   /** Truncations whose file could not be written; they are listed until the broker stops. */
   readonly #withoutFile: Map<string, KeptTruncation>
-  /** One at a time, so that the size limit holds. */
+  /** Runs one operation at a time, so that the size limit holds. */
   readonly #work: Serial
   #timer: Timer | undefined
   #isClosed: boolean
@@ -85,8 +84,8 @@ export class TruncatedRecords {
   }
 
   /**
-   * Copies the log's batches from `from` on. Undefined if `isCancelled` became true, or if the disk failed,
-   * which is logged.
+   * Copies the log's batches from offset `from` on. Returns undefined if `isCancelled` became true, or after a disk
+   * error, which is logged.
    */
   keep(
     log: PartitionLog,
@@ -98,7 +97,7 @@ export class TruncatedRecords {
       try {
         return isStopped() ? undefined : await this.#keep(log, from, isStopped)
       } catch (error) {
-        this.#logDiskError('cannot keep a copy of truncated records', error)
+        this.#logDiskError('failed to keep a copy of truncated records', error)
         const { name: partition, logEndOffset: endOffset } = log
         const timeMs = Math.floor(this.#options.clock.wallMs())
         this.#withoutFile.set(partition, {
@@ -113,7 +112,7 @@ export class TruncatedRecords {
     })
   }
 
-  /** Resolves once nothing is written any more. */
+  /** Resolves once no write is in flight. */
   close(): Promise<void> {
     this.#isClosed = true
     this.#timer?.cancel()
@@ -149,7 +148,7 @@ export class TruncatedRecords {
     return { path, endOffset: copied.endOffset }
   }
 
-  /** Stops early at the size limit, at a corrupt batch and on a full disk; what was copied is kept. */
+  /** The copy stops early at the size limit, at a corrupt batch or on a full disk. What was copied so far is kept. */
   async #copy(
     log: PartitionLog,
     from: Offset,
@@ -170,7 +169,7 @@ export class TruncatedRecords {
       try {
         await writeFully(disk, file, bytes, sizeBytes)
       } catch (error) {
-        this.#logDiskError('cannot keep a copy of all truncated records', error)
+        this.#logDiskError('failed to keep a copy of all truncated records', error)
         await disk.truncate(file, sizeBytes)
         break
       }
@@ -186,7 +185,7 @@ export class TruncatedRecords {
     for (const { absolutePath, isOffline } of this.#options.logs.directories) {
       if (isOffline) continue
       await this.#scanDirectory(absolutePath, files).catch((error: unknown) =>
-        this.#logDiskError('cannot check the copies of truncated records', error),
+        this.#logDiskError('failed to check the copies of truncated records', error),
       )
     }
     this.#files = files
@@ -225,7 +224,10 @@ export class TruncatedRecords {
   }
 }
 
-/** A truncation in the middle of a batch removes all of it. */
+/**
+ * Returns the base offset of the batch that contains `at`, because a truncation in the middle of a batch removes
+ * all of it.
+ */
 async function batchStart(log: PartitionLog, at: Offset): Promise<Offset> {
   const read = await readBatches(log, at, 1)
   read.release()

@@ -10,9 +10,10 @@ export interface TruncatorOptions {
 }
 
 /**
- * Truncates followers' logs to match their leaders'. After a clean failover that removes only records that no
- * acks=all producer was promised. Otherwise acknowledged records may go, so they are copied first and the
- * truncation is an error. The high watermark alone cannot tell: after a crash it is seconds old.
+ * Truncates followers' logs to match their leaders'. After a clean failover, this removes only records that were
+ * never acknowledged to an acks=all producer. Otherwise acknowledged records may be lost, so they are copied first
+ * and the truncation is logged as an error. The high watermark alone cannot distinguish the two cases, because
+ * after a crash it is seconds old.
  */
 export class Truncator {
   /** Truncations that may have removed acknowledged records, since the node started. */
@@ -24,7 +25,7 @@ export class Truncator {
     this.#options = options
   }
 
-  /** Leaves the log as it is if `isCancelled` becomes true during the copy. Rejects as `truncateTo`. */
+  /** Leaves the log unchanged if `isCancelled` becomes true during the copy. Rejects like `truncateTo`. */
   async truncate(
     {
       log,

@@ -1,42 +1,45 @@
 import type { Clock } from '@samsa/base'
 
-/** Who is held back asks again after so long at the latest: rates and lists of replicas change. */
+/** A throttled caller rechecks at least this often, because rates and throttled replica lists can change. */
 export const ASK_AGAIN_MS_MAX = 100
 
-/** A turn is worth so much time at the rate, beside what was saved. */
+/** A grant is worth this much time at the configured rate, plus the saved balance. */
 const TURN_MS = 50
-/** Time that went unused, in round trips and writes, is made up for up to here. */
+/** Maximum unused time, such as round trips and writes, that is saved as credit. */
 const SAVED_MS_MAX = 500
-/** So long a turn is kept for who is next. */
+/** How long a grant is reserved for the next caller in the queue. */
 const GRACE_MS = 20
-/** After so long without anybody asking a copy begins anew, with nothing saved. */
+/** After this long without any caller, the throttle resets and the saved credit is dropped. */
 const IDLE_MS = 1000
-/** What replicas in sync take beyond the rate is forgotten after so long, about Apache Kafka's window. */
+/** Debt from in-sync replicas that exceed the rate is capped at this much time, about Apache Kafka's quota window. */
 const COUNTED_MS_MAX = 10_000
 
 /**
- * One side's replication throttle of a node (KIP-73): a balance of bytes that grows at the rate, and a queue of
- * those who wait for it. A rate that is measured over a window, as Apache Kafka's, lets a whole window's worth
- * through when a copy begins; a balance that starts at zero does not.
+ * A node's leader or follower replication throttle (KIP-73): a token bucket that fills at the configured rate, and
+ * a queue of callers that wait for a grant. Apache Kafka measures the rate over a window, which lets a whole
+ * window's worth through when a copy starts; a bucket that starts empty does not.
  */
 export class Pace<Taker> {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #bytesPerSecond: () => number
-  /** In order of arrival, each with the balance that it needs. */
+  /** Waiting callers in arrival order, each with the balance that it needs. */
   readonly #queue: Map<Taker, number>
   #bytesPerMs: number
   #balanceBytes: number
   #balancedAtMs: number
   #askedAtMs: number
-  /** A turn has brought bytes. The time until then, as for dialling, is not made up for: that would be a burst. */
+  /**
+   * Whether a grant has transferred bytes yet. Earlier time, such as for connecting, earns no credit, which would
+   * cause a burst.
+   */
   #hasBegun: boolean
   /**
-   * The latest batch that was larger than a turn. A follower with a throttle of its own stays away for as long as
-   * the batch is worth: that is no end of the copy, and the time is saved for the next batch.
+   * Size of the latest batch that exceeded a grant. A follower with its own throttle pauses for as long as that
+   * batch is worth. That pause does not count as idle, and its time is saved for the next batch.
    */
   #batchBytes: number
 
-  /** `bytesPerSecond` is asked each time; 2^53−1 is no limit. */
+  /** `bytesPerSecond` is called on every use; 2^53−1 means no limit. */
   constructor(clock: Pick<Clock, 'monotonicMs'>, bytesPerSecond: () => number) {
     this.#clock = clock
     this.#bytesPerSecond = bytesPerSecond
@@ -53,12 +56,15 @@ export class Pace<Taker> {
     return this.#bytesPerSecond() < Number.MAX_SAFE_INTEGER
   }
 
-  /** What may be taken in a turn that has come; 1 at least. */
+  /** Bytes that the current grant allows; at least 1. */
   get turnBytes(): number {
     return Math.max(1, Math.floor(this.#balanceBytes + TURN_MS * this.#bytesPerMs))
   }
 
-  /** 0 when it is the taker's turn. Else it has a place in the queue, and is to ask again after so long. */
+  /**
+   * Returns 0 if the caller has a grant now. Otherwise queues the caller and returns how long it should wait before
+   * calling again.
+   */
   waitMs(taker: Taker): number {
     const nowMs = this.#update()
     const batchMs = this.#batchBytes === 0 ? 0 : this.#batchBytes / this.#bytesPerMs
@@ -74,45 +80,48 @@ export class Pace<Taker> {
     const lackingMs = (this.#neededBytes() - this.#balanceBytes) / this.#bytesPerMs
     if (lackingMs <= (next === taker ? 0 : -GRACE_MS)) return 0
     if (!this.#queue.has(taker)) this.#queue.set(taker, 0)
-    // Well within the grace: it may be next in a moment.
+    // Retry well within the grace period, because this caller may be next in a moment.
     const waitMs = lackingMs > 0 ? lackingMs : GRACE_MS / 4
     return Math.min(Math.ceil(waitMs), ASK_AGAIN_MS_MAX)
   }
 
-  /** Its turn is too small for a batch of `bytes`: the next one comes when those are saved. */
+  /**
+   * Called when a grant is too small for a batch of `bytes`. The caller's next grant comes once that many are saved
+   * up.
+   */
   saveFor(taker: Taker, bytes: number): void {
     this.#dropLate(taker)
     this.#queue.set(taker, bytes)
     this.#batchBytes = bytes
   }
 
-  /** It has had its turn. */
+  /** Removes a caller that has used its grant from the queue. */
   endTurn(taker: Taker): void {
     this.#dropLate(taker)
     this.#queue.delete(taker)
   }
 
-  /** Sets bytes aside for a turn that is under way; a negative number gives them back. */
+  /** Reserves bytes for an in-flight grant. A negative number releases them. */
   reserve(bytes: number): void {
     this.#update()
     this.#balanceBytes -= bytes
   }
 
-  /** What a turn has brought. */
+  /** Charges the bytes that a grant transferred. */
   spend(bytes: number): void {
     this.#update()
     this.#hasBegun = true
     this.#balanceBytes -= bytes
   }
 
-  /** Bytes of replicas in sync, which need no turn. */
+  /** Charges the bytes of in-sync replicas, which need no grant. */
   count(bytes: number): void {
     this.#update()
     const floorBytes = Math.min(this.#balanceBytes, -COUNTED_MS_MAX * this.#bytesPerMs)
     this.#balanceBytes = Math.max(this.#balanceBytes - bytes, floorBytes)
   }
 
-  /** Who was next has not come for its turn. */
+  /** Removes the first caller in the queue if it has missed its grant. */
   #dropLate(taker: Taker): void {
     const [next = taker] = this.#queue.keys()
     if (next !== taker) this.#queue.delete(next)
@@ -123,13 +132,13 @@ export class Pace<Taker> {
     return bytes
   }
 
-  /** Returns the time. */
+  /** Refills the balance and returns the current time. */
   #update(): number {
     const nowMs = this.#clock.monotonicMs()
     const before = this.#bytesPerMs
     const bytesPerMs = this.#bytesPerSecond() / 1000
     const grownBytes = this.#balanceBytes + (nowMs - this.#balancedAtMs) * before
-    // What was saved or owed at a higher rate would last for ages at the lower one.
+    // Scale the balance when the rate drops, or the old credit or debt would last far too long.
     const scale = bytesPerMs < before ? bytesPerMs / before : 1
     const savedBytesMax =
       Math.max(this.#neededBytes(), this.#batchBytes) +

@@ -1,19 +1,19 @@
 import type { Offset } from '@samsa/base'
 
-/** Somebody who waits until a partition's high watermark is at `awaitedOffset` or beyond. */
+/** Waits until a partition's high watermark reaches `awaitedOffset`. */
 export interface CommitWaiter {
   readonly awaitedOffset: Offset
   onCommitted(): void
-  /** The partition will not get there on this node. */
+  /** Called if the high watermark will not reach the offset on this node. */
   onRefused(errorCode: number): void
 }
 
 /**
- * Appends of one partition that are written here and not yet committed: acks=all, coordinators. With
- * one replica an append is committed when it is written, and nothing is ever in here.
+ * A partition's appends that are written locally but not yet committed, from acks=all producers and coordinators.
+ * With a single replica an append commits when it is written, so this stays empty.
  */
 export class CommitWaiters {
-  /** By offset, ascending; equal ones in order of arrival. */
+  /** Sorted by offset, then by arrival order. */
   #waiters: CommitWaiter[]
 
   constructor() {
@@ -27,7 +27,7 @@ export class CommitWaiters {
   add(waiter: CommitWaiter): void {
     const waiters = this.#waiters
     let at = waiters.length
-    // Appends come in order of offset; only a repeated batch waits for an earlier one.
+    // Appends arrive in offset order. Only a duplicate batch waits for an earlier offset.
     while (at > 0 && waiters[at - 1]!.awaitedOffset > waiter.awaitedOffset) at--
     if (at === waiters.length) waiters.push(waiter)
     else waiters.splice(at, 0, waiter)

@@ -2,10 +2,10 @@ import { Completion, NO_OFFSET } from '@samsa/base'
 import type { Offset, Timer, Wheel } from '@samsa/base'
 import { ErrorCode } from '@samsa/protocol'
 
-/** What came of deleting records: where the last of all live replicas begins by then. */
+/** The result of DeleteRecords for one partition. */
 export interface RemovalOutcome {
   readonly errorCode: number
-  /** −1 where nobody can tell any more. */
+  /** The smallest log start offset among the live replicas; −1 if it is no longer known. */
   readonly lowWatermark: Offset
 }
 
@@ -15,7 +15,7 @@ interface Removal {
   readonly timer: Timer
 }
 
-/** Deletions of one partition that its leader has made, and not every live replica yet. */
+/** A partition's DeleteRecords requests that the leader has applied, but not yet every live replica. */
 export class Removals {
   #waiting: Removal[]
 
@@ -27,7 +27,10 @@ export class Removals {
     return this.#waiting.length
   }
 
-  /** REQUEST_TIMED_OUT at `deadlineMs` of the monotonic clock, with the low watermark of now. */
+  /**
+   * Waits for the low watermark to reach `upTo`. At `deadlineMs` (monotonic), completes with REQUEST_TIMED_OUT and
+   * the low watermark given here.
+   */
   wait(
     upTo: Offset,
     lowWatermark: Offset,

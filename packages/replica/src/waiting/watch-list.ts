@@ -1,12 +1,12 @@
 import { assert } from '@samsa/base'
 
 /**
- * Somebody who wants to know of a partition's next change: new high watermark or last stable offset,
- * log start, leader or epoch, deletion, loss of its directory. Told once, then no more until it is
- * put in again; so a session that nobody polls costs an append nothing.
+ * Waits for a partition's next change: its high watermark, last stable offset, log start offset, leader or epoch,
+ * its deletion, or the failure of its directory. A watcher is notified once and must then be added again, so an
+ * idle session costs an append nothing.
  */
 export abstract class Watcher {
-  /** The list it is in. */
+  /** The list that currently contains this watcher. */
   list: WatchList | undefined
   previous: Watcher | undefined
   next: Watcher | undefined
@@ -17,16 +17,16 @@ export abstract class Watcher {
     this.next = undefined
   }
 
-  /** Inside the partition's own change: note it, and do the work later. */
+  /** Called in the middle of the partition's change. Only record it here, and do the work later. */
   abstract onChange(): void
 
-  /** Leaves the list it is in, if any. */
+  /** Removes the watcher from its list, if any. */
   unwatch(): void {
     this.list?.remove(this)
   }
 }
 
-/** The watchers of one partition, in order of arrival. They are the list's links themselves. */
+/** The watchers of one partition, in arrival order, as an intrusive linked list. */
 export class WatchList {
   #head: Watcher | undefined
   #tail: Watcher | undefined
@@ -42,10 +42,10 @@ export class WatchList {
     return this.#size
   }
 
-  /** Nothing happens when it is in this list; asserts that it is in no other. */
+  /** Does nothing if the watcher is already in this list. It must not be in another one. */
   add(watcher: Watcher): void {
     if (watcher.list === this) return
-    assert(watcher.list === undefined, 'a watcher watches one partition')
+    assert(watcher.list === undefined, 'a watcher can watch only one partition')
     watcher.list = this
     watcher.previous = this.#tail
     watcher.next = undefined
@@ -56,7 +56,7 @@ export class WatchList {
   }
 
   remove(watcher: Watcher): void {
-    assert(watcher.list === this, 'a watcher leaves the list it is in')
+    assert(watcher.list === this, 'a watcher can be removed only from its own list')
     const { previous, next } = watcher
     if (previous === undefined) this.#head = next
     else previous.next = next
@@ -65,7 +65,7 @@ export class WatchList {
     this.#forget(watcher)
   }
 
-  /** Empties the list, then tells each of them. */
+  /** Empties the list, then notifies each watcher. */
   wakeAll(): void {
     let watcher = this.#head
     this.#head = undefined

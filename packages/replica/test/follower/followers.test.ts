@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { type Cluster, inCluster } from './support/cluster.ts'
 import type { TestPartition } from './support/test-broker.ts'
 
-test('a follower has what its leader has, byte for byte, and learns what is committed', async () => {
+test("a follower has its leader's log byte for byte, and learns the high watermark", async () => {
   await inCluster(2, async ({ brokers: [leader, follower], until }) => {
     leader!.lead(1)
     await leader!.write(100)
@@ -16,7 +16,7 @@ test('a follower has what its leader has, byte for byte, and learns what is comm
   })
 })
 
-test('a log is let go of before it is led, and follows another leader from then on', async () => {
+test('replication releases a log before it becomes leader, and other replicas follow the new leader', async () => {
   await inCluster(3, async ({ brokers: [one, two, three], until }) => {
     one!.lead(1)
     await one!.write(50)
@@ -34,7 +34,7 @@ test('a log is let go of before it is led, and follows another leader from then 
   })
 })
 
-test('partitions are shared out anew when num.replica.fetchers changes', async () => {
+test('partitions are redistributed when num.replica.fetchers changes', async () => {
   const tell = async ({ brokers: [leader, follower], until }: Cluster): Promise<void> => {
     const sessionsBegun = (): number =>
       leader!.service.fetches.filter(({ sessionEpoch }) => sessionEpoch === 0).length

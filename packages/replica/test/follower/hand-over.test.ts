@@ -2,13 +2,13 @@ import { leaderEpoch } from '@samsa/base'
 import { expect, test } from 'vitest'
 import { type Cluster, type ClusterOptions, inCluster } from './support/cluster.ts'
 
-/** Writes and cuts take a while, so that they are seen under way. */
+/** Writes and truncations are slow, so that tests can observe them in flight. */
 const slowly: ClusterOptions = {
   settings: { diskWriteUs: { low: 3000, high: 9000 }, diskSyncUs: { low: 3000, high: 9000 } },
   logLimits: { writeNowBytesMax: 0 },
 }
 
-/** Has a follower write or cut its log when `meanwhile` happens, at one moment after the other. */
+/** Runs `meanwhile` at many different moments while a follower is writing or truncating its log. */
 async function atAnyMoment(meanwhile: (cluster: Cluster) => Promise<void>): Promise<void> {
   for (let delayMs = 0; delayMs < 60; delayMs += 2) {
     const tell = async (cluster: Cluster): Promise<void> => {
@@ -28,7 +28,7 @@ async function atAnyMoment(meanwhile: (cluster: Cluster) => Promise<void>): Prom
   }
 }
 
-test('once a log is let go of nothing is appended to it or cut', async () => {
+test('once a log is released, replication neither appends to it nor truncates it', async () => {
   const waits: number[] = []
   await atAnyMoment(async ({ brokers: [, follower], clock, pass }) => {
     const { followers, partition } = follower!
@@ -43,7 +43,7 @@ test('once a log is let go of nothing is appended to it or cut', async () => {
     expect(await follower!.content()).toEqual(content)
     expect(partition.highWatermark).toBe(highWatermark)
   })
-  // Some had to wait for it, and others had nothing to wait for.
+  // Some runs had to wait for the release, and others did not.
   expect(waits).toContain(0)
   expect(Math.max(...waits)).toBeGreaterThan(3)
 })
@@ -60,7 +60,7 @@ test('a newer epoch of the same leader, or of another one, takes over at any mom
   })
 })
 
-test('a log that is followed again before it was let go of is let go of first', async () => {
+test('a log that is followed again before its release is released first', async () => {
   await atAnyMoment(async ({ brokers, until }) => {
     const [leader, follower] = [brokers[0]!, brokers[1]!]
     const { followers, partition } = follower
@@ -75,14 +75,14 @@ test('a log that is followed again before it was let go of is let go of first', 
   })
 })
 
-test('what a former leader still has on its way to the disk is not taken for its new leader’s', async () => {
+test("a former leader's in-flight appends are not mistaken for the new leader's records", async () => {
   await inCluster(
     2,
     async ({ brokers, until }) => {
       const [leader, follower] = [brokers[0]!, brokers[1]!]
       await leader.fill(1, 5)
       await follower.fill(1, 5)
-      // Compaction has left a hole where the other's last record goes.
+      // Compaction has left a gap at the offset of the former leader's last record.
       leader.log.assignEpochStartOffset(leaderEpoch(2), leader.log.logEndOffset)
       await leader.replicate(2, 8)
       void follower.fill(1, 1)
@@ -95,7 +95,7 @@ test('what a former leader still has on its way to the disk is not taken for its
   )
 })
 
-test('a log whose directory is lost is quietly over, and is let go of', async () => {
+test('replication of a log whose directory fails ends quietly, and the log is released', async () => {
   await atAnyMoment(async ({ brokers: [leader, follower], logger, pass }) => {
     const { followers, partition } = follower!
     follower!.host.volume.inject({ operation: 'write', code: 'DISK_IO' })
@@ -106,14 +106,14 @@ test('a log whose directory is lost is quietly over, and is let go of', async ()
   })
 })
 
-test('followers that are closed begin nothing any more, and still let go of logs', async () => {
+test('after close, followers start no new work but still release logs', async () => {
   await atAnyMoment(async ({ brokers: [leader, follower], pass }) => {
     const { followers, partition, wheel } = follower!
     followers.close()
     wheel.close()
     followers.follow(partition, leader!.id)
     await new Promise<void>((resolve) => followers.unfollow(partition, resolve))
-    // What had been sent arrives.
+    // Let requests that were already sent arrive.
     await pass(20)
     const { length } = leader!.service.fetches
     const content = await follower!.content()
@@ -123,7 +123,7 @@ test('followers that are closed begin nothing any more, and still let go of logs
   })
 })
 
-test('what is not followed is let go of at once, and has no lag', async () => {
+test('a partition that is not followed is released immediately, and has no lag', async () => {
   await inCluster(1, async ({ brokers: [broker] }) => {
     const { followers, partition } = broker!
     let isDone = false

@@ -7,10 +7,10 @@ import type { TestBroker } from './support/test-broker.ts'
 const SEEDS = 40
 const REPLICAS = 3
 const STEPS = 30
-/** In which the logs are equal again, once all nodes run and reach each other. */
+/** Time within which the logs must be equal again, once all nodes are running and connected. */
 const RECOVERY_MS_MAX = 5000
 
-/** A partition's life: anybody may lead, whatever it has, and everything may fail. */
+/** A random history of a partition, in which any replica may become leader and anything may fail. */
 class History {
   readonly #cluster: Cluster
   readonly #random: Prng
@@ -29,7 +29,7 @@ class History {
     this.#elect(this.#leader)
   }
 
-  /** Everything that was committed at some time. */
+  /** Every record that was ever committed. */
   get committed(): readonly string[] {
     return [...this.#committed]
   }
@@ -44,14 +44,14 @@ class History {
     else if (what === 15) this.#cluster.simulation.network.isolate(broker.host.name)
     else if (what === 16) this.#cluster.simulation.network.heal()
     else if (what > 17) {
-      // Something on the way has forgotten their connections.
+      // A middlebox silently drops their connections.
       const other = this.#cluster.brokers[random.integer(REPLICAS)]!
       this.#cluster.simulation.network.silence(broker.host.name, other.host.name)
     }
     await this.#cluster.pass(random.integer(3) === 0 ? random.integer(200) : random.integer(5))
   }
 
-  /** Everybody runs; the last leader writes once more. */
+  /** Starts all brokers, and has a final leader write once more. */
   async end(): Promise<void> {
     const { brokers, simulation, until } = this.#cluster
     simulation.network.heal()
@@ -66,7 +66,7 @@ class History {
     assert(tookMs < RECOVERY_MS_MAX, `the logs were equal after ${tookMs} ms`)
   }
 
-  /** It may take until the node's disk is back. */
+  /** The write may block until the node's disk is back. */
   async #write(): Promise<void> {
     const leader = this.#leader
     if (!isUp(leader)) return
@@ -102,7 +102,7 @@ class History {
 
 const isUp = ({ host }: TestBroker): boolean => host.state === 'running'
 
-/** Lives through one history after the other. */
+/** Runs and checks one random history per seed. */
 async function liveThrough(
   killModes: readonly KillMode[],
   judge: (history: History, cluster: Cluster) => Promise<void>,
@@ -122,14 +122,14 @@ async function liveThrough(
   }
 }
 
-test('whoever has led and whatever was lost in crashes, all logs end as that of the last leader', async () => {
+test("after any leaders and crashes, all logs end up equal to the last leader's", async () => {
   await liveThrough(['process', ...crashModes], async (_history, { brokers }) => {
     const [first, ...others] = await Promise.all(brokers.map((broker) => broker.content()))
     for (const content of others) expect(content).toEqual(first)
   })
 })
 
-test('what all replicas have is never lost, whoever leads next', async () => {
+test('records that all replicas have are never lost, whichever replica leads next', async () => {
   let count = 0
   await liveThrough(['process'], async ({ committed }, { brokers }) => {
     count += committed.length

@@ -3,7 +3,7 @@ import type { FetchRequestTopicPartition } from '@samsa/protocol'
 import { expect, test } from 'vitest'
 import { inCluster } from './support/cluster.ts'
 
-test('a follower that ends before its leader begins drops what it has and begins there', async () => {
+test("a follower whose log ends before the leader's log start offset restarts its log there", async () => {
   await inCluster(2, async ({ brokers, logger, until }) => {
     const [leader, follower] = [brokers[0]!, brokers[1]!]
     await leader.fill(1, 30)
@@ -14,12 +14,12 @@ test('a follower that ends before its leader begins drops what it has and begins
     await until(() => follower.log.logEndOffset === 30)
     expect(follower.log.logStartOffset).toBe(20)
     expect(logger.lines.join()).not.toContain('truncated log')
-    expect(logger.lines.join()).toContain('a log begins anew')
+    expect(logger.lines.join()).toContain('restarted log at the leader')
     expect(await follower.content()).toEqual(await leader.content())
   })
 })
 
-test('an empty follower takes over a log that begins in the middle of a batch', async () => {
+test('an empty follower copies a log that starts in the middle of a batch', async () => {
   await inCluster(2, async ({ brokers, until }) => {
     const [leader, follower] = [brokers[0]!, brokers[1]!]
     leader.lead(1)
@@ -32,7 +32,7 @@ test('an empty follower takes over a log that begins in the middle of a batch', 
   })
 })
 
-test('the log start of a follower moves up with that of its leader, which hears of it', async () => {
+test("a follower's log start offset advances with the leader's, and is reported to the leader", async () => {
   await inCluster(2, async ({ brokers, until }) => {
     const [leader, follower] = [brokers[0]!, brokers[1]!]
     leader.lead(1)
@@ -47,7 +47,7 @@ test('the log start of a follower moves up with that of its leader, which hears 
   })
 })
 
-test('a log that has lost its epochs is not cut at the high watermark, and still finds where it parts', async () => {
+test('a log that lost its epochs is not truncated to the high watermark, and still finds where it diverges', async () => {
   await inCluster(2, async ({ brokers, until }) => {
     const [leader, follower] = [brokers[0]!, brokers[1]!]
     await leader.fill(1, 10)
@@ -63,7 +63,7 @@ test('a log that has lost its epochs is not cut at the high watermark, and still
   })
 })
 
-test('a follower that diverged catches up with a leader whose log begins in the middle of a batch', async () => {
+test('a diverged follower catches up with a leader whose log starts in the middle of a batch', async () => {
   await inCluster(2, async ({ brokers, pass }) => {
     const [leader, follower] = [brokers[0]!, brokers[1]!]
     await leader.fill(1, 10)

@@ -60,7 +60,7 @@ test.for([
   [100, []],
   [RETENTION_MS, [2]],
 ] as const)(
-  'a follower that was caught up %i ms before a gap drops its log at %j',
+  'a follower that was caught up %i ms before a gap discards its log at %j',
   ([ms, markedAt]) =>
     withCompactedLogs(async ({ brokers, pass, until }) => {
       const [leader, follower] = [brokers[0]!, brokers[1]!]
@@ -76,7 +76,7 @@ test.for([
     }),
 )
 
-test('a follower that truncates records its cleaner has applied copies the older values again', () =>
+test('a follower that truncates already compacted records copies the older values again', () =>
   withCompactedLogs(async ({ brokers, until }) => {
     const [leader, follower] = [brokers[0]!, brokers[1]!]
     await fill(leader, [0, 1])
@@ -146,7 +146,7 @@ test.for(['the ISR', 'a leader change'])(
     }),
 )
 
-test('a member of the ISR or ELR neither drops its log nor appends past the gap', () =>
+test('a member of the ISR or ELR neither discards its log nor appends past the gap', () =>
   withCompactedLogs(async ({ brokers, logger, until }) => {
     const [leader, follower] = [brokers[0]!, brokers[1]!]
     await fill(leader, [1, 4])
@@ -154,7 +154,7 @@ test('a member of the ISR or ELR neither drops its log nor appends past the gap'
     follower.isElectable = true
     lead(leader, 2)
     follower.follow(leader, 2)
-    await until(() => logger.lines.includes('warn a partition is not replicated'))
+    await until(() => logger.lines.includes('warn cannot replicate partition'))
     expect([follower.log.logEndOffset, follower.markedAt]).toEqual([2, []])
     follower.isElectable = false
     await until(() => follower.log.logEndOffset === 5)

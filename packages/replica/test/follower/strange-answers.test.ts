@@ -10,10 +10,10 @@ import { type Cluster, inCluster } from './support/cluster.ts'
 
 const SEEDS = 30
 
-/** Numbers that an answer may have, and should not. */
+/** Invalid and extreme numbers to put into responses. */
 const numbers = [-(2 ** 53 - 1), -5, -1, 0, 1, 7, 1000, 2 ** 31, 2 ** 53 - 1]
 
-/** Makes nonsense of some answers. */
+/** Randomly corrupts some responses. */
 class Muddler {
   readonly #random: Prng
   isOver = false
@@ -50,14 +50,14 @@ class Muddler {
     const { records } = partition
     if (what > 4 || records === null || records.sizeBytes === 0) return
     const bytes = Buffer.concat(records.pieces)
-    // What comes before is not covered by the checksum.
+    // Corrupt only the last bytes, because the CRC does not cover the start of a batch.
     const at = bytes.length - 1 - random.integer(40)
     bytes[at]! ^= 1 + random.integer(255)
     partition.records = recordsOf(bytes.subarray(0, bytes.length - random.integer(20)))
   }
 }
 
-test('whatever a leader answers, a follower has its log once the answers make sense again', async () => {
+test('whatever a leader responds, the follower gets its log once the responses are valid again', async () => {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const tell = async ({ brokers, logger, pass, until }: Cluster): Promise<void> => {
       const [leader, follower] = [brokers[0]!, brokers[1]!]
@@ -70,13 +70,13 @@ test('whatever a leader answers, a follower has its log once the answers make se
         await pass(10)
       }
       muddler.isOver = true
-      // What was told wrongly is told again once it changes.
+      // A value that was corrupted is sent again only once it changes.
       for (const partition of leader.partitions) await leader.write(1, partition)
       for (const [index, { log }] of leader.partitions.entries()) {
         const own = follower.partitions[index]!
         await until(() => own.highWatermark === log.logEndOffset)
         const content = await leader.content(leader.partitions[index])
-        // It may have been told that the log begins later.
+        // The follower may have been sent a later log start offset.
         expect(await follower.content(own)).toEqual(content.slice(own.log.logStartOffset))
       }
       // A leader that claims a shorter log makes the follower truncate, which is rightly an error.

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { type Cluster, inCluster } from './support/cluster.ts'
 import type { TestBroker } from './support/test-broker.ts'
 
-/** A leader with ten records, and a follower that has them. */
+/** Sets up a leader with ten records and a caught-up follower. */
 async function caughtUp({ brokers, until }: Cluster): Promise<[TestBroker, TestBroker]> {
   const [leader, follower] = [brokers[0]!, brokers[1]!]
   leader.lead(1)
@@ -14,7 +14,7 @@ async function caughtUp({ brokers, until }: Cluster): Promise<[TestBroker, TestB
 }
 
 test.each([500, 3000, 9000])(
-  'a leader whose process is back after %i ms is found within 100 ms of its port answering',
+  'a leader whose process restarts after %i ms is found within 100 ms of its port opening',
   async (awayMs) => {
     await inCluster(2, async (cluster) => {
       const [leader, follower] = await caughtUp(cluster)
@@ -25,10 +25,7 @@ test.each([500, 3000, 9000])(
       leader.lead(1)
       await leader.write(1)
       expect(await cluster.until(() => follower.log.logEndOffset === 11)).toBeLessThan(100)
-      const lines = [
-        'warn a leader cannot be fetched from',
-        'info a leader can be fetched from again',
-      ]
+      const lines = ['warn cannot fetch from leader', 'info fetching from leader has recovered']
       const told = awayMs > 5000 ? lines : []
       await cluster.until(() => cluster.logger.lines.length === told.length)
       expect(cluster.logger.lines).toEqual(told)
@@ -37,7 +34,7 @@ test.each([500, 3000, 9000])(
 )
 
 test.each([5, 300])(
-  'a leader that is back in a new epoch %i s after a power cut is found within 150 ms',
+  'a leader that returns in a new epoch %i s after a power failure is found within 150 ms',
   async (awaySeconds) => {
     await inCluster(2, async (cluster) => {
       const [leader, follower] = await caughtUp(cluster)
@@ -53,7 +50,7 @@ test.each([5, 300])(
   },
 )
 
-test('a partition that comes while the leader has nothing to tell is fetched within 100 ms', async () => {
+test('a partition added while the fetch is parked at the leader is fetched within 100 ms', async () => {
   await inCluster(
     2,
     async (cluster) => {
@@ -69,7 +66,7 @@ test('a partition that comes while the leader has nothing to tell is fetched wit
   )
 })
 
-test('a connection that something on the way has forgotten is given up within 2 s', async () => {
+test('a connection that a middlebox has dropped is abandoned within 2 s', async () => {
   await inCluster(2, async (cluster) => {
     const [leader, follower] = await caughtUp(cluster)
     await cluster.pass(300)
@@ -80,7 +77,7 @@ test('a connection that something on the way has forgotten is given up within 2 
   })
 })
 
-test('an answer that takes long is given more time each time it is asked for', async () => {
+test('a slow response gets a longer timeout with each retry', async () => {
   await inCluster(2, async (cluster) => {
     const [leader, follower] = await caughtUp(cluster)
     leader.service.delayMs = 10_000
@@ -92,14 +89,14 @@ test('an answer that takes long is given more time each time it is asked for', a
   })
 })
 
-test('errors that come with each change of leaders pass quickly, and nobody is told', async () => {
+test('transient leader change errors are retried quickly and not logged', async () => {
   const tell = async (cluster: Cluster): Promise<void> => {
     const { logger, pass, until } = cluster
     const [leader, follower] = await caughtUp(cluster)
     const [, led] = leader.partitions
     led!.isLeading = false
     leader.service.notify()
-    // The other partition is fetched all the while, and has nothing new.
+    // The other partition is fetched throughout, and has no new records.
     await pass(130)
     led!.isLeading = true
     await leader.write(1, led)
@@ -109,23 +106,23 @@ test('errors that come with each change of leaders pass quickly, and nobody is t
   await inCluster(2, tell, { partitions: 2 })
 })
 
-test('a leader that does not lead for long is told once, and so is the end of it', async () => {
+test('a broker that persistently is not the leader is logged once, and so is the recovery', async () => {
   await inCluster(2, async (cluster) => {
     const { logger, pass, until } = cluster
     const [leader, follower] = await caughtUp(cluster)
     leader.partition.isLeading = false
     leader.service.notify()
     await pass(30_000)
-    expect(logger.lines).toEqual(['warn a partition is not replicated'])
+    expect(logger.lines).toEqual(['warn cannot replicate partition'])
     expect(logger.fields[0]).toMatchObject({ reason: 'NOT_LEADER_OR_FOLLOWER' })
     leader.partition.isLeading = true
     await leader.write(1)
     await until(() => follower.log.logEndOffset === 11)
-    expect(logger.lines.slice(1)).toEqual(['info a partition is replicated again'])
+    expect(logger.lines.slice(1)).toEqual(['info partition replication resumed'])
   })
 })
 
-test('a corrupt batch is fetched again until it is sound, and told once; others go on', async () => {
+test('a corrupt batch is refetched until it is valid and is logged once, while other partitions continue', async () => {
   await inCluster(
     2,
     async (cluster) => {
@@ -145,7 +142,7 @@ test('a corrupt batch is fetched again until it is sound, and told once; others 
       await until(() => follower.partitions[1]!.log.logEndOffset === 5)
       await pass(10_000)
       expect(follower.log.logEndOffset).toBe(10)
-      expect(logger.lines).toEqual(['warn a partition is not replicated'])
+      expect(logger.lines).toEqual(['warn cannot replicate partition'])
       leader.service.onResponse = () => {}
       await until(() => follower.log.logEndOffset === 11)
       expect(await follower.content()).toEqual(await leader.content())
@@ -154,7 +151,7 @@ test('a corrupt batch is fetched again until it is sound, and told once; others 
   )
 })
 
-test('a leader that has forgotten the session gets a new one at once, and nobody is told', async () => {
+test('a leader that has lost the session gets a new one immediately, and nothing is logged', async () => {
   await inCluster(2, async (cluster) => {
     const { logger, until } = cluster
     const [leader, follower] = await caughtUp(cluster)
@@ -165,7 +162,7 @@ test('a leader that has forgotten the session gets a new one at once, and nobody
   })
 })
 
-test('a leader that refuses every request is asked less and less, and told once', async () => {
+test('a leader that rejects every request is retried less and less often, and is logged once', async () => {
   await inCluster(2, async (cluster) => {
     const { logger, pass } = cluster
     const [leader] = await caughtUp(cluster)
@@ -175,13 +172,13 @@ test('a leader that refuses every request is asked less and less, and told once'
     }
     await pass(300_000)
     const { length } = leader.service.fetches
-    expect(logger.lines).toEqual(['warn a leader cannot be fetched from'])
+    expect(logger.lines).toEqual(['warn cannot fetch from leader'])
     await pass(60_000)
     expect(leader.service.fetches.length - length).toBeLessThan(62)
   })
 })
 
-test('an idle session names no partition', async () => {
+test('an idle session lists no partitions', async () => {
   await inCluster(
     2,
     async (cluster) => {
@@ -197,7 +194,7 @@ test('an idle session names no partition', async () => {
   )
 })
 
-test('no more than one answer is held: the next is asked for once the last one is written', async () => {
+test('at most one response is held: the next request waits until the last response is written', async () => {
   const tell = async (cluster: Cluster): Promise<void> => {
     const [leader, follower] = [cluster.brokers[0]!, cluster.brokers[1]!]
     leader.lead(1)
@@ -206,7 +203,7 @@ test('no more than one answer is held: the next is asked for once the last one i
     await cluster.until(() =>
       follower.partitions.every(({ highWatermark }) => highWatermark === 50),
     )
-    // A partition whose records are being written would have to be left out.
+    // Otherwise a partition whose records are still being written would have to leave the session.
     const { fetches } = leader.service
     expect(fetches.length).toBeGreaterThan(10)
     expect(fetches.flatMap(({ forgottenTopicsData }) => forgottenTopicsData)).toEqual([])

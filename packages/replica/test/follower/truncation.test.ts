@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest'
 import { inCluster } from './support/cluster.ts'
 
-/** Epochs in the order of a log, each with how many records it has there. */
+/** A log's epochs in order, each with its number of records. */
 type History = readonly (readonly [epoch: number, records: number])[]
 
 interface Case {
   readonly what: string
   readonly leader: History
   readonly follower: History
-  /** Where the follower's log is cut, step by step. */
+  /** The offsets to which the follower's log is truncated, in order. */
   readonly cuts: readonly number[]
 }
 
@@ -35,7 +35,7 @@ const cases: readonly Case[] = [
     cuts: [5],
   },
   {
-    what: 'led in an epoch that nobody else has heard of',
+    what: 'led in an epoch that no other replica knows',
     leader: [
       [1, 5],
       [3, 2],

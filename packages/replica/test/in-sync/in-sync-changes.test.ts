@@ -11,7 +11,7 @@ import { expect, test } from 'vitest'
 import { InSyncChanges } from '../../src/in-sync/in-sync-changes.ts'
 import { leadingOf } from '../support.ts'
 
-test('thousands of proposals reach the controller in requests of a thousand, each of them once', async () => {
+test('thousands of ISR proposals reach the controller in requests of a thousand, each exactly once', async () => {
   const asked: number[][] = []
   const ask = (
     _api: unknown,

@@ -16,30 +16,30 @@ test.each([
   ['has everything', 10, undefined, true],
   ['has all that is committed, and the start of the epoch', 8, undefined, true],
   ['lacks what is committed', 7, undefined, false],
-  ['has a change under way before it', 10, { inSync: [nodeId(1)], followers: [] }, false],
+  ['must wait for a pending proposal', 10, { inSync: [nodeId(1)], followers: [] }, false],
 ])('a follower that %s', (_what, end, proposal, joins) => {
   const role = { ...knowing(leadingOf([1, 2, 3], [1], 5), 2, at(end)), proposal }
   const expected = joins ? { inSync: [1, 2], followers: role.followers } : undefined
   expect(expansionOf(role, nodeId(2), offset(8), brokers)).toEqual(expected)
 })
 
-test('who is proposed to be in sync stands in the order of ids, whoever has joined last', () => {
+test('a proposed ISR is sorted by ID, regardless of which replica joined last', () => {
   const role = knowing(leadingOf([3, 1, 2], [1, 3], 5), 2, at(10))
   expect(expansionOf(role, nodeId(2), offset(8), brokers)).toMatchObject({ inSync: [1, 2, 3] })
 })
 
-test('a follower does not join before it has what there was when the epoch began', () => {
+test('a follower does not join the ISR before it reaches the start of the leader epoch', () => {
   const role = knowing(leadingOf([1, 2], [1], 5), 2, at(4))
   expect(expansionOf(role, nodeId(2), offset(0), brokers)).toBeUndefined()
 })
 
-test('who is in sync or no replica joins nothing', () => {
+test('no expansion is proposed for an ISR member or a non-replica', () => {
   const role = knowing(leadingOf([1, 2], [1, 2]), 2, at(9))
   expect(expansionOf(role, nodeId(2), offset(0), brokers)).toBeUndefined()
   expect(expansionOf(role, nodeId(3), offset(0), brokers)).toBeUndefined()
 })
 
-test('all that have not caught up in time leave at once, who has everything never does', () => {
+test('all lagging followers leave the ISR together, and one that has everything never leaves', () => {
   let role = leadingOf([1, 2, 3, 4], [1, 2, 3, 4])
   role = knowing(role, 2, { ...at(10), caughtUpMs: 0 })
   role = knowing(role, 3, { ...at(9), caughtUpMs: 49 })
@@ -71,13 +71,13 @@ test.each([
   ['UNKNOWN_TOPIC_OR_PARTITION', {}, 'kept'],
   ['UNKNOWN_SERVER_ERROR', {}, 'again'],
   ['NOT_CONTROLLER', {}, 'again'],
-])('an answer of %s', (name, change, expected) => {
+])('the outcome of an AlterPartition result of %s', (name, change, expected) => {
   const [code] = name.split(',')
   const errorCode = ErrorCode[code as keyof typeof ErrorCode]
   expect(outcomeOf(leadingOf([1, 2], [1]), { ...answer, ...change, errorCode })).toBe(expected)
 })
 
-test('only a committed change changes who is in sync', () => {
+test('only a committed proposal changes the ISR', () => {
   const role = { ...leadingOf([1, 2], [1]), proposal: { inSync: answer.inSync, followers: [] } }
   expect(settled(role, answer, 'kept')).toBe(role)
   expect(settled(role, answer, 'dropped')).toEqual({ ...role, proposal: undefined })

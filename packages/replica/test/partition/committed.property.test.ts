@@ -5,7 +5,7 @@ import { LeaderModel, REPLICAS } from '../leader-model.ts'
 
 const follower = fc.constantFrom(...REPLICAS.filter((id) => id !== 1))
 
-/** What may happen between a leader, its followers and the controller, in any order. */
+/** Random events between a leader, its followers and the controller, in any order. */
 const steps = fc.array(
   fc.oneof(
     { weight: 4, arbitrary: fc.record({ kind: fc.constant('append' as const) }) },
@@ -24,7 +24,7 @@ const steps = fc.array(
   { maxLength: 80, size: 'max' },
 )
 
-test('what is committed is on every replica that may be elected, whatever is late', () => {
+test('committed records are on every electable replica, whatever is delayed', () => {
   fc.assert(
     fc.property(steps, fc.integer({ min: 1, max: 3 }), (plan, minInSync) => {
       const model = new LeaderModel(minInSync)
@@ -40,7 +40,7 @@ test('what is committed is on every replica that may be elected, whatever is lat
   )
 })
 
-/** Broken promises after a step; epoch and high watermark are those before it. */
+/** Returns the invariant that a step violated, if any. The epoch and high watermark are from before the step. */
 function problemOf(
   model: LeaderModel,
   epoch: number,

@@ -8,7 +8,7 @@ const waiterAt = (at: number, heard: string[]): CommitWaiter => ({
   onRefused: (errorCode) => void heard.push(`${at} refused ${errorCode}`),
 })
 
-test('those up to the high watermark are told, lowest offset first', () => {
+test('waiters up to the high watermark are notified, lowest offset first', () => {
   const heard: string[] = []
   const waiters = new CommitWaiters()
   for (const at of [5, 9, 7]) waiters.add(waiterAt(at, heard))
@@ -19,7 +19,7 @@ test('those up to the high watermark are told, lowest offset first', () => {
   expect(waiters.length).toBe(1)
 })
 
-test('one that gives up is not told, and a refusal reaches all that are left', () => {
+test('a removed waiter is not notified, and a failure reaches all remaining ones', () => {
   const heard: string[] = []
   const waiters = new CommitWaiters()
   const [first, second, third] = [5, 7, 9].map((at) => waiterAt(at, heard))

@@ -17,7 +17,7 @@ class Named extends Watcher {
   }
 }
 
-test('watchers are told once, in order, and are out of the list then', () => {
+test('watchers are notified once, in order, and then leave the list', () => {
   const woken: number[] = []
   const list = new WatchList()
   const watchers = [0, 1, 2].map((name) => new Named(name, woken))
@@ -31,13 +31,13 @@ test('watchers are told once, in order, and are out of the list then', () => {
   expect(watchers.every(({ list: of }) => of === undefined)).toBe(true)
 })
 
-test('a watcher watches one partition', () => {
+test('a watcher can watch only one partition', () => {
   const watcher = new Named(0, [])
   new WatchList().add(watcher)
   expect(() => new WatchList().add(watcher)).toThrow('one partition')
 })
 
-test('whatever joins and leaves, exactly those in the list are told, in order of arrival', () => {
+test('after any adds and removes, exactly the watchers in the list are notified, in arrival order', () => {
   const steps = fc.array(fc.tuple(fc.constantFrom('add', 'leave', 'wake'), fc.nat(5)))
   fc.assert(
     fc.property(steps, (history) => {

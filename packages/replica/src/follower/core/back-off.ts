@@ -1,19 +1,22 @@
-/** Pauses between tries. They begin short: a fail-over has to be over in a second. */
+/** First retry delay. It is short because a failover must complete within a second. */
 
 const FIRST_PAUSE_MS = 25
-/** However little `replica.fetch.backoff.ms` is: who refuses at once would be asked without end. */
+/**
+ * Minimum delay regardless of `replica.fetch.backoff.ms`. Without it, a leader that rejects immediately would cause
+ * a busy loop.
+ */
 const PAUSE_MS_MIN = 10
 
-/** Before a partition is asked for again that has come to nothing so many times in a row. */
+/** Returns the delay before a partition is fetched again after this many consecutive failures. */
 export function retryPauseMs(failures: number, backOffMs: number): number {
   const pauseMs = FIRST_PAUSE_MS * 2 ** Math.min(failures - 1, 20)
   return Math.max(PAUSE_MS_MIN, Math.min(pauseMs, backOffMs))
 }
 
-/** How a leader is dialled that cannot be reached. */
+/** Timing of a connection attempt to an unreachable leader. */
 export interface DialTerms {
   readonly pauseMs: number
-  /** After so long the attempt is given up: its packets may have gone to a machine that is not there. */
+  /** Timeout for the attempt, whose packets may be going to a machine that no longer exists. */
   readonly attemptMsMax: number
 }
 
@@ -23,8 +26,9 @@ export const ATTEMPT_MS_MIN = 250
 const ATTEMPT_MS_MAX = 5000
 
 /**
- * For a leader that has been away for `awayMs`. Both times double as often as that does: one that restarts
- * within ten seconds is found within 50 ms of its port answering, and one that stays away costs ever less.
+ * Returns the connection timing for a leader that has been unreachable for `unreachableMs`. Both times grow in
+ * proportion to it. A leader that restarts within ten seconds is found within 50 ms of its port opening, and one
+ * that stays down costs less and less.
  */
 export function dialTerms(awayMs: number, backOffMs: number): DialTerms {
   const pauseMs = Math.min(Math.max(DIAL_PAUSE_MS, awayMs * DIAL_PAUSE_PART), backOffMs)

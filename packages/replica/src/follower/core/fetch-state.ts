@@ -11,39 +11,39 @@ import { checkFetched, type FetchedBatches } from './fetched-batches.ts'
 import { type FollowerLog, type LeaderRange, realignment, truncationOffset } from './truncation.ts'
 
 /**
- * How the replication of one partition from one leader in one epoch stands.
+ * State of the replication of one partition from one leader in one leader epoch.
  *
- * | phase | event | next |
+ * | phase | event | next phase |
  * | --- | --- | --- |
  * | fetching | batches that continue the log | writing |
  * | fetching | the logs diverge | writing |
  * | fetching | the leader does not have the offset | locating |
- * | fetching | an error, or batches that cannot be used | pausing |
- * | locating | the leader's offsets: the log ends outside them | writing |
- * | locating | the leader's offsets: it ends among them; an error | pausing |
- * | writing | it is done | fetching |
- * | writing | it failed, or the cut changed nothing | pausing |
- * | pausing | its time is over | fetching |
+ * | fetching | an error, or unusable batches | pausing |
+ * | locating | the log ends outside the leader's offset range | writing |
+ * | locating | the log ends inside the leader's range, or an error | pausing |
+ * | writing | the write is done | fetching |
+ * | writing | the write failed, or the truncation changed nothing | pausing |
+ * | pausing | the backoff has elapsed | fetching |
  */
 export interface FetchState {
   readonly phase: 'fetching' | 'locating' | 'writing' | 'pausing'
-  /** Tries in a row that came to nothing. */
+  /** Number of consecutive failed attempts. */
   readonly failures: number
-  /** The last thing that people were told about it; '' where they believe that all is well. */
+  /** The last problem that was logged for this partition; '' if there is none outstanding. */
   readonly told: string
 }
 
-/** What is to be done about an event. */
+/** The action to take in response to an event. */
 export type FetchEffect =
-  /** The log has all that the leader has sent; what else it says counts. */
+  /** The log has everything the leader sent, so the response's high watermark and log start offset apply. */
   | { readonly kind: 'keepUp' }
   | ({ readonly kind: 'append' } & Omit<FetchedBatches, 'fault'>)
   | { readonly kind: 'truncate'; readonly to: Offset }
-  /** Drops all that the log has. */
+  /** Deletes the whole log and restarts it at `at`. */
   | { readonly kind: 'restart'; readonly at: Offset }
-  /** Asks the leader for the range of its log. */
+  /** Requests the leader's log start and end offsets. */
   | { readonly kind: 'locate' }
-  /** `news` is for people; '' where they know it, or need not. */
+  /** `warning` is the problem to log; '' if it was already logged or is not worth logging. */
   | { readonly kind: 'pause'; readonly ms: number; readonly news: string }
 
 export interface FetchStep {
@@ -51,7 +51,7 @@ export interface FetchStep {
   readonly effect: FetchEffect
 }
 
-/** What deciding needs besides the log. */
+/** The inputs of the fetch state machine, apart from the log. */
 export interface FetchTerms {
   readonly leaderEpoch: LeaderEpoch
   readonly backOffMs: number
@@ -59,15 +59,15 @@ export interface FetchTerms {
 }
 
 export const FETCHING: FetchState = { phase: 'fetching', failures: 0, told: '' }
-/** The log looks for its last epoch first. */
+/** Initial state of a log that must first find its last leader epoch. */
 export const FINDING: FetchState = { ...FETCHING, phase: 'writing' }
 const KEEP_UP: FetchEffect = { kind: 'keepUp' }
 const KEPT_UP: FetchStep = { state: FETCHING, effect: KEEP_UP }
 const LOCATE: FetchEffect = { kind: 'locate' }
 
 /**
- * Errors that each change of leaders brings for a moment, as brokers hear of it one after the other: people
- * are told once they last.
+ * Errors that occur briefly at every leader change, because brokers learn of it at different times. They are logged
+ * only if they persist.
  */
 const passing: ReadonlySet<number> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -79,18 +79,18 @@ const passing: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_ID,
   ErrorCode.OFFSET_NOT_AVAILABLE,
 ])
-/** After so many tries a passing error has lasted: one and a half seconds by default. */
+/** Number of failures after which a transient error counts as persistent: about 1.5 s by default. */
 const LASTING_FAILURES = 7
 
 /**
- * The log is not as it was when it was fetched for: what this node had appended while it led was still on its
- * way. The answer may not be about what is there now.
+ * Handles a response for a log that changed after the request was sent, because appends from this node's time as
+ * leader were still in flight. The response may no longer apply.
  */
 export function onMoved(state: FetchState, terms: FetchTerms): FetchStep {
   return failed(state, '', terms)
 }
 
-/** The leader's answer for a partition that is being fetched. */
+/** Handles the leader's Fetch response for one partition. */
 export function onAnswer(
   state: FetchState,
   log: FollowerLog,
@@ -107,7 +107,8 @@ export function onAnswer(
       epoch: leaderEpoch(divergingEpoch.epoch),
       endOffset: offset(divergingEpoch.endOffset),
     }
-    if (end.endOffset < 0) return failed(state, 'The leader does not say where logs part.', terms)
+    if (end.endOffset < 0)
+      return failed(state, 'The leader reported diverging logs without an end offset.', terms)
     return written(state, { kind: 'truncate', to: truncationOffset(log, end) })
   }
   if (records === null || records.sizeBytes === 0) return KEPT_UP
@@ -121,7 +122,7 @@ function onRecords(
   leaderStartOffset: Offset,
   terms: FetchTerms,
 ): FetchStep {
-  // A log with nothing but what its leader has deleted counts as empty.
+  // A log that has only records which its leader has deleted counts as empty.
   const logStartOffset = offset(Math.max(log.logStartOffset, leaderStartOffset))
   const { bytes, fault, hasGap, restartOffset } = checkFetched(
     records,
@@ -130,11 +131,11 @@ function onRecords(
     terms.checksum,
   )
   if (bytes.length > 0) return written(state, { kind: 'append', bytes, restartOffset, hasGap })
-  // Only the beginning of a batch: other partitions had used up the answer.
+  // Without a fault, the response had only part of a batch, because other partitions used up its size limit.
   return fault === '' ? KEPT_UP : failed(state, fault, terms)
 }
 
-/** The leader's log has these offsets. */
+/** Handles the leader's log start and end offsets. */
 export function onLeaderRange(
   state: FetchState,
   log: FollowerLog,
@@ -144,15 +145,15 @@ export function onLeaderRange(
   const change = realignment(log, range)
   if (change !== undefined) return written(state, change)
   const { startOffset, endOffset } = range
-  const what = `The leader refuses offset ${log.logEndOffset} and has ${startOffset} to ${endOffset}.`
-  // It may have come into the range meanwhile.
+  const what = `The leader rejects offset ${log.logEndOffset} as out of range, although its log spans ${startOffset} to ${endOffset}.`
+  // The offset may have come into range in the meantime.
   return failed(state, state.failures < LASTING_FAILURES ? '' : what, terms)
 }
 
 const NOT_AUTHORIZED =
   "The leader denies ClusterAction to this node's principal: add it to super.users on all nodes."
 
-/** The leader, or the own disk, refuses. */
+/** Handles an error from the leader or from the local disk. */
 export function onError(state: FetchState, errorCode: number, terms: FetchTerms): FetchStep {
   if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
     return failed(state, NOT_AUTHORIZED, terms)
@@ -161,25 +162,31 @@ export function onError(state: FetchState, errorCode: number, terms: FetchTerms)
 }
 
 const STILL_ELECTABLE =
-  'The log has to be copied again, and waits for this broker to leave the ISR and the ELR.'
+  'The log must be copied again, but this broker must first leave the ISR and the ELR.'
 
-/** A log that has to be dropped is one that the controller may elect, unless the metadata here is out of date. */
+/**
+ * Handles a log that must be discarded while the controller could still elect it. The local metadata may just be
+ * stale.
+ */
 export function onRecopyBlocked(state: FetchState, terms: FetchTerms): FetchStep {
   return failed(state, state.failures < LASTING_FAILURES ? '' : STILL_ELECTABLE, terms)
 }
 
-/** What was fetched is in the log. */
+/** Called after the fetched batches were appended. */
 export function onAppended(): FetchStep {
   return KEPT_UP
 }
 
-/** The log was cut, or began anew. Where that changed nothing the leader would say the same again. */
+/**
+ * Called after the log was truncated or restarted. If that changed nothing, the leader would send the same response
+ * again, so back off.
+ */
 export function onCut(state: FetchState, isChanged: boolean, terms: FetchTerms): FetchStep {
   if (isChanged) return { state: onPauseOver(state), effect: KEEP_UP }
-  return failed(state, 'The leader wants the log cut where it ends.', terms)
+  return failed(state, 'The leader requested a truncation that does not change the log.', terms)
 }
 
-/** A pause is over. */
+/** Called when the backoff has elapsed. */
 export function onPauseOver(state: FetchState): FetchState {
   return { ...state, phase: 'fetching' }
 }
@@ -197,7 +204,7 @@ function failed(state: FetchState, what: string, { backOffMs }: FetchTerms): Fet
   }
 }
 
-/** Decoded records lie in one piece. */
+/** Returns the records as one buffer. Decoded records normally have a single piece. */
 function bytesOf({ pieces }: Records): Uint8Array {
   return pieces.length === 1 ? pieces[0]! : Buffer.concat(pieces)
 }

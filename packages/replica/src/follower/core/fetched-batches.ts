@@ -2,28 +2,28 @@ import { BrokerError, type LeaderEpoch, NO_OFFSET, type Offset } from '@samsa/ba
 import { type BatchView, BatchWalker, type Checksum, ensureValid, MAGIC_V2 } from '@samsa/protocol'
 import type { FollowerLog } from './truncation.ts'
 
-/** A segment holds no more offsets, and a new one begins where the log ends. */
+/** The most offsets that a segment can span. A new segment starts at the log end offset. */
 const SEGMENT_OFFSETS_MAX = 0x7fffffff
 
-/** Of the batches that a leader sent, those that continue the follower's log. */
+/** The batches from a leader's response that continue the follower's log. */
 export interface FetchedBatches {
-  /** Whole, in order, each with a checksum that holds; a view. */
+  /** A view of whole batches, in order, each with a valid checksum. */
   readonly bytes: Uint8Array
   /**
-   * Where the log, which is empty, has to begin anew for them: its leader's records were deleted up to the middle
-   * of a batch, which comes whole, or those of many offsets were compacted away. −1 where they simply follow.
+   * The offset at which the empty log must restart for these batches; −1 if they simply follow. A restart is needed
+   * if the leader's log starts in the middle of a batch, which is sent whole, or after a very large compaction gap.
    */
   readonly restartOffset: Offset
-  /** Compaction has removed records before or inside one of the batches. */
+  /** Whether compaction has removed records before or inside one of the batches. */
   readonly hasGap: boolean
-  /** Why the next batch cannot be used; '' where there is none, or it is only cut short. */
+  /** Why the next batch is unusable; '' if there is no next batch or it is merely incomplete. */
   readonly fault: string
 }
 
 /**
- * Takes batches up to the first that is damaged, cut short or none of the next. Compaction leaves holes, so
- * that a batch may begin behind the end of the one before. None may be of a later epoch than the one that was
- * asked for: the leader's log may have been cut and written anew since (KAFKA-18723).
+ * Accepts fetched batches up to the first that is corrupt, incomplete or out of order. Compaction leaves gaps, so a
+ * batch may start after the end of the previous one. No batch may have a later leader epoch than the request,
+ * because the leader's log may have been truncated and rewritten since (KAFKA-18723).
  */
 export function checkFetched(
   bytes: Uint8Array,
@@ -70,7 +70,7 @@ function faultOf(
   offsetMax: number,
   leaderEpoch: LeaderEpoch,
 ): string {
-  if (batch.magic !== MAGIC_V2) return `The batch format ${batch.magic} is not replicated.`
+  if (batch.magic !== MAGIC_V2) return `Batches with magic ${batch.magic} cannot be replicated.`
   const { baseOffset, leaderEpoch: epoch } = batch
   const isRange = batch.lastOffsetDelta >= 0 && Number.isSafeInteger(batch.nextOffset)
   if (baseOffset < nextOffset || !isRange) {
@@ -78,10 +78,10 @@ function faultOf(
     return `A batch with ${range} does not continue a log that ends at ${nextOffset}.`
   }
   if (batch.lastOffset > offsetMax) {
-    return `The batch at offset ${baseOffset} is too far from the end of the log, ${nextOffset}, for a segment.`
+    return `The batch at offset ${baseOffset} is too far beyond the log end offset ${nextOffset} to fit in a segment.`
   }
   if (epoch > leaderEpoch) {
-    return `The batch at offset ${baseOffset} is of leader epoch ${epoch}, ${leaderEpoch} was asked for.`
+    return `The batch at offset ${baseOffset} has leader epoch ${epoch}, but the fetch was for epoch ${leaderEpoch}.`
   }
   return ''
 }

@@ -11,27 +11,27 @@ import {
   type FetchResponse,
 } from '@samsa/protocol'
 
-/** From where on a partition is fetched, as its leader has to know it. */
+/** A partition's fetch position, as sent to its leader. */
 export interface FetchPosition {
   readonly leaderEpoch: LeaderEpoch
   readonly fetchOffset: Offset
-  /** −1 where the log is empty. */
+  /** −1 if the log is empty. */
   readonly lastFetchedEpoch: LeaderEpoch
   readonly logStartOffset: Offset
-  /** In place of the session's limit for a partition. */
+  /** Overrides the session's size limit per partition. */
   readonly bytesMax?: number | undefined
 }
 
-/** A partition as the session sees it. */
+/** The partition fields that a follower's fetch session needs. */
 export interface SessionMember {
   readonly topicId: Uuid
   readonly index: number
   /**
-   * Another one whenever something that the leader has told was not taken in: it does not tell the same twice,
-   * unless it is made to forget the partition in between.
+   * A token that is replaced whenever a response for the partition was not applied. The leader does not send the
+   * same information twice unless the partition is removed from the session and added again.
    */
   readonly heard: object
-  /** Undefined while it is not to be fetched. */
+  /** Undefined while the partition should not be fetched. */
   readonly position: FetchPosition | undefined
 }
 
@@ -45,11 +45,11 @@ export interface SessionRequest {
 
 export interface SessionStep<Member> {
   readonly request: SessionRequest
-  /** They are forgotten with this request, or find no room in it, and come again with the next one. */
+  /** Partitions to add with the next request, because this one removes them or has no room for them. */
   readonly postponed: readonly Member[]
 }
 
-/** A partition, and where the leader was told to go on. */
+/** A partition, and the fetch position last sent to the leader for it. */
 export interface Asked<Member> {
   readonly member: Member
   readonly heard: object
@@ -58,25 +58,29 @@ export interface Asked<Member> {
 
 const FIRST_EPOCH = 0
 const EPOCH_MAX = 0x7fffffff
-/** Partitions that one request adds to a session: both ends go through a request in one turn. */
+/**
+ * Maximum partitions that one request adds to a session, because both sides process a request in one event loop
+ * turn.
+ */
 export const NEWCOMERS_MAX = 1000
 
 /**
- * A follower's half of its fetch session with a leader (KIP-227): the first request names every partition,
- * later ones only those that have changed since, so that a poll costs no more than that. Thousands enter
- * over several requests, unless the leader keeps no session: then those left out would never be asked for.
+ * The follower's side of a fetch session with a leader (KIP-227). The first request lists every partition, and
+ * later ones only those that changed, so a request's cost depends only on the changes. Thousands of partitions are
+ * added over several requests, unless the leader keeps no session, in which case omitted partitions would never be
+ * fetched.
  *
- * | state | request | then |
+ * | state | request | next state |
  * | --- | --- | --- |
- * | new | everything, the id of the former session or 0, epoch 0 | `open` when the answer brings an id |
- * | open | changes, id, next epoch | `open`; `new` after an error, or an answer that makes no sense |
+ * | new | all partitions, the previous session ID or 0, epoch 0 | `open` if the response has a session ID |
+ * | open | changes, session ID, next epoch | `open`; `new` after an error or an invalid response |
  */
 export class FollowerSession<Member extends SessionMember> {
   readonly #partitionBytesMax: number
   readonly #topics: Map<Uuid, Map<number, Asked<Member>>>
   #id: number
   #epoch: number
-  /** Partitions that the answer to the present request has to name. */
+  /** Number of partitions that the response to the current request must include. */
   #awaitedCount: number
   #newcomersMax: number
 
@@ -89,14 +93,14 @@ export class FollowerSession<Member extends SessionMember> {
     this.#newcomersMax = NEWCOMERS_MAX
   }
 
-  /** Whether the next request names everything. */
+  /** Whether the next request is a full fetch. */
   get isNew(): boolean {
     return this.#epoch === FIRST_EPOCH
   }
 
   /**
-   * What the next request says. `members` are those that may have changed, or left, since the last one; all
-   * where the session is new.
+   * Builds the next request. `members` are the partitions that may have changed or left since the last one, or all
+   * partitions for a new session.
    */
   next(members: Iterable<Member>): SessionStep<Member> {
     if (this.isNew) this.#topics.clear()
@@ -133,14 +137,14 @@ export class FollowerSession<Member extends SessionMember> {
     return { request, postponed }
   }
 
-  /** What was asked for under that name; undefined where nothing was. */
+  /** Returns what was last requested for a partition, or undefined if it is not in the session. */
   find(topicId: Uuid, index: number): Asked<Member> | undefined {
     return this.#topics.get(topicId)?.get(index)
   }
 
   /**
-   * The answer to the last request has come; returns what is wrong with it as a whole, '' where it is of use.
-   * The session goes on or begins anew accordingly.
+   * Processes the response to the last request, and continues or restarts the session accordingly. Returns what is
+   * wrong with the response as a whole, or '' if it is usable.
    */
   take(response: FetchResponse): string {
     const { errorCode, responses, sessionId, throttleTimeMs } = response
@@ -152,7 +156,7 @@ export class FollowerSession<Member extends SessionMember> {
     if (wrong !== '') {
       this.restart()
       if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#id = 0
-      // A leader that throttles says nothing else (KIP-219).
+      // A leader that throttles sends an empty response (KIP-219).
       return isNew && responses.length === 0 && throttleTimeMs > 0 ? '' : wrong
     }
     this.#id = sessionId
@@ -161,7 +165,7 @@ export class FollowerSession<Member extends SessionMember> {
     return ''
   }
 
-  /** The leader may still know the session: the next request ends it, and names everything. */
+  /** Makes the next request a full fetch, which also ends the session if the leader still has it. */
   restart(): void {
     this.#epoch = FIRST_EPOCH
   }
@@ -171,14 +175,15 @@ export class FollowerSession<Member extends SessionMember> {
     for (const { topicId, partitions } of responses) {
       for (const { partitionIndex } of partitions) {
         if (this.find(topicId, partitionIndex) === undefined) {
-          return `It names partition ${partitionIndex} of ${topicId}, which was not asked for.`
+          return `The response has partition ${partitionIndex} of ${topicId}, which was not requested.`
         }
         count++
       }
     }
-    if (count < this.#awaitedCount) return `It names ${count} of ${this.#awaitedCount} partitions.`
+    if (count < this.#awaitedCount)
+      return `The response has only ${count} of ${this.#awaitedCount} partitions.`
     const isOther = !this.isNew && sessionId !== 0 && sessionId !== this.#id
-    return isOther ? `It is of session ${sessionId}, not of ${this.#id}.` : ''
+    return isOther ? `The response is for session ${sessionId}, not ${this.#id}.` : ''
   }
 
   #note(member: Member, position: FetchPosition): void {
@@ -187,7 +192,7 @@ export class FollowerSession<Member extends SessionMember> {
     topic.set(member.index, { member, heard: member.heard, position })
   }
 
-  /** Those that left, unless another one has taken their place. */
+  /** Removes the partitions that left, unless a new member has replaced them, and returns them as forgotten topics. */
   #forget(left: readonly Member[]): FetchRequestForgottenTopic[] {
     const forgotten = new Map<Uuid, FetchRequestForgottenTopic>()
     for (const member of left) {

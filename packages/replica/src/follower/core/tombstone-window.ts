@@ -3,17 +3,23 @@ import type { NodeId } from '@samsa/base'
 /** What a follower does with fetched batches from a range that its leader has compacted. */
 export type GapDecision =
   | 'append'
-  /** The leader may have removed tombstones for values in this log: drop the log and copy it again. */
+  /** The leader may have removed tombstones for values in this log, so discard the log and copy it again. */
   | 'recopy'
-  /** The second copy in a row is too slow as well. It goes on, or it would never end. Returned once. */
+  /**
+   * The second consecutive copy is also too slow. It continues anyway, or it would never finish. Returned only
+   * once.
+   */
   | 'append and warn'
 
-/** Times are wall clock, like delete horizons: a monotonic clock stops while the machine is suspended. */
+/**
+ * Inputs for a `GapDecision`. Times are wall-clock, like delete horizons, because a monotonic clock stops while the
+ * machine is suspended.
+ */
 export interface Gap {
   readonly nowMs: number
   /** `delete.retention.ms` */
   readonly deleteRetentionMs: number
-  /** Of the last batch in the follower's log; −1 if it is not known. */
+  /** Timestamp of the last batch in the follower's log; −1 if unknown. */
   readonly lastTimestampMs: number
 }
 
@@ -26,21 +32,26 @@ interface Copy {
 }
 
 /**
- * Knows whether a follower of a compacted partition can have missed a tombstone or a transaction marker. The leader
- * keeps both for `delete.retention.ms` after it has removed the records that they apply to. So none is missed
- * within that time from any of these:
+ * Determines whether a follower of a compacted partition may have missed a tombstone or a transaction marker. The
+ * leader keeps both for `delete.retention.ms` after removing the records they apply to, so none can be missed
+ * within that time from any of these points:
  *
- * | since | because |
+ * | point in time | reason |
  * | --- | --- |
- * | the follower last had all committed records, in this leader epoch | the leader compacts only committed records |
+ * | when the follower last had all committed records, in this leader epoch | the leader compacts only committed
+ * records |
  * | the timestamp of the follower's last batch | later batches were written after it; this survives a restart |
- * | the start of a copy into an empty log, from one leader | that leader still had each copied value after the start |
+ * | the start of a copy into an empty log, from one leader | that leader still had each copied value after the
+ * start |
  *
- * Only half of the time is used. The rest allows for clocks that differ, for timestamps ahead of the clock, and for
- * a cleaning that sets its delete horizon long before it ends.
+ * Only half of that time is used. The rest allows for clock skew, for timestamps ahead of the clock, and for a
+ * cleaning that sets its delete horizon long before it ends.
  */
 export class TombstoneWindow {
-  /** The next response was requested after this. Its own arrival proves nothing: the process may have been paused. */
+  /**
+   * A time before the next response was requested. The response's arrival time proves nothing, because the process
+   * may have been paused.
+   */
   #requestedMs: number
   #caughtUpMs: number
   #copy: Copy | undefined
@@ -59,7 +70,10 @@ export class TombstoneWindow {
     this.#requestedMs = nowMs
   }
 
-  /** Call before each append. Another leader may have compacted long before the one that a copy started with. */
+  /**
+   * Call before each append. A different leader may have compacted much earlier than the one that a copy started
+   * from.
+   */
   onRecords(leader: NodeId, isLogEmpty: boolean): void {
     if (isLogEmpty) {
       const isRetry = this.#isRetryNext
@@ -67,7 +81,7 @@ export class TombstoneWindow {
     } else if (this.#copy?.leader !== leader) this.#copy = undefined
   }
 
-  /** Call after a response is applied. `isCaughtUp`: the log has all that the leader can have compacted. */
+  /** Call after a response is applied. `isCaughtUp` means that the log has everything the leader can have compacted. */
   onResponse(nowMs: number, isCaughtUp: boolean): void {
     if (isCaughtUp) {
       this.#caughtUpMs = this.#requestedMs
@@ -77,12 +91,12 @@ export class TombstoneWindow {
     this.#requestedMs = nowMs
   }
 
-  /** The log has lost its end. */
+  /** Call after the log was truncated. */
   onTruncated(): void {
     this.#caughtUpMs = -Infinity
   }
 
-  /** For a log that is not empty, after `onRecords`. */
+  /** Decides how to handle a gap in the fetched batches. Call it for a non-empty log, after `onRecords`. */
   decide({ deleteRetentionMs, lastTimestampMs, nowMs }: Gap): GapDecision {
     const copy = this.#copy
     const isRecent = (sinceMs: number): boolean =>

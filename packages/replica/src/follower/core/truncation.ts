@@ -1,22 +1,22 @@
 import { type LeaderEpoch, offset, type Offset } from '@samsa/base'
 import type { PartitionLog } from '@samsa/log'
 
-/** What deciding looks at in a follower's log. */
+/** The parts of a follower's log that the truncation logic reads. */
 export type FollowerLog = Pick<
   PartitionLog,
   'logStartOffset' | 'logEndOffset' | 'latestLeaderEpoch' | 'endOffsetForEpoch'
 >
 
-/** The leader's largest epoch that is not above the follower's last one, and where it ends there. */
+/** The leader's largest epoch that is not above the follower's last epoch, and its end offset on the leader. */
 export interface EpochEnd {
   readonly epoch: LeaderEpoch
   readonly endOffset: Offset
 }
 
 /**
- * Where a follower cuts its log when the leader answers that the logs diverge (KIP-101, KIP-279, KIP-595).
- * Behind the end of that epoch the leader has only newer epochs, and before it the follower may have an
- * epoch that the leader does not know: its next fetch finds that out.
+ * Returns the offset to which a follower truncates when the leader reports diverging logs (KIP-101, KIP-279,
+ * KIP-595). After the end of that epoch, the leader has only newer epochs. Before it, the follower may still have
+ * an epoch unknown to the leader, which its next fetch detects.
  */
 export function truncationOffset(log: FollowerLog, { epoch, endOffset }: EpochEnd): Offset {
   const own = log.endOffsetForEpoch(epoch)
@@ -24,21 +24,21 @@ export function truncationOffset(log: FollowerLog, { epoch, endOffset }: EpochEn
   return offset(Math.min(ownEnd, endOffset, log.logEndOffset))
 }
 
-/** Offsets that a leader has. */
+/** The leader's log start and end offsets. */
 export interface LeaderRange {
   readonly startOffset: Offset
   readonly endOffset: Offset
 }
 
-/** How a log changes whose end is out of the leader's range. */
+/** How to adjust a log whose end offset is outside the leader's range. */
 export type Realignment =
   | { readonly kind: 'truncate'; readonly to: Offset }
   | { readonly kind: 'restart'; readonly at: Offset }
 
 /**
- * What to do after OFFSET_OUT_OF_RANGE. A leader that was elected although it had less ends earlier: what it
- * lacks goes. One that begins later has deleted what comes next: all that the follower has is older than that.
- * Undefined where the end is in range, as it may be by now.
+ * Decides what to do after OFFSET_OUT_OF_RANGE. If the leader's log ends earlier, it was elected with fewer
+ * records, and the follower truncates. If it starts later, it has deleted the next records, and the follower
+ * restarts there. Returns undefined if the log end offset is in range by now.
  */
 export function realignment(log: FollowerLog, leader: LeaderRange): Realignment | undefined {
   const { logEndOffset } = log

@@ -3,8 +3,9 @@ import { type Brokers, isEligible } from './follower-progress.ts'
 import { isMaximallyInSync, type Leading } from './role.ts'
 
 /**
- * The smallest log end of the replicas in sync, of those that are proposed to be, and of those that have caught
- * up since `caughtUpSinceMs` and may join: if it did not wait for these, they would run after it for ever.
+ * Returns the smallest log end offset among the ISR, the proposed ISR members, and eligible followers that have
+ * caught up since `caughtUpSinceMs`. If the high watermark did not wait for that last group, they might never reach
+ * it and join.
  */
 export function committedEndOf(
   role: Leading,

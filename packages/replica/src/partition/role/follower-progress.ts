@@ -1,24 +1,24 @@
 import { type NodeId, NO_OFFSET, type Offset, offset } from '@samsa/base'
 import type { BrokerRegistrationImage } from '@samsa/metadata'
 
-/** Brokers as the metadata has them. */
+/** Broker registrations from the metadata. */
 export type Brokers = ReadonlyMap<NodeId, BrokerRegistrationImage>
 
-/** A follower that does not tell its broker epoch (Fetch before v15): it is not checked. */
+/** Broker epoch of a follower that does not send one (Fetch before v15). It is not checked. */
 export const UNTOLD_BROKER_EPOCH = -1
 
-/** What a leader knows of a replica on another node: by what it fetches. Times are monotonic. */
+/** What a leader knows about a follower from its fetches. Times are monotonic. */
 export interface FollowerProgress {
   readonly id: NodeId
-  /** It has everything below; −1 until it has fetched. */
+  /** The follower has everything below this offset; −1 until its first fetch. */
   readonly logEndOffset: Offset
   readonly logStartOffset: Offset
-  /** Where the leader's log ended at that fetch. */
+  /** The leader's log end offset at the follower's last fetch. */
   readonly leaderEndOffset: Offset
   readonly fetchedMs: number
-  /** The latest time at which it had all that the leader had. */
+  /** The latest time at which the follower had everything the leader had. */
   readonly caughtUpMs: number
-  /** Of the life in which it fetched last; null until it has. */
+  /** Broker epoch of the follower's last fetch; null until its first fetch. */
   readonly brokerEpoch: number | null
 }
 
@@ -34,20 +34,20 @@ export function unheard(id: NodeId): FollowerProgress {
   }
 }
 
-/** Who fetches, in which of its lives. */
+/** The node ID and broker epoch of a fetching follower. */
 export interface FollowerIdentity {
   readonly id: NodeId
-  /** −1 when it is not told. */
+  /** −1 if the request does not include it. */
   readonly brokerEpoch: number
 }
 
-/** What a fetch of a follower tells. */
+/** The facts that a leader learns from one follower fetch. */
 export interface FollowerFetch {
   readonly brokerEpoch: number
-  /** First offset that it wants. */
+  /** The fetch offset. */
   readonly at: Offset
   readonly logStartOffset: Offset
-  /** Where the leader's log ends meanwhile. */
+  /** The leader's log end offset at the time of the fetch. */
   readonly logEndOffset: Offset
   readonly nowMs: number
 }
@@ -66,25 +66,26 @@ export function fetched(known: FollowerProgress, fetch: FollowerFetch): Follower
 }
 
 /**
- * One that fetches what there was at its fetch before was caught up then: else a follower of a busy partition,
- * which always finds something new, would never be in sync.
+ * A follower that has reached the leader's log end offset as of its previous fetch counts as caught up at that
+ * time. Otherwise a follower of a busy partition, which always has new records, would never be in sync.
  */
 function caughtUpMs(known: FollowerProgress, fetch: FollowerFetch): number {
   const { at, brokerEpoch, logEndOffset, nowMs } = fetch
   if (at >= logEndOffset) return nowMs
-  // Commits wait for a follower that has lately caught up: not for all that a restarted one has missed.
+  // Reset after a broker restart. Commits wait for a recently caught-up follower, and must not wait for everything
+  // that a restarted one has missed.
   if (known.brokerEpoch !== null && known.brokerEpoch !== brokerEpoch) return -Infinity
   const hadAll = at >= known.leaderEndOffset
   return hadAll ? Math.max(known.caughtUpMs, known.fetchedMs) : known.caughtUpMs
 }
 
-/** It had everything, and went on asking until `untilMs`. */
+/** Records that a follower stayed caught up and kept fetching until `untilMs`. */
 export function rested(known: FollowerProgress, untilMs: number): FollowerProgress {
   if (untilMs <= known.fetchedMs) return known
   return { ...known, fetchedMs: untilMs, caughtUpMs: untilMs }
 }
 
-/** It has all, or had all that there was at `sinceMs` or later. */
+/** Whether the follower has everything now, or had everything at some time since `sinceMs`. */
 export function isCaughtUp(
   follower: FollowerProgress,
   leaderEndOffset: Offset,
@@ -93,18 +94,18 @@ export function isCaughtUp(
   return follower.logEndOffset === leaderEndOffset || follower.caughtUpMs >= sinceMs
 }
 
-/** Epoch of a broker that is not fenced. */
+/** Returns a broker's epoch, or undefined if it is unregistered or fenced. */
 function liveEpochOf(brokers: Brokers, id: NodeId): number | undefined {
   const broker = brokers.get(id)
   return broker === undefined || broker.isFenced ? undefined : broker.epoch
 }
 
-/** Registered, and not fenced. */
+/** Whether the broker is registered and not fenced. */
 export function isLive(brokers: Brokers, id: NodeId): boolean {
   return liveEpochOf(brokers, id) !== undefined
 }
 
-/** What it says was said before its node began anew. */
+/** Whether the request comes from an earlier incarnation of the follower's broker. */
 export function isStaleLife({ id, brokerEpoch }: FollowerIdentity, brokers: Brokers): boolean {
   if (brokerEpoch === UNTOLD_BROKER_EPOCH) return false
   const epoch = liveEpochOf(brokers, id)
@@ -112,8 +113,9 @@ export function isStaleLife({ id, brokerEpoch }: FollowerIdentity, brokers: Brok
 }
 
 /**
- * Whether it may be in sync (KIP-841, KIP-903): neither fenced nor shutting down, and in the life in which it
- * fetched: a broker that came back after a power cut may have lost what it had.
+ * Whether a follower may join the ISR (KIP-841, KIP-903). It must be neither fenced nor shutting down, and must
+ * have fetched with its current broker epoch, because a broker that restarted after a power failure may have lost
+ * records.
  */
 export function isEligible({ id, brokerEpoch }: FollowerProgress, brokers: Brokers): boolean {
   const epoch = liveEpochOf(brokers, id)

@@ -3,49 +3,49 @@ import type { LeaderEpoch, NodeId, Offset } from '@samsa/base'
 import type { PartitionImage } from '@samsa/metadata'
 import { type FollowerProgress, unheard } from './follower-progress.ts'
 
-/** Another node leads the partition, or none does. */
+/** The role of a replica whose partition has another leader, or none. */
 export interface Following {
   readonly name: 'following'
-  /** −1 while there is none. */
+  /** −1 while the partition has no leader. */
   readonly leader: NodeId
   readonly epoch: LeaderEpoch
-  /** Version of what the metadata says of the partition. */
+  /** Version of the partition's metadata. */
   readonly partitionEpoch: number
 }
 
-/** In-sync replicas that the controller was asked for, and has not refused. */
+/** An ISR that was proposed to the controller and has not been rejected. */
 export interface InSyncProposal {
   readonly inSync: readonly NodeId[]
   /**
-   * As they were when it was made. Every request names their broker epochs of then (KIP-903): a broker that
-   * has registered anew since may have lost what it had.
+   * The followers' progress when the proposal was created. Every retry sends their broker epochs from that time
+   * (KIP-903), because a broker that has re-registered since may have lost records.
    */
   readonly followers: readonly FollowerProgress[]
 }
 
-/** This node leads the partition. */
+/** The role of a replica that leads its partition. */
 export interface Leading {
   readonly name: 'leading'
   readonly leader: NodeId
   readonly epoch: LeaderEpoch
   readonly partitionEpoch: number
-  /** Where the log ended when the epoch began; −1 until it can be led here. */
+  /** The log end offset when the leader epoch started; −1 until this node can serve as leader. */
   readonly epochStartOffset: Offset
   /** The replicas on other nodes. */
   readonly followers: readonly FollowerProgress[]
-  /** As they are committed; this node among them. */
+  /** The committed ISR, which includes this node. */
   readonly inSync: readonly NodeId[]
   readonly proposal: InSyncProposal | undefined
-  /** Replicas that the partition has without those that a move adds. */
+  /** Number of replicas, excluding those that a reassignment is adding. */
   readonly replicationFactor: number
-  /** A move is under way. */
+  /** Whether a reassignment is in progress. */
   readonly isReassigning: boolean
 }
 
-/** What this node is to one of its partitions. */
+/** This node's role for one of its partitions. */
 export type Role = Leading | Following
 
-/** Before the metadata has said anything. */
+/** The role before any metadata has been applied. */
 export const unassigned: Following = {
   name: 'following',
   leader: NO_NODE_ID,
@@ -54,9 +54,9 @@ export const unassigned: Following = {
 }
 
 /**
- * The role that committed metadata gives to `self`. A leader keeps what it knows of its followers as long as
- * nobody else can have led in between: their logs might have been cut. A change that it has proposed ends
- * with the next version of the partition.
+ * Computes the role that committed metadata gives to `self`. A leader keeps its followers' progress only if no
+ * other node can have led in between, since their logs might have been truncated. A pending ISR proposal ends with
+ * the next partition epoch.
  */
 export function roleOf(image: PartitionImage, self: NodeId, before: Role): Role {
   const { addingReplicas, leader, leaderEpoch: epoch, partitionEpoch, replicas } = image
@@ -77,7 +77,7 @@ export function roleOf(image: PartitionImage, self: NodeId, before: Role): Role 
   }
 }
 
-/** The epoch begins, with the log as it is: who is in sync has all of `replica.lag.time.max.ms` from now on. */
+/** Starts a leader epoch at `logEndOffset`. Each ISR member gets the full `replica.lag.time.max.ms` from now on. */
 export function begun(role: Leading, logEndOffset: Offset, nowMs: number): Leading {
   const followers = role.followers.map((follower) => {
     const heardMs = role.inSync.includes(follower.id) ? nowMs : -Infinity
@@ -91,7 +91,7 @@ export function begun(role: Leading, logEndOffset: Offset, nowMs: number): Leadi
   return { ...role, epochStartOffset: logEndOffset, followers }
 }
 
-/** The replica on another node, if it has one. */
+/** Returns the progress of follower `id`, or undefined if that node has no replica. */
 export function followerIn(
   { followers }: Leading | InSyncProposal,
   id: NodeId,
@@ -100,18 +100,18 @@ export function followerIn(
   return undefined
 }
 
-/** It is one of the followers. */
+/** Replaces the progress of a follower, which must exist. */
 export function withProgress(role: Leading, progress: FollowerProgress): Leading {
   const at = role.followers.findIndex(({ id }) => id === progress.id)
   return { ...role, followers: role.followers.with(at, progress) }
 }
 
-/** Committed in-sync replicas and those that are proposed: what is committed has to be on all of them. */
+/** Whether a replica is in the committed or the proposed ISR. Committed records must be on all such replicas. */
 export function isMaximallyInSync({ inSync, proposal }: Leading, id: NodeId): boolean {
   return inSync.includes(id) || proposal?.inSync.includes(id) === true
 }
 
-/** Replicas in sync that acks=all asks for; a partition never needs more than it has. */
+/** Returns the ISR size that acks=all requires, capped at the number of replicas. */
 export function minInSyncOf({ followers }: Leading, minInsyncReplicas: number): number {
   return Math.min(minInsyncReplicas, followers.length + 1)
 }

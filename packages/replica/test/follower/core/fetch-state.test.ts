@@ -38,13 +38,13 @@ test('records that continue the log are appended, and nothing else happens meanw
   expect(state.phase).toBe('writing')
 })
 
-test('an answer without records, or with the beginning of a batch alone, changes nothing', () => {
+test('a response with no records or only a partial batch changes nothing', () => {
   const keepsUp = { state: FETCHING, effect: { kind: 'keepUp' } }
   expect(answered({})).toEqual(keepsUp)
   expect(answered({ records: recordsOf(new Uint8Array(11)) })).toEqual(keepsUp)
 })
 
-test('a log that diverges is cut, and one that stays as it was is not cut again at once', () => {
+test('a diverging log is truncated, and a truncation that changes nothing causes a backoff', () => {
   const divergingEpoch = fetchResponseTopicPartitionDivergingEpoch({ epoch: 2, endOffset: 4 })
   const { effect, state } = answered({ divergingEpoch })
   expect(effect).toEqual({ kind: 'truncate', to: 4 })
@@ -52,7 +52,7 @@ test('a log that diverges is cut, and one that stays as it was is not cut again 
   expect(onCut(state, false, terms).effect).toMatchObject({ kind: 'pause', ms: 25 })
 })
 
-test('an offset out of range is located, and the log changed where its end is outside', () => {
+test("OFFSET_OUT_OF_RANGE requests the leader's range, and the log is adjusted if its end is outside", () => {
   const { effect, state } = answered({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE })
   expect(effect).toEqual({ kind: 'locate' })
   const locate = (start: number, end: number): FetchStep =>
@@ -62,7 +62,7 @@ test('an offset out of range is located, and the log changed where its end is ou
   expect(locate(0, 30).effect).toEqual({ kind: 'pause', ms: 25, news: '' })
 })
 
-test('an error that passes with a change of leaders is told once it lasts, others at once, each once', () => {
+test('a transient leader change error is logged once it persists, other errors immediately, and each only once', () => {
   const told = (errorCode: number): string[] => {
     let state = FETCHING
     const news: string[] = []
@@ -84,7 +84,7 @@ test('an error that passes with a change of leaders is told once it lasts, other
   expect(new Set(rest)).toEqual(new Set(['']))
 })
 
-test('what had failed counts for nothing once the leader has answered', () => {
+test('a successful response resets the failure count', () => {
   const { state } = onError(FETCHING, ErrorCode.NOT_LEADER_OR_FOLLOWER, terms)
   expect(state.failures).toBe(1)
   expect(answered({}, onPauseOver(state)).state).toEqual(FETCHING)

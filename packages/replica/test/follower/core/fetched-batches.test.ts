@@ -8,21 +8,21 @@ import { ModelLog } from './model-log.ts'
 
 const EPOCH = leaderEpoch(5)
 
-/** A batch of two records. */
+/** Builds a batch of two records. */
 function batchAt(baseOffset: number, epoch = 5): Buffer {
   const record = { key: null, value: Buffer.from('value'), timestamp: 1000 }
   const bytes = buildBatch(tools, { baseOffset, leaderEpoch: epoch }, [record, record])
   return Buffer.from(bytes)
 }
 
-/** What a log that ends at 10 takes of these. */
+/** Checks these pieces against a log that ends at offset 10. */
 function check(...pieces: readonly Uint8Array[]): FetchedBatches {
   const log = new ModelLog()
   for (let count = 10; count > 0; count--) log.append(4, '')
   return checkFetched(Buffer.concat(pieces), log, EPOCH, tools.checksum)
 }
 
-test('batches that continue the log are taken whole, and a last one that is cut short is left', () => {
+test('batches that continue the log are accepted, and an incomplete last one is left out', () => {
   const [one, two, three] = [batchAt(10), batchAt(12), batchAt(14)]
   const { bytes, fault, restartOffset } = check(one, two, three.subarray(0, -1))
   expect(Buffer.concat([one, two]).equals(bytes)).toBe(true)
@@ -30,7 +30,7 @@ test('batches that continue the log are taken whole, and a last one that is cut 
   expect(restartOffset).toBe(-1)
 })
 
-test('the holes that compaction leaves are none in a log', () => {
+test('compaction gaps are accepted', () => {
   const pieces = [batchAt(11), batchAt(40)]
   expect(check(...pieces).bytes).toHaveLength(Buffer.concat(pieces).length)
 })
@@ -38,16 +38,16 @@ test('the holes that compaction leaves are none in a log', () => {
 test.each([
   ['was damaged', damaged(batchAt(12)), /corrupt/],
   ['begins before the end of the one before', batchAt(11), /offsets 11 to 12 .* ends at 12/],
-  ['is of a later epoch than was asked for', batchAt(12, 6), /epoch 6, 5 was asked for/],
-  ['is of an old format', oldFormat(batchAt(12)), /format 1 is not replicated/],
-  ['is none', Buffer.alloc(100, 0xff), /No record batch/],
-])('a batch that %s is not taken, and what is before it is', (_what, bad, fault) => {
+  ['has a later epoch than the fetch', batchAt(12, 6), /epoch 6, but the fetch was for epoch 5/],
+  ['is of an old format', oldFormat(batchAt(12)), /magic 1 cannot be replicated/],
+  ['is garbage', Buffer.alloc(100, 0xff), /No record batch/],
+])('a batch that %s is rejected, and the batches before it are accepted', (_what, bad, fault) => {
   const found = check(batchAt(10), bad, batchAt(14))
   expect(found.bytes).toHaveLength(batchAt(10).length)
   expect(found.fault).toMatch(fault)
 })
 
-test('an empty log begins anew with a batch that reaches into it, one with records does not', () => {
+test('an empty log restarts for a batch that overlaps its start, but a non-empty log does not', () => {
   const log = new ModelLog()
   log.restartAt(11)
   const found = checkFetched(batchAt(10), log, EPOCH, tools.checksum)
@@ -57,16 +57,16 @@ test('an empty log begins anew with a batch that reaches into it, one with recor
   expect(check(batchAt(9))).toMatchObject({ restartOffset: -1, bytes: { length: 0 } })
 })
 
-test('a batch that no segment has room for is not taken, unless the log can begin with it', () => {
+test('a batch too far ahead for a segment is rejected unless the log can restart at it', () => {
   const far = batchAt(3e9)
-  // It comes again by itself.
+  // The far batch is left for the next fetch.
   expect(check(batchAt(10), far)).toMatchObject({ fault: '', bytes: { length: far.length } })
-  expect(check(far).fault).toMatch(/offset 3000000000 is too far from the end of the log, 10,/)
+  expect(check(far).fault).toMatch(/offset 3000000000 is too far beyond the log end offset 10 /)
   const found = checkFetched(far, new ModelLog(), EPOCH, tools.checksum)
   expect(found).toMatchObject({ restartOffset: 3e9, fault: '', bytes: { length: far.length } })
 })
 
-test('whatever a leader sends, only sound batches that continue the log are taken', () => {
+test('whatever a leader sends, only valid batches that continue the log are accepted', () => {
   const changes = fc.array(fc.tuple(fc.nat(1000), fc.integer({ min: 1, max: 255 })), {
     maxLength: 4,
   })

@@ -37,7 +37,7 @@ const memberAt = (place: number, from: number): Member => ({
   heard: {},
 })
 
-/** Answers with these partitions; all of a new session where they are left out. */
+/** Builds a response for a request's partitions, unless `init` overrides them. */
 function answer(request: SessionRequest, init: Partial<FetchResponse> = {}): FetchResponse {
   const responses = request.topics.map(({ partitions, topicId }) => {
     const told = partitions.map(({ partition: partitionIndex }) =>
@@ -48,7 +48,7 @@ function answer(request: SessionRequest, init: Partial<FetchResponse> = {}): Fet
   return fetchResponse({ sessionId: 77, responses, ...init })
 }
 
-/** What a leader has in its session, by Apache Kafka's rules. */
+/** Models a leader's fetch session by Apache Kafka's rules. */
 class LeaderSession {
   readonly offsets: Map<string, number> = new Map()
 
@@ -57,7 +57,7 @@ class LeaderSession {
     for (const { partitions, topicId } of topics) {
       for (const { fetchOffset, partition } of partitions) {
         const isKnown = this.offsets.get(`${topicId} ${partition}`) === fetchOffset
-        assert(!isKnown, 'what the leader knows is not told again')
+        assert(!isKnown, 'an unchanged position must not be sent again')
         this.offsets.set(`${topicId} ${partition}`, fetchOffset)
       }
     }
@@ -70,7 +70,7 @@ class LeaderSession {
   }
 }
 
-test('a leader knows after each request what is fetched and from where, and hears of changes alone', () => {
+test('after each request the leader has the right partitions and offsets, and is sent only changes', () => {
   const happening = fc.record({
     place: fc.nat(9),
     what: fc.constantFrom('move', 'rest', 'replace', 'leave', 'mishear'),
@@ -115,7 +115,7 @@ test('a leader knows after each request what is fetched and from where, and hear
   )
 })
 
-test('a session goes on with its id and the next epoch, and begins anew when the leader ends it', () => {
+test('a session continues with its ID and the next epoch, and restarts when the leader ends it', () => {
   const session = new FollowerSession<Member>(1000)
   const members = [memberAt(0, 1), memberAt(1, 1)]
   const poll = (init?: Partial<FetchResponse>): [number, number, string] => {
@@ -130,12 +130,12 @@ test('a session goes on with its id and the next epoch, and begins anew when the
   const { FETCH_SESSION_ID_NOT_FOUND: gone, INVALID_FETCH_SESSION_EPOCH: invalid } = ErrorCode
   expect(poll({ errorCode: gone })).toEqual([77, 1, 'FETCH_SESSION_ID_NOT_FOUND'])
   expect(poll()).toEqual([0, 0, ''])
-  // The leader may still have it: naming it ends it.
+  // The leader may still have the session, and sending its ID ends it.
   expect(poll({ errorCode: invalid })).toEqual([77, 1, 'INVALID_FETCH_SESSION_EPOCH'])
   expect(poll()).toEqual([77, 0, ''])
 })
 
-test('an answer about other partitions, or another session, is of no use', () => {
+test('a response for other partitions or another session is rejected', () => {
   const take = (init: Partial<FetchResponse>, polls = 1): string => {
     const session = new FollowerSession<Member>(1000)
     for (let left = polls; left > 1; left--)
@@ -144,11 +144,11 @@ test('an answer about other partitions, or another session, is of no use', () =>
   }
   const partitions = [fetchResponseTopicPartition({ partitionIndex: 3 })]
   const responses = [fetchResponseTopic({ topicId: topicIds[0]!, partitions })]
-  expect(take({ responses })).toMatch(/names partition 3 of EjRW.* not asked for/)
-  expect(take({ responses: [] })).toBe('It names 0 of 1 partitions.')
+  expect(take({ responses })).toMatch(/has partition 3 of EjRW.* not requested/)
+  expect(take({ responses: [] })).toBe('The response has only 0 of 1 partitions.')
   expect(take({ responses: [], throttleTimeMs: 100 })).toBe('')
   expect(take({ responses: [] }, 2)).toBe('')
-  expect(take({ responses: [], sessionId: 78 }, 2)).toMatch(/session 78, not of 77/)
+  expect(take({ responses: [], sessionId: 78 }, 2)).toMatch(/session 78, not 77/)
 })
 
 const thousands = (): Member[] =>
@@ -157,7 +157,7 @@ const thousands = (): Member[] =>
 const countIn = ({ topics }: SessionRequest): number =>
   topics.flatMap(({ partitions }) => partitions).length
 
-test('thousands of partitions enter a session over several requests, and those in it are heard of meanwhile', () => {
+test('thousands of partitions join a session over several requests, while existing ones are still updated', () => {
   const session = new FollowerSession<Member>(1000)
   const leader = new LeaderSession()
   const members = thousands()
@@ -175,9 +175,9 @@ test('thousands of partitions enter a session over several requests, and those i
 })
 
 test.each([
-  ['has no place for a session', { sessionId: 0 }],
+  ['has no room for a session', { sessionId: 0 }],
   ['has dropped the session', { errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND }],
-])('a leader that %s is asked for all partitions at once', (_, init) => {
+])('a leader that %s is sent all partitions in one request', (_, init) => {
   const session = new FollowerSession<Member>(1000)
   const members = thousands()
   session.take(answer(session.next(members).request, init))

@@ -9,7 +9,7 @@ import {
 import type { EpochEndOffset } from '@samsa/log'
 import type { FollowerLog } from '../../../src/follower/core/truncation.ts'
 
-/** A log in memory by the rules of a real one: a record is what its leader wrote, and in which epoch. */
+/** An in-memory log with the rules of a real one. A record consists of its text and its leader epoch. */
 export class ModelLog implements FollowerLog {
   #start = 0
   #records: { readonly epoch: number; readonly text: string }[] = []
@@ -51,7 +51,7 @@ export class ModelLog implements FollowerLog {
     this.#records.push({ epoch, text })
   }
 
-  /** Takes the next record of `leader`; false where there is none. */
+  /** Copies the next record from `leader`. Returns false if there is none. */
   copyFrom(leader: ModelLog): boolean {
     const next = leader.#records[this.logEndOffset - leader.#start]
     if (next === undefined) return false

@@ -6,7 +6,7 @@ import { ModelLog } from './model-log.ts'
 
 const REPLICAS = 3
 
-/** An epoch of a partition's life: who led, how much it wrote, and how often the others fetched. */
+/** A partition's leader epochs: which replica led, how much it wrote, and how often the others fetched. */
 const epochs = fc.array(
   fc.record({
     leader: fc.nat(REPLICAS - 1),
@@ -17,7 +17,7 @@ const epochs = fc.array(
   { minLength: 1, maxLength: 12 },
 )
 
-/** One fetch, as Apache Kafka's leader answers it; false where the follower has everything. */
+/** Runs one fetch as Apache Kafka's leader would handle it. Returns false if the follower is caught up. */
 function fetch(follower: ModelLog, leader: ModelLog): boolean {
   const { latestLeaderEpoch: last, logEndOffset: from } = follower
   const end = leader.endOffsetForEpoch(last)
@@ -42,7 +42,7 @@ function fetch(follower: ModelLog, leader: ModelLog): boolean {
   return true
 }
 
-/** Up to where they have the same, as far as both still have it; 0 where they share nothing. */
+/** Returns the offset up to which the logs agree on the records both still have; 0 if they share none. */
 function sharedEnd(one: ModelLog, other: ModelLog): number {
   const texts = new Set(other.texts)
   const mine = one.texts.filter((text) => offsetOf(text) >= other.logStartOffset)
@@ -53,7 +53,7 @@ function sharedEnd(one: ModelLog, other: ModelLog): number {
 
 const offsetOf = (text: string): number => Number.parseInt(text, 10)
 
-test('whoever led, wrote and fetched before, a follower gets the log of its leader and keeps what they share', () => {
+test("after any history of leaders, writes and fetches, a follower gets its leader's log and keeps what they share", () => {
   fc.assert(
     fc.property(epochs, (history) => {
       const logs = Array.from({ length: REPLICAS }, () => new ModelLog())
@@ -89,7 +89,7 @@ test('whoever led, wrote and fetched before, a follower gets the log of its lead
   )
 })
 
-test('a log is cut where the first of the two leaves the epoch that both have', () => {
+test('a log is truncated to the earlier of the two ends of the common epoch', () => {
   const log = new ModelLog()
   for (const epoch of [1, 1, 1, 1, 3, 3]) log.append(epoch, '')
   const cut = (epoch: number, endOffset: number): number =>
@@ -97,14 +97,14 @@ test('a log is cut where the first of the two leaves the epoch that both have', 
   expect(cut(1, 2)).toBe(2)
   expect(cut(1, 9)).toBe(4)
   expect(cut(3, 5)).toBe(5)
-  // An epoch that this log does not have, and one before all.
+  // An epoch that this log does not have, and one older than all its epochs.
   expect(cut(2, 9)).toBe(4)
   expect(cut(0, 9)).toBe(0)
   expect(cut(4, 5)).toBe(5)
   expect(cut(4, 9)).toBe(6)
 })
 
-test('a log whose end is out of range is cut, begins anew, or stays', () => {
+test('a log whose end is out of range is truncated, restarted or left unchanged', () => {
   const log = new ModelLog()
   for (let count = 10; count > 0; count--) log.append(1, '')
   const change = (startOffset: number, endOffset: number): unknown =>

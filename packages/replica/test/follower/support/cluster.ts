@@ -2,10 +2,10 @@ import type { Clock, LogFields, Logger, LogLevel } from '@samsa/base'
 import { Simulation, type SimulationSettings } from '@samsa/testkit'
 import { TestBroker, type TestBrokerOptions } from './test-broker.ts'
 
-/** Remembers what people are told. */
+/** A logger that records its lines. */
 export class HeardLogger implements Logger {
   readonly lines: string[] = []
-  /** Of each line. */
+  /** The fields of each line. */
   readonly fields: LogFields[] = []
 
   isEnabled(): boolean {
@@ -30,10 +30,10 @@ export interface Cluster {
   readonly simulation: Simulation
   readonly clock: Clock
   readonly brokers: readonly TestBroker[]
-  /** What the brokers tell people, all together. */
+  /** The combined log output of all brokers. */
   readonly logger: HeardLogger
   readonly pass: (ms: number) => Promise<void>
-  /** Looks each millisecond until it holds, and tells how long that took. */
+  /** Polls every millisecond until the condition holds, and returns the elapsed time. */
   readonly until: (holds: () => boolean) => Promise<number>
 }
 
@@ -42,7 +42,7 @@ export interface ClusterOptions extends TestBrokerOptions {
   readonly settings?: Partial<SimulationSettings>
 }
 
-/** Tells a story of so many brokers with empty logs. */
+/** Runs a scenario on `count` simulated brokers with empty logs. */
 export async function inCluster(
   count: number,
   tell: (cluster: Cluster) => Promise<void>,

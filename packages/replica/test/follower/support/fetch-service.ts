@@ -22,7 +22,7 @@ import type { HeardRequest, ServedVersions } from './plain-server.ts'
 export interface LedLogs {
   byId(topicId: Uuid, index: number): LedLog | undefined
   byName(topic: string, index: number): LedLog | undefined
-  /** A follower has everything below `offset`. */
+  /** Called when a follower has everything below `offset`. */
   onFollower(led: LedLog, replicaId: number, offset: number): void
 }
 
@@ -45,13 +45,13 @@ export const servedByLeaders: readonly ServedVersions[] = [
   { api: listOffsetsApi, versionMax: 11 },
 ]
 
-/** Fetch and ListOffsets for followers, as Apache Kafka's leaders answer them. */
+/** Serves Fetch and ListOffsets to followers, as Apache Kafka's leaders do. */
 export class FetchService {
-  /** Every Fetch that has come. */
+  /** Every Fetch request received. */
   readonly fetches: FetchRequest[]
-  /** Changes an answer as it likes, before it is sent. */
+  /** Can modify a response before it is sent. */
   onResponse: (response: FetchResponse, request: FetchRequest) => void
-  /** Every answer takes so long. */
+  /** Delay of every response. */
   delayMs: number
   readonly #clock: Clock
   readonly #logs: LedLogs
@@ -70,7 +70,7 @@ export class FetchService {
     this.#lastId = 1000
   }
 
-  /** Some log has more, or another leader. */
+  /** Wakes parked fetches after a log has grown or changed leader. */
   notify(): void {
     const waiting = [...this.#waiting]
     this.#waiting.clear()
@@ -142,7 +142,7 @@ export class FetchService {
     }
   }
 
-  /** What there is to tell; everything where the session is new. */
+  /** Collects the partitions to respond with: all of them for a new session, else the changed ones. */
   async #look(session: Session, bytesMax: number, isNew: boolean): Promise<FetchResponseTopic[]> {
     const topics = new Map<Uuid, FetchResponseTopic>()
     let bytesLeft = bytesMax
@@ -211,7 +211,7 @@ export class FetchService {
 
 const isUrgent = ({ partitions }: FetchResponseTopic): boolean => partitions.some(isUrgentPartition)
 
-/** What a fetch that waits is answered for at once. */
+/** Whether a partition's result completes a parked fetch immediately. */
 function isUrgentPartition(answer: FetchResponseTopicPartition): boolean {
   const { divergingEpoch, errorCode, records } = answer
   return errorCode !== 0 || divergingEpoch.epoch >= 0 || (records?.sizeBytes ?? 0) > 0

@@ -9,14 +9,14 @@ import {
   recordsOf,
 } from '@samsa/protocol'
 
-/** A partition as its leader keeps it, by Apache Kafka's rules for followers that fetch. */
+/** A partition on its leader, which serves follower fetches by Apache Kafka's rules. */
 export interface LedLog {
   readonly log: PartitionLog
   readonly leaderEpoch: LeaderEpoch
   readonly highWatermark: Offset
 }
 
-/** What a follower is told that asks for this. */
+/** Builds the response to a follower's fetch of one partition. */
 export async function answerOf(
   led: LedLog | undefined,
   asked: FetchRequestTopicPartition,

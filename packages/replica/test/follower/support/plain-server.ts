@@ -9,16 +9,16 @@ import {
   Writer,
 } from '@samsa/protocol'
 
-/** A request as a broker understands it. */
+/** A decoded request. */
 export interface HeardRequest {
   readonly api: AnyApi
   readonly version: number
   readonly message: unknown
-  /** Whether its connection still stands. */
+  /** Whether the request's connection is still open. */
   readonly isAwaited: () => boolean
 }
 
-/** Answers with the message that it resolves with; undefined ends the connection instead. */
+/** Resolves with the response message, or with undefined to close the connection instead. */
 export type Answering = (request: HeardRequest) => Promise<unknown>
 
 export interface ServedVersions {
@@ -28,7 +28,7 @@ export interface ServedVersions {
 
 const PREFIX_BYTES = 4
 
-/** The least that speaks Kafka's protocol: connections whose requests are answered one after the other. */
+/** A minimal Kafka protocol server that handles each connection's requests in order. */
 export async function servePlainly(
   { net }: Pick<Doors, 'net'>,
   port: number,

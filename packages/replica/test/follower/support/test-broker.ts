@@ -61,7 +61,7 @@ export const defaultConfig: Readonly<Record<string, number>> = {
   'replica.socket.timeout.ms': 30_000,
 }
 
-/** Numbers that may change while the broker runs. */
+/** Numeric configs that can change while the broker runs. */
 export class LiveNumbers {
   readonly #values: Map<string, number>
   readonly #listeners: Set<() => void>
@@ -86,7 +86,7 @@ export class LiveNumbers {
   }
 }
 
-/** A replica of one partition, leading or following. */
+/** A replica of one partition, as leader or follower. */
 export class TestPartition implements FollowedPartition, LedLog {
   readonly topic: string = TOPIC
   readonly topicId: Uuid = TOPIC_ID
@@ -96,9 +96,9 @@ export class TestPartition implements FollowedPartition, LedLog {
   leaderEpoch: LeaderEpoch
   highWatermark: Offset
   isLeading: boolean
-  /** What its followers have, by node. */
+  /** Each follower's log end offset, by node ID. */
   readonly progress: Map<number, number>
-  /** Those that have to have a record before it is committed. */
+  /** Number of followers that must have a record before it is committed. */
   followersCount: number
 
   constructor(partition: number, log: OwnedPartitionLog) {
@@ -124,7 +124,7 @@ export interface TestBrokerOptions {
   readonly logger?: Logger
 }
 
-/** A broker with real logs that leads and follows as it is told to; it has no controller. */
+/** A broker with real logs and no controller. The test makes it lead or follow. */
 export class TestBroker {
   readonly id: NodeId
   readonly host: SimHost
@@ -133,12 +133,12 @@ export class TestBroker {
   partitions: TestPartition[]
   followers!: RunningFollowers
   service!: FetchService
-  /** Of its followers alone. */
+  /** The timer wheel, used only by the broker's followers. */
   wheel!: Wheel
-  /** Whether the metadata has it in the ISR or the ELR. */
+  /** Whether the metadata has the broker in the ISR or the ELR. */
   isElectable = false
   needsRecopy = false
-  /** The log end offset each time that its replica was marked incomplete. */
+  /** The log end offset at each time the replica was marked incomplete. */
   readonly markedAt: number[] = []
   #recordsCount: number
 
@@ -159,10 +159,10 @@ export class TestBroker {
     return this.partition.log
   }
 
-  /** Stops cleanly and starts again without the file that has the log's epochs. */
+  /** Shuts down cleanly and restarts with an empty leader epoch checkpoint. */
   async loseEpochs(): Promise<void> {
     await this.log.close()
-    // A missing file would be rebuilt at load; one without entries is taken as it is.
+    // A missing file would be rebuilt at load, but one without entries is accepted.
     const noEntries = Buffer.from('0\n0\n')
     await replaceFile(this.host.doors.disk, this.log.path, 'leader-epoch-checkpoint', noEntries)
     this.host.kill()
@@ -170,7 +170,7 @@ export class TestBroker {
     await this.start(true)
   }
 
-  /** Opens what its disk has; nobody is led or followed yet. */
+  /** Opens the logs on its disk, without leading or following yet. */
   async start(isCleanStop = false): Promise<void> {
     const { doors } = this.host
     const { disk, clock, net } = doors
@@ -234,7 +234,7 @@ export class TestBroker {
     })
   }
 
-  /** What it writes is committed once so many followers have it. */
+  /** Becomes leader. A record is committed once `followersCount` followers have it. */
   lead(epoch: number, followersCount = 1): void {
     for (const partition of this.partitions) {
       partition.followersCount = followersCount
@@ -257,14 +257,14 @@ export class TestBroker {
     this.service.notify()
   }
 
-  /** Appends records of an epoch as they would be in all logs that have them. */
+  /** Appends records of an epoch, with content that is identical in every replica. */
   async fill(epoch: number, count: number): Promise<void> {
     for (let left = count; left > 0; left--) {
       await this.#append(this.partition, epoch, `${epoch}/${this.log.logEndOffset}`)
     }
   }
 
-  /** Appends a record where it lies in other logs. */
+  /** Appends a record at a given offset, as replication would. */
   async replicate(epoch: number, baseOffset: number, timestamp = 1000): Promise<void> {
     const record = { key: null, value: Buffer.from(`${epoch}/${baseOffset}`), timestamp }
     const bytes = buildBatch(tools, { baseOffset, leaderEpoch: epoch }, [record])
@@ -272,13 +272,13 @@ export class TestBroker {
     await new Promise((resolve) => void this.log.append(entry, resolve))
   }
 
-  /** Appends one batch of so many records. */
+  /** Appends one batch of `count` records. */
   async writeBatch(count: number): Promise<void> {
     await this.#append(this.partition, this.partition.leaderEpoch, 'one of many', count)
     this.service.notify()
   }
 
-  /** Appends batches of one record each, as its producers would. */
+  /** Appends batches of one record each, as a producer would. */
   async write(count = 1, partition: TestPartition = this.partition): Promise<void> {
     const { leaderEpoch: epoch } = partition
     for (let left = count; left > 0; left--) {
@@ -288,7 +288,7 @@ export class TestBroker {
     this.service.notify()
   }
 
-  /** Everything in the log: a line for each batch, with a sum of all its bytes. */
+  /** Returns the log's content: one line per batch, with a checksum of its bytes. */
   async content({ log }: TestPartition = this.partition): Promise<readonly string[]> {
     const lines: string[] = []
     walkBatches(await readFrom(log, log.logStartOffset), (batch) => {
