@@ -1,4 +1,4 @@
-/** Code → what it means and what to do. */
+/** Maps each error code to its meaning and remedy. */
 export type ErrorTable = Readonly<
   Record<string, { readonly meaning: string; readonly remedy: string }>
 >
@@ -8,10 +8,17 @@ export const ERRORS_PAGE = 'docs/errors.md'
 
 const head = `# Errors
 
-Every error that Samsa logs or prints carries one of these codes; they are stable. The message says what
-happened and where. Codes that clients see on the wire are Kafka's own and are not listed here.
+This page lists Samsa's own error codes, with their cause and what to do. The codes are stable, so you can search logs
+and match errors by them.
 
-This page is made from \`${ERRORS_TABLE}\` by \`pnpm generate\`.
+- **In logs,** the code precedes the message, as in \`DISK_FULL: cannot write …\`. Some lines have only the message.
+- **In Node.js,** the code is the \`code\` property of the thrown error.
+- **On the command line,** errors are usually printed as a message only, without the code.
+
+Kafka protocol errors that clients receive, such as \`NOT_LEADER_OR_FOLLOWER\`, are the same as Apache Kafka's and are not
+listed here.
+
+This page is generated from \`${ERRORS_TABLE}\` by \`pnpm generate\`.
 
 | code | what it means | what to do |
 | --- | --- | --- |

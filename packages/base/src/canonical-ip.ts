@@ -1,7 +1,7 @@
 const GROUPS = 8
 const IPV4_MAPPED = '0:0:0:0:0:ffff:'
 
-/** One spelling for each IP address, the one that Java prints; undefined where the text is no address. */
+/** Normalizes an IP address to the form that Java prints; undefined if the text is not an IP address. */
 export function canonicalIp(text: string): string | undefined {
   if (!text.includes(':')) return octetsOf(text)?.join('.')
   const groups = groupsOf(text.replace(/^\[(.*)\]$/, '$1').split('%')[0]!)

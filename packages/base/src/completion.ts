@@ -1,9 +1,9 @@
 import { AssertionError } from './errors.ts'
 
 /**
- * A value that comes once, for at most one listener, which is called in the very call that settles
- * it. The request path uses it where a promise would cost a microtask and lose the order of events;
- * settled with a value or with the error of a broken promise of ours.
+ * A one-shot result with at most one listener, which is called synchronously when the result settles. The request
+ * path uses this instead of a promise, which would cost a microtask and reorder events. Settles with a value, or
+ * with an error if an internal invariant failed.
  */
 export class Completion<Value> {
   #value: Value | undefined
@@ -30,23 +30,27 @@ export class Completion<Value> {
     return this.#isSettled
   }
 
-  /** Asserts when already settled. */
+  /** Settles with a value. Throws `AssertionError` if already settled. */
   resolve(value: Value): void {
     this.#settle()
     this.#value = value
     if (this.#onValue !== undefined) this.#onValue(value)
   }
 
-  /** Asserts when already settled. */
+  /** Settles with an error. Throws `AssertionError` if already settled. */
   reject(error: Error): void {
     this.#settle()
     this.#error = error
     if (this.#onError !== undefined) this.#onError(error)
   }
 
-  /** Calls one of the two: now when settled, else in the settling call. Only one listener ever. */
+  /**
+   * Registers the only listener. Calls `onValue` or `onError` immediately if already settled, otherwise from the
+   * call that settles.
+   */
   whenSettled(onValue: (value: Value) => void, onError: (error: Error) => void): void {
-    if (this.#onValue !== undefined) throw new AssertionError('a completion has one listener')
+    if (this.#onValue !== undefined)
+      throw new AssertionError('a completion can have only one listener')
     this.#onValue = onValue
     this.#onError = onError
     if (!this.#isSettled) return
@@ -54,7 +58,10 @@ export class Completion<Value> {
     else onError(this.#error)
   }
 
-  /** What `change` makes of the value, or what it throws. Uses up the listener. */
+  /**
+   * Returns a completion for the result of `change(value)`, rejected if `change` throws. Takes the only listener
+   * slot.
+   */
   map<Changed>(change: (value: Value) => Changed): Completion<Changed> {
     const changed = new Completion<Changed>()
     const fail = (error: Error): void => changed.reject(error)
@@ -70,13 +77,13 @@ export class Completion<Value> {
     return changed
   }
 
-  /** For callers off the hot path. Uses up the listener. */
+  /** Converts to a promise, for callers off the hot path. Takes the only listener slot. */
   toPromise(): Promise<Value> {
     return new Promise((resolve, reject) => this.whenSettled(resolve, reject))
   }
 
   #settle(): void {
-    if (this.#isSettled) throw new AssertionError('a completion settles once')
+    if (this.#isSettled) throw new AssertionError('the completion is already settled')
     this.#isSettled = true
   }
 }

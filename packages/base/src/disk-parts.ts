@@ -1,4 +1,4 @@
-/** Parts that every implementation of the disk door shares, so that all keep the same order. */
+/** Code shared by the real and simulated `Disk`, so that both order closes and syncs in the same way. */
 export { type OpenFile, OpenFiles } from './doors/open-files.ts'
 export {
   type DirectorySyncs,

@@ -1,14 +1,14 @@
 import { isAtLeast } from './log-level.ts'
 import type { LogFields, Logger, LogLevel } from './logger.ts'
 
-/** A line of the log as data. */
+/** A log line as structured data. */
 export interface LogEntry {
   readonly level: LogLevel
   readonly message: string
   readonly fields: LogFields
 }
 
-/** Hands each line from `level` on to `take`, for whoever writes or keeps it elsewhere. */
+/** Creates a logger that passes each entry at `level` or above to `take`. */
 export function entryLogger(level: LogLevel, take: (entry: LogEntry) => void): Logger {
   return new EntryLogger(level, take, {})
 }

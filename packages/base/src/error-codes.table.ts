@@ -5,404 +5,421 @@ export interface ErrorExplanation {
 }
 
 /**
- * Every code that an error of ours carries, in all packages. Codes are stable: logs are searched for
- * them. The tidy check keeps this table, the sources and `docs/errors.md` equal.
+ * All of Samsa's own error codes, across packages. Codes are stable, because users search logs for them. The tidy
+ * check keeps this table, the sources and `docs/errors.md` in sync.
  */
 export const errorCodes: Readonly<Record<string, ErrorExplanation>> = {
   ASSERTION: {
-    meaning: 'A promise that the code makes to itself did not hold: a bug in Samsa.',
-    remedy: 'Report it with the log. The partition or node it happened in has stopped; restart it.',
+    meaning: 'An internal invariant was violated. This is a bug in Samsa.',
+    remedy:
+      'Report it and attach the log. The affected partition or node has stopped; restart the node.',
   },
 
   CLIENT_AUTHENTICATION_FAILED: {
-    meaning: 'The SASL login or the TLS handshake with a broker failed.',
+    meaning: 'SASL authentication or the TLS handshake with a broker failed.',
     remedy:
-      "Check security.protocol, the credentials and the truststore; the broker's log says more.",
+      "Check `security.protocol`, the credentials and the truststore. The broker's log has more detail.",
   },
   CLIENT_BAD_RESPONSE: {
-    meaning: 'What a broker sent is not an answer to what was asked.',
+    meaning: "The broker's response is malformed or does not match the request.",
     remedy:
-      'Check that the address is a Kafka listener without TLS; else report it with the message.',
+      'Check that the address is a Kafka listener and that `security.protocol` matches it. If so, report the error with its message.',
   },
   CLIENT_CLOSED: {
-    meaning: 'The client was closed before it was done.',
-    remedy: 'Wait for what is under way before closing, or make a new client.',
+    meaning: 'The client was closed while an operation was in progress.',
+    remedy: 'Wait for pending operations before closing the client, or create a new client.',
   },
   CLIENT_DISCONNECTED: {
-    meaning: 'The connection ended before the answer came; the request may have been carried out.',
-    remedy: 'Check that the broker runs and listens there, then ask again.',
+    meaning:
+      'The connection closed before the response arrived. The request may have been processed.',
+    remedy: 'Check that the broker is running and listening on that address, then retry.',
   },
   CLIENT_NOT_DELIVERED: {
-    meaning: 'Some of the records that were sent together were not written; the others are.',
-    remedy: 'The error lists them, each with its reason.',
+    meaning: 'Some of the records that were sent together were not written. The others were.',
+    remedy: 'The error lists each failed record and its cause.',
   },
   CLIENT_NO_OFFSET: {
-    meaning: "A partition has no committed offset, and offsetReset 'none' forbids to guess one.",
-    remedy: "Seek to where reading shall begin, or choose 'earliest' or 'latest'.",
+    meaning: "A partition has no committed offset, and the offset reset policy is 'none'.",
+    remedy: "Seek to a starting offset, or set the policy to 'earliest' or 'latest'.",
   },
   CLIENT_REFUSED: {
-    meaning: 'The broker answered with an error that will not go away by asking again.',
-    remedy: 'The message names the error of Kafka: correct the request.',
+    meaning: 'The broker returned a non-retriable error.',
+    remedy: 'Correct the request. The message names the Kafka error.',
   },
   CLIENT_TIMED_OUT: {
-    meaning: 'No answer came in the time allowed; the request may have been carried out.',
-    remedy: 'Check the load of the broker and the network between, or allow more time.',
+    meaning: 'The request timed out. It may still have been processed.',
+    remedy: "Check the broker's load and the network, or increase the timeout.",
   },
   CLIENT_UNSUPPORTED: {
-    meaning: 'Broker and client have no version of the API in common.',
-    remedy: 'Use a broker of Kafka 2.1 or later that serves the API.',
+    meaning: 'The broker and the client have no version of the API in common.',
+    remedy: 'Use a broker that supports the API and is compatible with Kafka 2.1 or later.',
   },
   CLI_FAILED: {
-    meaning: 'A command cannot be done: its configuration, a folder or a port does not allow it.',
-    remedy: 'The message names what is in the way and what to change.',
+    meaning: 'A command failed because of its configuration, a directory or a port.',
+    remedy: 'The message names the cause and what to change.',
   },
   CLI_USAGE: {
-    meaning: 'The command line cannot be understood.',
-    remedy: 'The message names the word; --help lists what there is.',
+    meaning: 'The command line is invalid.',
+    remedy:
+      'Correct the argument that the message names. `--help` lists the valid commands and options.',
   },
 
   COMPRESSION_CODEC_UNKNOWN: {
-    meaning: 'Data names a compression codec that does not exist.',
+    meaning: 'The data uses an unknown compression codec.',
     remedy: 'Use gzip, snappy, lz4 or zstd, or send uncompressed.',
   },
   COMPRESSION_CORRUPT: {
-    meaning: 'Compressed data was cut short or changed.',
-    remedy: 'Send it again, compressed anew.',
+    meaning: 'Compressed data is truncated or corrupt.',
+    remedy: 'Compress the data again and resend it.',
   },
   COMPRESSION_OUTPUT_TOO_LARGE: {
-    meaning: 'Data would decompress to more than is allowed, and was stopped before.',
+    meaning: 'Decompression was aborted because the output would exceed the size limit.',
     remedy: 'Send smaller batches.',
   },
 
   COMPUTE_CLOSED: {
-    meaning: 'Work came for a worker thread while the node was stopping.',
-    remedy: 'Nothing: the request was not done and the client asks again elsewhere.',
+    meaning: 'A task was submitted to a worker thread while the node was stopping.',
+    remedy:
+      'No action is needed. The request was not processed, and the client retries on another broker.',
   },
   COMPUTE_QUEUE_FULL: {
-    meaning: 'More batches wait for decompression or cleaning than may queue.',
-    remedy: 'Give the node more workers or less compressed load.',
+    meaning: 'The queue of decompression and log cleaning tasks is full.',
+    remedy: 'Give the node more workers, or reduce the compressed traffic.',
   },
   COMPUTE_WORKER_DIED: {
-    meaning: 'A worker thread ended in the middle of a task.',
-    remedy: 'Look for the cause just before it in the log; a new thread has been started.',
+    meaning: 'A worker thread died while running a task.',
+    remedy: 'Check the preceding log lines for the cause. The thread is replaced automatically.',
   },
 
   CONFIG_CONFLICT: {
-    meaning: 'Settings that are fine alone do not fit together.',
-    remedy: 'The message names the keys and what they allow each other.',
+    meaning: 'Two or more settings conflict with each other.',
+    remedy: 'Change one of the keys that the message names. It lists the valid combinations.',
   },
   CONFIG_INVALID: {
-    meaning: 'A setting has a value that its key does not allow.',
-    remedy: 'The message says what is allowed.',
+    meaning: 'A setting has an invalid value.',
+    remedy: 'Use one of the values that the message allows.',
   },
   CONFIG_MISSING: {
-    meaning: 'A setting without which a node cannot start is not there.',
-    remedy: 'Set the key in the file, with -o, or by the environment.',
+    meaning: 'A required setting is missing.',
+    remedy: 'Set the key in the configuration file, with `-o`, or in an environment variable.',
   },
   CONFIG_SYNTAX: {
-    meaning: 'A source of settings cannot be read.',
+    meaning: 'A configuration source has a syntax error.',
     remedy: 'Correct the line that the message names.',
   },
   CONFIG_UNSUPPORTED: {
-    meaning: 'Kafka knows the setting or the value, this release does not do it.',
+    meaning: 'The setting or value exists in Apache Kafka, but this release does not support it.',
     remedy: 'Remove it, or choose a value that the message lists.',
   },
   SASL_LOGIN_FAILED: {
     meaning:
-      'A client gave up its login: it got no OAuth token, or the broker did not prove itself.',
-    remedy: 'Check the address of the broker, or the OAuth provider that the message names.',
+      "A client aborted SASL authentication: it could not get an OAuth token, or could not verify the broker's identity.",
+    remedy: "Check the broker's address, or the OAuth provider that the message names.",
   },
   SECURITY_CONFIG_INVALID: {
-    meaning: 'A property of TLS or SASL, or a file that it names, cannot be used.',
-    remedy: 'Mend the key that the message names; docs/security.md has working examples.',
+    meaning: 'A TLS or SASL setting is invalid, or a file that it refers to cannot be used.',
+    remedy: 'Correct the key that the message names. docs/security.md has working examples.',
   },
 
   DISK_EXISTS: {
-    meaning: 'A file or directory was to be made and is there already.',
-    remedy: 'Move it away if it does not belong to Samsa.',
+    meaning: 'A file or directory cannot be created because it already exists.',
+    remedy: 'Move it elsewhere if it does not belong to Samsa.',
   },
   DISK_FULL: {
-    meaning: 'The volume has no room left, or a quota is used up.',
-    remedy: 'Make room or lower retention; the partitions of the directory are offline until then.',
+    meaning: 'The volume is full, or a disk quota is exceeded.',
+    remedy:
+      'Free disk space or lower retention. Partitions stay online and readable; writes fail with KAFKA_STORAGE_ERROR and resume automatically once there is space. If the metadata log cannot be written, the node stops.',
   },
   DISK_IO: {
     meaning: 'The operating system could not read or write the file.',
-    remedy: 'Check the device and the system log; replace the disk, then restart the node.',
+    remedy: 'Check the device and the system log. Replace a failed disk, then restart the node.',
   },
   DISK_LOCKED: {
-    meaning: 'Another living process uses the log directory.',
-    remedy: 'Stop the other broker, or give this one a directory of its own (log.dirs).',
+    meaning: 'Another running process has locked the log directory.',
+    remedy: 'Stop the other broker, or give this one its own directory (`log.dirs`).',
   },
   DISK_NOT_FOUND: {
-    meaning: 'A file or directory is gone.',
-    remedy: 'Find out who removed it; restore it, or let the node fetch the partition anew.',
+    meaning: 'A file or directory does not exist.',
+    remedy: 'Find out what removed it. Restore it, or let the node replicate the partition again.',
   },
   DISK_PERMISSION: {
-    meaning: 'The user that runs the node may not use the file.',
-    remedy: 'Give the directory and all in it to that user.',
+    meaning: 'The user that runs the node has no permission to access the file.',
+    remedy: 'Make that user the owner of the directory and its contents.',
   },
   DISK_TOO_LARGE: {
-    meaning: 'A small file (a checkpoint, meta.properties) is larger than any that is valid.',
-    remedy: 'Restore it from a copy, or remove it to start without it.',
+    meaning: 'A small file, such as a checkpoint or `meta.properties`, is too large to be valid.',
+    remedy: 'Restore it from a backup, or remove it to start without it.',
   },
   DISK_TOO_MANY_FILES: {
-    meaning: 'The process or the system has too many files open.',
-    remedy: 'Raise the limit of open files (ulimit -n): a partition needs about ten.',
+    meaning: 'The process or the system has too many open files.',
+    remedy: 'Raise the open file limit (`ulimit -n`). Each partition needs about ten files.',
   },
 
   FEATURE_LEVEL: {
-    meaning: 'The directory was finalized at a feature level that this release has not finished.',
+    meaning: 'The metadata has a finalized feature level that this release does not fully support.',
     remedy:
-      'Start a release that has it, or set samsa.features.tolerate=true to keep the level without using it.',
+      'Start a release that supports it, or set `samsa.features.tolerate=true` to keep the level without using the feature.',
   },
 
   LOG_COPY_FAILED: {
     meaning:
-      'A partition cannot be copied to another log directory for now; it serves on where it is.',
-    remedy: 'The message says why. Order the partition back to where it lies to give up.',
+      'A partition cannot currently be copied to another log directory. It stays available in its current directory.',
+    remedy:
+      'The message gives the cause. To cancel the copy, assign the replica back to its current log directory.',
   },
   LOG_CORRUPT_BATCH: {
-    meaning: 'A batch in a segment does not hold what its header says.',
-    remedy: 'Fetch the partition again from a copy, or stop the node and run samsa log repair.',
+    meaning: 'A record batch in a log segment is corrupt.',
+    remedy:
+      'Replicate the partition again from another replica, or stop the node and run `samsa log repair`.',
   },
   LOG_DIRECTORIES_LOST: {
     meaning:
-      'The log directory of the metadata, or the last one there was, is lost; the node stops.',
-    remedy: 'Mend the disk and start the node again.',
+      'The metadata log directory, or the last online log directory, has failed. The node stops.',
+    remedy: 'Repair or replace the disk, then restart the node.',
   },
   LOG_DIRECTORY_AWAY: {
-    meaning: 'A log directory is empty that had data when the node last ran.',
-    remedy: 'Mount its disk and start the node again; the message says how to give up what it had.',
+    meaning: 'A log directory is empty, but it had data when the node last ran.',
+    remedy:
+      'Mount its disk and restart the node. If the data is lost, the message explains how to start without it.',
   },
   LOG_DIRECTORY_IDENTITY: {
-    meaning: 'meta.properties names another cluster or node than the configuration.',
-    remedy: 'Point log.dirs at the right directory, or correct node.id or the cluster id.',
+    meaning: 'The cluster ID or node ID in `meta.properties` does not match the configuration.',
+    remedy: 'Point `log.dirs` at the right directory, or correct `node.id` or the cluster ID.',
   },
   LOG_DIRECTORY_UNFORMATTED: {
-    meaning: 'A log directory has no meta.properties.',
-    remedy: 'Run samsa storage format; samsa dev does so by itself.',
+    meaning: 'A log directory has no `meta.properties`.',
+    remedy: 'Run `samsa storage format`. `samsa dev` formats its directory automatically.',
   },
   LOG_DISK_FULL: {
-    meaning: 'A volume has no room for what a log directory should write; nothing was lost.',
-    remedy: 'Free some space, and it goes on by itself.',
+    meaning: 'A write to a log directory failed because the volume is full. No data was lost.',
+    remedy: 'Free disk space. Writes resume automatically.',
   },
   LOG_FILE_FORMAT: {
-    meaning: 'A small file of a log directory is not what its format says.',
-    remedy: 'Restore it from a copy, or remove it to start without it.',
+    meaning: 'A small file in a log directory, such as a checkpoint, is malformed.',
+    remedy: 'Restore it from a backup, or remove it to start without it.',
   },
   LOG_FOLDER_MISSING: {
     meaning:
-      'A partition has no folder, and its records may be in a stray, a future log or an absent directory.',
-    remedy: 'Start the other replicas, or restore the directory or folder that the message names.',
+      "A partition's directory is missing. Its records may be in a stray directory, a future log or an unavailable log directory.",
+    remedy: 'Start the other replicas, or restore the directory that the message names.',
   },
   LOG_META_PROPERTIES: {
-    meaning: 'meta.properties is not what its format says.',
+    meaning: '`meta.properties` is malformed.',
     remedy:
-      'Restore it from a copy, or move it away and run samsa storage format, which tells what it should say.',
+      'Restore it from a backup, or move it elsewhere and run `samsa storage format`, which prints the correct contents.',
   },
   LOG_OFFLINE: {
-    meaning: 'A partition is closed, deleted, or its directory is lost.',
-    remedy: 'Mend the disk and restart the node.',
+    meaning: 'The partition is closed or deleted, or its log directory is offline.',
+    remedy: 'If the disk failed, repair or replace it, then restart the node.',
   },
   LOG_OLD_FORMAT: {
-    meaning: 'A segment holds messages in a format from before Kafka 0.11.',
-    remedy: 'Copy the topic with a Kafka broker first.',
+    meaning: 'A log segment contains messages in a format older than Kafka 0.11.',
+    remedy: 'Copy the topic using an Apache Kafka broker first.',
   },
   LOG_PLACE_TAKEN: {
-    meaning: 'Something else has the name of the folder of a partition, perhaps in another case.',
-    remedy: 'Move it away, or use a topic name that differs in more than case.',
+    meaning:
+      "Another file or directory already has the name of a partition's directory, possibly in different letter case.",
+    remedy: 'Move it elsewhere, or use a topic name that differs by more than letter case.',
   },
   LOG_RIVALS: {
     meaning:
-      'Several log directories have a folder of one partition, and the metadata does not decide.',
-    remedy: 'Start the other replicas, or stop the node and move all folders but one away.',
+      'The same partition exists in several log directories, and the metadata does not identify the current one.',
+    remedy:
+      "Start the other replicas, or stop the node and move all but one of the partition's directories elsewhere.",
   },
   LOG_TOO_MANY_FILES: {
-    meaning: 'The process or the machine has as many files open as it may; nothing was lost.',
-    remedy: 'It is tried again; allow the process more open files (ulimit -n) if it comes back.',
+    meaning: 'The process or the system has reached its open file limit. No data was lost.',
+    remedy:
+      'The operation is retried. If the error recurs, raise the open file limit (`ulimit -n`).',
   },
   LOG_TOPIC_ID_MISMATCH: {
-    meaning: 'A partition directory belongs to an earlier topic of the same name.',
+    meaning: 'A partition directory belongs to an earlier topic with the same name.',
     remedy: 'Delete the old partition first.',
   },
   METADATA_LOG_DAMAGED: {
-    meaning: 'The metadata log has a bad batch, and committed ones follow it.',
+    meaning: 'The metadata log has a corrupt batch that is followed by committed batches.',
     remedy:
-      'Restore the file from a copy, or cut it at the byte that the message names: what follows is lost.',
+      'Restore the file from a backup, or truncate it at the byte position in the message. Truncating loses all later metadata.',
   },
 
   METADATA_BATCH: {
-    meaning: 'A batch of the metadata log or of a snapshot is not what its format says.',
-    remedy: 'Restore the file from a copy, or from another node of the quorum.',
+    meaning: 'A batch in the metadata log or in a snapshot is malformed.',
+    remedy: 'Restore the file from a backup, or from another node of the quorum.',
   },
   METADATA_PLACE: {
     meaning:
-      'The metadata of the node does not lie where its settings look for it, or lies in two places.',
-    remedy: 'The message says which directory it is, and what to write to go on.',
+      "The node's metadata log is not in the configured directory, or exists in two directories.",
+    remedy: 'The message names the directory and the setting to change.',
   },
   METADATA_RECORD: {
-    meaning: 'A metadata record cannot be read or written by this release.',
+    meaning: 'This release cannot read or write a metadata record.',
     remedy: 'If a newer release wrote it, start that release.',
   },
   METADATA_REPLAY: {
-    meaning: 'A committed metadata record contradicts those before it.',
-    remedy: 'The metadata log or a snapshot is damaged: restore the directory from a copy.',
+    meaning: 'A committed metadata record is inconsistent with earlier records.',
+    remedy: 'The metadata log or a snapshot is corrupt. Restore the directory from a backup.',
   },
   METADATA_VERSION: {
-    meaning: 'metadata.version is outside of what this release reads.',
+    meaning: "This release does not support the directory's `metadata.version`.",
     remedy: 'The message says whether to upgrade the directory or to start a newer release.',
   },
 
   NET_ADDRESS_IN_USE: {
-    meaning: 'Another process listens on the port.',
-    remedy: 'Stop it, or choose another port (listeners, --port).',
+    meaning: 'Another process is listening on the port.',
+    remedy: 'Stop that process, or choose another port (`listeners`, `--port`).',
   },
   NET_ADDRESS_NOT_AVAILABLE: {
-    meaning: 'The address to listen on is not one of this machine.',
-    remedy: 'Correct listeners; use 0.0.0.0 for all addresses.',
+    meaning: "The listener's address does not belong to this machine.",
+    remedy: 'Correct `listeners`. Use 0.0.0.0 to listen on all addresses.',
   },
   NET_CLOSED: {
-    meaning: 'The connection had ended before the bytes were sent.',
-    remedy: 'Nothing, unless it happens often: then look at the peer.',
+    meaning: 'The connection closed before the data was sent.',
+    remedy: 'No action is needed. If it happens often, check the peer.',
   },
   NET_IO: {
-    meaning: 'The operating system reported a failure that has no code of its own.',
-    remedy: 'The message carries the name the system gave it.',
+    meaning: 'The operating system reported a network error that has no more specific code.',
+    remedy: "See the operating system's error name in the message.",
   },
   NET_PERMISSION: {
-    meaning: 'The user that runs the node may not use the port.',
-    remedy: 'Choose a port above 1023, or give the process the right.',
+    meaning: 'The user that runs the node has no permission to use the port.',
+    remedy: 'Choose a port above 1023, or grant the process the permission.',
   },
   NET_REFUSED: {
-    meaning: 'Nobody listens at the address.',
-    remedy: 'Check that the other node is up and that its advertised address is right.',
+    meaning: 'Connection refused: no process is listening at the address.',
+    remedy: 'Check that the other node is running and that its advertised address is correct.',
   },
   NET_RESET: {
-    meaning: 'The peer ended the connection abruptly.',
-    remedy: "Nothing, unless it happens often: then look at the peer's log.",
+    meaning: 'The peer reset the connection.',
+    remedy: "No action is needed. If it happens often, check the peer's log.",
   },
   NET_TIMED_OUT: {
-    meaning: 'The peer did not answer in time.',
-    remedy: 'Check the network between the two, and firewalls that drop silently.',
+    meaning: 'The peer did not respond in time.',
+    remedy: 'Check the network, and check for firewalls that drop packets silently.',
   },
   NET_TLS: {
-    meaning: 'One end refused the certificate of the other, or the two do not agree on TLS.',
-    remedy: "The message says why; see docs/security/tls.md and the peer's log.",
+    meaning:
+      "TLS failed: one side rejected the other's certificate, or their TLS settings are incompatible.",
+    remedy: "The message gives the cause. See docs/security/tls.md and the peer's log.",
   },
   NET_UNREACHABLE: {
-    meaning: 'There is no way to the address, or its name is not known.',
-    remedy: 'Check names, routes and the advertised address.',
+    meaning: 'There is no route to the address, or its host name cannot be resolved.',
+    remedy: 'Check DNS, routing and the advertised address.',
   },
 
   NODE_REGISTRATION_REFUSED: {
-    meaning: 'The controllers do not let this broker into the cluster.',
+    meaning: "The controller rejected this broker's registration.",
     remedy:
-      'Do what the message says: it is about the cluster id, the node id, a directory id, a listener or the release.',
+      'Follow the message. The cause is the cluster ID, the node ID, a directory ID, a listener or the release.',
   },
 
   OPERATOR_KUBERNETES: {
-    meaning: "Kubernetes' API server refused a request of the operator, or did not answer it.",
-    remedy: 'It is tried again. Where it is forbidden, apply the roles of samsa operator install.',
+    meaning: 'The Kubernetes API server rejected a request from the operator, or did not respond.',
+    remedy:
+      'The request is retried. If it is forbidden, apply the RBAC roles from `samsa operator install`.',
   },
   OPERATOR_RESOURCE_REFUSED: {
-    meaning: 'A resource asks for something that the operator cannot make.',
-    remedy: 'Change the field that the message names; what runs goes on meanwhile.',
+    meaning: 'A custom resource is invalid or uses a feature that the operator does not support.',
+    remedy: 'Change the field that the message names. Running pods are not affected.',
   },
   OPERATOR_SETTINGS: {
-    meaning: "The operator's environment, its options or its kubeconfig cannot be used.",
+    meaning: "The operator's environment variables, options or kubeconfig are invalid.",
     remedy: 'Change the variable, option or file that the message names.',
   },
 
   PROTOCOL_MALFORMED: {
-    meaning: 'Bytes are not the message they claim to be.',
-    remedy: 'Find the client by the address in the message; the connection was closed.',
+    meaning: 'A protocol message is malformed. The connection was closed.',
+    remedy: 'Identify the client by the address in the message.',
   },
   PROTOCOL_NUMBER_TOO_LARGE: {
-    meaning: 'A 64-bit number is beyond what the field can hold here (2^53-1).',
+    meaning: 'A 64-bit field exceeds 2^53-1, the largest value that Samsa supports for it.',
     remedy:
-      'Find the client by the address in the message; no client sends such a number by right.',
+      'Identify the client by the address in the message. A correct client never sends such a value.',
   },
   PROTOCOL_TOO_MANY_ELEMENTS: {
-    meaning: 'A message is well formed but has more elements than one message may make.',
-    remedy: 'Split the request.',
+    meaning: 'A protocol message is well formed but has more elements than the limit allows.',
+    remedy: 'Split the request into smaller ones.',
   },
   PROTOCOL_UNENCODABLE: {
-    meaning: 'A message was built that its version cannot express: a bug in the caller.',
-    remedy: 'Report it with the log.',
+    meaning:
+      'A message cannot be encoded in the requested API version. This is a bug in the caller.',
+    remedy: 'Report it and attach the log.',
   },
   PROTOCOL_UNSUPPORTED_VERSION: {
-    meaning: 'A message came in a version that is not known.',
-    remedy: 'Upgrade the side that lags behind.',
+    meaning: 'A message uses an unknown API version.',
+    remedy: 'Upgrade the older side, client or broker.',
   },
 
   RAFT_BATCH_TOO_LARGE: {
-    meaning: 'One request makes more metadata records than a batch holds.',
-    remedy: 'Split the request.',
+    meaning: 'One request produces more metadata records than fit in a batch.',
+    remedy: 'Split the request into smaller ones.',
   },
   RAFT_DATA_LOST: {
     meaning:
-      'This node has metadata that the quorum has lost, usually because a controller was restored from an older copy; the node stops.',
+      'This node has metadata that the KRaft quorum has lost, usually because a controller was restored from an older backup. The node stops.',
     remedy:
-      'Move __cluster_metadata-0 out of the log directory and start the node. To go back to its metadata instead, ' +
-      'stop all nodes, remove the file data-lost, and replace the folder on every other node with a copy.',
+      "Move `__cluster_metadata-0` out of the log directory and start the node. To restore this node's " +
+      'metadata instead, stop all nodes, remove the file `data-lost`, and replace that directory on every ' +
+      "other node with a copy of this node's.",
   },
   RAFT_FILE_FORMAT: {
-    meaning: 'A file of the quorum (quorum-state, a checkpoint) is not what its format says.',
-    remedy: 'Restore it from a copy.',
+    meaning: 'A KRaft file (`quorum-state` or a checkpoint) is malformed.',
+    remedy: 'Restore it from a backup.',
   },
   RAFT_LOG_FAILED: {
-    meaning: 'The metadata log can no longer be written; the node stops.',
-    remedy: 'Mend the disk and start the node again.',
+    meaning: 'The metadata log can no longer be written. The node stops.',
+    remedy: 'Repair or replace the disk, then restart the node.',
   },
   RAFT_NOT_LEADER: {
-    meaning: 'Metadata was to be written by a node that does not lead the quorum.',
-    remedy: 'Send the request to the controller that leads now.',
+    meaning: 'A metadata write reached a node that is not the leader of the KRaft quorum.',
+    remedy: 'Send the request to the active controller.',
   },
   RAFT_VOTERS: {
     meaning:
-      'The only voter of the metadata quorum is this node with another directory.id, or controller.quorum.voters leaves out several voters that the node last ran with.',
+      "This node is the quorum's only voter but its `directory.id` has changed, or `controller.quorum.voters` omits several of the voters that the node last ran with.",
     remedy:
-      'Write the directory.id that the message tells into meta.properties, or correct the list.',
+      'Write the `directory.id` from the message into `meta.properties`, or correct the voter list.',
   },
 
   STORAGE_ALREADY_FORMATTED: {
-    meaning: 'The log directory belongs to a cluster already.',
-    remedy: 'Leave it with --ignore-formatted, or remove the directory first.',
+    meaning: 'The log directory is already formatted.',
+    remedy: 'Skip it with `--ignore-formatted`, or remove the directory first.',
   },
   STORAGE_FORMAT_OPTION: {
-    meaning: 'An option of formatting is not possible.',
-    remedy: 'The message names the option and what it may be.',
+    meaning: 'An option of `samsa storage format` is invalid.',
+    remedy: 'The message names the option and its valid values.',
   },
   STORAGE_OWNERLESS_DATA: {
-    meaning: 'A directory to be formatted holds partitions but no meta.properties.',
-    remedy: 'Restore meta.properties from a copy, or write the lines that the message tells.',
+    meaning: 'The directory to format contains partitions but no `meta.properties`.',
+    remedy:
+      'Restore `meta.properties` from a backup, or create it with the lines from the message.',
   },
 
   RECORD_BATCH_CORRUPT: {
-    meaning: 'The size or checksum of a batch does not hold: it was changed after it was made.',
+    meaning: 'A record batch has a wrong size or checksum: it was corrupted after it was created.',
     remedy:
-      'Fetch it again, from another copy if need be; suspect memory, disk or network when it comes back.',
+      'Fetch it again, from another replica if necessary. If the error recurs, check memory, disk and network.',
   },
   RECORD_BATCH_HEADER_INVALID: {
-    meaning: 'No record batch begins where one should.',
-    remedy: 'Send it again, or let recovery cut the log there.',
+    meaning: 'There is no valid record batch header at the expected position.',
+    remedy: 'Resend the batch, or let log recovery truncate the log at that position.',
   },
   RECORD_INVALID: {
-    meaning: 'The records of a batch are not what its header says.',
-    remedy: 'Whoever made the batch must be put right: find the client by its id.',
+    meaning: 'The records in a batch do not match the batch header.',
+    remedy: 'Fix the producer that created the batch. Identify it by its client ID.',
   },
 
   TESTING_NO_TOPIC: {
     meaning: 'A test reads a topic or partition that does not exist.',
-    remedy: 'Make it first, or wait for its records with count.',
+    remedy: 'Create it first, or wait for its records with the `count` option.',
   },
   TESTING_STOPPED: {
-    meaning: 'A node of samsa/testing is asked for something after it was stopped or killed.',
-    remedy: 'Ask before, or start it again: its topics are still there.',
+    meaning: 'A `samsa/testing` node was used after it was stopped or killed.',
+    remedy:
+      'Make the call before stopping the node, or start the node again. Its topics are preserved.',
   },
   TESTING_TIMED_OUT: {
-    meaning: 'What a test waits for did not happen in time.',
+    meaning: 'A test timed out waiting for a condition.',
     remedy:
-      'The message says what was seen last. Give more time with timeoutMs where it was close.',
+      'The message shows the last observed state. Increase `timeoutMs` if the condition was nearly met.',
   },
 }

@@ -1,13 +1,13 @@
 /**
- * Two families, never mixed. `BrokerError` is the world misbehaving (bad bytes, a full disk, a port in
- * use): it is handled and told. `AssertionError` is a bug of ours: it fails the partition or the node.
+ * Base class of expected failures with an external cause (malformed data, a full disk, a port in use), which are
+ * handled and reported. Bugs use `AssertionError` instead, which fails the partition or the node.
  */
 export abstract class BrokerError extends Error {
-  /** Stable, upper case, listed in `docs/errors.md`. */
+  /** A stable upper-case error code, listed in `docs/errors.md`. */
   abstract readonly code: string
 }
 
-/** A promise of ours did not hold. Never caught to carry on. */
+/** An internal invariant was violated. Never catch this error in order to continue. */
 export class AssertionError extends Error {
   override readonly name = 'AssertionError'
   readonly code = 'ASSERTION'
@@ -18,7 +18,7 @@ export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new AssertionError(message)
 }
 
-/** For the branch that exhaustive code cannot reach. */
+/** Throws in a branch that an exhaustive check makes unreachable. */
 export function unreachable(value: never, what: string): never {
   throw new AssertionError(`${what}: unexpected ${JSON.stringify(value)}`)
 }

@@ -1,6 +1,9 @@
 import type { Histogram } from './metrics.ts'
 
-/** Mantissa bits that choose a bucket: 16 buckets to each doubling, so a bound is ≤ 6.25 % above. */
+/**
+ * Mantissa bits that select a bucket: 16 buckets per power of two, so a bucket's upper bound is at most 6.25 % too
+ * high.
+ */
 const MANTISSA_BITS = 4
 const EXPONENT_MIN = -10
 const EXPONENT_MAX = 44
@@ -9,13 +12,13 @@ const FIRST_KEY = (1023 + EXPONENT_MIN) << MANTISSA_BITS
 const BUCKETS = (EXPONENT_MAX - EXPONENT_MIN) << MANTISSA_BITS
 
 /**
- * Log-linear histogram of numbers ≥ 0 (milliseconds, bytes): the bucket is read from the top bits of the
- * double itself, so recording computes no logarithm and allocates nothing. From 2^-10 to 2^44; what is
- * smaller counts in the first bucket, what is larger in the last. 7 KiB each, twice once it is turned.
+ * Log-linear histogram of non-negative numbers (milliseconds, bytes). The bucket index comes from the top bits of
+ * the double, so recording needs no logarithm and no allocation. The range is 2^-10 to 2^44; values outside it go
+ * into the first or last bucket. Uses 7 KiB, or 14 KiB after the first `rotate`.
  */
 export class LogLinearHistogram implements Histogram {
   #counts: Float64Array
-  /** What was recorded between the last two turns; undefined before the first. */
+  /** Bucket counts of the previous window; undefined before the first rotation. */
   #past: Float64Array | undefined
   readonly #number: Float64Array
   readonly #words: Uint32Array
@@ -24,7 +27,7 @@ export class LogLinearHistogram implements Histogram {
   #sum: number
   #max: number
   #pastMax: number
-  /** Counts at the last turn, and at the one before. */
+  /** The total count at the last rotation, and at the one before it. */
   #turnedCount: number
   #forgottenCount: number
 
@@ -51,7 +54,7 @@ export class LogLinearHistogram implements Histogram {
     return this.#sum
   }
 
-  /** Of what quantiles tell of. */
+  /** The largest value in the current and previous windows. */
   get max(): number {
     return Math.max(this.#max, this.#pastMax)
   }
@@ -64,12 +67,12 @@ export class LogLinearHistogram implements Histogram {
     if (value > this.#max) this.#max = value
   }
 
-  /** How many values quantiles tell of. */
+  /** The number of values in the current and previous windows, which quantiles are computed from. */
   get lateCount(): number {
     return this.#count - this.#forgottenCount
   }
 
-  /** `zeros` values of 0 count too, which nobody has recorded. */
+  /** Returns quantile `q`, counting `zeros` additional values of 0 that were not recorded. */
   quantile(q: number, zeros: number = 0): number {
     const counts = this.#counts
     const past = this.#past
@@ -101,7 +104,7 @@ export class LogLinearHistogram implements Histogram {
     return Math.min(key - FIRST_KEY, BUCKETS - 1)
   }
 
-  /** Where the next bucket begins; infinite for the last, which has no end. */
+  /** Returns the exclusive upper bound of a bucket; Infinity for the last one. */
   #upperBound(bucket: number): number {
     if (bucket === BUCKETS - 1) return Infinity
     this.#words[1 - this.#highWord] = 0

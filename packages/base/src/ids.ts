@@ -1,19 +1,19 @@
 /**
- * Branded primitives. A brand costs nothing at run time and keeps an offset from being passed where
- * an epoch is meant. Make one with its function (`offset(5)`), which is the identity.
+ * Branded primitive types. A brand has no runtime cost and prevents mistakes such as passing an offset as an epoch.
+ * Create a value with its identity function, such as `offset(5)`.
  */
 declare const brand: unique symbol
 export type Brand<T, Name extends string> = T & { readonly [brand]: Name }
 
 /** Position of a record in a partition: 0 … 2^53−1, or a negative sentinel (−1 = none). */
 export type Offset = Brand<number, 'Offset'>
-/** Term of a partition leader or of the quorum's leader; −1 = none. */
+/** Leader epoch of a partition or of the KRaft quorum; −1 = none. */
 export type LeaderEpoch = Brand<number, 'LeaderEpoch'>
-/** Idempotent producer, allocated by the controller in blocks; −1 = none. */
+/** ID of an idempotent producer, allocated by the controller in blocks; −1 = none. */
 export type ProducerId = Brand<number, 'ProducerId'>
 /** `node.id` of a broker or controller; −1 = none. */
 export type NodeId = Brand<number, 'NodeId'>
-/** 16 bytes as Kafka prints them: 22 characters of URL-safe base64 without padding. */
+/** A UUID in Kafka's text form: 22 characters of URL-safe base64 without padding. */
 export type Uuid = Brand<string, 'Uuid'>
 
 export const offset = (value: number): Offset => value as Offset
@@ -31,13 +31,13 @@ export const ZERO_UUID: Uuid = uuid('AAAAAAAAAAAAAAAAAAAAAA')
 /** Kafka's `Uuid.METADATA_TOPIC_ID`: the id of `__cluster_metadata`. */
 export const METADATA_TOPIC_ID: Uuid = uuid('AAAAAAAAAAAAAAAAAAAAAQ')
 
-/** A partition of a topic by name. */
+/** A partition, identified by topic name and index. */
 export interface TopicPartition {
   readonly topic: string
   readonly partition: number
 }
 
-/** For people, where a topic of `count` partitions lacks the one that is asked for. */
+/** Builds the error message for a partition that does not exist in a topic with `count` partitions. */
 export function missingPartitionText(topic: string, count: number, partition: number): string {
   const there = count === 1 ? 'only partition 0' : `partitions 0 to ${count - 1}`
   return `${topic} has ${there}, not ${partition}.`

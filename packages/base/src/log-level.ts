@@ -1,6 +1,6 @@
 import type { LogLevel } from './logger.ts'
 
-/** From the least to the most serious, with pino's numbers. */
+/** Log levels in increasing severity, with pino's numbers. */
 const levelNumbers: Readonly<Record<LogLevel, number>> = {
   trace: 10,
   debug: 20,

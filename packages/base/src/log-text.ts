@@ -1,19 +1,22 @@
 import type { LogFields } from './logger.ts'
 
-/** Control characters, line separators and what reorders text: none of them reaches a terminal raw. */
+/** Control characters, line separators and bidirectional controls, which must never reach a terminal unescaped. */
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu
-/** Control characters but tab and line feed, and overrides of the writing direction. */
+/** Control characters other than tab and line feed, plus bidirectional overrides. */
 const CONTROLS = /[^\P{Cc}\t\n]|[\u2028-\u202e\u2066-\u2069]/gu
 const NEEDS_QUOTES = /[\s"=\\]/
 const TEXT_LENGTH_MAX = 4096
 const DEPTH_MAX = 4
 
-/** Unprintable characters as `\uXXXX`; the rest as it is. Inside a JSON string it means the same. */
+/** Escapes unprintable characters as `\uXXXX`. Applying this to a JSON string does not change its value. */
 export function escapeUnprintable(text: string): string {
   return text.replace(UNPRINTABLE, escapeCharacter)
 }
 
-/** `escapeUnprintable` for text of several lines: tabs, line feeds and the joiners of emoji and scripts stay. */
+/**
+ * Like `escapeUnprintable`, for multi-line text: keeps tabs, line feeds and the joiners used in emoji and some
+ * scripts.
+ */
 export function escapeControls(text: string): string {
   return text.replace(CONTROLS, escapeCharacter)
 }
@@ -26,7 +29,10 @@ function escapeCharacter(character: string): string {
   return escaped
 }
 
-/** Fields as plain data for JSON: errors with their code and causes, bytes by length, bigints in full. */
+/**
+ * Converts log fields to JSON-safe data: errors with their code and causes, byte arrays as their length, bigints as
+ * strings.
+ */
 export function plainFields(fields: LogFields): Record<string, unknown> {
   const plain: [string, unknown][] = []
   for (const [name, value] of Object.entries(fields)) plain.push([name, plainValue(value, 0)])
@@ -62,7 +68,7 @@ function shortened(text: string): string {
   return `${text.slice(0, TEXT_LENGTH_MAX)}… (${text.length} characters)`
 }
 
-/** ` key=value` for each field; values with spaces, quotes or nothing in them are quoted. */
+/** Formats each field as ` key=value`. Values that are empty or contain spaces or quotes are quoted. */
 export function fieldsText(fields: LogFields): string {
   let text = ''
   for (const [name, value] of Object.entries(fields)) text += ` ${name}=${valueText(value)}`

@@ -1,9 +1,12 @@
 import type { Clock } from './doors/clock.ts'
 
-/** Subjects that are remembered; then all are told anew. */
+/** Maximum number of subjects tracked. When it is reached, all are forgotten and can be logged again. */
 const SUBJECTS_MAX = 1000
 
-/** What clients cause again and again is logged at once, and then once in an interval for each subject. */
+/**
+ * Rate-limits log lines that clients can trigger repeatedly: each subject is logged immediately, then at most once
+ * per interval.
+ */
 export class LogThrottle {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #intervalMs: number
@@ -15,7 +18,7 @@ export class LogThrottle {
     this.#loggedMs = new Map()
   }
 
-  /** Whether the subject is due; from then on it counts as logged. */
+  /** Returns whether the subject may be logged now, and if so starts its next interval. */
   take(subject = ''): boolean {
     const nowMs = this.#clock.monotonicMs()
     if (nowMs - (this.#loggedMs.get(subject) ?? -Infinity) < this.#intervalMs) return false

@@ -1,21 +1,21 @@
 export type LogLevel = 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal'
 
-/** Structured fields; values of user bytes are escaped, never interpreted. */
+/** Structured fields of a log line. User-supplied values are escaped, never interpreted. */
 export type LogFields = Readonly<Record<string, unknown>>
 
-/** From the least to the most serious. */
+/** All log levels, in increasing severity. */
 export const logLevels: readonly LogLevel[] = ['trace', 'debug', 'info', 'warn', 'error', 'fatal']
 
-/** What code logs through. `child` adds fields to every line (node, listener, partition). */
+/** The logging interface. `child` returns a logger that adds fields (node, listener, partition) to every line. */
 export interface Logger {
   isEnabled(level: LogLevel): boolean
   log(level: LogLevel, message: string, fields?: LogFields): void
   child(fields: LogFields): Logger
-  /** Writes to the same place, from another level on. */
+  /** Returns a logger with the same destination and a different minimum level. */
   atLevel(level: LogLevel): Logger
 }
 
-/** Says nothing: simulation and most unit tests. */
+/** A logger that discards everything, for the simulation and most unit tests. */
 export const silentLogger: Logger = {
   isEnabled: () => false,
   log: () => {},

@@ -1,6 +1,6 @@
 import { assert } from './errors.ts'
 
-/** A caller that waits for room. `cancel` is idempotent. */
+/** A pending reservation in a `MemoryBudget`. `cancel` is idempotent. */
 export interface BudgetWaiter {
   cancel(): void
 }
@@ -11,9 +11,9 @@ interface Waiting extends BudgetWaiter {
 }
 
 /**
- * Bytes that may be reserved at once, handed out in order: nobody overtakes a waiter, or small requests
- * would starve a large one. When nothing is reserved any one request is let in, whatever its size, since
- * it could never be served otherwise: limit single requests elsewhere.
+ * Limits the total bytes reserved. Reservations are granted in FIFO order, so that small requests cannot starve a
+ * large one. If nothing is reserved, a request of any size is granted, because it could never be served otherwise;
+ * callers must limit the size of single requests.
  */
 export class MemoryBudget {
   readonly bytesMax: number
@@ -21,7 +21,7 @@ export class MemoryBudget {
   #reservedBytes: number
 
   constructor(bytesMax: number) {
-    assert(bytesMax > 0, `a memory budget of ${bytesMax} bytes`)
+    assert(bytesMax > 0, `a memory budget must be positive, got ${bytesMax} bytes`)
     this.bytesMax = bytesMax
     this.#waiting = new Set()
     this.#reservedBytes = 0
@@ -35,16 +35,16 @@ export class MemoryBudget {
     return this.#waiting.size
   }
 
-  /** Takes `bytes` now, or answers false: then `waitFor` them. */
+  /** Reserves `bytes` if possible. If this returns false, use `waitFor`. */
   tryReserve(bytes: number): boolean {
     if (this.#waiting.size > 0 || !this.#fits(bytes)) return false
     this.#reservedBytes += bytes
     return true
   }
 
-  /** Gives back what was reserved; the waiters that fit now are called before this returns. */
+  /** Releases reserved bytes, and synchronously grants the waiting reservations that now fit. */
   release(bytes: number): void {
-    assert(bytes <= this.#reservedBytes, `${bytes} bytes are released, more than were reserved`)
+    assert(bytes <= this.#reservedBytes, `cannot release ${bytes} bytes: more than is reserved`)
     this.#reservedBytes -= bytes
     for (const waiting of this.#waiting) {
       if (!this.#fits(waiting.bytes)) return
@@ -55,8 +55,8 @@ export class MemoryBudget {
   }
 
   /**
-   * Calls `onReserved` once `bytes` have been reserved for the caller, in a later call of `release`.
-   * Whoever gives up cancels, and must then not release.
+   * Calls `onReserved` from a later `release`, once `bytes` have been reserved for the caller. A caller that
+   * cancels the wait must not release.
    */
   waitFor(bytes: number, onReserved: () => void): BudgetWaiter {
     const waiting: Waiting = {
@@ -68,7 +68,7 @@ export class MemoryBudget {
     return waiting
   }
 
-  /** A large waiter that leaves may have been all that kept smaller ones behind it waiting. */
+  /** Cancelling a large reservation may unblock smaller ones queued after it. */
   #cancel(waiting: Waiting): void {
     if (this.#waiting.delete(waiting)) this.release(0)
   }

@@ -1,16 +1,16 @@
-/** Runs `callback` once, after so long; the pool has no clock of its own. */
+/** Runs `callback` once after `delayMs`. Injected because the memory pool has no clock. */
 export type Later = (delayMs: number, callback: () => void) => void
 
-/** Blocks of one size that nobody uses, and how few there were since they were last looked at. */
+/** Unused blocks of one size, and their lowest count since the last sweep. */
 interface Idle {
   readonly blocks: Uint8Array[]
   fewest: number
 }
 
 /**
- * Blocks that wait for whoever needs one of their size next. What was not needed between two looks is
- * given up: whoever sends one request of 100 MB sends another, and fresh pages stop the node for much
- * longer than it takes to fill them, but a burst must not cost memory for ever.
+ * A cache of unused memory blocks, by size. A client that sends one 100 MB request usually sends another, and
+ * faulting in fresh pages blocks the node much longer than filling them. Blocks not used between two sweeps are
+ * freed, so that a burst does not hold memory forever.
  */
 export class KeptBlocks {
   readonly #bytesMax: number
@@ -21,7 +21,7 @@ export class KeptBlocks {
   #bytes: number
   #isTimed: boolean
 
-  /** Without `later` blocks are kept for good. */
+  /** Without `later`, cached blocks are never freed. */
   constructor(bytesMax: number, idleMsMax: number, later: Later | undefined) {
     this.#bytesMax = bytesMax
     this.#idleMsMax = idleMsMax
@@ -36,7 +36,7 @@ export class KeptBlocks {
     return this.#bytes
   }
 
-  /** One of exactly that size. */
+  /** Takes a cached block of exactly `sizeBytes`, if there is one. */
   take(sizeBytes: number): Uint8Array | undefined {
     const idle = this.#idle.get(sizeBytes)
     const block = idle?.blocks.pop()
@@ -46,7 +46,7 @@ export class KeptBlocks {
     return block
   }
 
-  /** Beyond the limit it is left to the garbage collector. */
+  /** Caches a block. If the cache is full, the block is left to the garbage collector. */
   keep(block: Uint8Array): void {
     if (this.#bytes + block.length > this.#bytesMax) return
     this.#bytes += block.length
@@ -65,7 +65,7 @@ export class KeptBlocks {
   #giveUpIdle(): void {
     this.#isTimed = false
     for (const [sizeBytes, idle] of this.#idle) {
-      // The last one in is the first one out: those at the front were not touched.
+      // Blocks are reused last in, first out, so the first `fewest` have been unused since the last sweep.
       idle.blocks.splice(0, idle.fewest)
       this.#bytes -= idle.fewest * sizeBytes
       idle.fewest = idle.blocks.length

@@ -4,20 +4,20 @@ import { KeptBlocks, type Later } from './memory-kept.ts'
 import { rawBytes, type Slab, SlabClass } from './memory-slab.ts'
 
 export interface MemoryPoolOptions {
-  /** Released bytes are filled with 0xDB, so that whoever still looks at them sees it. For tests. */
+  /** Fills released memory with 0xDB, so that tests detect use after release. */
   readonly poison?: boolean
-  /** Large blocks that are kept for the next lease, altogether. Default 32 MiB. */
+  /** Maximum total size of the large blocks cached for reuse. Default 32 MiB. */
   readonly retainedBytesMax?: number
   /**
-   * With it blocks that nobody needs for ten seconds are given up, and those above 4 MiB are kept as long
-   * too, at most 256 MiB of them.
+   * A timer function. If set, cached blocks are freed after ten idle seconds, and blocks above 4 MiB are cached too
+   * (up to 256 MiB).
    */
   readonly later?: Later
 }
 
-/** The pool, with what it holds besides what is leased. */
+/** A `MemoryPool` that also reports how much memory it holds. */
 export interface PooledMemory extends MemoryPool {
-  /** Bytes of slabs and kept blocks, leased or not; leases above 4 MiB do not count. */
+  /** Total bytes of slabs and cached blocks, leased or not. Leases above 4 MiB are not counted. */
   readonly heldBytes: number
 }
 
@@ -26,18 +26,17 @@ export const RELEASED_BYTE = 0xdb
 const SMALL_BYTES_MIN = 256
 const SMALL_BYTES_MAX = 32 * 1024
 const LARGE_BYTES_MAX = 4 * 1024 * 1024
-/** Sizes of large blocks: four to each doubling, so at most a fifth of a block is unused. */
+/** Large blocks come in four sizes per power of two, so at most a fifth of a block is unused. */
 const STEPS_PER_DOUBLING = 4
 const RETAINED_BYTES_MAX = 32 * 1024 * 1024
 const IDLE_MS_MAX = 10_000
 const HUGE_BYTES_MAX = 256 * 1024 * 1024
 
 /**
- * Fresh memory costs more than filling it: the system clears and maps every page (1 MiB: 300 µs against
- * 35 µs for reused bytes). So sizes up to 32 KiB are cut from 1 MiB slabs, one set of slabs for each
- * power of two; up to 4 MiB blocks are kept and reused up to a limit; larger ones go to the garbage
- * collector, seconds later where somebody lends the pool a clock. Leased bytes hold whatever was there
- * before: fill them before reading.
+ * Creates a pool that reuses memory, because the kernel must zero and map every fresh page (1 MiB: 300 µs, against
+ * 35 µs for reused memory). Leases up to 32 KiB come from 1 MiB slabs, with one size class per power of two. Blocks
+ * up to 4 MiB are cached up to a limit. Larger blocks go to the garbage collector, after a few seconds if `later`
+ * is set. Leased memory is not zeroed: fill it before reading.
  */
 export function createMemoryPool(options: MemoryPoolOptions = {}): PooledMemory {
   return new Pool(options)
@@ -77,14 +76,17 @@ class Pool implements PooledMemory {
   }
 
   lease(sizeBytes: number): Lease {
-    assert(Number.isSafeInteger(sizeBytes) && sizeBytes >= 0, 'a lease of whole bytes, 0 or more')
+    assert(
+      Number.isSafeInteger(sizeBytes) && sizeBytes >= 0,
+      'a lease size must be a non-negative integer',
+    )
     this.#leasedBytes += sizeBytes
     if (sizeBytes <= SMALL_BYTES_MAX) return this.#leaseSmall(sizeBytes)
     if (sizeBytes <= LARGE_BYTES_MAX) return this.#leaseLarge(sizeBytes)
     return this.#leaseHuge(sizeBytes)
   }
 
-  /** The last owner of `lease` has let go. */
+  /** Returns a lease's memory to the pool after its last owner has released it. */
   onReleased(lease: PooledLease): void {
     const { bytes, block, slab, place } = lease
     if (this.#isPoisoning) bytes.fill(RELEASED_BYTE)
@@ -123,7 +125,7 @@ class Pool implements PooledMemory {
 
 class PooledLease implements Lease {
   readonly bytes: Uint8Array
-  /** Where the bytes come from: a large block, a place in a slab, or neither. */
+  /** The source of the lease's memory: a large block, a slot in a slab, or neither. */
   readonly block: Uint8Array | undefined
   readonly slab: Slab | undefined
   readonly place: number
@@ -146,18 +148,18 @@ class PooledLease implements Lease {
   }
 
   retain(): void {
-    assert(this.#owners > 0, 'a lease that was released is retained')
+    assert(this.#owners > 0, 'cannot retain a lease that was already released')
     this.#owners++
   }
 
   release(): void {
-    assert(this.#owners > 0, 'a lease is released more often than it was retained')
+    assert(this.#owners > 0, 'a lease was released more often than it was retained')
     this.#owners--
     if (this.#owners === 0) this.#pool.onReleased(this)
   }
 }
 
-/** 0 for ≤ 256 bytes, 1 for ≤ 512, … */
+/** Returns the index of the slab size class: 0 for ≤ 256 bytes, 1 for ≤ 512, and so on. */
 function smallClass(sizeBytes: number): number {
   return sizeBytes <= SMALL_BYTES_MIN ? 0 : 24 - Math.clz32(sizeBytes - 1)
 }

@@ -3,14 +3,14 @@ import { assert } from './errors.ts'
 const SLAB_BYTES = 1024 * 1024
 
 /**
- * Memory that is not cleared, as a plain `Uint8Array`: a `Buffer`'s `slice` is a view, and bytes that are
- * lent must be copied by whoever writes `slice`.
+ * Allocates uninitialized memory as a plain `Uint8Array`. Callers rely on `slice` copying leased bytes, and
+ * `Buffer.slice` would return a view.
  */
 export function rawBytes(sizeBytes: number): Uint8Array {
   return new Uint8Array(Buffer.allocUnsafeSlow(sizeBytes).buffer)
 }
 
-/** One MiB cut into places of one size. */
+/** One MiB of memory, divided into slots of equal size. */
 export class Slab {
   readonly owner: SlabClass
   readonly placeCount: number
@@ -24,7 +24,7 @@ export class Slab {
     this.#buffer = rawBytes(SLAB_BYTES).buffer
     this.#placeBytes = placeBytes
     this.#free = []
-    // The lowest place is taken first: a slab in light use touches few pages.
+    // The lowest slot is used first, so that a lightly used slab touches few pages.
     for (let place = this.placeCount - 1; place >= 0; place--) this.#free.push(place)
   }
 
@@ -34,7 +34,7 @@ export class Slab {
 
   take(): number {
     const place = this.#free.pop()
-    assert(place !== undefined, 'a full slab has no place')
+    assert(place !== undefined, 'the slab has no free slot')
     return place
   }
 
@@ -48,12 +48,12 @@ export class Slab {
 }
 
 /**
- * Slabs of one place size. An empty slab is given up when another has room, so that memory follows use
- * down again without a slab being made and dropped at every turn.
+ * All slabs of one slot size. An empty slab is freed only if another slab has room, so memory shrinks with use but
+ * a slab is not repeatedly allocated and freed.
  */
 export class SlabClass {
   readonly #placeBytes: number
-  /** Slabs with at least one free place; the last is taken from. */
+  /** Slabs with at least one free slot. Allocation uses the last one. */
   readonly #withRoom: Slab[]
   #slabCount: number
 
@@ -67,7 +67,7 @@ export class SlabClass {
     return this.#slabCount * SLAB_BYTES
   }
 
-  /** A slab with a free place, which the caller takes at once. */
+  /** Returns a slab with a free slot, which the caller must take immediately. */
   withRoom(): Slab {
     let slab = this.#withRoom.at(-1)
     if (slab === undefined) {

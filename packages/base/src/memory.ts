@@ -1,16 +1,16 @@
 /**
- * A piece of borrowed memory. It is born with one owner; `retain` adds one, `release` drops one, and
- * the last drop gives the bytes back. Release only in a socket-write or disk completion, or where the
- * bytes were never handed on.
+ * Reference-counted memory from a pool. A lease starts with one owner; `retain` adds one, `release` removes one,
+ * and the last release returns the memory. If the bytes were passed to a socket or disk operation, release them
+ * only in its completion callback.
  */
 export interface Lease {
   readonly bytes: Uint8Array
   retain(): void
-  /** Asserts when nobody owns the lease any more. */
+  /** Removes one owner. Throws `AssertionError` if the lease has no owner left. */
   release(): void
 }
 
-/** Where leases come from. `leasedBytes` is 0 when nothing is in flight: every test checks that. */
+/** Allocates leases. `leasedBytes` is 0 when nothing is in flight, and every test checks that. */
 export interface MemoryPool {
   readonly leasedBytes: number
   lease(sizeBytes: number): Lease

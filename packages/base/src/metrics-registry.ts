@@ -2,7 +2,7 @@ import { assert } from './errors.ts'
 import { LogLinearHistogram } from './histogram.ts'
 import type { Counter, Gauge, Histogram, MetricLabels, Metrics } from './metrics.ts'
 
-/** A registry without instruments, for one node. */
+/** Creates an empty metrics registry for one node. */
 export function createMetrics(): Metrics {
   return new MetricsRegistry()
 }
@@ -32,7 +32,10 @@ class MetricsRegistry implements Metrics {
     return this.#get(name, labels, 'gauge', () => new SettableGauge())
   }
 
-  /** Registered again it reads through the new function: the object behind it was made anew. */
+  /**
+   * Registers a gauge that calls `read` for its value. Registering it again replaces the function, for when the
+   * measured object is recreated.
+   */
   gaugeOf(name: string, read: () => number, labels: MetricLabels = {}): void {
     this.#get(name, labels, 'read gauge', () => new ReadGauge()).read = read
   }
@@ -77,7 +80,7 @@ class CountingCounter implements Counter {
   }
 
   add(amount: number): void {
-    assert(amount >= 0, `a counter does not go back by ${amount}`)
+    assert(amount >= 0, `a counter cannot decrease: got ${amount}`)
     this.#value += amount
   }
 }
@@ -110,11 +113,11 @@ class ReadGauge implements Gauge {
   }
 
   set(): void {
-    assert(false, 'a gauge that is read from elsewhere cannot be set')
+    assert(false, 'cannot set a gauge that is computed by a function')
   }
 }
 
-/** The order in which labels are written does not matter. */
+/** Builds the registry key of a metric. Labels are sorted, so their order does not matter. */
 function keyOf(name: string, labels: MetricLabels): string {
   const parts = Object.keys(labels)
     .sort()

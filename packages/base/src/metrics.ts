@@ -1,26 +1,29 @@
-/** A number that only grows. */
+/** A metric that only increases. */
 export interface Counter {
   readonly value: number
   add(amount: number): void
 }
 
-/** A number that goes up and down, or is read when asked for. */
+/** A metric that can go up and down. It is either set, or computed when read. */
 export interface Gauge {
   readonly value: number
   set(value: number): void
 }
 
-/** Distribution in fixed buckets; recording allocates nothing. */
+/** A distribution of values in fixed buckets. Recording does not allocate. */
 export interface Histogram {
   readonly count: number
   readonly sum: number
   record(value: number): void
   /**
-   * Upper bound of the bucket that holds the quantile (0 … 1), of what was recorded since the last turn but
-   * one; 0 when that is nothing.
+   * Returns the upper bound of the bucket that contains quantile `q` (0 … 1), over the current and previous
+   * windows; 0 if both are empty.
    */
   quantile(q: number): number
-  /** Whoever reads quantiles turns it now and then, so that they tell of late. */
+  /**
+   * Starts a new window and drops the oldest. The reader calls this periodically so that quantiles reflect recent
+   * values.
+   */
   turn(): void
 }
 
@@ -32,7 +35,7 @@ export interface Metrics {
   gauge(name: string, labels?: MetricLabels): Gauge
   gaugeOf(name: string, read: () => number, labels?: MetricLabels): void
   histogram(name: string, labels?: MetricLabels): Histogram
-  /** Every instrument, in order of registration. */
+  /** Calls `each` for every instrument, in order of registration. */
   visit(
     each: (name: string, labels: MetricLabels, instrument: Counter | Gauge | Histogram) => void,
   ): void

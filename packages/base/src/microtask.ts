@@ -1,6 +1,6 @@
 /**
- * As it was when this was loaded: tests put fakes in its place (Jest's do by default), for which a node that runs
- * beside them must not wait. `doors/node-timers.ts` has the timers.
+ * The real `queueMicrotask`, captured at load time. Tests may fake the global one (Jest's fake timers do by
+ * default), which must not block a broker in the same process. See `doors/node-timers.ts` for the timers.
  */
 const ownQueueMicrotask: (callback: () => void) => void = queueMicrotask
 

@@ -2,19 +2,19 @@ import { assert } from './errors.ts'
 import { isAtLeast } from './log-level.ts'
 import { type LogFields, type Logger, type LogLevel, logLevels } from './logger.ts'
 
-/** The logger above all others. */
+/** The name of the root logger, from which all others inherit their level. */
 export const ROOT_LOGGER = 'root'
 
 /**
- * Loggers by name, `a.b` below `a`, that write to one place. Levels change while they are in use: one
- * without a level of its own goes by the nearest above it that has one.
+ * A hierarchy of named loggers (`a.b` is a child of `a`) with one destination. Levels can change at runtime. A
+ * logger without its own level inherits that of its nearest ancestor.
  */
 export class NamedLoggers {
   readonly #loggers: ReadonlyMap<string, NamedLogger>
-  /** Levels that were set. */
+  /** Explicitly set levels, by logger name. */
   readonly #own: Map<string, LogLevel>
 
-  /** The root begins at the level of `sink`, the others without one. */
+  /** The root logger starts at the level of `sink`, and the others inherit it. */
   constructor(sink: Logger, names: readonly string[]) {
     const everything = sink.atLevel('trace')
     const level = logLevels.find((one) => sink.isEnabled(one)) ?? 'info'
@@ -24,21 +24,21 @@ export class NamedLoggers {
     this.#own = new Map([[ROOT_LOGGER, level]])
   }
 
-  /** Asserts that there is one of that name. */
+  /** Returns a logger by name. Throws `AssertionError` for an unknown name. */
   get(name: string): Logger {
     const logger = this.#loggers.get(name)
-    assert(logger !== undefined, `there is no logger ${name}`)
+    assert(logger !== undefined, `unknown logger ${name}`)
     return logger
   }
 
-  /** Level in force by name, the root's among them. */
+  /** The effective level of every logger, including the root, by name. */
   get levels(): ReadonlyMap<string, LogLevel> {
     return new Map([...this.#loggers].map(([name, { threshold }]) => [name, threshold.level]))
   }
 
-  /** Null takes the level away: then the one above decides. The root keeps its own. */
+  /** Sets a logger's level. Null makes it inherit its parent's level, and has no effect on the root. */
   setLevel(name: string, level: LogLevel | null): void {
-    assert(this.#loggers.has(name), `there is no logger ${name}`)
+    assert(this.#loggers.has(name), `unknown logger ${name}`)
     if (level !== null) this.#own.set(name, level)
     else if (name !== ROOT_LOGGER) this.#own.delete(name)
     for (const [one, { threshold }] of this.#loggers) threshold.level = this.#levelOf(one)

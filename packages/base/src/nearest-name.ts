@@ -1,9 +1,9 @@
-/** Slips that a name may have and still be known: a letter too many, too few, another one, two swapped. */
+/** Maximum edit distance for a suggestion. An edit inserts, deletes or replaces a letter, or swaps two. */
 const SLIPS_MAX = 2
-/** Letters that make a beginning. */
+/** Minimum length for a name to be matched as a prefix. */
 const BEGINNING_MIN = 3
 
-/** Slips between two names, counted no further than `SLIPS_MAX + 1`. */
+/** Returns the edit distance between two names, stopping early once it exceeds `EDITS_MAX`. */
 function slipsBetween(one: string, other: string): number {
   let older: number[] = []
   let before = Array.from({ length: other.length + 1 }, (_, index) => index)
@@ -25,8 +25,8 @@ function slipsBetween(one: string, other: string): number {
 }
 
 /**
- * Of `names` the one that somebody who wrote `name` must have meant: nearly the same, else the only one that goes on
- * behind it. Undefined when there is none.
+ * Suggests the intended name for a typo: the closest of `names` by edit distance, otherwise the only one that
+ * starts with `name`. Undefined if there is none.
  */
 export function nearestName(name: string, names: Iterable<string>): string | undefined {
   let nearest: string | undefined

@@ -1,25 +1,25 @@
 import type { FileDescriptor, TransferDone } from './doors/disk.ts'
 
 /**
- * Bytes that still lie in a file: they are read piece by piece as the peer takes them, so that a large
- * answer costs little memory, and its bytes go from one copy to the next while the processor has them.
+ * A byte range of a response that is still in a file. It is read in chunks as the peer consumes it, so a large
+ * response needs little memory and each chunk is still in the CPU cache when it is sent.
  */
 export interface FileSpan {
   readonly byteLength: number
   /**
-   * Reads from byte `at` of the span on, as many as `into` takes or the span has. A short count means
-   * that the file lost them. `done` may be called inside the call.
+   * Reads from position `at` of the span until `into` is full or the span ends. A short count means that the file
+   * was truncated. `done` may be called synchronously.
    */
   read(into: Uint8Array, at: number, done: TransferDone): void
   /**
-   * Offers the file itself, from byte `at` of the span on: `send` says how many bytes it took. 0 where it
-   * took none, −1 where the disk is too slow for it now: `read` then.
+   * Tries to send the span from position `at` with zero copy, and returns the number of bytes that `send` accepted.
+   * The caller falls back to `read` on 0 (none accepted) or −1 (the disk is currently too slow).
    */
   offer(at: number, send: FileSend): number
 }
 
-/** Sends bytes of an open file; how many the system took at once, 0 for none. */
+/** Sends bytes of an open file, and returns how many the kernel accepted (possibly 0). */
 export type FileSend = (file: FileDescriptor, position: number, sizeBytes: number) => number
 
-/** What an answer is made of. */
+/** One part of an encoded response: bytes in memory, or a range of a file. */
 export type Piece = Uint8Array | FileSpan

@@ -7,16 +7,16 @@ import { isoTime } from './time-text.ts'
 
 export interface PinoLoggerOptions {
   readonly clock: Clock
-  /** Takes one JSON line with its line feed; returns when it is out. */
+  /** Synchronously writes one JSON line, including its line feed. */
   readonly write: (line: string) => void
-  /** Lines below it are not written. Default `info`. */
+  /** Minimum level to write. Default `info`. */
   readonly level?: LogLevel | 'silent'
   readonly fields?: LogFields
 }
 
 /**
- * JSON lines through pino, written in the call: a line that was logged before a crash is there after
- * it. `{"level":"info","time":"…Z",…fields,"msg":"…"}`.
+ * Creates a logger that writes JSON lines through pino: `{"level":"info","time":"…Z",…fields,"msg":"…"}`. Writes
+ * are synchronous, so lines logged before a crash are not lost.
  */
 export function pinoLogger(options: PinoLoggerOptions): Logger {
   const { clock, write, fields } = options

@@ -6,16 +6,16 @@ import { isoTime } from './time-text.ts'
 
 export interface PlainLoggerOptions {
   readonly clock: Clock
-  /** Takes one line without its line feed; returns when it is out. */
+  /** Synchronously writes one line, which is passed without its line feed. */
   readonly writeLine: (line: string) => void
-  /** Lines below it are not written. Default `info`. */
+  /** Minimum level to write. Default `info`. */
   readonly level?: LogLevel | 'silent'
   readonly fields?: LogFields
 }
 
 /**
- * One line a message for people: time, level, message, then fields as `key=value`. An error's stack
- * follows on lines of its own. Everything unprintable is escaped.
+ * Creates a logger with human-readable lines: time, level, message, then fields as `key=value`. An error's stack
+ * follows on separate lines. Unprintable characters are escaped.
  */
 export function plainLogger(options: PlainLoggerOptions): Logger {
   return new PlainLogger(options, options.fields ?? {})

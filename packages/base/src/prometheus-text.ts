@@ -1,6 +1,6 @@
 import { escapeControls } from './log-text.ts'
 
-/** `{topic="orders",partition="0"}`, or nothing. */
+/** Formats Prometheus labels as `{topic="orders",partition="0"}`; an empty string if there are none. */
 export function labelText(names: readonly string[], values: readonly string[]): string {
   let text = ''
   for (const [index, value] of values.entries()) {
@@ -10,14 +10,17 @@ export function labelText(names: readonly string[], values: readonly string[]): 
   return text === '' ? '' : `${text}}`
 }
 
-/** The format allows control characters, but clients choose group ids and people read /metrics with curl. */
+/**
+ * Also escapes control characters, which Prometheus allows, because clients choose group IDs and people read
+ * /metrics in a terminal.
+ */
 function escapeLabel(raw: string): string {
   const value = escapeControls(raw)
   if (!/[\\"\n]/.test(value)) return value
   return value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
 }
 
-/** The value of a sample. */
+/** Formats a sample value for Prometheus. */
 export function numberText(value: number): string {
   if (value === Infinity) return '+Inf'
   return value === -Infinity ? '-Inf' : String(value)

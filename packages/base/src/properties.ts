@@ -2,7 +2,7 @@ import { failure, success, type Result } from './result.ts'
 
 const ESCAPED: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' }
 
-/** Files that were joined have a byte order mark before a line in the middle. */
+/** Strips leading whitespace and byte order marks. Concatenated files can have a byte order mark on any line. */
 function withoutIndent(line: string): string {
   return line.replace(/^[ \t\f\uFEFF]+/, '')
 }
@@ -14,8 +14,8 @@ function isContinued(line: string): boolean {
 }
 
 /**
- * Lines as they are meant: without comments and blank lines, continuations joined. A line of nothing
- * but a backslash begins none: what follows may be a comment.
+ * Splits text into logical lines: drops comments and blank lines, and joins continuation lines. A line with only a
+ * backslash does not start a logical line, so a comment may follow it.
  */
 function logicalLines(text: string): { text: string; number: number }[] {
   const logical: { text: string; number: number }[] = []
@@ -37,7 +37,7 @@ function logicalLines(text: string): { text: string; number: number }[] {
   return logical
 }
 
-/** Where the key ends and where the value begins. */
+/** Finds the end of the key and the start of the value in a line. */
 function splitAt(line: string): { keyEnd: number; valueStart: number } {
   let keyEnd = 0
   while (keyEnd < line.length && !'=: \t\f'.includes(line.charAt(keyEnd))) {
@@ -48,7 +48,7 @@ function splitAt(line: string): { keyEnd: number; valueStart: number } {
   return { keyEnd, valueStart: keyEnd + separator.length }
 }
 
-/** Undefined when `\u` is not followed by four hexadecimal digits. */
+/** Resolves backslash escapes. Returns undefined if `\u` is not followed by four hexadecimal digits. */
 function unescape(text: string): string | undefined {
   let isMalformed = false
   const plain = text.replace(/\\(u[0-9a-fA-F]{4}|[^]|$)/g, (_, escape: string) => {
@@ -59,10 +59,7 @@ function unescape(text: string): string | undefined {
   return isMalformed ? undefined : plain
 }
 
-/**
- * The text of a properties file. Java takes its bytes for ISO 8859-1, people write UTF-8: what is valid as
- * that is read so.
- */
+/** Decodes a properties file as UTF-8 if it is valid UTF-8, otherwise as ISO 8859-1 like Java. */
 export function propertiesTextOf(bytes: Uint8Array): string {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
@@ -71,15 +68,15 @@ export function propertiesTextOf(bytes: Uint8Array): string {
   }
 }
 
-/** Letters in two or four bytes each, of which all but one are 0; behind a byte order mark or not. */
+/** Detects UTF-16 and UTF-32: ASCII characters padded with zero bytes, with or without a byte order mark. */
 const UTF_16 = /^(?:..)?(?:\0[^\0]\0[^\0]|[^\0]\0[^\0]\0)/s
 const UTF_32 = /^(?:....)?(?:\0\0\0[^\0]|[^\0]\0\0\0)/s
 
 /**
- * Reads the format of `java.util.Properties`: `#` and `!` comments, `key=value`, `key:value` and
- * `key value`, a line continued by a backslash at its end, `\t \n \r \f \uXXXX`, any other character
- * escaped as itself. The last of equal keys wins. A byte order mark before a line is skipped. The failure
- * says which line.
+ * Parses the format of `java.util.Properties`: `#` and `!` comments; `key=value`, `key:value` and `key value`;
+ * continuation by a trailing backslash; the escapes `\t \n \r \f \uXXXX`, with any other character escaping itself.
+ * The last of duplicate keys wins. A byte order mark at the start of a line is skipped. A failure includes the line
+ * number.
  */
 export function parseProperties(text: string): Result<ReadonlyMap<string, string>, string> {
   const encoding = UTF_16.test(text) ? 'UTF-16' : UTF_32.test(text) ? 'UTF-32' : undefined
@@ -93,7 +90,7 @@ export function parseProperties(text: string): Result<ReadonlyMap<string, string
     const value = unescape(line.text.slice(valueStart))
     if (key === undefined || value === undefined) {
       return failure(
-        `line ${line.number}: \\u must be followed by four hexadecimal digits; in a Windows path write / for each backslash`,
+        `line ${line.number}: \\u must be followed by four hexadecimal digits; in a Windows path, use / instead of each backslash`,
       )
     }
     properties.set(key, value)
@@ -101,7 +98,10 @@ export function parseProperties(text: string): Result<ReadonlyMap<string, string
   return success(properties)
 }
 
-/** Keys whose value has an unescaped `#` after a space: the format has no comments at the end of a line. */
+/**
+ * Finds keys whose value has an unescaped `#` after a space. That is probably meant as a trailing comment, which
+ * the format does not support.
+ */
 export function keysWithTrailingComment(text: string): string[] {
   const commented = new Map<string, boolean>()
   for (const line of logicalLines(text)) {
@@ -114,10 +114,7 @@ export function keysWithTrailingComment(text: string): string[] {
   return [...commented.keys()].filter((key) => commented.get(key) === true)
 }
 
-/**
- * A value as `parseProperties` reads it back, on one line and in ASCII: Java takes the bytes of a
- * properties file for ISO 8859-1.
- */
+/** Escapes a value for a properties file, on one line and in ASCII, because Java reads these files as ISO 8859-1. */
 export function propertyText(value: string): string {
   return value.replace(/[\\=:#!]|^ |[^\x20-\x7e]/g, (character) => {
     const code = character.charCodeAt(0)

@@ -1,4 +1,4 @@
-/** An expected outcome on the request path is a value, not a thrown object. */
+/** A success or an expected failure. The request path returns failures as values instead of throwing. */
 export type Result<Value, Failure> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly failure: Failure }

@@ -1,6 +1,6 @@
 const DAY_MS = 86_400_000
 
-/** `2026-11-25T09:30:00.123Z` of milliseconds since 1970, without the machine's `Date`. */
+/** Formats milliseconds since the Unix epoch as `2026-11-25T09:30:00.123Z`, without using `Date`. */
 export function isoTime(wallMs: number): string {
   const days = Math.floor(wallMs / DAY_MS)
   const ms = wallMs - days * DAY_MS
@@ -12,7 +12,10 @@ export function isoTime(wallMs: number): string {
   return `${digits(year, 4)}-${digits(month, 2)}-${digits(day, 2)}T${hours}:${minutes}:${seconds}.${fraction}Z`
 }
 
-/** Years of the count begin in March, so that the leap day is a year's last; 146,097 days are 400 years. */
+/**
+ * Converts a day number to a date. Years start in March here, so that the leap day comes last; 400 years have
+ * 146,097 days.
+ */
 function civilDate(daysSince1970: number): { year: number; month: number; day: number } {
   const days = daysSince1970 + 719_468
   const era = Math.floor(days / 146_097)

@@ -1,25 +1,28 @@
 import { queueMicrotask } from './microtask.ts'
 
-/** Something to do once the current turn is over. What is queued implements it: no closure each. */
+/**
+ * A job that runs at the end of the current event loop turn. Queued objects implement this themselves, which avoids
+ * a closure per job.
+ */
 export interface TurnJob {
   runTurn(): void
 }
 
 /**
- * Work put off to the end of the current turn: after the read of a socket has been parsed and its
- * answers written, after an append's bookkeeping, never inside another handler's encoding. A parked
- * Fetch that was woken by twelve partitions of one Produce therefore runs once, and what several requests
- * append to one partition is one write.
+ * Defers work to the end of the current event loop turn: after a socket read has been parsed and its responses
+ * written, after an append's bookkeeping, and never in the middle of another handler's encoding. A parked Fetch
+ * woken by twelve partitions of one Produce therefore runs once, and several appends to one partition become one
+ * write.
  */
 export class TurnQueue {
   #jobs: TurnJob[]
-  /** The emptied list of the turn before, used again. */
+  /** The previous turn's job array, reused to avoid an allocation. */
   #spare: TurnJob[]
   #isScheduled: boolean
   readonly #defer: (run: () => void) => void
   readonly #run: () => void
 
-  /** `defer` runs its argument once the caller's stack is empty; a test may want to say when. */
+  /** `defer` runs its argument once the current call stack has unwound. Tests can override it to control the timing. */
   constructor(defer: (run: () => void) => void = queueMicrotask) {
     this.#jobs = []
     this.#spare = []
@@ -28,12 +31,12 @@ export class TurnQueue {
     this.#run = () => this.#runAll()
   }
 
-  /** Jobs that wait. */
+  /** The number of queued jobs. */
   get length(): number {
     return this.#jobs.length
   }
 
-  /** A job that is added twice runs twice: it says itself whether it is queued. */
+  /** Queues a job. A job added twice runs twice, so each job must track whether it is queued. */
   add(job: TurnJob): void {
     this.#jobs.push(job)
     if (this.#isScheduled) return
@@ -41,7 +44,7 @@ export class TurnQueue {
     this.#defer(this.#run)
   }
 
-  /** Runs what waits as soon as the caller's stack is empty, before further events are looked at. */
+  /** Runs the queued jobs in a microtask, before any further events are processed. */
   hurry(): void {
     queueMicrotask(this.#run)
   }
@@ -54,7 +57,7 @@ export class TurnQueue {
     try {
       while (next < jobs.length) jobs[next++]!.runTurn()
     } finally {
-      // A job that threw must not take the others with it.
+      // If a job threw, requeue the remaining ones.
       while (next < jobs.length) this.add(jobs[next++]!)
       jobs.length = 0
       this.#spare = jobs

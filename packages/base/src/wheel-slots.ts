@@ -2,14 +2,14 @@ import type { Timer } from './doors/clock.ts'
 
 const SLOTS = 64
 const LEVELS = 7
-/** 139 years: a deadline of `Infinity` is put there. */
+/** The largest tick, about 139 years away. A deadline of `Infinity` is stored there. */
 const TICK_MAX = SLOTS ** LEVELS - 1
 
-/** One timeout; it knows the list that it is in, so that cancelling needs no search. */
+/** One timer in the wheel. It references its list, so that cancelling takes constant time. */
 export class WheelTimer implements Timer {
   deadlineMs: number
   readonly isLiveness: boolean
-  /** Run or cancelled. */
+  /** True once the timer has run or been cancelled. */
   isOver: boolean
   tick: number
   list: TimerList | undefined
@@ -49,7 +49,7 @@ export class WheelTimer implements Timer {
   }
 }
 
-/** Timers in order of arrival, of one slot; or those that are due. */
+/** A linked list of timers in insertion order: those of one slot, or those that are due. */
 class TimerList {
   readonly level: number
   readonly slot: number
@@ -84,24 +84,25 @@ class TimerList {
 }
 
 /**
- * Where timeouts lie: seven levels of 64 slots, in ticks of 1 ms. Level 0 holds the ticks of the current
- * block of 64, one a slot; level 1 the other blocks of the current 4,096, one a slot; and so on. Entering a block deals its timers out to the level below.
+ * The storage of a hierarchical timing wheel: seven levels of 64 slots, with 1 ms ticks. Level 0 has one slot per
+ * tick of the current block of 64 ticks; level 1 has one slot per block of the current 4,096 ticks; and so on. When
+ * time enters a block, its timers move down a level.
  *
- * Invariant: on every level only slots ahead of the current tick are occupied, so the first occupied
- * slot of the lowest occupied level comes next.
+ * Invariant: on every level, only slots after the current tick are occupied, so the first occupied slot of the
+ * lowest occupied level is the next one due.
  */
 export class WheelSlots {
   readonly #startMs: number
   readonly #levels: readonly (readonly TimerList[])[]
-  /** Which slots are occupied: bits of slots 0–31 and 32–63, for each level. */
+  /** Bitmap of occupied slots, with two words per level: slots 0–31 and 32–63. */
   readonly #occupied: Uint32Array
   readonly #due: TimerList
   #tick: number
   #count: number
 
   constructor(nowMs: number) {
-    // Whole, so that tick + start and back is exact: a fraction may round below the tick, and a wheel
-    // that wakes at its own deadline would find nothing due and sleep for 0 ms, again and again.
+    // An integer start makes conversions between ticks and milliseconds exact. With a fraction, the wheel could
+    // wake at a deadline, round down to the previous tick, find nothing due, and spin on 0 ms sleeps.
     this.#startMs = Math.floor(nowMs)
     this.#levels = Array.from({ length: LEVELS }, (_, level) =>
       Array.from({ length: SLOTS }, (__, slot) => new TimerList(level, slot)),
@@ -117,7 +118,8 @@ export class WheelSlots {
   }
 
   add(nowMs: number, deadlineMs: number, callback: () => void, isLiveness: boolean): WheelTimer {
-    // Without this a wheel that slept long would put near deadlines on a far level.
+    // Advance the current tick first. Otherwise, after a long sleep, near deadlines would be placed on a high
+    // level.
     const nowTick = Math.floor(nowMs - this.#startMs)
     if (nowTick > this.#tick && this.#nextTick() > nowTick) this.#tick = nowTick
     const timer = new WheelTimer(this, deadlineMs, callback, isLiveness)
@@ -126,14 +128,14 @@ export class WheelSlots {
     return timer
   }
 
-  /** Puts in, or in again, a timer that is in no list. */
+  /** Inserts or reinserts a timer, which must not be in any list. */
   put(timer: WheelTimer, deadlineMs: number): void {
     timer.deadlineMs = deadlineMs
     timer.tick = Math.min(Math.ceil(deadlineMs - this.#startMs), TICK_MAX)
     this.#place(timer)
   }
 
-  /** The timer is over, wherever it is. */
+  /** Removes a timer that has run or been cancelled. */
   forget(timer: WheelTimer): void {
     this.#count--
     this.#unlink(timer)
@@ -148,12 +150,12 @@ export class WheelSlots {
     }
   }
 
-  /** When something is to be done next, `Infinity` for never; `monotonicMs` terms. */
+  /** Returns the `monotonicMs` time at which the wheel must next wake up; `Infinity` if it is empty. */
   nextMs(): number {
     return this.#nextTick() + this.#startMs
   }
 
-  /** Moves on to `nowMs`; answers what is due by then, out of every list but not over. */
+  /** Advances to `nowMs` and returns the timers that are due. They are unlinked but have not run yet. */
   takeDue(nowMs: number): readonly WheelTimer[] {
     const nowTick = Math.floor(nowMs - this.#startMs)
     for (let tick = this.#nextTick(); tick <= nowTick; tick = this.#nextOnLevels()) {
@@ -186,7 +188,7 @@ export class WheelSlots {
     this.#levels[level]?.[slot]?.push(timer)
   }
 
-  /** Deals out the slots that begin at the current tick. */
+  /** Moves the timers of the slots that start at the current tick to a lower level or to the due list. */
   #enter(): void {
     let width = SLOTS ** (LEVELS - 1)
     for (let level = LEVELS - 1; level >= 0; level--) {

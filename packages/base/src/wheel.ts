@@ -3,23 +3,23 @@ import { assert } from './errors.ts'
 import { WheelSlots, type WheelTimer } from './wheel-slots.ts'
 
 /**
- * Callbacks run for so long at a time; then I/O has its turn. What they answer is written when they are
- * over, which takes twice as long again.
+ * Time budget for running callbacks before yielding to I/O. Writing the responses that they produce takes about
+ * twice as long again.
  */
 const EXPIRY_MS_MAX = 0.1
-/** A wake-up later than this says that the loop stood still. */
+/** A wake-up that is late by at least this much counts as an event loop stall. */
 const STALL_MS_MIN = 50
-/** A day: the clock takes no more than 24 of them. */
+/** The longest sleep is one day, because `Clock.setTimer` accepts at most 24 days. */
 const SLEEP_MS_MAX = 86_400_000
 
 /**
- * Timeouts of a node, by the thousand: one timer of the clock, which sleeps to the next deadline and is
- * not there when nothing waits. Scheduling and cancelling cost the same whatever their number. Callbacks
- * run at their deadline or up to 1 ms later, never before it; in order, to the millisecond.
+ * A timing wheel for a node's thousands of timeouts. It uses one clock timer, set to the next deadline, and none
+ * while it is empty. Scheduling and cancelling take constant time. Callbacks run at their deadline or up to 1 ms
+ * later, never earlier, and in order to the millisecond.
  *
- * After a stall the wheel first lets one full turn of I/O pass: what arrived in the meantime cancels
- * what only seems overdue. `scheduleLiveness` timeouts (sessions, heartbeats, elections) that are still
- * overdue then get the length of the stall on top, since the silence may have been ours.
+ * After an event loop stall, the wheel first waits for one full I/O poll, so that data received during the stall
+ * can cancel timeouts that only seem overdue. `scheduleLiveness` timeouts (sessions, heartbeats, elections) that
+ * are still overdue are extended by the length of the stall, because this node may have caused the silence.
  */
 export class Wheel {
   readonly #clock: Clock
@@ -28,7 +28,7 @@ export class Wheel {
   readonly #onTurnPassed: () => void
   #timer: Timer | undefined
   #wakeAtMs: number
-  /** The deadline that it wakes for, which may have been over by then. */
+  /** The deadline that the clock timer is set for. It may already have passed when the timer was set. */
   #wakeForMs: number
   #stallMs: number
   #isAwaitingIo: boolean
@@ -47,27 +47,27 @@ export class Wheel {
     this.#isClosed = false
   }
 
-  /** Timeouts that are neither over nor cancelled. */
+  /** The number of pending timeouts. */
   get count(): number {
     return this.#slots.count
   }
 
-  /** It takes no more timeouts. */
+  /** Whether the wheel is closed and accepts no more timeouts. */
   get isClosed(): boolean {
     return this.#isClosed
   }
 
-  /** Runs `callback` once `monotonicMs` has reached `deadlineMs`; never in this call. */
+  /** Runs `callback` once `monotonicMs` has reached `deadlineMs`. Never synchronously. */
   schedule(deadlineMs: number, callback: () => void): Timer {
     return this.#add(deadlineMs, callback, false)
   }
 
-  /** The same, for deadlines that measure somebody else's silence. */
+  /** Like `schedule`, for deadlines that detect a silent peer. They are extended after an event loop stall. */
   scheduleLiveness(deadlineMs: number, callback: () => void): Timer {
     return this.#add(deadlineMs, callback, true)
   }
 
-  /** Drops every timeout; nothing runs after this. */
+  /** Cancels all timeouts. No callback runs after this. */
   close(): void {
     this.#isClosed = true
     this.#timer?.cancel()
@@ -76,13 +76,13 @@ export class Wheel {
   }
 
   #add(deadlineMs: number, callback: () => void, isLiveness: boolean): Timer {
-    assert(!this.#isClosed, 'a closed wheel schedules nothing')
+    assert(!this.#isClosed, 'cannot schedule a timeout on a closed timing wheel')
     const timer = this.#slots.add(this.#clock.monotonicMs(), deadlineMs, callback, isLiveness)
     this.#sleep()
     return timer
   }
 
-  /** Sets the clock's timer where the next deadline is earlier than what it is set to. */
+  /** Resets the clock timer if the next deadline is earlier than the one it is set for. */
   #sleep(): void {
     if (this.#isAwaitingIo) return
     const nextMs = this.#slots.nextMs()
@@ -124,7 +124,7 @@ export class Wheel {
         hasTime = this.#clock.monotonicMs() - nowMs < EXPIRY_MS_MAX
       }
     } finally {
-      // A callback that threw must not take the others' timeouts with it.
+      // Put back the timers that did not run, because a callback threw or the time budget ran out.
       for (; next < due.length; next++) this.#putBack(due[next])
       if (!hasTime) this.#goOnAfterIo()
       else if (!this.#isClosed) this.#sleep()

@@ -32,7 +32,7 @@ async function kill(child: ChildProcess): Promise<void> {
   await exited
 }
 
-/** Starts a process that holds the directory's lock when it has printed a line. */
+/** Starts a child process and waits for its first output, which signals that it holds the directory lock. */
 async function start(command: string, parameters: readonly string[]): Promise<ChildProcess> {
   const child = spawn(command, parameters, { stdio: ['ignore', 'pipe', 'inherit'] })
   children.push(child)
@@ -50,14 +50,14 @@ async function refusal(): Promise<DiskError | 'locked'> {
   }
 }
 
-test('a directory that another living process holds is refused, with its pid', async () => {
+test("locking a directory that another process holds fails with DISK_LOCKED and that process's pid", async () => {
   const child = await start(process.execPath, [holderEntry, directory])
   const refused = await refusal()
   expect(refused).toMatchObject({ code: 'DISK_LOCKED' })
   expect(String(refused)).toContain(`process ${child.pid} is using this directory`)
 })
 
-test('a directory whose holder was killed is taken over', async () => {
+test('a directory can be locked after its holder was killed', async () => {
   const child = await start(process.execPath, [holderEntry, directory])
   await kill(child)
   expect(await refusal()).toBe('locked')
@@ -65,12 +65,12 @@ test('a directory whose holder was killed is taken over', async () => {
 
 test('two nodes of one process cannot hold the same directory', async () => {
   const lock = await new NodeDisk().lockDirectory(directory)
-  expect(String(await refusal())).toContain('another node of this process')
+  expect(String(await refusal())).toContain('another node in this process')
   await lock.release()
   expect(await refusal()).toBe('locked')
 })
 
-test('the lock file is empty, held or not, as a JVM leaves it', async () => {
+test("the lock file is always empty, like Java Kafka's", async () => {
   const lock = await new NodeDisk().lockDirectory(directory)
   expect(await readdir(directory)).toEqual(['.lock'])
   await lock.release()
@@ -79,18 +79,16 @@ test('the lock file is empty, held or not, as a JVM leaves it', async () => {
 })
 
 test.each(['', '{', '[]', 'null', '{"pid":"1"}', 'x'.repeat(10_000)])(
-  'a lock file that says %j is nobody’s',
+  'a lock file containing %j is treated as unlocked',
   async (content) => {
     await writeFile(join(directory, '.lock'), content)
     expect(await refusal()).toBe('locked')
   },
 )
 
-test('a directory locked as a JVM locks it is refused, with the pid of the JVM', async ({
-  skip,
-}) => {
+test("locking a directory that a JVM has locked fails with the JVM's pid", async ({ skip }) => {
   skip(!hasPython, 'python3, which locks as a JVM does, is not here')
-  // The lock of a FileChannel is a POSIX lock on the whole file, as `lockf` takes it.
+  // Java's FileChannel lock is a POSIX lock on the whole file, the same as `lockf`.
   const script =
     'import fcntl, sys, time; f = open(sys.argv[1], "w"); fcntl.lockf(f, fcntl.LOCK_EX); ' +
     'print("locked", flush=True); time.sleep(600)'
@@ -100,7 +98,7 @@ test('a directory locked as a JVM locks it is refused, with the pid of the JVM',
   expect(await refusal()).toBe('locked')
 })
 
-test('a JVM does not get a directory that is held, even after another node of ours has tried', async ({
+test('a JVM cannot lock a held directory, even after a second node in this process has tried', async ({
   skip,
 }) => {
   skip(!hasPython, 'python3, which locks as a JVM does, is not here')
@@ -115,7 +113,7 @@ test('a JVM does not get a directory that is held, even after another node of ou
   expect(tryLock()).toBe('')
 })
 
-test('a lock is released although its directory is gone', async () => {
+test('a lock can be released after its directory was deleted', async () => {
   const lock = await new NodeDisk().lockDirectory(directory)
   await rm(directory, { recursive: true })
   await lock.release()

@@ -51,7 +51,7 @@ test('an empty histogram has quantile 0, and extremes land in the outermost buck
   expect(histogram.quantile(1)).toBe(1e301)
 })
 
-test('quantiles tell of what came since the last turn but one, count and sum of all', () => {
+test('quantiles cover the last two windows, while count and sum cover all values', () => {
   const histogram = new LogLinearHistogram()
   const highest = (): number => histogram.quantile(1)
   histogram.record(1000)

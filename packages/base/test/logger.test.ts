@@ -40,7 +40,7 @@ function json(fields?: LogFields): { logger: Logger; lines: string[] } {
   return { logger: pinoLogger(fields === undefined ? options : { ...options, fields }), lines }
 }
 
-test('a plain line has time, level, message and fields, a child its own in addition', () => {
+test('a plain line has time, level, message and fields, and a child logger adds its own fields', () => {
   const { logger, lines } = plain()
   logger.log('info', 'listening', { port: 9092, name: 'PLAINTEXT' })
   logger.child({ node: 1 }).child({ partition: 'a-0' }).log('error', 'lost', { why: 'no room' })
@@ -62,7 +62,7 @@ test('lines below the level are not written, and a silent logger writes none', (
   expect(silent.lines).toEqual([])
 })
 
-test('an error is told with its code, and its stack follows', () => {
+test('an error is logged with its code, followed by its stack', () => {
   const { logger, lines } = plain()
   logger.log('error', 'append failed', { error: new SampleError('disk is gone') })
   expect(lines[0]).toMatch(/append failed error="SAMPLE_FAILED: disk is gone"$/)
@@ -102,7 +102,7 @@ test('a JSON line parses to its fields, whatever a client sends', () => {
   )
 })
 
-test('JSON fields tell errors with code and cause, bigints in full and bytes by their number', () => {
+test('JSON fields show errors with code and cause, bigints in full and byte arrays as their length', () => {
   const { logger, lines } = json()
   const error = new SampleError('outer', { cause: new Error('inner') })
   logger.child({ node: 2 }).log('error', 'failed', {
@@ -135,7 +135,7 @@ test('a JSON logger below its level writes nothing', () => {
   expect(lines).toEqual([])
 })
 
-test('a very long value is shortened, and a value that contains itself ends', () => {
+test('a very long value is truncated, and a circular value does not loop', () => {
   const { logger, lines } = plain()
   const loop: Record<string, unknown> = {}
   loop['self'] = loop
@@ -144,13 +144,13 @@ test('a very long value is shortened, and a value that contains itself ends', ()
   expect(lines[0]).toContain('(100000 characters)')
 })
 
-test('unprintable characters are written as JSON would, the rest as it is', () => {
+test('only unprintable characters are escaped, as in JSON', () => {
   expect(escapeUnprintable('grün\t\u009b31m\u202e\u{e0001}')).toBe(
     'grün\\u0009\\u009b31m\\u202e\\udb40\\udc01',
   )
 })
 
-test('times are written as the machine writes them, over ten thousand years', () => {
+test('isoTime matches Date.toISOString over ten thousand years', () => {
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 253_402_300_799_999 }), (wallMs) => {
       expect(isoTime(wallMs)).toBe(new Date(wallMs).toISOString())
@@ -158,7 +158,7 @@ test('times are written as the machine writes them, over ten thousand years', ()
   )
 })
 
-test('a named logger goes by its own level, else by that of the nearest name above it', () => {
+test('a named logger uses its own level, or else inherits that of its nearest ancestor', () => {
   const { logger, lines } = plain('warn')
   const loggers = new NamedLoggers(logger, ['a', 'a.b.c', 'x'])
   const child = loggers.get('a.b.c').child({ part: 7 })
@@ -182,14 +182,14 @@ test('a named logger goes by its own level, else by that of the nearest name abo
   expect(loggers.levels.get('root')).toBe('trace')
 })
 
-test('JSON lines of another level go to the same place', () => {
+test('a JSON logger with another level writes to the same destination', () => {
   const { logger, lines } = json({ node: 1 })
   logger.atLevel('debug').log('debug', 'seen')
   logger.atLevel('error').log('info', 'not seen')
   expect(lines.map((line) => JSON.parse(line) as unknown)).toMatchObject([{ msg: 'seen', node: 1 }])
 })
 
-test('an entry logger hands on what is serious enough, with the fields of all above it', () => {
+test('an entry logger passes on entries at or above its level, with inherited fields', () => {
   const entries: LogEntry[] = []
   const logger = entryLogger('info', (entry) => entries.push(entry)).child({ node: 1, topic: 't' })
   logger.log('debug', 'too little')

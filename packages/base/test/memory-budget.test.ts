@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 
 import { MemoryBudget } from '../src/index.ts'
 
-test('what fits is reserved, and what does not is refused without being counted', () => {
+test('a reservation that fits is granted, and one that does not is rejected and not counted', () => {
   const budget = new MemoryBudget(100)
   expect(budget.tryReserve(60)).toBe(true)
   expect(budget.tryReserve(41)).toBe(false)
@@ -11,7 +11,7 @@ test('what fits is reserved, and what does not is refused without being counted'
   expect(budget.reservedBytes).toBe(100)
 })
 
-test('one request larger than the budget is let in when it is alone', () => {
+test('a request larger than the budget is granted if nothing else is reserved', () => {
   const budget = new MemoryBudget(100)
   expect(budget.tryReserve(500)).toBe(true)
   expect(budget.tryReserve(1)).toBe(false)
@@ -20,7 +20,7 @@ test('one request larger than the budget is let in when it is alone', () => {
   expect(budget.tryReserve(500)).toBe(false)
 })
 
-test('waiters are served in order, and nobody overtakes them', () => {
+test('waiters are served in FIFO order, and new requests cannot overtake them', () => {
   const budget = new MemoryBudget(100)
   const served: string[] = []
   budget.tryReserve(90)
@@ -38,7 +38,7 @@ test('waiters are served in order, and nobody overtakes them', () => {
   expect(budget.waitingCount).toBe(0)
 })
 
-test('a waiter that gives up makes way for those behind it', () => {
+test('cancelling a waiter unblocks those queued after it', () => {
   const budget = new MemoryBudget(100)
   const served: string[] = []
   budget.tryReserve(90)
@@ -50,10 +50,10 @@ test('a waiter that gives up makes way for those behind it', () => {
   expect(budget.reservedBytes).toBe(95)
 })
 
-test('releasing more than was reserved asserts', () => {
+test('releasing more than was reserved throws', () => {
   const budget = new MemoryBudget(100)
   budget.tryReserve(10)
-  expect(() => budget.release(11)).toThrow('more than were reserved')
+  expect(() => budget.release(11)).toThrow('more than is reserved')
 })
 
 test('a waiter may release and wait again inside its callback', () => {
@@ -74,7 +74,7 @@ test('a waiter may release and wait again inside its callback', () => {
   expect(budget.reservedBytes).toBe(10)
 })
 
-test('the budget is exceeded only by a request that was alone, and all are served in the end', () => {
+test('only a single request can exceed the budget, and every request is eventually served', () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 150 }), { maxLength: 40 }), (sizes) => {
       const budget = new MemoryBudget(100)

@@ -27,14 +27,14 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 )
 
-/** Marks both ends of the bytes: leases that overlap would wipe out one another's marks. */
+/** Marks both ends of a lease, so that overlapping leases would overwrite each other's marks. */
 function mark(lease: Lease, id: number): void {
   if (lease.bytes.length === 0) return
   lease.bytes[0] = id & 0x7f
   lease.bytes[lease.bytes.length - 1] = id & 0x7f
 }
 
-test('leases have the size asked for, never share bytes, and are counted until the last owner lets go', () => {
+test('leases have the requested size, never overlap, and are counted until the last release', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const pool = createMemoryPool()
@@ -71,18 +71,18 @@ test('leases have the size asked for, never share bytes, and are counted until t
   )
 })
 
-test('a lease that is released too often, or retained after its end, asserts', () => {
+test('releasing a lease too often, or retaining it after release, throws', () => {
   for (const sizeBytes of [10, 100_000, 5 * MIB]) {
     const lease = createMemoryPool().lease(sizeBytes)
     lease.retain()
     lease.release()
     lease.release()
     expect(() => lease.release()).toThrow('more often')
-    expect(() => lease.retain()).toThrow('is retained')
+    expect(() => lease.retain()).toThrow('cannot retain')
   }
 })
 
-test('released bytes are poisoned when that is asked for, and only when the last owner lets go', () => {
+test('with the poison option, bytes are overwritten only on the last release', () => {
   for (const sizeBytes of [10, 100_000, 5 * MIB]) {
     const lease = createMemoryPool({ poison: true }).lease(sizeBytes)
     const { bytes } = lease
@@ -107,7 +107,7 @@ test('a released block is used for the next lease of its size', () => {
   }
 })
 
-test('memory that was needed once is given up again, down to the limit', () => {
+test('after a burst, memory is freed down to the limit', () => {
   const pool = createMemoryPool({ retainedBytesMax: 2 * MIB })
   const leases = Array.from({ length: 20_000 }, () => pool.lease(4096))
   for (let count = 0; count < 20; count++) leases.push(pool.lease(MIB))
@@ -117,10 +117,10 @@ test('memory that was needed once is given up again, down to the limit', () => {
   expect(pool.heldBytes).toBeLessThanOrEqual(3 * MIB)
 })
 
-test('a lease of a negative or fractional size is refused', () => {
+test('a lease of a negative or fractional size is rejected', () => {
   const pool = createMemoryPool()
   for (const sizeBytes of [-1, 0.5, NaN, Infinity]) {
-    expect(() => pool.lease(sizeBytes)).toThrow('a lease of')
+    expect(() => pool.lease(sizeBytes)).toThrow('a lease size must be')
   }
   expect(pool.leasedBytes).toBe(0)
 })
@@ -133,7 +133,7 @@ test('leased bytes are a plain array, whose slice is a copy', () => {
   expect(copy).toEqual(Uint8Array.of(1, 1, 1, 1))
 })
 
-/** A pool whose timeouts pass when they are told to, all at once. */
+/** Creates a pool whose pending timers all fire when the test calls `pass`. */
 function timedPool() {
   let timeouts: (() => void)[] = []
   const pool = createMemoryPool({ later: (_delayMs, callback) => timeouts.push(callback) })
@@ -146,7 +146,7 @@ function timedPool() {
   return { pool, pass }
 }
 
-test('blocks that were not needed lately are given up, those in use stay', () => {
+test('idle blocks are freed, and recently used ones are kept', () => {
   const { pool, pass } = timedPool()
   const leases = Array.from({ length: 20 }, () => pool.lease(MIB))
   for (const lease of leases) lease.release()
@@ -160,7 +160,7 @@ test('blocks that were not needed lately are given up, those in use stay', () =>
   expect(pass()).toBe(0)
 })
 
-test('blocks of many MiB are used again within seconds, and given up when nobody wants them', () => {
+test('huge blocks are reused for a few seconds, and freed when idle', () => {
   const { pool, pass } = timedPool()
   const first = pool.lease(100 * MIB)
   const { buffer } = first.bytes

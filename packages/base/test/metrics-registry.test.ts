@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 
 import { createMetrics } from '../src/index.ts'
 
-test('the same name and labels give the same instrument, in whatever order labels stand', () => {
+test('the same name and labels return the same instrument, in any label order', () => {
   const metrics = createMetrics()
   const counter = metrics.counter('requests', { api: 'Produce', listener: 'PLAIN' })
   expect(metrics.counter('requests', { listener: 'PLAIN', api: 'Produce' })).toBe(counter)
@@ -10,7 +10,7 @@ test('the same name and labels give the same instrument, in whatever order label
   expect(metrics.histogram('latency')).toBe(metrics.histogram('latency'))
 })
 
-test('labels that only look alike when written together are told apart', () => {
+test('different labels that concatenate to the same text are distinct', () => {
   const metrics = createMetrics()
   const one = metrics.counter('bytes', { a: '1,b=2' })
   expect(metrics.counter('bytes', { a: '1', b: '2' })).not.toBe(one)
@@ -23,10 +23,10 @@ test('a counter only grows', () => {
   counter.add(0)
   counter.add(3)
   expect(counter.value).toBe(5)
-  expect(() => counter.add(-1)).toThrow('does not go back')
+  expect(() => counter.add(-1)).toThrow('cannot decrease')
 })
 
-test('a gauge is set, or read from where its value lives', () => {
+test('a gauge is either set or computed by a function', () => {
   const metrics = createMetrics()
   const gauge = metrics.gauge('connections')
   gauge.set(4)
@@ -47,7 +47,7 @@ test('a gauge is set, or read from where its value lives', () => {
   )
 })
 
-test('a gauge that is read can be registered again and then reads anew', () => {
+test('registering a computed gauge again replaces its function', () => {
   const metrics = createMetrics()
   metrics.gaugeOf('size', () => 1, { partition: 'a-0' })
   metrics.gaugeOf('size', () => 2, { partition: 'a-0' })
@@ -58,7 +58,7 @@ test('a gauge that is read can be registered again and then reads anew', () => {
   expect(seen).toEqual([2])
 })
 
-test('a name is used for one kind of instrument', () => {
+test('a name cannot be used for two kinds of instrument', () => {
   const metrics = createMetrics()
   metrics.counter('bytes')
   expect(() => metrics.histogram('bytes')).toThrow('is a counter, not a histogram')

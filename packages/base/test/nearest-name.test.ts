@@ -7,10 +7,10 @@ test.each([
   ['partitons', 'partitions'],
   ['latest', undefined],
   ['replication', 'replication-factor'],
-  // Which of them was meant, nobody knows.
+  // Ambiguous: two names have this prefix.
   ['to-', undefined],
   ['re', undefined],
   ['nothing', undefined],
-])('who writes %s has meant %s', (written, meant) => {
+])('the suggestion for %s is %s', (written, meant) => {
   expect(nearestName(written, names)).toBe(meant)
 })

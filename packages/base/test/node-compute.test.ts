@@ -39,13 +39,13 @@ const codeOf = (work: Promise<unknown>): Promise<string> =>
     (error: ComputeError) => error.code,
   )
 
-test('a task whose thread ends is rejected, and the next one gets a fresh thread', async () => {
+test('a task whose thread dies is rejected, and the next task gets a new thread', async () => {
   const compute = computeOf({ workerUrl })
   expect(await codeOf(compute.run(exitTask, 3))).toBe('COMPUTE_WORKER_DIED')
   await expect(compute.run(uncloneableTask, null)).rejects.toThrow('could not be cloned')
 })
 
-test('threads relieve the event loop once it is busy and one of them is up, until it has time', async () => {
+test('work is offloaded while the event loop is busy and a thread is ready', async () => {
   const compute = computeOf({ workerUrl, hasFreeCores: true })
   expect(compute.relievesLoop()).toBe(false)
   const endMs = performance.now() + 20_000
@@ -55,7 +55,7 @@ test('threads relieve the event loop once it is busy and one of them is up, unti
   await vi.waitUntil(() => !compute.relievesLoop(), { timeout: 20_000, interval: 20 })
 })
 
-test('a thread that dies takes only the task at work with it', async () => {
+test('a dying thread fails only its running task', async () => {
   const deaths: Error[] = []
   const compute = computeOf({ workerUrl, onThreadDeath: (error) => deaths.push(error) })
   const ones = (length: number) =>
@@ -69,7 +69,7 @@ test('a thread that dies takes only the task at work with it', async () => {
   expect(deaths).toHaveLength(1)
 })
 
-test('without a thread that comes up tasks run here, and soon none is tried any more', async () => {
+test('if threads fail to start, tasks run inline and thread creation soon stops', async () => {
   const deaths: Error[] = []
   const compute = computeOf({
     workerUrl: new URL('./missing.ts', import.meta.url),
@@ -82,7 +82,7 @@ test('without a thread that comes up tasks run here, and soon none is tried any 
   expect(deaths[0]?.message).toContain('missing.ts')
 })
 
-test('an output that cannot be handed over is the failure of its task alone', async () => {
+test('an output that cannot be cloned fails only its own task', async () => {
   const compute = computeOf({ workerUrl })
   const outcomes = await Promise.allSettled([
     compute.run(uncloneableTask, null),
@@ -91,19 +91,19 @@ test('an output that cannot be handed over is the failure of its task alone', as
   expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'fulfilled'])
 })
 
-test('a task that the worker does not know, or for which there is no worker, runs here', async () => {
+test('a task runs inline if the worker does not know it or there is no worker', async () => {
   expect(await computeOf({ workerUrl }).run(threadTask, null)).toBe(threadId)
   expect(await computeOf({}).run(threadTask, null)).toBe(threadId)
   expect(await computeOf({ workerUrl, workers: 0 }).run(threadTask, null)).toBe(threadId)
 })
 
-test('bytes of any size, together and one by one, reach the thread as they are', async () => {
+test('inputs of any size reach the thread unchanged, batched or alone', async () => {
   const compute = computeOf({ workerUrl })
   const count = (length: number) =>
     compute.run(countTask, { bytes: new Uint8Array(length + 9).fill(1).subarray(9), skip: 1 })
   const lengths = [0, 1, 200_000, 200_000, 3_000_000, 7]
   const expected = lengths.map((length) => Math.max(0, length - 1))
-  // Small ones may be done here meanwhile, when the thread is slow to start.
+  // Small tasks may run inline here if the thread is slow to start.
   expect((await Promise.all(lengths.map(count))).map(({ ones }) => ones)).toEqual(expected)
   for (const [index, length] of lengths.entries()) {
     const answer = await count(length)
@@ -112,12 +112,12 @@ test('bytes of any size, together and one by one, reach the thread as they are',
   }
 })
 
-test('a task whose output is its input is refused, since that memory is lent', async () => {
+test('a task whose output references its input is rejected, because that memory is reused', async () => {
   const compute = computeOf({ workerUrl })
   await expect(compute.run(echoTask, Uint8Array.of(1))).rejects.toThrow('bytes of its input')
 })
 
-test('threads start with the first task, share the work, and end when there is none', async () => {
+test('threads start on the first task, share the work, and stop when idle', async () => {
   const compute = computeOf({ workerUrl, workers: 2, idleMsMax: 200 })
   expect(compute.threadsCount).toBe(0)
   const bytes = new Uint8Array(200_000).fill(1)
@@ -129,7 +129,7 @@ test('threads start with the first task, share the work, and end when there is n
   expect(compute.threadsCount).toBe(2)
 })
 
-test('what waits for busy threads is done here in part, large tasks never', async () => {
+test('while threads are busy, small queued tasks may run inline, but large ones never do', async () => {
   const compute = computeOf({ workerUrl })
   const where = async (length: number, count: number): Promise<Set<number>> => {
     const bytes = new Uint8Array(length).fill(1)
@@ -142,7 +142,7 @@ test('what waits for busy threads is done here in part, large tasks never', asyn
   expect((await where(100_000, 200)).has(threadId)).toBe(false)
 })
 
-test('a full queue refuses, and closing answers what waits and what comes after', async () => {
+test('a full queue rejects tasks, and close rejects queued and later tasks', async () => {
   const compute = computeOf({ workerUrl, queuedTasksMax: 2 })
   const running = [1, 2].map(() => codeOf(compute.run(threadTask, null)))
   expect(await codeOf(compute.run(threadTask, null))).toBe('COMPUTE_QUEUE_FULL')
@@ -151,7 +151,7 @@ test('a full queue refuses, and closing answers what waits and what comes after'
   expect(await codeOf(compute.run(threadTask, null))).toBe('COMPUTE_CLOSED')
 })
 
-test('a program bundled into one file serves its tasks from a second run of that file', async () => {
+test('a single-file bundle can be its own worker entry', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'samsa-bundle-'))
   try {
     const outfile = join(directory, 'program.mjs')

@@ -24,7 +24,7 @@ test.each([
   ['EFBIG', 'DISK_TOO_LARGE'],
   ['EIO', 'DISK_IO'],
   ['EWHATEVER', 'DISK_IO'],
-])('%s of a disk is told as %s', (errno, code) => {
+])('the disk error %s maps to %s', (errno, code) => {
   const cause = systemError(errno)
   const error = diskError(cause, 'write', '/data/a')
   expect(error).toBeInstanceOf(DiskError)
@@ -42,18 +42,18 @@ test.each([
   ['ENOTFOUND', 'NET_UNREACHABLE'],
   ['EACCES', 'NET_PERMISSION'],
   ['EWHATEVER', 'NET_IO'],
-])('%s of a connection is told as %s', (errno, code) => {
+])('the network error %s maps to %s', (errno, code) => {
   const error = netError(systemError(errno), 'connection to a:1')
   expect(error).toBeInstanceOf(NetError)
   expect(error.code).toBe(code)
 })
 
-test('a connect that failed on each of several addresses is told as the last failure', () => {
+test('a connect that fails on several addresses reports the last error', () => {
   const both = new AggregateError([systemError('EADDRNOTAVAIL'), systemError('ECONNREFUSED')])
   expect(netError(both, 'connection').code).toBe('NET_REFUSED')
 })
 
-test('a full device is told as a full disk, by both ways of writing', async () => {
+test('a full device gives DISK_FULL for both synchronous and asynchronous writes', async () => {
   const { disk } = createNodeDoors()
   const file = await disk.open('/dev/full', 'write')
   expect(() => disk.writevNow(file, [Buffer.from('a')], 0)).toThrow(DiskError)
@@ -64,7 +64,7 @@ test('a full device is told as a full disk, by both ways of writing', async () =
   await disk.close(file)
 })
 
-test('listening where no interface is, or on a name that nobody has, fails with its reason', async () => {
+test('listening on an address of another machine fails with NET_ADDRESS_NOT_AVAILABLE', async () => {
   const { net } = createNodeDoors()
   await expect(
     net.listen({ host: '203.0.113.7', port: 0, backlog: 1 }, () => {}),
@@ -73,7 +73,7 @@ test('listening where no interface is, or on a name that nobody has, fails with 
   })
 })
 
-test('a listener on a name is reached at every address of the name', async () => {
+test('a listener on a host name is reachable at all its addresses', async () => {
   const hosts = ['::1', '127.0.0.1', '127.0.0.2', '::1']
   const { net } = createNodeDoors({ net: { lookUp: () => Promise.resolve(hosts) } })
   const options = { host: 'everywhere', port: 0, backlog: 1 }
@@ -93,7 +93,7 @@ test('a listener on a name is reached at every address of the name', async () =>
   await again.close()
 })
 
-test('an address of a name that this machine does not have is left out, as long as there is another', async () => {
+test("a host name's unavailable address is skipped if another one can be bound", async () => {
   const listen = (hosts: readonly string[]): Promise<Listener> =>
     createNodeDoors({ net: { lookUp: () => Promise.resolve(hosts) } }).net.listen(
       { host: 'partly', port: 0, backlog: 1 },
@@ -108,7 +108,7 @@ test('an address of a name that this machine does not have is left out, as long 
 })
 
 test.each(['127.0.0.1', '::1'])(
-  'a connection to a name finds who listens on %s alone',
+  'a connection to a host name reaches a server that listens only on %s',
   async (host) => {
     const lookUp = (): Promise<readonly string[]> => Promise.resolve(['::1', '127.0.0.1'])
     const { net } = createNodeDoors({ net: { lookUp } })
@@ -136,7 +136,7 @@ function firstBytesFrom(net: Net, address: Address): Promise<string> {
   })
 }
 
-test('a stall is counted once, with about its length', async () => {
+test('a stall is counted once, with its approximate length', async () => {
   const monitor = new NodeStallMonitor(50)
   const turn = (ms: number): Promise<void> =>
     new Promise((resolve) => {
@@ -159,7 +159,7 @@ test('a stall is counted once, with about its length', async () => {
   }
 })
 
-test('text is out when the synchronous writer returns', async () => {
+test('the synchronous writer has written the text when it returns', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'samsa-text-'))
   try {
     const file = await open(join(directory, 'out'), 'w')

@@ -5,7 +5,7 @@ import { parseProperties, propertiesTextOf, propertyText } from '../src/properti
 
 type Case = readonly [text: string, properties: Record<string, string> | string]
 
-/** Texts, and what java.util.Properties makes of them; a text that begins with `!` is its complaint. */
+/** Input texts with the result from java.util.Properties. A result that starts with `!` is its error message. */
 const javaCases = readFileSync(new URL('support/java-properties.jsonl', import.meta.url), 'utf8')
   .trimEnd()
   .split('\n')
@@ -16,7 +16,7 @@ function parsed(text: string): Record<string, string> | undefined {
   return result.ok ? Object.fromEntries(result.value) : undefined
 }
 
-test('444 texts are read as java.util.Properties reads them, but for a byte order mark', () => {
+test('444 texts parse as in java.util.Properties, except for a byte order mark', () => {
   expect(javaCases).toHaveLength(444)
   const [marked, plain] = [true, false].map((isMarked) =>
     javaCases.filter(([text]) => text.startsWith('\uFEFF') === isMarked),
@@ -29,7 +29,7 @@ test('444 texts are read as java.util.Properties reads them, but for a byte orde
   }
 })
 
-test('a file is read however an editor has saved it, and UTF-16 is named as what is wrong', () => {
+test('common encodings and line endings are accepted, and UTF-16 gives a clear error', () => {
   const text = 'broker.rack=café\nlog.retention.hours=5\n'
   const expected = { 'broker.rack': 'café', 'log.retention.hours': '5' }
   const mark = Buffer.from([0xef, 0xbb, 0xbf])
@@ -56,7 +56,7 @@ test('a file is read however an editor has saved it, and UTF-16 is named as what
   }
 })
 
-/** Writes a text so that it can stand as a key or as a value, escaping what the draws say. */
+/** Escapes a text for use as a key or value. `unicodes` selects the characters written as \u escapes. */
 function escaped(text: string, isKey: boolean, unicodes: readonly boolean[]): string {
   return text
     .split('')
@@ -72,7 +72,7 @@ function escaped(text: string, isKey: boolean, unicodes: readonly boolean[]): st
     .join('')
 }
 
-test('what is written with escapes, comments and continuations is read back', () => {
+test('text with escapes, comments and continuations round-trips', () => {
   const unit = fc.oneof(
     fc.constantFrom('=', ':', ' ', '#', '!', '\\', '\t', '\n', '\r', '\f'),
     fc
@@ -98,7 +98,7 @@ test('what is written with escapes, comments and continuations is read back', ()
   )
 })
 
-test('a value is written on one line and read back as it was', () => {
+test('a value is written on one line and round-trips', () => {
   const unit = fc.oneof(
     fc.constantFrom('=', ':', ' ', '#', '!', '\\', '\t', '\n', '\r', '\f'),
     fc.string(),
@@ -113,7 +113,7 @@ test('a value is written on one line and read back as it was', () => {
   )
 })
 
-test('any text at all is either read or refused with the number of a line', () => {
+test('any text either parses or fails with a line number', () => {
   const alphabet = fc.constantFrom('a', '=', ':', ' ', '\\', '\n', '\r', 'u', '0', '#', '!', 'é')
   const told = (text: string): string => {
     const result = parseProperties(text)
@@ -126,12 +126,12 @@ test('any text at all is either read or refused with the number of a line', () =
   )
 })
 
-test('a line of many backslashes takes time in proportion to its length', () => {
+test('a line of many backslashes parses in linear time', () => {
   const line = `a=${'\\\\'.repeat(500_000)}x`
   expect(parsed(`${line}\nb=1`)).toEqual({ a: `${'\\'.repeat(500_000)}x`, b: '1' })
 })
 
-test('names such as __proto__ are keys like all others', () => {
+test('names such as __proto__ are ordinary keys', () => {
   const result = parseProperties('__proto__=x\nconstructor=y\n')
   expect(result).toEqual({
     ok: true,

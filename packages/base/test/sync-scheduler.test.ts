@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { newDirectorySyncs, newFileSyncs, SyncScheduler } from '../src/disk-parts.ts'
 import { type DiskDone, DiskError } from '../src/index.ts'
 
-/** A scheduler whose syncs end when the test says so. */
+/** Creates a scheduler whose syncs complete when the test calls `finish`. */
 function scene(names: readonly string[]): {
   readonly running: { readonly name: string; readonly done: DiskDone }[]
   readonly sync: (name: string, syncClass: 'quorum' | 'flush', done?: DiskDone) => void
@@ -42,7 +42,7 @@ test('one flush of a directory runs at a time, and a quorum sync does not wait f
   expect(namesOf(running)).toEqual(['meta', 'b'])
 })
 
-test('quorum syncs use both places and come before flushes that wait longer', () => {
+test('quorum syncs can use both slots and run before flushes that have waited longer', () => {
   const { running, sync, finish } = scene(['a', 'b', 'x', 'y', 'z'])
   sync('a', 'flush')
   sync('b', 'flush')
@@ -58,7 +58,7 @@ test('quorum syncs use both places and come before flushes that wait longer', ()
   expect(namesOf(running)).toEqual(['z', 'b'])
 })
 
-test('callers that come while a sync of their file runs share one that starts after it', () => {
+test('callers that arrive during a sync of their file share the next sync', () => {
   const { running, sync, finish } = scene(['a'])
   const answered: number[] = []
   sync('a', 'flush', () => answered.push(1))
@@ -73,7 +73,7 @@ test('callers that come while a sync of their file runs share one that starts af
   expect(running).toEqual([])
 })
 
-test('a quorum caller that joins a waiting flush lifts it before the others', () => {
+test('a quorum caller that joins a waiting flush raises its priority', () => {
   const { running, sync, finish } = scene(['a', 'b', 'c'])
   sync('a', 'flush')
   sync('b', 'flush')
@@ -96,7 +96,7 @@ test('a failure reaches the callers of that sync and no others', () => {
   expect(answers).toEqual(['1 DISK_IO', '2 undefined'])
 })
 
-test('whatever is asked for when: two run, one flush among them, no file twice, all are answered', () => {
+test('for any sequence of requests: at most two syncs and one flush run, no file twice, and all complete', () => {
   const names = ['a', 'b', 'c', 'd']
   const action = fc.oneof(
     fc.record({

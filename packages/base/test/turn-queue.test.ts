@@ -15,7 +15,7 @@ test('jobs run after the current turn, in order, in one go', async () => {
   expect(queue.length).toBe(0)
 })
 
-test('what a job adds runs in a turn of its own', () => {
+test('a job added by a job runs in the next turn', () => {
   const turns: (() => void)[] = []
   const queue = new TurnQueue((run) => turns.push(run))
   const seen: string[] = []
@@ -32,7 +32,7 @@ test('what a job adds runs in a turn of its own', () => {
   expect(turns).toEqual([])
 })
 
-test('a job that throws does not take the others with it', () => {
+test('a job that throws does not prevent the others from running', () => {
   const turns: (() => void)[] = []
   const queue = new TurnQueue((run) => turns.push(run))
   const seen: string[] = []
@@ -47,7 +47,7 @@ test('a job that throws does not take the others with it', () => {
   expect(seen).toEqual(['b'])
 })
 
-test('a queue in a hurry runs its jobs before the turn ends, and once', async () => {
+test('hurry runs the jobs once, before the turn ends', async () => {
   const turns: (() => void)[] = []
   const queue = new TurnQueue((run) => turns.push(run))
   const seen: string[] = []

@@ -46,7 +46,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ kind: fc.constant('advance'), ms: fc.integer({ min: 0, max: 5000 }) }),
 )
 
-test('the wheel runs what a list of deadlines says, whatever is scheduled and cancelled when', () => {
+test('the wheel matches a reference model for any sequence of schedules and cancellations', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
       const clock = new ManualClock(123.25)
@@ -116,7 +116,7 @@ test('an empty wheel sleeps without a timer', () => {
   expect(clock.pendingCount).toBe(0)
 })
 
-test('timeouts that are renewed before they are due wake the wheel seldom', () => {
+test('timeouts that are renewed before they are due rarely wake the wheel', () => {
   const clock = new ManualClock()
   const wheel = new Wheel(clock)
   let timer = wheel.schedule(500, () => expect.unreachable())
@@ -154,7 +154,7 @@ test('a callback may schedule and cancel others that are due at the same time', 
   expect(wheel.count).toBe(0)
 })
 
-test('a callback that throws does not take the others with it', () => {
+test('a callback that throws does not prevent the others from running', () => {
   const clock = new ManualClock()
   const wheel = new Wheel(clock)
   const ran: string[] = []
@@ -176,13 +176,13 @@ test('after a stall nothing expires before a turn of I/O has passed', () => {
   const alive = wheel.schedule(100, () => expired.push('alive'))
   clock.stallTo(5000)
   expect(expired).toEqual([])
-  // What had arrived during the stall is read now.
+  // Simulate reading data that arrived during the stall.
   alive.cancel()
   clock.passIo()
   expect(expired).toEqual(['silent'])
 })
 
-test('a liveness timeout gets the length of the stall on top, a plain one does not', () => {
+test('a liveness timeout is extended by the length of a stall, and a plain one is not', () => {
   const clock = new ManualClock()
   const wheel = new Wheel(clock)
   const expired: string[] = []
@@ -204,10 +204,10 @@ test('a closed wheel runs nothing, not even what was due', () => {
   wheel.schedule(5000, () => expect.unreachable())
   clock.advanceTo(10_000)
   expect(clock.pendingCount).toBe(0)
-  expect(() => wheel.schedule(1, () => {})).toThrow('closed wheel')
+  expect(() => wheel.schedule(1, () => {})).toThrow('closed timing wheel')
 })
 
-test('a wheel that began at a fraction of a millisecond does not wake again and again for one deadline', () => {
+test('a wheel created at a fractional millisecond does not spin on one deadline', () => {
   for (const startMs of [9.172661984339357e-10, 0.1, 0.7, 5e-324, 63.3]) {
     const clock = new ManualClock(startMs)
     const wheel = new Wheel(clock)
@@ -225,7 +225,7 @@ test('a wheel that began at a fraction of a millisecond does not wake again and 
   }
 })
 
-test('of many timeouts that are due at once some run at a time, in order, and I/O has its turn between', () => {
+test('timeouts that are due together run in order, in time slices with I/O between them', () => {
   const clock = new ManualClock()
   const wheel = new Wheel(clock)
   const ran: string[] = []

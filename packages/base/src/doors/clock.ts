@@ -4,8 +4,8 @@ export interface Timer {
 }
 
 /**
- * Time. Two clocks on purpose: `wallMs` is what stands in records and may jump; `monotonicMs` is what
- * intervals are measured with and never goes back.
+ * The clock door, with two clocks: `wallMs` is for record timestamps and may jump; `monotonicMs` is for measuring
+ * intervals and never goes back.
  */
 export interface Clock {
   /** Milliseconds since the Unix epoch, integer. */
@@ -15,13 +15,13 @@ export interface Clock {
   /** Runs `callback` once after at least `delayMs` (0 … 2^31−1) milliseconds. Never synchronously. */
   setTimer(delayMs: number, callback: () => void): Timer
   /**
-   * Runs `callback` once the socket data that had arrived when this turn began is handed out. Called
-   * from a socket's data it is the end of the same turn, so it waits for company and for nothing else.
+   * Runs `callback` once the socket data that had arrived at the start of this event loop turn has been delivered.
+   * From a socket's data handler, that is the end of the same turn, so work can be batched without added delay.
    */
   endOfTurn(callback: () => void): void
   /**
-   * Runs `callback` after one full turn of I/O: all socket data that had arrived when it was called
-   * has been handed out. Overdue deadlines are checked again after it (two-step expiry).
+   * Runs `callback` after one full I/O poll, when all socket data that had arrived before the call has been
+   * delivered. Used to recheck overdue deadlines before expiring them (two-step expiry).
    */
   afterIo(callback: () => void): void
 }

@@ -1,35 +1,36 @@
 import { BrokerError } from '../errors.ts'
 
 /**
- * Pure, CPU-heavy work of named kinds (decompress and validate a large batch, clean a segment), run
- * where it does not stall the event loop. Tasks are registered by name so that a worker thread can
- * find them; input and output are structured-clone data, with `Uint8Array`s transferred or copied.
- * Bytes of the input may lie in memory that is used for another task afterwards: an output holds none.
- * A `SharedArrayBuffer` in the input is the caller's own, and what the task writes there stays: whoever
- * hands it to a task that writes lets no other one have it meanwhile.
+ * A pure, CPU-heavy task (decompressing and validating a large batch, cleaning a segment) that runs off the event
+ * loop. Tasks are registered by name so that a worker thread can find them. Input and output must support
+ * structured cloning; `Uint8Array`s are transferred or copied.
+ *
+ * Input bytes may be in memory that is reused for the next task, so the output must not reference them. A
+ * `SharedArrayBuffer` in the input belongs to the caller and keeps the task's writes; the caller must not pass it
+ * to another task while one is writing to it.
  */
 export interface ComputeTask<Input, Output> {
-  /** Unique in the process; `package/what`. */
+  /** Task name, unique in the process, in the form `package/task`. */
   readonly name: string
   run(input: Input): Output
 }
 
 export interface Compute {
   /**
-   * Rejects with what `run` threw. Never completes synchronously; until it has, bytes of the input stay
-   * as they are.
+   * Runs the task, and rejects with any error that it throws. Never completes synchronously. The caller must not
+   * modify the input bytes until it completes.
    */
   run<Input, Output>(task: ComputeTask<Input, Output>, input: Input): Promise<Output>
   /**
-   * Whether work that costs less where it comes up is better run here all the same: the event loop has no time
-   * to spare, and a thread has.
+   * Whether to offload even small tasks that would be cheaper inline: true if the event loop is saturated and a
+   * worker thread has capacity.
    */
   relievesLoop(): boolean
 }
 
 export type ComputeFailure = 'COMPUTE_WORKER_DIED' | 'COMPUTE_QUEUE_FULL' | 'COMPUTE_CLOSED'
 
-/** The task did not run to its end; errors that it threw itself are passed on as they are. */
+/** A task could not be run to completion. Errors thrown by the task itself are passed on without this wrapper. */
 export class ComputeError extends BrokerError {
   override readonly name = 'ComputeError'
   readonly code: ComputeFailure

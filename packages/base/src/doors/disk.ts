@@ -1,15 +1,15 @@
 import { BrokerError } from '../errors.ts'
 
-/** A number that the disk door hands out at `open` and takes back at `close`. */
+/** A file descriptor, returned by `Disk.open` and valid until `Disk.close`. */
 export type FileDescriptor = number
 
 /**
- * How to open: `read` an existing file; `write` an existing file for reading and writing;
- * `create` the same, made empty where absent; `exclusive` create and fail where it exists.
+ * Open mode: `read` opens an existing file read-only; `write` opens it for reading and writing; `create` also
+ * creates it if missing; `exclusive` creates it and fails if it exists.
  */
 export type OpenMode = 'read' | 'write' | 'create' | 'exclusive'
 
-/** Who is waiting: the door keeps a quorum sync from queueing behind a segment flush. */
+/** Priority class of an fsync. A sync of the metadata log (`quorum`) never queues behind a segment flush. */
 export type SyncClass = 'quorum' | 'flush'
 
 export interface FileStatus {
@@ -26,17 +26,20 @@ export interface VolumeStatus {
   readonly usableBytes: number
 }
 
-/** `error` is null on success; `bytes` then says how much was moved. Never called synchronously. */
+/**
+ * Callback of a read or write. On success, `error` is null and `bytes` is the number of bytes transferred. Never
+ * called synchronously.
+ */
 export type TransferDone = (error: DiskError | null, bytes: number) => void
 export type DiskDone = (error: DiskError | null) => void
 
 /**
- * Files. The data path uses the completion-based calls (no promise, callback bound once per file) or
- * the immediate ones; everything else returns promises. Paths are absolute or relative to the
- * process; separators are `/`. Every failure is a `DiskError`.
+ * The disk door. The data path uses the callback-based calls (no promise, callback bound once per file) or the
+ * synchronous ones; all other calls return promises. Paths are absolute or relative to the working directory, with
+ * `/` as separator. Every failure is a `DiskError`.
  *
- * Durability: data is safe after `datasync`; a created, renamed or removed name is safe after
- * `syncDirectory` of its parent.
+ * Durability: data is durable after `datasync`; a create, rename or unlink is durable after `syncDirectory` of the
+ * parent.
  */
 export interface Disk {
   open(path: string, mode: OpenMode): Promise<FileDescriptor>
@@ -48,61 +51,64 @@ export interface Disk {
   unlink(path: string): Promise<void>
   makeDirectory(path: string): Promise<void>
   removeDirectory(path: string): Promise<void>
-  /** Names only, sorted, without `.` and `..`. */
+  /** Lists the entry names of a directory, sorted, without `.` and `..`. */
   list(path: string): Promise<readonly string[]>
   syncDirectory(path: string): Promise<void>
   volume(path: string): Promise<VolumeStatus>
-  /** As other processes can use it, with `/` as separator; `.` and `..` stay in it, except on Windows. */
+  /**
+   * Returns an absolute path that other processes can use, with `/` as separator. `.` and `..` are not resolved,
+   * except on Windows.
+   */
   absolutePath(path: string): string
-  /** The whole file; refuses more than `sizeBytesMax`. */
+  /** Reads a whole file. Fails with `DISK_TOO_LARGE` if it is larger than `sizeBytesMax`. */
   readFile(path: string, sizeBytesMax: number): Promise<Uint8Array>
 
   /** Reads up to `into.length` bytes at `position`. A short count means end of file. */
   read(file: FileDescriptor, into: Uint8Array, position: number, done: TransferDone): void
-  /** Writes the pieces in order at `position`; may be short, the caller goes on behind it. */
+  /** Writes the pieces in order at `position`. The write may be short; the caller then writes the rest. */
   writev(
     file: FileDescriptor,
     pieces: readonly Uint8Array[],
     position: number,
     done: TransferDone,
   ): void
-  /** At most one runs and one waits per file; later callers share the waiting one. */
+  /** Syncs a file's data. At most one sync runs and one waits per file; later callers share the waiting one. */
   datasync(file: FileDescriptor, syncClass: SyncClass, done: DiskDone): void
 
   /**
-   * Has the system write these bytes back now, and waits for them, so that little is ever left to be
-   * written. Nothing is durable by it, and a system may have no such thing: `done` is then called at
-   * once. Absent where no such system is behind the door.
+   * Starts kernel write-back of a byte range and waits for it, which keeps the number of dirty pages low. Does not
+   * guarantee durability. If the platform lacks the call, `done` is called without any write-back. Absent on disks
+   * that no operating system backs.
    */
   writeBack?(file: FileDescriptor, position: number, sizeBytes: number, done: () => void): void
 
-  /** `read`, at once. For small reads that the page cache is known to hold. Throws `DiskError`. */
+  /** Synchronous `read`, for small reads that are known to be in the page cache. Throws `DiskError`. */
   readNow(file: FileDescriptor, into: Uint8Array, position: number): number
-  /** `writev`, at once. For small groups, where a trip through the pool costs more. Throws `DiskError`. */
+  /** Synchronous `writev`, for writes so small that using the thread pool would cost more. Throws `DiskError`. */
   writevNow(file: FileDescriptor, pieces: readonly Uint8Array[], position: number): number
 
-  /** Keeps an open file readable whatever happens to its descriptor or name, until `release`. */
+  /** Keeps an open file readable until `release`, even if it is closed, renamed or deleted. */
   hold(file: FileDescriptor): HeldFile
 
   /**
-   * Takes the directory for this node until `release`. Refuses with `DISK_LOCKED` when any living
-   * process (this one too) holds it. `.lock` is Kafka's file name for it.
+   * Locks the directory for this node until `release`, using a `.lock` file as Kafka does. Rejects with
+   * `DISK_LOCKED` if any running process, including this one, holds the lock.
    */
   lockDirectory(path: string): Promise<DirectoryLock>
 }
 
 /**
- * An open file that somebody still reads. `close` of its descriptor does not wait for it: the system
- * closes the file, and the number may be used again, once the last hold is gone.
+ * A reference that keeps a file open for a reader. `Disk.close` does not wait for it: the descriptor is really
+ * closed, and its number can be reused, once the last reference is released.
  */
 export interface HeldFile {
-  /** For `Socket.sendFile`; valid until `release`. */
+  /** The descriptor to pass to `Socket.sendFile`; valid until `release`. */
   readonly file: FileDescriptor
-  /** `Disk.readNow`. */
+  /** Like `Disk.readNow`, on the held file. */
   readNow(into: Uint8Array, position: number): number
-  /** `Disk.read`. */
+  /** Like `Disk.read`, on the held file. */
   read(into: Uint8Array, position: number, done: TransferDone): void
-  /** Once; reads under way end first. */
+  /** Releases the reference; call it only once. Reads in flight finish before the file is closed. */
   release(): void
 }
 
@@ -110,7 +116,7 @@ export interface DirectoryLock {
   release(): Promise<void>
 }
 
-/** What went wrong, whatever the platform calls it. */
+/** Platform-independent code of a disk failure. */
 export type DiskFailure =
   | 'DISK_NOT_FOUND'
   | 'DISK_EXISTS'

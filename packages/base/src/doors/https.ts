@@ -3,10 +3,10 @@ import type { TlsSettings } from './tls.ts'
 export interface HttpsRequest {
   readonly url: string
   readonly headers: Readonly<Record<string, string>>
-  /** With one it is a POST. */
+  /** Request body. The method is POST if it is set, otherwise GET. */
   readonly body?: string
   readonly tls: TlsSettings
-  /** For all of it, from looking up the host to the last byte. */
+  /** Timeout for the whole request, from the DNS lookup to the last byte of the response. */
   readonly timeMsMax: number
   readonly responseBytesMax: number
 }
@@ -16,5 +16,8 @@ export interface HttpsResponse {
   readonly text: string
 }
 
-/** Follows no redirect and dials no link-local address. Rejects where no whole response comes. */
+/**
+ * Sends one HTTPS request. Does not follow redirects or connect to link-local addresses. Rejects unless a complete
+ * response arrives.
+ */
 export type FetchHttps = (request: HttpsRequest) => Promise<HttpsResponse>

@@ -7,105 +7,116 @@ export interface Address {
   readonly port: number
 }
 
-/** `host:port`, with brackets around what has colons of its own. */
+/** Formats an address as `host:port`, with brackets around an IPv6 host. */
 export function addressText({ host, port }: Address): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 
 export interface ListenOptions extends Address {
-  /** Connections that the system completes before they are accepted (`socket.listen.backlog.size`). */
+  /** Length of the kernel's queue of connections not yet accepted (`socket.listen.backlog.size`). */
   readonly backlog: number
   /**
-   * What the system holds of a connection that is not sent yet, once it sends files there
-   * (`socket.send.buffer.bytes`). Absent or −1 leaves it to the system.
+   * Socket send buffer size (`socket.send.buffer.bytes`), applied on a connection's first `sendFile`. Absent or −1
+   * keeps the operating system's default.
    */
   readonly sendBufferBytes?: number
 }
 
 /**
- * One TCP connection, byte stream semantics: what arrives is cut anywhere. No handler is ever called
- * from inside a method of the same socket.
+ * A TCP connection. It is a byte stream, so incoming data may be split at any point. A handler is never called
+ * synchronously from a method of the same socket.
  */
 export interface Socket {
   readonly local: Address
   readonly remote: Address
   /** Bytes handed to `write` whose `done` has not been called yet. */
   readonly unsentBytes: number
-  /** Hands over the handlers; data flows from then on. Called exactly once, right after accept/connect. */
+  /** Sets the handlers and starts reading. Must be called exactly once, right after accept or connect. */
   start(handlers: SocketHandlers): void
   /**
-   * Queues the pieces behind earlier writes, as one vectored write where possible. The pieces belong
-   * to the socket until `done`: nobody may change or reuse them before. `done` gets the error when
-   * the connection ended first.
+   * Queues the pieces after earlier writes, as one vectored write if possible. The caller must not modify or reuse
+   * them until `done` is called. `done` receives an error if the connection closed first.
    */
   write(pieces: readonly Uint8Array[], done: (error: NetError | null) => void): void
   /**
-   * Has the system send bytes of an open file, with no copy of them in this process; how many it took
-   * at once. 0 when it took none: something is queued, the connection is full or over, or the system
-   * does not do this. Then they are to be read and written; `done` says when it is worth another try.
+   * Sends bytes of an open file with zero copy, and returns how many the kernel accepted. Returns 0 if writes are
+   * queued, the send buffer is full, the connection is closed, or the platform lacks sendfile. The caller then
+   * reads the bytes and uses `write`, and can try again after that write's `done`.
    */
   sendFile(file: FileDescriptor, position: number, sizeBytes: number): number
-  /** Stops reading (TCP back pressure reaches the peer); `resume` goes on. Both idempotent. */
+  /** Stops reading until `resume`, so TCP backpressure reaches the peer. Both calls are idempotent. */
   pause(): void
   resume(): void
-  /** Sends what is queued, then FIN. */
+  /** Sends the queued writes, then FIN. */
   end(): void
-  /** Drops everything at once; the peer may see RST. `onClose` follows, asynchronously. */
+  /** Closes immediately and drops queued writes; the peer may see RST. `onClose` follows asynchronously. */
   destroy(): void
 }
 
 export interface SocketHandlers {
-  /** For `connect`: the connection stands. Never called for accepted sockets. */
+  /** Called when an outgoing connection is established. Never called for accepted sockets. */
   onConnect?(): void
-  /** Bytes are valid only during the call: the door reuses its buffer. */
+  /** Delivers received bytes. They are valid only during the call, because the read buffer is reused. */
   onData(bytes: Uint8Array): void
   /** The peer sent FIN. */
   onEnd(): void
-  /** Last call for this socket; `error` is null for an orderly end. */
+  /** The last handler call for this socket; `error` is null for an orderly close. */
   onClose(error: NetError | null): void
 }
 
 export interface Listener {
-  /** With the real port where 0 was asked for. */
+  /** The bound address, with the actual port if port 0 was requested. */
   readonly address: Address
-  /** Stops accepting; open connections live on. */
+  /** Stops accepting connections; existing connections stay open. */
   close(): Promise<void>
 }
 
-/** Why an accepted connection was not secured. */
+/** Why the TLS handshake of an accepted connection failed. */
 export type HandshakeFailure =
-  /** The peer hung up before a hello, as health checks do. */
+  /** The peer disconnected before sending a ClientHello, as health checks do. */
   | { readonly kind: 'silent' }
-  /** It speaks something else. */
+  /** The peer sent plaintext or HTTP instead of TLS. */
   | { readonly kind: 'plainText' | 'http' }
-  /** `reason` holds nothing that the peer has chosen. */
+  /** Any other failure. `reason` contains no text controlled by the peer. */
   | { readonly kind: 'failed'; readonly reason: string }
 
-/** The last call is `onSecured` or `onFailed`. None comes from inside `accept`, or after `abort`. */
+/**
+ * Callbacks of a server-side TLS handshake. The last call is `onSecured` or `onFailed`. None is made synchronously
+ * from `accept`, or after `abort`.
+ */
 export interface HandshakeHandlers {
-  /** The client's hello has come. The handshake waits for `answer`, which must not be called from here. */
+  /**
+   * The ClientHello has arrived. The handshake pauses until `TlsHandshake.proceed`, which must not be called from
+   * this callback.
+   */
   onHello(): void
-  /** The socket has to be started at once. `certificate` is the client's, verified, as DER. */
+  /**
+   * The handshake succeeded, and the socket must be started immediately. `certificate` is the verified client
+   * certificate in DER.
+   */
   onSecured(socket: Socket, certificate: Uint8Array | undefined): void
-  /** The connection is closed. */
+  /** The handshake failed, and the connection is already closed. */
   onFailed(failure: HandshakeFailure): void
 }
 
-/** A server's side of a handshake under way. It has no deadline of its own. */
+/** The server side of a TLS handshake in progress. The caller must enforce a timeout. */
 export interface TlsHandshake {
-  /** Does the costly part before it returns: key exchange and signature. Once, after `onHello`. */
+  /**
+   * Continues the handshake, running the expensive part (key exchange and signature) synchronously. Call once,
+   * after `onHello`.
+   */
   answer(): void
-  /** Closes the connection, unless the handshake is over. */
+  /** Closes the connection, unless the handshake has finished. */
   abort(): void
 }
 
-/** What a server needs for TLS. */
+/** Server-side TLS operations. */
 export interface TlsServing {
-  /** Takes over an accepted socket that was not started. The settings have passed `check`. */
+  /** Starts a TLS handshake on an accepted socket that has not been started. The settings must have passed `check`. */
   accept(socket: Socket, settings: TlsSettings, handlers: HandshakeHandlers): TlsHandshake
   /**
-   * Rejects with `NET_TLS` where the settings cannot be used, or where `client` fails a handshake in memory
-   * with a server that has them. Host names are not checked.
+   * Validates TLS settings. Rejects with `NET_TLS` if they are unusable, or if an in-memory handshake between
+   * `client` and a server with these settings fails. Host names are not verified.
    */
   check(settings: TlsSettings, client?: TlsSettings): Promise<void>
 }
@@ -113,11 +124,14 @@ export interface TlsServing {
 export interface Net {
   /** Rejects with `NetError` (`NET_ADDRESS_IN_USE`, …). */
   listen(options: ListenOptions, onConnection: (socket: Socket) => void): Promise<Listener>
-  /** Returns at once; `onConnect` or `onClose` tells how it went, with `tls` after the handshake. */
+  /**
+   * Starts connecting and returns immediately. `onConnect` or `onClose` reports the result; with `tls`, after the
+   * handshake.
+   */
   connect(to: Address, tls?: TlsSettings): Socket
-  /** Absent where the door serves no TLS. */
+  /** Returns server-side TLS support; absent if this implementation has none. */
   tls?(): TlsServing
-  /** The name of this machine; absent where the door has none. */
+  /** Returns this machine's host name; absent if this implementation has none. */
   hostName?(): string
 }
 

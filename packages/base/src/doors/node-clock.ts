@@ -7,10 +7,9 @@ import { clearTimeout, setImmediate, setTimeout } from './node-timers.ts'
 const DELAY_MS_MAX = 2 ** 31 - 1
 
 /**
- * One `setTimeout`, corrected: Node cuts fractions off the delay and counts from a whole millisecond,
- * so it may run a callback up to 1 ms early. The door promises "at least", so an early one waits on.
- * A pending timer holds the process, unless the clock's are not to: what waits for it is not over. Whoever
- * stops cancels.
+ * A `setTimeout` that never fires early. Node drops the fraction of the delay and counts from a whole millisecond,
+ * so it can fire up to 1 ms early; this timer then waits again. A pending timer keeps the process alive unless
+ * `holdsProcess` is false, so owners must cancel their timers when they stop.
  */
 class NodeTimer implements Timer {
   readonly #deadlineMs: number
@@ -51,11 +50,11 @@ function onTimeout(timer: NodeTimer): void {
   timer.fire()
 }
 
-/** The machine's clocks. */
+/** The real `Clock`, backed by the system clocks. */
 export class NodeClock implements Clock {
   readonly #holdsProcess: boolean
 
-  /** `holdsProcess`: whether the process goes on for its timers alone. */
+  /** `holdsProcess`: whether pending timers keep the process alive. */
   constructor({ holdsProcess = true }: { readonly holdsProcess?: boolean } = {}) {
     this.#holdsProcess = holdsProcess
   }
@@ -69,7 +68,7 @@ export class NodeClock implements Clock {
   }
 
   setTimer(delayMs: number, callback: () => void): Timer {
-    assert(delayMs >= 0 && delayMs <= DELAY_MS_MAX, "a timer's delay is 0 to 2^31−1 ms")
+    assert(delayMs >= 0 && delayMs <= DELAY_MS_MAX, 'a timer delay must be between 0 and 2^31−1 ms')
     return new NodeTimer(delayMs, callback, this.#holdsProcess)
   }
 
@@ -78,9 +77,9 @@ export class NodeClock implements Clock {
   }
 
   /**
-   * The loop runs timers, then polls sockets, then runs immediates. Called from a timer, the first
-   * immediate follows a poll; called from a socket's data, it follows only the rest of the poll that
-   * is under way, so a second immediate waits for one whole poll in every case.
+   * The event loop runs timers, then polls sockets, then runs immediates. From a timer, one immediate follows a
+   * full poll. From a socket's data handler, it follows only the rest of the current poll. Two nested immediates
+   * wait for a full poll in both cases.
    */
   afterIo(callback: () => void): void {
     setImmediate(() => setImmediate(callback))

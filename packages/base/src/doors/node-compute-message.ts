@@ -1,15 +1,21 @@
 import type { ComputeTask } from './compute.ts'
 
-/** Given to a worker thread so that a shared entry file knows what it is started as. */
+/**
+ * Passed to a worker thread, so that an entry file shared with the main thread can detect that it runs as a compute
+ * worker.
+ */
 export const COMPUTE_WORKER_ROLE = 'samsa-compute-worker'
 
 export interface ComputeWorkerData {
   readonly role: typeof COMPUTE_WORKER_ROLE
-  /** One number, shared: the tasks that the thread has begun in its life, −1 before it serves any. */
+  /** A shared counter of the tasks that the thread has started; −1 until the thread is ready. */
   readonly begun: Int32Array
 }
 
-/** A message to a thread holds several; they are run in order and answered by one message. */
+/**
+ * One task sent to a worker thread. A message holds several; they run in order and their replies return in one
+ * message.
+ */
 export interface ComputeRequest {
   readonly task: string
   readonly input: unknown
@@ -28,17 +34,17 @@ export interface ThrownByTask {
   readonly code: string | undefined
 }
 
-/** A task that somebody waits for. */
+/** A submitted task with the callbacks of its promise. */
 export interface ComputeJob {
   readonly task: ComputeTask<never, unknown>
   readonly input: unknown
-  /** Bytes of its input that `intoSlab` lays there. */
+  /** Number of input bytes that `intoSlab` copies into the shared slab. */
   readonly slabBytes: number
   resolve(output: unknown): void
   reject(error: Error): void
 }
 
-/** Bytes that an input has as itself, as its fields or as its elements. */
+/** Counts the bytes in an input: the input itself if it is a `Uint8Array`, otherwise its direct fields or elements. */
 export function slabBytesOf(input: unknown): number {
   if (input instanceof Uint8Array) return input.length
   let bytes = 0
@@ -47,8 +53,8 @@ export function slabBytesOf(input: unknown): number {
 }
 
 /**
- * The input with those bytes in `slab`, from `at` on. A message carries shared memory as it is: so they
- * are copied once, and neither the buffer that they are a part of nor another is copied with them.
+ * Returns the input with its byte arrays copied into `slab`, starting at `at`. `postMessage` does not copy shared
+ * memory, so the bytes are copied only once, and without the rest of their underlying buffer.
  */
 export function intoSlab(input: unknown, slab: SharedArrayBuffer, at: number): unknown {
   let end = at
@@ -65,7 +71,10 @@ export function intoSlab(input: unknown, slab: SharedArrayBuffer, at: number): u
   return Object.fromEntries(entries.map(([name, value]) => [name, lay(value)]))
 }
 
-/** Elements of an array, or fields of a plain object: what the limits of a message can see. */
+/**
+ * Returns the elements of an array or the field values of a plain object. Message size limits count only this
+ * level.
+ */
 export function partsOf(value: unknown): readonly unknown[] {
   if (typeof value !== 'object' || value === null) return []
   const isPlain = Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype

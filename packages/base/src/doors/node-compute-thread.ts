@@ -10,38 +10,41 @@ import {
   intoSlab,
 } from './node-compute-message.ts'
 
-/** One at work, and one in its port so that the thread need not wait for this one's event loop. */
+/**
+ * Task groups per thread: one running, and one queued in its port so that the worker need not wait for the main
+ * event loop.
+ */
 const GROUPS_IN_FLIGHT_MAX = 2
-/** Bytes of input that are sent together; one input may be larger. */
+/** Maximum input bytes in one message to a worker; a single larger input is sent alone. */
 export const GROUP_BYTES_MAX = 262_144
-/** Tasks that are sent together. */
+/** Maximum number of tasks in one message to a worker. */
 export const GROUP_TASKS_MAX = 32
 
-/** Jobs that were sent together, and the shared memory that their bytes lie in. */
+/** Jobs sent in one message, and the shared memory that holds their input bytes. */
 interface Group {
   readonly jobs: readonly ComputeJob[]
   readonly slab: SharedArrayBuffer | undefined
 }
 
 export interface ComputeThreadHost {
-  /** One for each of `jobs`, in order. */
+  /** Delivers one reply for each of `jobs`, in order. */
   onReplies(jobs: readonly ComputeJob[], replies: readonly ComputeReply[]): void
   onExit(thread: ComputeThread, end: ThreadEnd): void
 }
 
-/** What a thread leaves behind. */
+/** The state of a worker thread when it exited. */
 export interface ThreadEnd {
-  /** Why, where known. */
+  /** The error that ended the thread, if known. */
   readonly failure: Error | undefined
-  /** It never came to run a task. */
+  /** True if the thread exited before starting any task. */
   readonly isStillborn: boolean
-  /** What it died of, if not between two tasks: of these, the first in order. */
+  /** The job that the thread started last and did not reply to, which is presumed to have killed it. */
   readonly running: ComputeJob | undefined
-  /** Sent and not answered, without `running`. */
+  /** Jobs that were sent and got no reply, excluding `running`. */
   readonly unanswered: readonly ComputeJob[]
 }
 
-/** A worker thread and what was sent to it. Holds the process only while it has something to do. */
+/** A worker thread and its jobs in flight. Keeps the process alive only while it has jobs. */
 export class ComputeThread {
   readonly #host: ComputeThreadHost
   readonly #worker: Worker
@@ -50,7 +53,7 @@ export class ComputeThread {
   readonly #slabs: SharedArrayBuffer[]
   #answered: number
 
-  /** Throws what `Worker` throws. */
+  /** Throws if the `Worker` constructor throws. */
   constructor(url: URL, host: ComputeThreadHost) {
     this.#host = host
     this.#begun = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)).fill(-1)
@@ -69,7 +72,7 @@ export class ComputeThread {
     this.#worker = worker
   }
 
-  /** It takes a tenth of a second until it runs what it is sent. */
+  /** Whether the thread is ready to run tasks. Startup takes about 100 ms. */
   get isUp(): boolean {
     return Atomics.load(this.#begun, 0) >= 0
   }
@@ -86,7 +89,7 @@ export class ComputeThread {
     return this.#groups.length < GROUPS_IN_FLIGHT_MAX
   }
 
-  /** Inputs that cannot be cloned reject their jobs. */
+  /** Sends jobs to the thread. A job whose input cannot be cloned is rejected. */
   send(jobs: readonly ComputeJob[]): void {
     const slab = this.#slabFor(jobs.reduce((sum, job) => sum + job.slabBytes, 0))
     const requests: ComputeRequest[] = []
@@ -107,7 +110,7 @@ export class ComputeThread {
     this.#groups.push({ jobs, slab })
   }
 
-  /** What is not answered gets no answer; the thread is gone when this resolves. */
+  /** Terminates the thread and, once it has exited, returns the jobs that got no reply. */
   async terminate(): Promise<readonly ComputeJob[]> {
     const jobs = this.#groups.splice(0).flatMap((group) => group.jobs)
     await this.#worker.terminate()
@@ -122,10 +125,10 @@ export class ComputeThread {
 
   #onReplies(replies: readonly ComputeReply[]): void {
     const group = this.#groups.shift()
-    // Terminated, with the answer on its way.
+    // The thread was terminated while this reply was in flight.
     if (group === undefined) return
     const { jobs, slab } = group
-    assert(jobs.length === replies.length, 'a compute thread answers every task')
+    assert(jobs.length === replies.length, 'a compute thread must reply to every task')
     this.#answered += jobs.length
     if (slab?.byteLength === GROUP_BYTES_MAX) this.#slabs.push(slab)
     if (this.isIdle) this.#worker.unref()

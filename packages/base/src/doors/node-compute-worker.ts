@@ -11,17 +11,17 @@ import {
   type ThrownByTask,
 } from './node-compute-message.ts'
 
-/** True in a thread that `NodeCompute` has started: the entry then serves tasks and does nothing else. */
+/** True in a thread started by `NodeCompute`. The entry file must then only serve compute tasks. */
 export function isComputeWorker(): boolean {
   return !isMainThread && (workerData as ComputeWorkerData | null)?.role === COMPUTE_WORKER_ROLE
 }
 
-/** Answers requests for `tasks` as long as the thread lives. Names are unique. */
+/** Serves requests for `tasks` until the thread exits. Task names must be unique. */
 export function serveComputeTasks(tasks: readonly ComputeTask<never, unknown>[]): void {
   const byName = new Map(tasks.map((task) => [task.name, task]))
   assert(byName.size === tasks.length, 'two compute tasks have the same name')
   const port = parentPort
-  assert(port !== null && isComputeWorker(), 'compute tasks are served in a compute worker')
+  assert(port !== null && isComputeWorker(), 'serveComputeTasks must be called in a compute worker')
   const { begun } = workerData as ComputeWorkerData
   port.on('message', (requests: readonly ComputeRequest[]) => {
     const replies = requests.map(({ task: name, input }): ComputeReply => {
@@ -46,7 +46,7 @@ function replyOf(task: ComputeTask<never, unknown>, input: unknown): ComputeRepl
     const output = task.run(input as never)
     for (const bytes of bytesOf(output)) {
       const isOwn = bytes.buffer instanceof ArrayBuffer
-      assert(isOwn, `the output of ${task.name} holds bytes of its input`)
+      assert(isOwn, `the output of ${task.name} references bytes of its input`)
     }
     return { kind: 'output', output }
   } catch (thrown) {
@@ -58,7 +58,7 @@ function send(port: MessagePort, replies: readonly ComputeReply[]): void {
   try {
     port.postMessage(replies, ownedBuffers(replies))
   } catch {
-    // An output holds something that cannot be cloned: which one, that is tried out.
+    // One of the outputs cannot be cloned. Try each one to find it.
     const sound = replies.map(cloneableReply)
     port.postMessage(sound, ownedBuffers(sound))
   }
@@ -80,8 +80,8 @@ function thrownReply(thrown: unknown): ThrownByTask {
 }
 
 /**
- * Buffers that belong to an output alone: an array of bytes, or one in an array or a plain object, that
- * spans its whole buffer. Small `Buffer`s are slices of a shared one and are copied.
+ * Finds the buffers that can be transferred instead of copied: those fully spanned by a byte array that is the
+ * output or a direct part of it. Small `Buffer`s are slices of a shared pool and are copied.
  */
 function ownedBuffers(replies: readonly ComputeReply[]): ArrayBuffer[] {
   const buffers = new Set<ArrayBuffer>()

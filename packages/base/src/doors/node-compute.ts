@@ -15,36 +15,36 @@ import { queueMicrotask } from '../microtask.ts'
 
 export interface NodeComputeOptions {
   /**
-   * A module that, in a worker, calls `serveComputeTasks(tasks)`. In a bundle it may be the bundle
-   * itself: its entry asks `isComputeWorker()` first. Without it tasks run inline.
+   * The worker's entry module, which calls `serveComputeTasks(tasks)`. A bundle can be its own worker entry if it
+   * checks `isComputeWorker()` first. If absent, tasks run inline.
    */
   readonly workerUrl?: URL | undefined
-  /** Threads, started when a task comes that no other has room for. Default 1; 0 runs tasks inline. */
+  /** Maximum number of worker threads, which are started on demand. Default 1; 0 runs tasks inline. */
   readonly workers?: number
-  /** Whether threads have cores that the event loop does not need: else they are no relief to it. */
+  /** Whether there are CPU cores beyond the event loop's. Without them, offloading small tasks gains nothing. */
   readonly hasFreeCores?: boolean
-  /** Tasks that wait for a thread. Default 10,000. */
+  /** Maximum number of tasks waiting for a thread. Default 10,000. */
   readonly queuedTasksMax?: number
-  /** Threads end when none of them had a task for so long. Default 30,000. */
+  /** The threads are stopped after all have been idle for this long. Default 30,000. */
   readonly idleMsMax?: number
-  /** Told of each thread that ended by itself. */
+  /** Called for each worker thread that exits unexpectedly. */
   readonly onThreadDeath?: (error: Error) => void
 }
 
-/** Bytes of input of the tasks that the event loop takes from the queue in one of its turns. */
+/** Maximum input bytes of the queued tasks that the event loop runs itself in one turn. */
 const HELP_BYTES_MAX = 65_536
-/** So many threads in a row that never came up, and no further one is tried. */
+/** After this many consecutive threads fail to start, no more are started and tasks run inline. */
 const STILLBORN_MAX = 3
 
 /**
- * Worker threads. Inputs are copied into memory that is shared with the thread, once, and belong to the
- * caller until the task has ended; outputs that own their whole buffer are handed over. Tasks that come
- * in one turn of the event loop travel as one message, since a round trip costs as much as a small task.
- * While tasks wait because every thread has enough for a while, the event loop does a few in each turn.
- * An error thrown in a thread arrives as an `Error` with the same name, message, code and stack, not as
- * its class. A task that the thread does not know, or whose thread never came up, runs inline; one whose
- * thread died under it is rejected, the others of that thread are run by the next. Idle threads do not
- * hold the process.
+ * Runs tasks in worker threads. Input bytes are copied once into memory shared with the thread; outputs that span
+ * their whole buffer are transferred. Tasks submitted in one event loop turn are sent as one message, because a
+ * round trip costs as much as a small task. While all threads are full, the event loop runs a few queued tasks
+ * itself in each turn.
+ *
+ * An error thrown in a thread arrives as a plain `Error` with the same name, message, code and stack. A task runs
+ * inline if the thread does not know it or failed to start. If a thread dies, its running task is rejected and its
+ * other tasks are requeued. Idle threads do not keep the process alive.
  */
 export class NodeCompute implements Compute {
   readonly #options: NodeComputeOptions
@@ -53,7 +53,7 @@ export class NodeCompute implements Compute {
   readonly #host: ComputeThreadHost
   readonly #load: NodeLoopLoad
   readonly #threads: Set<ComputeThread>
-  /** Idle threads that were told to end and have not yet. */
+  /** Pending terminations of idle threads. */
   readonly #ending: Set<Promise<unknown>>
   #queue: ComputeJob[]
   #isFeedDue: boolean
@@ -81,7 +81,7 @@ export class NodeCompute implements Compute {
     this.#isClosed = false
   }
 
-  /** Threads that are there, for tests. */
+  /** Number of worker threads, for tests. */
   get threadsCount(): number {
     return this.#threads.size
   }
@@ -93,7 +93,7 @@ export class NodeCompute implements Compute {
       if (this.#isClosed) return reject(closed(job))
       if (this.#isInline) return runInline(job)
       if (this.#queue.length >= this.#queuedTasksMax) {
-        const detail = `${this.#queuedTasksMax} tasks are waiting. Give the node more workers.`
+        const detail = `${this.#queuedTasksMax} tasks are already queued. Give the node more workers.`
         return reject(new ComputeError('COMPUTE_QUEUE_FULL', `task ${task.name}: ${detail}`))
       }
       this.#queue.push(job)
@@ -107,13 +107,13 @@ export class NodeCompute implements Compute {
     if (this.#options.hasFreeCores !== true || this.#isInline || this.#isClosed) return false
     if (!this.#load.isBusy()) return false
     if (this.#threads.size === 0) this.#startThread()
-    // What would be refused later, or wait for a thread to start, is done sooner by the loop itself.
+    // Inline is faster than a task that could be rejected by a full queue, or would wait for a thread to start.
     if (this.#queue.length > this.#queuedTasksMax / 2) return false
     for (const thread of this.#threads) if (thread.isUp) return true
     return false
   }
 
-  /** Ends the threads; tasks that wait or run are rejected with `COMPUTE_CLOSED`. */
+  /** Terminates the threads. Queued and running tasks are rejected with `COMPUTE_CLOSED`. */
   async close(): Promise<void> {
     this.#isClosed = true
     clearTimeout(this.#idleTimer)
@@ -142,7 +142,7 @@ export class NodeCompute implements Compute {
     }
   }
 
-  /** An idle one, else a new one, else the one with the least to do. */
+  /** Picks an idle thread, otherwise starts a new one, otherwise picks the least loaded one that has room. */
   #threadWithRoom(): ComputeThread | undefined {
     let least: ComputeThread | undefined
     for (const thread of this.#threads) {
@@ -155,8 +155,8 @@ export class NodeCompute implements Compute {
   }
 
   /**
-   * After what the event loop has to do itself. A large task would hold it up, and one without bytes
-   * may cost anything: those wait.
+   * Runs small queued tasks on the event loop after its own work. Large tasks would block it, and the cost of a
+   * task without input bytes is unknown, so both wait for a thread.
    */
   #helpSoon(): void {
     if (this.#isHelpDue || !this.#mayHelp(0)) return
@@ -178,7 +178,7 @@ export class NodeCompute implements Compute {
     return bytesBefore + first.slabBytes <= HELP_BYTES_MAX
   }
 
-  /** Half of what waits at most: somebody else may begin the other half meanwhile. */
+  /** Takes at most half of the queue, so that another thread or the event loop can start on the rest. */
   #takeGroup(): readonly ComputeJob[] {
     const queue = this.#queue
     const countMax = Math.min(Math.ceil(queue.length / 2), GROUP_TASKS_MAX)
@@ -194,7 +194,7 @@ export class NodeCompute implements Compute {
 
   #startThread(): ComputeThread | undefined {
     const { workerUrl, idleMsMax = 30_000 } = this.#options
-    assert(workerUrl !== undefined, 'threads are started where there is a module for them')
+    assert(workerUrl !== undefined, 'starting a compute thread requires workerUrl')
     this.#idleTimer ??= setTimeout(() => this.#endIdle(), idleMsMax).unref()
     try {
       const thread = new ComputeThread(workerUrl, this.#host)
@@ -210,7 +210,7 @@ export class NodeCompute implements Compute {
   #onReplies(jobs: readonly ComputeJob[], replies: readonly ComputeReply[]): void {
     this.#stillborn = 0
     this.#idleTimer?.refresh()
-    // First the thread's next tasks, then what others make of its answers.
+    // Send the thread its next tasks before running the callers' continuations.
     this.#feed()
     for (let index = 0; index < jobs.length; index++) {
       const job = jobs[index]!
@@ -221,18 +221,19 @@ export class NodeCompute implements Compute {
     }
   }
 
-  /** A thread that ends by itself ran out of memory, met a fault in native code, or has no module. */
+  /** A thread exits unexpectedly if it runs out of memory, crashes in native code, or cannot load its module. */
   #onExit(thread: ComputeThread, end: ThreadEnd): void {
     const wasWanted = this.#threads.delete(thread) && !this.#isClosed
     if (!wasWanted) return
-    const why = end.failure === undefined ? 'it ended' : end.failure.message
-    this.#options.onThreadDeath?.(end.failure ?? new Error('a compute thread ended by itself'))
+    const why = end.failure === undefined ? 'it exited' : end.failure.message
+    this.#options.onThreadDeath?.(end.failure ?? new Error('a compute thread exited unexpectedly'))
     const { running, unanswered } = end
     if (end.isStillborn) {
       this.#stillborn++
       for (const job of unanswered) runInline(job)
     } else {
-      // Without one at work the messages themselves are to blame: run again, they would do it again.
+      // If no task was running, the messages themselves killed the thread, and resending them would kill the next
+      // one.
       const lost = running === undefined ? unanswered : [running]
       for (const job of lost) {
         const message = `task ${job.task.name}: its worker thread died (${why})`

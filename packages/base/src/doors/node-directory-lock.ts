@@ -6,17 +6,17 @@ import { type DirectoryLock, DiskError } from './disk.ts'
 import { diskError } from './node-errors.ts'
 import { lockHolder } from './node-lock-holder.ts'
 
-/** What SQLite answers: another holds the lock, or the file has something in it that is no database. */
+/** SQLite result codes: another connection holds the lock; the file is not a database. */
 const SQLITE_BUSY = 5
 const SQLITE_NOTADB = 26
 
 /**
- * Takes `path/.lock` as a Kafka broker on a JVM does: with a POSIX lock on the file, which the kernel
- * keeps for the process, whatever container it runs in, and takes back when it dies.
+ * Takes a POSIX lock on `path/.lock`, as a Java Kafka broker does. The lock works across containers, and the kernel
+ * releases it when the process dies.
  *
- * Node has no call for it, its built-in SQLite has one: a transaction that excludes all others locks
- * its file. Nothing is ever written, so the file stays empty. The kernel gives the lock up as soon as
- * this process closes the file through any other descriptor: nothing else here may open it.
+ * Node has no file locking call, so this uses its built-in SQLite: an exclusive transaction locks the database
+ * file. Nothing is written, so the file stays empty. The kernel releases the lock as soon as this process closes
+ * any other descriptor of the file, so no other code may open it.
  */
 export async function lockDirectory(path: string): Promise<DirectoryLock> {
   const lockPath = path.endsWith('/') ? `${path}.lock` : `${path}/.lock`
@@ -27,7 +27,9 @@ export async function lockDirectory(path: string): Promise<DirectoryLock> {
   }
   const sqlite = loadSqlite()
   if (sqlite === undefined) {
-    const detail = `this Node ${process.version} runs without node:sqlite, which Samsa locks files with. Remove --no-experimental-sqlite, or use a build from nodejs.org.`
+    const detail =
+      `node:sqlite, which Samsa uses to lock files, is not available in this Node.js ${process.version}. ` +
+      'Remove --no-experimental-sqlite, or use a build from nodejs.org.'
     throw new DiskError('DISK_IO', 'lock', lockPath, detail)
   }
   const database = holdFile(sqlite.DatabaseSync, lockPath)
@@ -39,7 +41,7 @@ export async function lockDirectory(path: string): Promise<DirectoryLock> {
   }
 }
 
-/** Node 22 warns of it on stderr, as of something new; what we use has not changed since. */
+/** Loads `node:sqlite` without Node 22's experimental warning on stderr. The API used here has not changed since. */
 function loadSqlite(): typeof import('node:sqlite') | undefined {
   const own = Object.getOwnPropertyDescriptor(process, 'emitWarning')
   process.emitWarning = () => {}
@@ -61,13 +63,13 @@ function holdFile(Database: typeof DatabaseSync, lockPath: string): DatabaseSync
     const code = (error as { errcode?: number }).errcode
     if (code === SQLITE_BUSY) throw lockedError(lockPath)
     if (code !== SQLITE_NOTADB) throw diskError(error as Error, 'lock', lockPath)
-    // Nobody's: whoever holds the file keeps it empty.
+    // The file has content, so it is not locked: a lock holder keeps it empty.
     fs.truncateSync(lockPath, 0)
     return holdFile(Database, lockPath)
   }
 }
 
 function lockedError(lockPath: string): DiskError {
-  const detail = `${lockHolder(lockPath)} is using this directory. Stop it, or give this node a directory of its own.`
+  const detail = `${lockHolder(lockPath)} is using this directory. Stop it, or give this node its own directory.`
   return new DiskError('DISK_LOCKED', 'lock', lockPath, detail)
 }

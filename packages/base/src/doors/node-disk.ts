@@ -32,12 +32,15 @@ const openFlags: Readonly<Record<OpenMode, number>> = {
   exclusive: fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_EXCL,
 }
 
-/** From file systems that cannot sync a directory, such as SMB shares and shared folders of virtual machines. */
+/**
+ * Errors from file systems that cannot sync a directory, such as SMB shares and directories shared with a virtual
+ * machine.
+ */
 const SYNC_UNSUPPORTED_CODES: readonly string[] = ['EINVAL', 'ENOTSUP']
 
 /**
- * Files of this machine, by integer descriptor. A closed descriptor's number is reused by the system
- * at once, so `close` first lets every operation under way on it end, and takes no new ones.
+ * The real `Disk`, using integer file descriptors. The kernel reuses a closed descriptor's number immediately, so
+ * `close` blocks new operations and waits for those in flight.
  */
 export class NodeDisk implements Disk {
   readonly #isWindows: boolean
@@ -46,7 +49,7 @@ export class NodeDisk implements Disk {
   readonly #syncs: SyncScheduler<OpenFile>
   readonly #calls: LateSystemCalls
 
-  /** Without `loadSystemCalls` the system writes back when it likes. */
+  /** Without `loadSystemCalls`, `writeBack` does nothing and the kernel decides when to write dirty pages. */
   constructor(loadSystemCalls?: () => SystemCalls | undefined) {
     this.#isWindows = process.platform === 'win32'
     this.#fs = this.#isWindows ? new WindowsFileSystem() : fs
@@ -115,7 +118,7 @@ export class NodeDisk implements Disk {
   }
 
   makeDirectory(path: string): Promise<void> {
-    return called<void>('make directory', path, (done) => fs.mkdir(path, done))
+    return called<void>('create directory', path, (done) => fs.mkdir(path, done))
   }
 
   removeDirectory(path: string): Promise<void> {
@@ -145,7 +148,7 @@ export class NodeDisk implements Disk {
   }
 
   async volume(path: string): Promise<VolumeStatus> {
-    const stats = await called<fs.StatsFs>('look up volume of', path, (done) =>
+    const stats = await called<fs.StatsFs>('get the volume size of', path, (done) =>
       fs.statfs(path, done),
     )
     return volumeStatusOf(path, stats)
@@ -162,7 +165,7 @@ export class NodeDisk implements Disk {
     try {
       const sizeBytes = await this.sizeOf(file)
       if (sizeBytes > sizeBytesMax) {
-        const detail = `it has ${sizeBytes} bytes, at most ${sizeBytesMax} are read`
+        const detail = `the file has ${sizeBytes} bytes, more than the limit of ${sizeBytesMax}`
         throw new DiskError('DISK_TOO_LARGE', 'read', path, detail)
       }
       const bytes = new Uint8Array(sizeBytes)
@@ -276,7 +279,7 @@ class HeldNodeFile implements HeldFile {
 
   read(into: Uint8Array, position: number, done: TransferDone): void {
     const open = this.#open
-    // A hold of its own: the file must not be closed under the pool's feet.
+    // Take an extra hold, so that the file is not closed while the thread pool reads it.
     open.holdCount++
     readFrom(this.#fs, open, into, 0, position, (error, bytes) => {
       this.#files.unhold(open)
@@ -308,7 +311,7 @@ function readNowFrom(
   }
 }
 
-/** Reads until `into` is full or the file ends: the system may return less than is there. */
+/** Reads until `into` is full or the file ends, because one system call may return fewer bytes than are available. */
 function readFrom(
   system: FileSystem,
   open: OpenFile,
@@ -331,7 +334,10 @@ function issueSync(system: FileSystem, open: OpenFile, done: DiskDone): void {
   })
 }
 
-/** A callback of `node:fs` as a promise of the door: `fs/promises` would hand out handles instead. */
+/**
+ * Wraps a `node:fs` callback call in a promise that rejects with `DiskError`. `fs/promises` is not used because it
+ * returns handles instead of descriptors.
+ */
 function called<Value>(
   operation: string,
   path: string,

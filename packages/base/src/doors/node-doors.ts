@@ -9,7 +9,7 @@ import { NodeRandom } from './node-random.ts'
 export interface NodeDoorsOptions {
   readonly compute?: NodeComputeOptions
   readonly net?: NodeNetOptions
-  /** For what Node has no way to: files into sockets, write-back. */
+  /** Loads the native system calls that Node does not expose: sendfile and write-back. */
   readonly loadSystemCalls?: () => SystemCalls | undefined
 }
 
@@ -18,8 +18,8 @@ export interface NodeDoors extends Doors {
 }
 
 /**
- * The doors to the real world, for one node. Nodes of one process share none. When the node has closed
- * its listeners, connections, files and timers, `compute.close()` ends the worker threads.
+ * Creates the real doors for one node; nodes in the same process do not share them. After the node has closed its
+ * listeners, connections, files and timers, call `compute.close()` to stop the worker threads.
  */
 export function createNodeDoors(options: NodeDoorsOptions = {}): NodeDoors {
   return {

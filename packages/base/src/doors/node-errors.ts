@@ -37,28 +37,28 @@ const netFailures: ReadonlyMap<string, NetFailure> = new Map<string, NetFailure>
   ['ERR_STREAM_DESTROYED', 'NET_CLOSED'],
 ])
 
-/** What the system calls a failure, in the door's words. */
+/** Converts a Node file system error into a `DiskError`. */
 export function diskError(error: Error, operation: string, path: string): DiskError {
   const errno = errnoOf(error)
   const code = diskFailures.get(errno) ?? 'DISK_IO'
   return new DiskError(code, operation, path, error.message, { cause: error })
 }
 
-/** `what` says which connection or address, for the message. */
+/** Converts a Node network error into a `NetError`. `what` names the connection or address in the message. */
 export function netError(error: Error, what: string): NetError {
   const cause = lastOf(error)
   const code = netFailures.get(errnoOf(cause)) ?? 'NET_IO'
   return new NetError(code, `${what}: ${cause.message}`, { cause: error })
 }
 
-/** A connect to a name with several addresses fails with one error for each: the last one tells. */
+/** Connecting to a host name with several addresses fails with one error per address. Use the last one. */
 function lastOf(error: Error): Error {
   if (!(error instanceof AggregateError)) return error
   const last: unknown = error.errors.at(-1)
   return last instanceof Error ? last : error
 }
 
-/** Node's code of an error; empty where it has none. */
+/** Returns Node's error code (such as `ENOENT`), or an empty string if there is none. */
 export function errnoOf(error: Error): string {
   return 'code' in error && typeof error.code === 'string' ? error.code : ''
 }

@@ -2,20 +2,20 @@ import type net from 'node:net'
 
 import type { FileDescriptor } from './disk.ts'
 
-/** Calls of the system that Node has no way to. Sockets are given as their descriptors. */
+/** Native system calls that Node does not expose. Sockets are passed as file descriptors. */
 export interface SystemCalls {
   /**
-   * `sendfile(2)`: bytes of `file` from `position` on into a socket that does not block. How many were
-   * taken; below 0 when the socket is full or broken, or the file cannot be read.
+   * `sendfile(2)`: sends bytes of `file` from `position` to a non-blocking socket. Returns the number sent, or a
+   * negative number if the socket is full or broken or the file cannot be read.
    */
   sendFile(socket: number, file: FileDescriptor, position: number, sizeBytes: number): number
-  /** `SO_SNDBUF`; where the system refuses, its own size stays. */
+  /** Sets `SO_SNDBUF`. If the kernel rejects the size, the previous size stays. */
   setSendBuffer(socket: number, sizeBytes: number): void
-  /** `sync_file_range(2)`: in a thread, until the bytes are written. */
+  /** Runs `sync_file_range(2)` in a thread and calls `done` once the bytes are written. */
   writeBack(file: FileDescriptor, position: number, sizeBytes: number, done: () => void): void
 }
 
-/** The calls of one door, loaded with the first that is needed. */
+/** Loads the native system calls on first use. */
 export class LateSystemCalls {
   readonly #load: () => SystemCalls | undefined
   #calls: SystemCalls | undefined
@@ -35,18 +35,21 @@ export class LateSystemCalls {
   }
 }
 
-/** How files get into the sockets of one listener, or into those that this process connects. */
+/** Zero-copy file sending for the sockets of one listener, or for outgoing connections. */
 export class FileSending {
   readonly #calls: LateSystemCalls
   readonly #sendBufferBytes: number
 
-  /** With a send buffer of −1 the system chooses. */
+  /** A `sendBufferBytes` of −1 keeps the operating system's default. */
   constructor(calls: LateSystemCalls, sendBufferBytes: number = -1) {
     this.#calls = calls
     this.#sendBufferBytes = sendBufferBytes
   }
 
-  /** Before the first file. Left to itself the system takes megabytes, which are out of its caches when they are sent. */
+  /**
+   * Sets the send buffer size before a socket's first file. By default the kernel queues megabytes, which have left
+   * the CPU caches by the time they are sent.
+   */
   begin(socket: net.Socket): void {
     const descriptor = descriptorOf(socket)
     if (descriptor < 0 || this.#sendBufferBytes <= 0) return
@@ -54,8 +57,8 @@ export class FileSending {
   }
 
   /**
-   * How many bytes the system took. It is asked past Node, which must have nothing queued; a failure is
-   * not told from a full socket here, since the write that follows either meets it too.
+   * Returns the number of bytes that the kernel accepted. This bypasses Node, so Node must have no writes queued.
+   * An error returns 0, like a full socket: the regular write that follows hits the same error.
    */
   send(socket: net.Socket, file: FileDescriptor, position: number, sizeBytes: number): number {
     const calls = this.#calls.get()
@@ -66,7 +69,7 @@ export class FileSending {
   }
 }
 
-/** −1 where Node does not tell, as on Windows. */
+/** Returns the socket's file descriptor, or −1 if Node does not expose it, as on Windows. */
 function descriptorOf(socket: net.Socket): number {
   const { _handle: handle } = socket as unknown as { _handle?: { fd?: number } | null }
   return handle?.fd ?? -1

@@ -7,7 +7,7 @@ import { NetError } from './net.ts'
 import { tlsClientOptions } from './node-tls-context.ts'
 import { applyServerRules } from './node-tls-peer.ts'
 
-/** Clouds hand out a machine's own credentials at such addresses. */
+/** Whether an IP address is link-local. Cloud providers serve instance credentials at such addresses. */
 export function isLinkLocal(address: string): boolean {
   const ranges = new BlockList()
   ranges.addSubnet('169.254.0.0', 16, 'ipv4')
@@ -18,7 +18,10 @@ export function isLinkLocal(address: string): boolean {
 const refusal = (host: string): NetError =>
   new NetError('NET_PERMISSION', `${host} is a link-local address`)
 
-/** Checks the very addresses that are dialled: a second look-up might give others. */
+/**
+ * A DNS lookup that rejects link-local addresses. The check runs on the addresses actually used, because a separate
+ * lookup could return different ones.
+ */
 const checkedLookup: LookupFunction = (host, options, done) => {
   lookup(host, options, (error, found, family) => {
     if (error !== null) return done(error, found, family)
@@ -62,7 +65,7 @@ async function textOf(response: AsyncIterable<Buffer>, bytesMax: number): Promis
   for await (const chunk of response) {
     sizeBytes += chunk.length
     if (sizeBytes > bytesMax)
-      throw new NetError('NET_IO', `the response has more than ${bytesMax} bytes`)
+      throw new NetError('NET_IO', `the response is larger than ${bytesMax} bytes`)
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString()

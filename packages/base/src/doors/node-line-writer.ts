@@ -4,9 +4,9 @@ const RETRIES_MAX = 200
 const RETRY_MS = 5
 
 /**
- * A function that writes text to descriptor 1 or 2 and returns when it is out: the synchronous
- * destination of a logger. A full pipe is waited for up to a second, then the text is dropped rather than
- * the node stopped; so is text for a reader that has gone away.
+ * Returns a function that writes text synchronously to stdout or stderr, as a logger's destination. If the pipe
+ * stays full for a second, the text is dropped so that the node does not block. Text is also dropped if the reader
+ * has closed the pipe.
  */
 export function syncTextWriter(file: number): (text: string) => void {
   const pause = new Int32Array(new SharedArrayBuffer(4))

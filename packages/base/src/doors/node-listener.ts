@@ -5,18 +5,18 @@ import type { Address, Listener, ListenOptions } from './net.ts'
 import { netError } from './node-errors.ts'
 import { setImmediate } from './node-timers.ts'
 
-/** The addresses of a name, as the system tells them. */
+/** Resolves a host name to its IP addresses. */
 export type LookUp = (host: string) => Promise<readonly string[]>
 
-/** Free ports that are taken on another address of the name, in a row. */
+/** Attempts to find an ephemeral port that is free on all addresses of the host name. */
 const PORT_TRIES_MAX = 20
 
-/** Of a name, an address of a kind that this machine has switched off: the others do. */
+/** Errors for an address family that is disabled on this machine. The host name's other addresses are used instead. */
 const absentAddress: ReadonlySet<string> = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL'])
 
 /**
- * Listens on every address of a name, all with the same port, since clients try them in an order of their
- * own: `localhost` is 127.0.0.1 and ::1 on most machines. `open` makes one server that is bound to nothing yet.
+ * Listens on every address of a host name with the same port, because clients try them in any order: `localhost` is
+ * 127.0.0.1 and ::1 on most machines. `open` creates one unbound server.
  */
 export async function listenEverywhere(
   options: ListenOptions,
@@ -38,7 +38,7 @@ export async function listenEverywhere(
   }
 }
 
-/** IPv4 first: the address that the listener tells is one that every client can dial. */
+/** Resolves the addresses to bind, IPv4 first, so that every client can reach the address that the listener reports. */
 async function addressesOf(
   options: ListenOptions,
   lookUp: LookUp,
@@ -54,7 +54,7 @@ async function addressesOf(
   }
 }
 
-/** What the system says a name is. */
+/** Resolves a host name with the system resolver. */
 export const systemLookUp: LookUp = async (host) =>
   (await lookup(host, { all: true })).map(({ address }) => address)
 
@@ -90,7 +90,7 @@ function bind(server: net.Server, options: net.ListenOptions): Promise<void> {
   })
 }
 
-/** One port on one address or several. */
+/** A listener on one port, bound to one or more addresses. */
 export class NodeListener implements Listener {
   readonly address: Address
   readonly #servers: readonly net.Server[]
@@ -110,8 +110,8 @@ export class NodeListener implements Listener {
 }
 
 /**
- * Node reports a server closed once its connections are too: the port is free before that, when the
- * handle's own close has run, which is within a turn.
+ * Does not wait for Node's `close` event, which comes only after all connections close. The port is free earlier,
+ * once the handle has closed, which takes at most one event loop turn.
  */
 function closeServer(server: net.Server): Promise<void> {
   return new Promise((resolve) => {

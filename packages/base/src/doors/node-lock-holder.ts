@@ -1,8 +1,9 @@
 import fs from 'node:fs'
 
 /**
- * Who has a POSIX lock on the file, for people: `process 4711` where `/proc/locks` tells. A process of
- * another container is not listed there. The file itself is not opened, which would end a lock of ours.
+ * Describes the holder of a file's POSIX lock for an error message, such as `process 4711`, using `/proc/locks`.
+ * Processes in other containers are not listed there. Does not open the file, because closing it would release this
+ * process's lock.
  */
 export function lockHolder(path: string): string {
   const { dev, ino } = fs.statSync(path, { bigint: true })
@@ -10,22 +11,25 @@ export function lockHolder(path: string): string {
   for (const line of textOf('/proc/locks').split('\n')) {
     const lock = parseLock(line)
     if (lock === undefined || lock.inode !== String(ino)) continue
-    // Where a stacked file system shows another device there than `stat` does, the process's own
-    // descriptors tell.
+    // On an overlay file system, `/proc/locks` and `stat` can report different devices. Check the process's open
+    // descriptors instead.
     if (lock.device !== device && !hasOpen(lock.pid, path)) continue
-    return lock.pid === process.pid ? 'another node of this process' : `process ${lock.pid}`
+    return lock.pid === process.pid ? 'another node in this process' : `process ${lock.pid}`
   }
   return 'another process'
 }
 
 interface PosixLock {
   readonly pid: number
-  /** `major:minor` in hexadecimal. */
+  /** The device as `major:minor`, in hexadecimal. */
   readonly device: string
   readonly inode: string
 }
 
-/** `1: POSIX  ADVISORY  WRITE 2219 fe:00:131079 0 EOF`; lines with `->` are waiters. */
+/**
+ * Parses a line of `/proc/locks`, such as `1: POSIX ADVISORY WRITE 2219 fe:00:131079 0 EOF`. Lines with `->` are
+ * waiters and do not match.
+ */
 function parseLock(line: string): PosixLock | undefined {
   const fields = /^\d+: POSIX +\S+ +\S+ +(\d+) +([0-9a-f]+:[0-9a-f]+):(\d+) /.exec(line)
   if (fields === null) return undefined
@@ -69,7 +73,7 @@ function namesIn(path: string): readonly string[] {
   }
 }
 
-/** Linux packs a device number as 12 bits of major over 20 of minor, the rest above. */
+/** Extracts the major number from a Linux device number, where the major and minor bits are interleaved. */
 function major(device: bigint): bigint {
   return ((device >> 8n) & 0xfffn) | ((device >> 32n) & ~0xfffn)
 }

@@ -1,12 +1,15 @@
 import { performance } from 'node:perf_hooks'
 
 const WINDOW_MS = 100
-/** Of the time that the event loop does not wait for events. */
+/** The event loop counts as busy above this utilization. */
 const BUSY_SHARE = 0.9
-/** Lower, or work that goes elsewhere while the loop is busy would come back at once. */
+/**
+ * A busy event loop counts as free again below this utilization. Without this hysteresis, offloaded work would come
+ * straight back.
+ */
 const FREE_SHARE = 0.6
 
-/** Whether the event loop of this thread has time to spare, looked at ten times a second at most. */
+/** Tracks whether this thread's event loop is saturated, sampling at most ten times a second. */
 export class NodeLoopLoad {
   #seen: ReturnType<typeof performance.eventLoopUtilization>
   #seenMs: number

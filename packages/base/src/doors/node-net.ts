@@ -9,28 +9,28 @@ import { NodeTls } from './node-tls.ts'
 import type { TlsSettings } from './tls.ts'
 
 export interface NodeNetOptions {
-  /** Bytes of the buffer that the system reads into; every socket of this door shares it. */
+  /** Size of the read buffer, which all sockets of this `NodeNet` share. */
   readonly readBufferBytes?: number
-  /** Off only to measure what it brings: sockets then read through Node's streams. */
+  /** Set to false only for benchmarks: sockets then read through Node's streams. */
   readonly readsIntoOwnBuffer?: boolean
-  /** Calls past Node; undefined where they cannot be made. Asked for when first needed. */
+  /** Loads the native system calls on first use; returns undefined if they are unavailable. */
   readonly loadSystemCalls?: (() => SystemCalls | undefined) | undefined
   /**
-   * Accepted connections that may be open; further ones are closed at once. Without it they take the
-   * last descriptors of the process, and files cannot be opened any more.
+   * Maximum number of open accepted connections; further ones are closed immediately. Without a limit, connections
+   * could use up the file descriptors that log files need.
    */
   readonly acceptedMax?: number
-  /** One was closed because of `acceptedMax`. */
+  /** Called when a connection is closed because `acceptedMax` is reached. */
   readonly onRefused?: () => void
-  /** The addresses of a name, to listen on and to connect to; the system's answer by default. */
+  /** Resolves host names for listening and connecting. Defaults to the system resolver. */
   readonly lookUp?: LookUp
-  /** Whether the process goes on for its listeners and connections alone. Default true. */
+  /** Whether listeners and connections keep the process alive. Default true. */
   readonly holdsProcess?: boolean
 }
 
 const READ_BUFFER_BYTES = 64 * 1024
 
-/** The handle of a listening `net.Server`; `onconnection` is what Node itself installs there. */
+/** The internal handle of a listening `net.Server`. Node installs its accept callback as `onconnection`. */
 interface ServerHandle {
   onconnection?: (status: number, handle: AcceptedHandle | undefined) => void
 }
@@ -40,9 +40,9 @@ interface AcceptedHandle {
 }
 
 /**
- * TCP of this machine. Accepted connections are taken as the raw handle and given a `net.Socket` that
- * reads into our own buffer: Node's own `connection` event comes with a socket that allocates a buffer
- * for every read. Where the handle does not look as expected, that event is the way.
+ * The real `Net`. Accepted connections are taken as raw handles and wrapped in a `net.Socket` that reads into a
+ * shared buffer, because the socket from Node's `connection` event allocates a buffer for every read. Falls back to
+ * that event if Node's internal handle has an unexpected shape.
  */
 export class NodeNet implements Net {
   readonly #buffer: ReadBuffer | undefined
@@ -101,7 +101,8 @@ export class NodeNet implements Net {
   }
 
   #serve(server: net.Server, files: FileSending, onConnection: (socket: Socket) => void): void {
-    // A failed accept (too many files) concerns a connection that nobody has seen yet; the listener goes on.
+    // Ignore a failed accept (too many open files): no caller has seen that connection, and the listener keeps
+    // working.
     server.on('error', () => {})
     if (!this.#holdsProcess) server.unref()
     if (this.#acceptHandles(server, files, onConnection)) return

@@ -8,12 +8,15 @@ import { uniformInteger, v4UuidText } from './random-shape.ts'
 const POOL_BYTES = 4096
 const FRACTION_UNIT = 2 ** -53
 
-/** Loaded when a number is asked for: most commands end without one, and start sooner. */
+/**
+ * Fills `bytes` with random data. `node:crypto` is loaded lazily because most commands do not need it and start
+ * faster without it.
+ */
 function filled<Bytes extends Uint8Array<ArrayBuffer>>(bytes: Bytes): Bytes {
   return process.getBuiltinModule('node:crypto').randomFillSync(bytes)
 }
 
-/** Cryptographically strong, drawn from the system 4 KiB at a time. */
+/** The real `Random`: cryptographically strong, refilled from the operating system 4 KiB at a time. */
 export class NodeRandom implements Random {
   readonly #pool: Buffer<ArrayBuffer>
   readonly #nextWord: () => number
@@ -30,7 +33,10 @@ export class NodeRandom implements Random {
   }
 
   integer(below: number): number {
-    assert(Number.isInteger(below) && below >= 1 && below <= 2 ** 32, `integer below ${below}`)
+    assert(
+      Number.isInteger(below) && below >= 1 && below <= 2 ** 32,
+      `cannot draw a random integer below ${below}`,
+    )
     return uniformInteger(below, this.#nextWord)
   }
 

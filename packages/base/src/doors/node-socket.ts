@@ -11,8 +11,8 @@ import { queueMicrotask } from '../microtask.ts'
 type WriteDone = (error: NetError | null) => void
 
 /**
- * What the system reads into. On POSIX a read and the call that hands it out are one step, so all
- * sockets of a loop share the bytes; Windows fills buffers behind the loop's back, each needs its own.
+ * The socket read buffer. On POSIX, reading and delivering the bytes are one step, so all sockets of an event loop
+ * share one buffer. Windows fills buffers asynchronously, so each socket needs its own.
  */
 export class ReadBuffer {
   readonly #sizeBytes: number
@@ -28,7 +28,7 @@ export class ReadBuffer {
   }
 }
 
-/** The parts of `net.Socket` that a stream calls on its implementation. */
+/** The internal write methods of `net.Socket`, which `Writable` normally calls. */
 interface StreamSink {
   _write(bytes: Uint8Array, encoding: string, done: (error?: Error | null) => void): void
   _writev(
@@ -37,14 +37,14 @@ interface StreamSink {
   ): void
 }
 
-/** A write that waits for the connection to stand. */
+/** A write queued until the connection is established. */
 interface EarlyWrite {
   readonly pieces: readonly Uint8Array[]
   readonly sizeBytes: number
   readonly done: WriteDone
 }
 
-/** A write that is over and waits to be reported. */
+/** A finished write whose callback has not been called yet. */
 interface FinishedWrite {
   readonly sizeBytes: number
   readonly done: WriteDone
@@ -52,15 +52,15 @@ interface FinishedWrite {
 }
 
 /**
- * One connection. Writes go to the handle past Node's `Writable`: its queue would hold a second write
- * back until the first is done, where the system takes both, and costs more than the write itself.
- * A write that the system takes at once is reported in the next microtask, several together.
+ * A plaintext TCP connection. Writes bypass Node's `Writable`, whose queue holds back a second write until the
+ * first completes and costs more than the write itself. Writes that the kernel accepts immediately are reported
+ * together in the next microtask.
  *
- * | state | may | leaves by |
+ * | state | allowed | ends with |
  * | --- | --- | --- |
  * | connecting | queue writes | connect, error, destroy |
  * | open | read, write | end and FIN, error, destroy |
- * | destroyed | nothing; writes are answered NET_CLOSED | the system has let go of every piece |
+ * | destroyed | nothing; writes fail with NET_CLOSED | the kernel releasing all write buffers |
  * | closed | – | – |
  */
 export class NodeSocket implements Socket {
@@ -79,11 +79,11 @@ export class NodeSocket implements Socket {
   #isDestroyed: boolean
   #failure: NetError | null
   #isEnding: boolean
-  /** Writes that are over but not reported yet; the report is under way while there are any. */
+  /** Finished writes whose callbacks have not run yet. While this is not empty, a microtask to run them is queued. */
   #finished: FinishedWrite[]
   readonly #reportFinished: () => void
 
-  /** `hasReadHook`: reads come through `onRead`, not as the stream's data. */
+  /** `hasReadHook`: data arrives through `onRead` instead of the stream's `data` event. */
   constructor(
     socket: net.Socket,
     hasReadHook: boolean,
@@ -122,23 +122,23 @@ export class NodeSocket implements Socket {
     return this.#unsentBytes
   }
 
-  /** For the door: what TLS takes over. */
+  /** The underlying Node socket, for wrapping in TLS. */
   get stream(): net.Socket {
     return this.#socket
   }
 
-  /** For the door: its descriptor is free. */
+  /** Calls `callback` once the socket's file descriptor is closed. */
   whenClosed(callback: () => void): void {
     this.#socket.on('close', callback)
   }
 
-  /** For the door: the process does not go on for it alone. */
+  /** Stops this socket from keeping the process alive. */
   unref(): void {
     this.#socket.unref()
   }
 
   start(handlers: SocketHandlers): void {
-    assert(this.#handlers === undefined, 'a socket is started once')
+    assert(this.#handlers === undefined, 'the socket is already started')
     this.#handlers = handlers
     if (!this.#hasReadHook)
       this.#socket.on('data', (bytes: Buffer) => this.onRead(plainBytes(bytes)))
@@ -154,7 +154,7 @@ export class NodeSocket implements Socket {
   }
 
   sendFile(file: FileDescriptor, position: number, sizeBytes: number): number {
-    // What is queued goes first, and connecting sockets queue everything.
+    // Queued writes must be sent first, and a connecting socket queues all writes.
     if (this.#isDestroyed || this.#isEnding || this.#unsentBytes > 0 || this.#early !== undefined) {
       return 0
     }
@@ -185,7 +185,7 @@ export class NodeSocket implements Socket {
     this.#socket.destroy()
   }
 
-  /** Called by the read hook; the bytes are the door's and change with the next read. */
+  /** Called by the read hook. The bytes are in the shared read buffer and are overwritten by the next read. */
   onRead(bytes: Uint8Array): void {
     if (this.#isDestroyed) return
     this.#handlers?.onData(bytes)
@@ -240,7 +240,7 @@ export class NodeSocket implements Socket {
 
   #onWritten(sizeBytes: number, done: WriteDone, error: Error | null): void {
     if (error === null || this.#isDestroyed) {
-      // What a destroyed socket drops is answered with or without an error.
+      // Node may report a write dropped by `destroy` as successful, so always fail it with NET_CLOSED.
       this.#finish(sizeBytes, done, this.#isDestroyed ? this.#closedError() : null)
       return
     }
@@ -266,7 +266,7 @@ export class NodeSocket implements Socket {
   }
 
   #closedError(): NetError {
-    return new NetError('NET_CLOSED', `${this.#description}: it is closed`)
+    return new NetError('NET_CLOSED', `${this.#description} is closed`)
   }
 }
 
@@ -275,8 +275,9 @@ function handleOf(socket: net.Socket): object | undefined {
 }
 
 /**
- * A closed handle is kept until the next full garbage collection, and by Node's own link all that belongs
- * to its connection: a thousand short connections a second then cost pauses of 20 ms. The link is cut.
+ * Removes Node's reference from a closed handle to its socket. The handle survives until the next full garbage
+ * collection and would retain the whole connection; at a thousand short connections a second, that causes 20 ms
+ * pauses.
  */
 function forgetOwner(handle: object): void {
   for (const symbol of Object.getOwnPropertySymbols(handle)) {
@@ -284,7 +285,7 @@ function forgetOwner(handle: object): void {
   }
 }
 
-/** An accepted connection's raw handle, reading into `buffer`. */
+/** Wraps the raw handle of an accepted connection in a socket that reads into `buffer`. */
 export function wrapHandle(handle: unknown, buffer: ReadBuffer, files: FileSending): NodeSocket {
   const bytes = buffer.forSocket()
   const socket = new net.Socket({
@@ -324,20 +325,20 @@ export function connectSocket(
   return wrapped
 }
 
-/** How every outgoing connection is made. */
+/** Socket options for all outgoing connections. */
 export function connectOptions(to: Address, lookUp: LookUp): net.TcpNetConnectOpts {
   return {
     ...to,
     noDelay: true,
     keepAlive: true,
     allowHalfOpen: true,
-    // Somebody may listen on one of a name's addresses only: each is tried.
+    // Try every address of the host name, because the server may listen on only one.
     autoSelectFamily: true,
     lookup: lookupOf(lookUp),
   }
 }
 
-/** As Node wants to be told. */
+/** Adapts a `HostResolver` to the callback form of Node's `lookup` option. */
 function lookupOf(lookUp: LookUp): net.LookupFunction {
   return (host, { all }, callback) => {
     lookUp(host).then(
@@ -352,7 +353,7 @@ function lookupOf(lookUp: LookUp): net.LookupFunction {
   }
 }
 
-/** Others may have named the address: one that cannot be any is told like one that leads nowhere. */
+/** Addresses can come from other nodes or clients, so report an invalid one asynchronously, like an unreachable one. */
 function connecting(options: net.NetConnectOpts): net.Socket {
   try {
     return net.connect(options)
@@ -361,7 +362,7 @@ function connecting(options: net.NetConnectOpts): net.Socket {
   }
 }
 
-/** Handlers are handed plain arrays in every mode: a `Buffer`'s `slice` would not copy. */
+/** Converts a `Buffer` to a plain `Uint8Array`. Handlers rely on `slice` copying, which `Buffer.slice` does not do. */
 function plainBytes(bytes: Buffer): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
 }
@@ -381,7 +382,10 @@ function sizeOf(pieces: readonly Uint8Array[]): number {
   return sizeBytes
 }
 
-/** IPv4 peers of a dual-stack listener appear as `::ffff:1.2.3.4`: people and quotas know `1.2.3.4`. */
+/**
+ * Builds an `Address`. A dual-stack listener reports IPv4 peers as `::ffff:1.2.3.4`, but logs and quotas use
+ * `1.2.3.4`.
+ */
 export function addressOf(host: string | undefined, port: number | undefined): Address {
   return { host: (host ?? '').replace(/^::ffff:(?=\d+\.)/, ''), port: port ?? 0 }
 }

@@ -3,16 +3,16 @@ import { monitorEventLoopDelay } from 'node:perf_hooks'
 const RESOLUTION_MS = 20
 const NS_PER_MS = 1_000_000
 
-/** What the loop did since it is watched. A stall's length is told to about 20 ms. */
+/** Event loop stalls since monitoring began. Durations are accurate to about 20 ms. */
 export interface Stalls {
   readonly stallCount: number
   readonly longestMs: number
 }
 
 /**
- * Counts the times the event loop stood still for longer than `stallMsMin`. Node's own monitor samples
- * every 20 ms without running JavaScript; its samples are only looked through when `read` is called, which
- * a caller does every few seconds or when metrics are asked for. Does not hold the process.
+ * Counts event loop stalls longer than `stallMsMin`. Node's monitor samples every 20 ms without running JavaScript;
+ * the samples are evaluated only in `read`, which is called every few seconds or on a metrics request. Does not
+ * keep the process alive.
  */
 export class NodeStallMonitor {
   readonly #limitNs: number
@@ -26,11 +26,14 @@ export class NodeStallMonitor {
     this.#delays.enable()
   }
 
-  /** Since the monitor was made. The histogram is never reset: that would lose the next sample. */
+  /**
+   * Returns the totals since the monitor was created. The histogram is never reset, because that would lose the
+   * next sample.
+   */
   read(): Stalls {
     const { count, max } = this.#delays
     if (count === 0) return { stallCount: 0, longestMs: 0 }
-    // The histogram tells values by rank only; each new stall takes one more of the highest ranks.
+    // The histogram can be queried only by rank. Each new stall occupies one more of the highest ranks.
     while (this.#stallCount < count && this.#delayNs(count - this.#stallCount) > this.#limitNs) {
       this.#stallCount++
     }

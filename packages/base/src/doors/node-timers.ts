@@ -1,8 +1,8 @@
 import timers from 'node:timers'
 
 /**
- * Timers of Node itself, as they were when this was loaded: tests that put fakes in the place of the global
- * ones (`vi.useFakeTimers()`) stop their own clock, not that of a node which runs beside them.
+ * Node's real timer functions, captured at load time. A test that fakes the global timers (`vi.useFakeTimers()`)
+ * therefore does not freeze a broker running in the same process.
  */
 export const setTimeout: typeof timers.setTimeout = timers.setTimeout
 export const clearTimeout: typeof timers.clearTimeout = timers.clearTimeout

@@ -1,7 +1,8 @@
 /**
- * Node lets OpenSSL accept every client certificate and reports a bad one only afterwards, so OpenSSL sends no
- * alert. A client that gets none sees a lost connection and tries again until it times out. This file makes the
- * missing record. It takes the place of the server's last flight, which has not left when Node reports.
+ * Builds the TLS alert for a rejected client certificate. Node lets OpenSSL accept any client certificate and
+ * reports a bad one only afterwards, so OpenSSL sends no alert. The client would see only a lost connection and
+ * retry until it times out. The alert replaces the server's last handshake flight, which is still unsent when Node
+ * reports the error.
  */
 import type { CipherGCMTypes } from 'node:crypto'
 
@@ -11,7 +12,7 @@ const ALERT = 21
 const APPLICATION_DATA = 23
 const FATAL = 2
 const TAG_BYTES = 16
-/** RFC 8446, section 6. */
+/** TLS alert codes (RFC 8446, section 6). */
 const alerts = { badCertificate: 42, certificateExpired: 45, unknownCa: 48 } as const
 
 const suites: Readonly<Record<string, readonly [cipher: string, keyBytes: number, hash: string]>> =
@@ -21,13 +22,16 @@ const suites: Readonly<Record<string, readonly [cipher: string, keyBytes: number
     TLS_CHACHA20_POLY1305_SHA256: ['chacha20-poly1305', 32, 'sha256'],
   }
 
-/** The secret of what a TLS 1.3 server sends after the handshake, if this line of the key log has it. */
+/** Returns the TLS 1.3 server application traffic secret, if this key log line contains it. */
 export function serverSecretIn(line: Buffer): Uint8Array | undefined {
   const [label, , secret = ''] = line.toString('latin1').trim().split(' ')
   return label === 'SERVER_TRAFFIC_SECRET_0' ? Buffer.from(secret, 'hex') : undefined
 }
 
-/** The record that refuses a certificate for OpenSSL's `code`. TLS 1.2 has no `secret`, and sends it in the clear. */
+/**
+ * Builds the alert record that rejects a certificate with OpenSSL error `code`. In TLS 1.2 there is no `secret`,
+ * and the alert is unencrypted.
+ */
 export function certificateAlert(
   code: string,
   cipherSuite: string,

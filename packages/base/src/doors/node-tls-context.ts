@@ -16,37 +16,39 @@ const defaultCipherSuites: readonly string[] = [
   'ECDHE-RSA-CHACHA20-POLY1305',
 ]
 
-/** Throws what OpenSSL has against the settings. */
+/** Creates the OpenSSL context for the settings. Throws if OpenSSL rejects them. */
 export function secureContextOf(settings: TlsSettings): SecureContext {
   const { identity, trusted } = settings
   const { constants } = process.getBuiltinModule('node:crypto')
   const suites = settings.cipherSuites.length > 0 ? settings.cipherSuites : defaultCipherSuites
-  // Node would use its own suites for a version of which the list names none.
+  // Disable TLS versions that have no suite in the list, because Node would use its default suites for them.
   const versions = settings.versions.filter((version) => suites.map(versionOf).includes(version))
-  if (versions.length === 0) throw new Error('no cipher suite fits an enabled version of TLS')
+  if (versions.length === 0)
+    throw new Error('none of the cipher suites matches an enabled TLS version')
   return process.getBuiltinModule('node:tls').createSecureContext({
     ...(identity && { key: identity.key, cert: identity.chain.join('\n') }),
-    // As in Java, every certificate of a truststore is an anchor, whether it is a root or not.
+    // As in Java, every certificate in the truststore is a trust anchor, even if it is not a root.
     ...(trusted && { ca: [...trusted], allowPartialTrustChain: true }),
     ...(suites.some((suite) => suite.startsWith('DHE-')) && { dhparam: 'auto' }),
     minVersion: versions.includes('TLSv1.2') ? 'TLSv1.2' : 'TLSv1.3',
     maxVersion: versions.includes('TLSv1.3') ? 'TLSv1.3' : 'TLSv1.2',
     ciphers: suites.join(':'),
     honorCipherOrder: true,
-    // Without tickets no session is resumed, so none outlives its certificate or the trust in it.
+    // Disabling tickets prevents session resumption, so no session outlives its certificate or its CA's removal
+    // from the truststore.
     secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
     sessionIdContext: 'samsa',
   })
 }
 
-/** For `tls.connect`. */
+/** Builds the options for `tls.connect`. */
 export function tlsClientOptions(
   settings: TlsSettings,
   secureContext: SecureContext = secureContextOf(settings),
 ): ConnectionOptions {
   return {
     secureContext,
-    // Whatever NODE_TLS_REJECT_UNAUTHORIZED says.
+    // Set explicitly, so that NODE_TLS_REJECT_UNAUTHORIZED cannot turn verification off.
     rejectUnauthorized: true,
     checkServerIdentity: hostNameCheckOf(settings),
   }

@@ -1,15 +1,15 @@
-/** All that the door takes from Node's TLS beyond its documented interface. */
+/** The undocumented internals of Node's TLS handle that Samsa uses. */
 import type { TLSSocket } from 'node:tls'
 
 import { errnoOf } from './node-errors.ts'
 
 export interface TlsHandle {
   readonly fd: number
-  /** Has a server stop after the client's hello, call `oncertcb`, and go on at `certCbDone`. */
+  /** Makes a server pause after the ClientHello, call `oncertcb`, and continue at `certCbDone`. */
   enableCertCb(): void
   oncertcb: () => void
   certCbDone(): void
-  /** What is wrong with the peer's certificate. */
+  /** Returns the verification error of the peer's certificate, if any. */
   verifyError(): Error | null | undefined
   onerror: (error: Error) => void
   readStart(): void
@@ -17,20 +17,21 @@ export interface TlsHandle {
   useUserBuffer(buffer: Uint8Array): void
 }
 
-/** Of a socket that is not destroyed. */
+/** Returns the internal TLS handle. The socket must not be destroyed. */
 export function tlsHandleOf(socket: TLSSocket): TlsHandle {
   return (socket as unknown as { _handle: TlsHandle })._handle
 }
 
-/** A server's socket that no `tls.Server` has made reports some errors under another name. */
+/** Listens for errors. A server socket created without `tls.Server` emits some of them as `_tlsError`. */
 export function onTlsError(socket: TLSSocket, listener: (error: Error) => void): void {
   socket.on('error', listener).on('_tlsError', listener)
 }
 
 /**
  * A certificate whose signature OpenSSL cannot verify leaves an entry in its error queue. If the rest of the
- * handshake has yet to arrive, Node takes that entry for a failure, before `TlsPeerRules` can decide. Ignoring it
- * admits nobody: `verifyError` still reports the certificate, and after a real failure OpenSSL ends no handshake.
+ * handshake has not arrived yet, Node treats that entry as a failure before `TlsPeerRules` can decide. Ignoring it
+ * is safe: `verifyError` still reports the certificate, and OpenSSL never completes a handshake after a real
+ * failure.
  */
 export function ignoreStaleVerifyErrors(socket: TLSSocket): void {
   const handle = tlsHandleOf(socket)
@@ -46,8 +47,8 @@ export function ignoreStaleVerifyErrors(socket: TLSSocket): void {
 }
 
 /**
- * Does what the option `onread` does, which Node ignores for a socket that wraps another. Where the socket does
- * not look as expected it reads through the stream, which allocates a buffer for each record.
+ * Emulates the `onread` option, which Node ignores for a socket that wraps another. If the socket's internals are
+ * not as expected, falls back to the stream, which allocates a buffer for each record.
  */
 export function readInto(
   socket: TLSSocket,

@@ -9,13 +9,13 @@ import { onTlsError, tlsHandleOf } from './node-tls-handle.ts'
 import { checkClient } from './node-tls-peer.ts'
 import type { TlsSettings } from './tls.ts'
 
-/** A server's side of one handshake. */
+/** The server side of one TLS handshake. */
 export class NodeTlsHandshake implements TlsHandshake {
   readonly #socket: TLSSocket
-  /** Undefined once the handshake is over. */
+  /** The handshake callbacks; undefined once the handshake has finished. */
   #handlers: HandshakeHandlers | undefined
   #hasHello: boolean
-  /** For the alert that refuses a certificate. */
+  /** The TLS 1.3 traffic secret, needed to encrypt the alert that rejects a certificate. */
   #secret: Uint8Array | undefined
 
   constructor(
@@ -54,7 +54,7 @@ export class NodeTlsHandshake implements TlsHandshake {
   #onHello(): void {
     if (this.#socket.destroyed) return
     this.#hasHello = true
-    // Node would buffer without a limit what the client sends while it waits.
+    // Stop reading, or Node would buffer the client's data without limit while the handshake is paused.
     tlsHandleOf(this.#socket).readStop()
     this.#handlers?.onHello()
   }
@@ -62,7 +62,7 @@ export class NodeTlsHandshake implements TlsHandshake {
   #onSecure(settings: TlsSettings, open: () => Socket): void {
     const socket = this.#socket
     if (socket.destroyed) return
-    // OpenSSL has refused a client without a certificate where one is required.
+    // If a certificate is required, OpenSSL has already rejected clients that sent none.
     const { certificate, error } = checkClient(socket, settings)
     if (error) this.#refuse(error)
     else this.#finish()?.onSecured(open(), certificate)
@@ -73,7 +73,7 @@ export class NodeTlsHandshake implements TlsHandshake {
     try {
       writeSync(tlsHandleOf(this.#socket).fd, alert)
     } catch {
-      // The client is gone, or sockets have no descriptors (Windows): it is closed without the alert.
+      // The client has disconnected, or sockets have no descriptors (Windows). Close without the alert.
     }
     this.#fail({ kind: 'failed', reason: tlsReason(error) })
   }
@@ -88,7 +88,10 @@ export class NodeTlsHandshake implements TlsHandshake {
 
   #hangUp(): HandshakeFailure {
     return this.#hasHello
-      ? { kind: 'failed', reason: 'the peer hung up: it may not accept our certificate' }
+      ? {
+          kind: 'failed',
+          reason: 'the peer closed the connection: it may not accept our certificate',
+        }
       : { kind: 'silent' }
   }
 

@@ -1,16 +1,19 @@
-/** Applies `TlsPeerRules` to Node's sockets. */
+/** The result of checking a client certificate with OpenSSL and `TlsPeerRules`. */
 import type { ConnectionOptions, DetailedPeerCertificate, TLSSocket } from 'node:tls'
 
 import { ignoreStaleVerifyErrors, tlsHandleOf } from './node-tls-handle.ts'
 import type { TlsSettings } from './tls.ts'
 
 export interface CheckedClient {
-  /** DER; undefined if the client has sent none. */
+  /** The client certificate in DER; undefined if the client sent none. */
   readonly certificate: Uint8Array | undefined
   readonly error: Error | undefined
 }
 
-/** For a server whose handshake is done. Call it once: Node hands out the client's chain only once. */
+/**
+ * Checks the client certificate after a server handshake. Call it only once: Node returns the client's chain only
+ * once.
+ */
 export function checkClient(socket: TLSSocket, { peerRules }: TlsSettings): CheckedClient {
   const chain: Uint8Array[] = []
   for (let link = socket.getPeerX509Certificate(); link; link = link.issuerCertificate)
@@ -22,8 +25,8 @@ export function checkClient(socket: TLSSocket, { peerRules }: TlsSettings): Chec
 }
 
 /**
- * For a client that is connecting. It replaces the result that Node is about to read, so Node still closes a
- * rejected connection before anything is sent.
+ * Applies `TlsPeerRules` to the server certificate of an outgoing connection. Replaces the verification result that
+ * Node is about to read, so Node still closes a rejected connection before anything is sent.
  */
 export function applyServerRules(socket: TLSSocket, { peerRules }: TlsSettings): void {
   if (peerRules === undefined) return
@@ -33,7 +36,7 @@ export function applyServerRules(socket: TLSSocket, { peerRules }: TlsSettings):
   else if (!socket.destroyed) ignoreStaleVerifyErrors(socket)
   socket.prependOnceListener('secure', () => {
     if (socket.destroyed) return
-    // A root is its own issuer.
+    // A root certificate is its own issuer, so stop at the first repeated certificate.
     const links = new Set<DetailedPeerCertificate>()
     let link: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true)
     for (; link?.raw !== undefined && !links.has(link); link = link.issuerCertificate)
@@ -45,7 +48,7 @@ export function applyServerRules(socket: TLSSocket, { peerRules }: TlsSettings):
   })
 }
 
-/** For `checkServerIdentity`. */
+/** Builds the hostname verification function for Node's `checkServerIdentity` option. */
 export function hostNameCheckOf({
   checksHostName,
   peerRules,
@@ -59,6 +62,8 @@ export function hostNameCheckOf({
     if (isNamed) return undefined
     const names = subjectaltname ?? `CN=${String(subject?.CN ?? '')}`
     const code = 'ERR_TLS_CERT_ALTNAME_INVALID'
-    return Object.assign(new Error(`${host} is not among its names: ${names}`), { code })
+    return Object.assign(new Error(`${host} is not among the certificate's names: ${names}`), {
+      code,
+    })
   }
 }

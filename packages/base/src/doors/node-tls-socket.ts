@@ -8,11 +8,11 @@ import { tlsError } from './node-tls-errors.ts'
 import { onTlsError, readInto } from './node-tls-handle.ts'
 import { SliceQueue } from './slice-queue.ts'
 
-/** Shared by all sockets of a door: OpenSSL is done with either when its call returns. */
+/** Scratch buffers shared by all TLS sockets of a `NodeNet`. OpenSSL does not use them after its call returns. */
 export interface TlsBuffers {
-  /** One decrypted record. */
+  /** Holds one decrypted TLS record. */
   readonly record: Uint8Array
-  /** What one write encrypts. */
+  /** Holds the plaintext of one write. */
   readonly slice: Uint8Array
 }
 
@@ -22,8 +22,8 @@ interface Write {
 }
 
 /**
- * One connection under TLS. Node's TLS differs from its TCP in two ways that this class hides: it takes one
- * write at a time, and after a pause it goes on handing out the records that it has read already.
+ * A TLS connection. Hides two differences from Node's TCP sockets: a TLS socket accepts one write at a time, and
+ * after a pause it keeps delivering records that it has already read.
  */
 export class NodeTlsSocket implements Socket {
   readonly remote: Address
@@ -33,23 +33,23 @@ export class NodeTlsSocket implements Socket {
   readonly #description: string
   readonly #slices: SliceQueue
   readonly #writes: Write[]
-  /** Records that came during a pause. */
+  /** Records received while the socket was paused. */
   readonly #held: Uint8Array[]
   readonly #onWritten: (error?: Error | null) => void
   #handlers: SocketHandlers | undefined
   #state: 'connecting' | 'open' | 'destroyed'
-  /** Of the slice under way; 0 without one. */
+  /** Size of the slice being written; 0 if none is. */
   #writingBytes: number
-  /** Bytes of `#writes` that have left. */
+  /** Bytes of `#writes` that have been sent. */
   #writtenBytes: number
   #isPaused: boolean
   #isEnding: boolean
-  /** These two are reported behind the held records. */
+  /** A pending `onEnd` or `onClose` is delivered after the records received during a pause. */
   #isEndDue: boolean
   #isCloseDue: boolean
   #failure: NetError | null
 
-  /** An accepted `socket` has finished its handshake; a dialled one has not. */
+  /** An accepted `socket` has finished its handshake; an outgoing one has not. */
   constructor(socket: TLSSocket, buffers: TlsBuffers, remote: Address, isDialled: boolean) {
     this.remote = remote
     this.local = addressOf(socket.localAddress, socket.localPort)
@@ -77,7 +77,7 @@ export class NodeTlsSocket implements Socket {
   }
 
   start(handlers: SocketHandlers): void {
-    assert(this.#handlers === undefined, 'a socket is started once')
+    assert(this.#handlers === undefined, 'the socket is already started')
     this.#handlers = handlers
   }
 
@@ -96,7 +96,7 @@ export class NodeTlsSocket implements Socket {
     else this.#writeNext()
   }
 
-  /** The system cannot send what has to be encrypted. */
+  /** Zero-copy sending is not possible with TLS. */
   sendFile(): number {
     return 0
   }
@@ -146,7 +146,8 @@ export class NodeTlsSocket implements Socket {
 
   #onEnd(): void {
     if (this.#state === 'connecting') {
-      const reason = 'the peer hung up during the TLS handshake: is its listener one with TLS?'
+      const reason =
+        'the peer closed the connection during the TLS handshake: check that its listener uses TLS'
       return this.#fail(new NetError('NET_RESET', `${this.#description}: ${reason}`))
     }
     this.#isEndDue = this.#state === 'open'
@@ -189,7 +190,8 @@ export class NodeTlsSocket implements Socket {
     }
     const slice = this.#slices.take()
     this.#writingBytes = slice.length
-    // Past `Writable`, which might keep the shared slice for later. Only a failure is reported at once.
+    // Bypass `Writable`, which might queue the shared slice for later. The callback runs synchronously only on
+    // failure.
     this.#socket._write(slice, 'buffer' as BufferEncoding, this.#onWritten)
   }
 
@@ -218,6 +220,6 @@ export class NodeTlsSocket implements Socket {
   }
 
   #closedError(): NetError {
-    return new NetError('NET_CLOSED', `${this.#description}: it is closed`)
+    return new NetError('NET_CLOSED', `${this.#description} is closed`)
   }
 }

@@ -15,12 +15,12 @@ import { applyServerRules, checkClient } from './node-tls-peer.ts'
 import { NodeTlsSocket, type TlsBuffers } from './node-tls-socket.ts'
 import type { TlsSettings } from './tls.ts'
 
-/** The most that a TLS record holds. */
+/** Maximum plaintext size of a TLS record. */
 const RECORD_BYTES = 16_384
-/** Encrypted in about 0.1 ms, and still in the processor's cache when the system copies it. */
+/** Size of one write: it is encrypted in about 0.1 ms and is still in the CPU cache when the kernel copies it. */
 const SLICE_BYTES = 262_144
 
-/** TLS by Node's OpenSSL. Making one loads `node:tls`. */
+/** TLS using Node's OpenSSL. Creating an instance loads `node:tls`. */
 export class NodeTls implements TlsServing {
   readonly #module = process.getBuiltinModule('node:tls')
   readonly #contexts = new WeakMap<TlsSettings, SecureContext>()
@@ -30,7 +30,7 @@ export class NodeTls implements TlsServing {
   }
 
   accept(socket: Socket, settings: TlsSettings, handlers: HandshakeHandlers): TlsHandshake {
-    assert(socket instanceof NodeSocket, 'a door secures its own sockets')
+    assert(socket instanceof NodeSocket, 'NodeTls can only wrap a NodeSocket')
     const secured = this.#serverOver(socket.stream, settings)
     const open = (): Socket => new NodeTlsSocket(secured, this.#buffers, socket.remote, false)
     return new NodeTlsHandshake(secured, settings, open, handlers)

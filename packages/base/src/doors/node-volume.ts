@@ -3,14 +3,14 @@ import process from 'node:process'
 
 import type { VolumeStatus } from './disk.ts'
 
-/** What `statfs` gives; `frsize` only since libuv 1.52, which Node 22 does not have. */
+/** The result of `statfs`. `frsize` exists only since libuv 1.52, which Node 22 does not have. */
 export type VolumeCounts = Pick<StatsFs, 'blocks' | 'bavail' | 'bsize'> & Partial<StatsFs>
 
 const ANSWER_MS_MAX = 5000
 
 /**
- * Blocks are counted in units of `frsize`; `bsize` is what the volume likes to be read in, and more than
- * that on network volumes and FUSE.
+ * Converts `statfs` block counts to bytes. Blocks are counted in units of `frsize`; `bsize` is the preferred I/O
+ * size, which is larger on network volumes and FUSE.
  */
 export async function volumeStatusOf(path: string, counts: VolumeCounts): Promise<VolumeStatus> {
   const { blocks, bavail, bsize } = counts
@@ -18,7 +18,10 @@ export async function volumeStatusOf(path: string, counts: VolumeCounts): Promis
   return { totalBytes: blocks * unitBytes, usableBytes: bavail * unitBytes }
 }
 
-/** As the system's own tool tells it; 0 where there is none, or where the two are the same (macOS). */
+/**
+ * Reads the fundamental block size with `stat -f`. Returns 0 if that fails, or outside Linux (on macOS it equals
+ * `bsize`).
+ */
 function unitOf(path: string): Promise<number> {
   if (process.platform !== 'linux') return Promise.resolve(0)
   return new Promise((resolve) => {

@@ -11,23 +11,28 @@ const RETRY_MS_MAX = 10_000
 const RETRY_PAUSE_MS_MAX = 50
 const IN_USE_CODES: readonly string[] = ['EACCES', 'EBUSY', 'EPERM']
 
-/** A descriptor that was handed out. Its descriptor in the operating system changes when it is reopened. */
+/**
+ * The state behind a descriptor returned by `open`. The operating system's descriptor changes when the file is
+ * reopened.
+ */
 interface Handle {
-  /** Undefined once the file has been unlinked. */
+  /** The file's current path; undefined once it has been unlinked. */
   path: string | undefined
   readonly reopenFlags: number
-  /** The error if it could not be reopened. */
+  /** The operating system's descriptor, or the error if the file could not be reopened. */
   descriptor: number | Error
   inFlightCount: number
 }
 
 /**
- * POSIX renames on Windows, which rejects two kinds that the log depends on:
+ * Emulates POSIX renames on Windows, which rejects two kinds that the log depends on:
  *
  * | rename | needed for | done here by |
  * | --- | --- | --- |
- * | of a directory with open files | deleting or moving a partition | closing the files and reopening them under the new name |
- * | onto an open file | compacting a segment again within `file.delete.delay.ms` | unlinking the target first, so it is not atomic |
+ * | of a directory with open files | deleting or moving a partition | closing the files and reopening them under
+ * the new name |
+ * | onto an open file | compacting a segment again within `file.delete.delay.ms` | unlinking the target first, so
+ * it is not atomic |
  *
  * Renames are synchronous, so that no other call sees a file while it is closed.
  */
@@ -98,7 +103,7 @@ export class WindowsFileSystem implements FileSystem {
   }
 
   unlink(path: string, done: ErrorCallback): void {
-    // Before the call: a rename that runs meanwhile must not try to reopen the file.
+    // Clear the paths before unlinking, so that a concurrent rename does not try to reopen the file.
     const handles = this.#handlesWhere((at) => at === path)
     for (const handle of handles) handle.path = undefined
     fs.unlink(path, (error) => {
@@ -127,7 +132,10 @@ export class WindowsFileSystem implements FileSystem {
     }
   }
 
-  /** Under another name, because some file systems keep the name of an unlinked file until it is closed. */
+  /**
+   * Renames an open target before unlinking it, because some file systems keep the name of an unlinked file until
+   * it is closed.
+   */
   #unlinkOpenTarget(from: string, to: string): void {
     const handles = this.#handlesWhere((path) => path === to)
     if (handles.length === 0 || from === to || !fs.existsSync(from)) return

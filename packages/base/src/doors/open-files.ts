@@ -7,26 +7,26 @@ import {
   newFileSyncs,
 } from './sync-scheduler.ts'
 
-/** Open files that share a device, as far as the door can tell: one log directory. */
+/** The open files of one log directory, which are assumed to share a device. */
 interface Domain {
   readonly path: string
   readonly syncs: DirectorySyncs<OpenFile>
   fileCount: number
 }
 
-/** An open descriptor and what is under way on it. */
+/** An open file descriptor and its operations in flight. */
 export class OpenFile {
   readonly file: FileDescriptor
   readonly path: string
   readonly domain: Domain
   readonly syncs: FileSyncs<OpenFile>
   underWayCount: number
-  /** Readers that need it open beyond its removal. */
+  /** Number of readers that keep the file open after `remove`. */
   holdCount: number
   isClosing: boolean
-  /** `remove` waits here for the last operation to end. */
+  /** Set by `remove`, and called when the last operation in flight ends. */
   onIdle: (() => void) | undefined
-  /** What closes it, once nothing holds it and nothing is under way. */
+  /** Closes the file; called when the last hold is released after `remove`. */
   onUnheld: (() => void) | undefined
 
   constructor(file: FileDescriptor, path: string, domain: Domain) {
@@ -43,8 +43,8 @@ export class OpenFile {
 }
 
 /**
- * Every open descriptor. A file belongs to the locked directory above it, else to its own parent: that
- * is where syncs are counted. Using a descriptor that is not open is a bug and asserts.
+ * Tracks all open file descriptors. Syncs are limited per directory: the locked directory that contains the file,
+ * otherwise its parent. Using a descriptor that is not open is a bug and fails an assertion.
  */
 export class OpenFiles {
   readonly #files: Map<FileDescriptor, OpenFile>
@@ -57,7 +57,7 @@ export class OpenFiles {
     this.#roots = new Set()
   }
 
-  /** From now on files below `path` are counted as one directory's. */
+  /** Groups all files opened under `path` from now on as one directory. */
   addRoot(path: string): void {
     this.#roots.add(withSlash(path))
   }
@@ -78,7 +78,7 @@ export class OpenFiles {
     return open
   }
 
-  /** Every operation lies between `begin` and `end`. */
+  /** Marks the start of an operation on a file. Every call must be paired with `end`. */
   begin(file: FileDescriptor): OpenFile {
     const open = this.get(file)
     open.underWayCount++
@@ -90,7 +90,7 @@ export class OpenFiles {
     if (open.underWayCount === 0 && open.onIdle !== undefined) open.onIdle()
   }
 
-  /** Between `hold` and `unhold` the system keeps the file open. */
+  /** Keeps the descriptor open until `unhold`. */
   hold(file: FileDescriptor): OpenFile {
     const open = this.get(file)
     open.holdCount++
@@ -98,14 +98,14 @@ export class OpenFiles {
   }
 
   unhold(open: OpenFile): void {
-    assert(open.holdCount > 0, `${open.path} is let go of once by each who holds it`)
+    assert(open.holdCount > 0, `${open.path} was released more often than it was held`)
     open.holdCount--
     if (open.holdCount === 0 && open.onUnheld !== undefined) open.onUnheld()
   }
 
   /**
-   * Takes no new operations, and resolves once those under way have ended and `close` is done. While
-   * somebody holds the file `close` is called later, and nobody waits for it.
+   * Blocks new operations, waits for those in flight, and closes the file. If the file is still held, resolves
+   * without waiting, and `close` runs when the last hold is released.
    */
   async remove(file: FileDescriptor, close: (open: OpenFile) => Promise<void>): Promise<void> {
     const open = this.get(file)
@@ -117,7 +117,7 @@ export class OpenFiles {
     }
     open.onIdle = undefined
     if (open.holdCount === 0) return this.#close(open, close)
-    // Nobody is left who could be told: it was only read from.
+    // Ignore a close error: no caller is left to report it to, and holders only read the file.
     open.onUnheld = () => void this.#close(open, close).catch(() => {})
   }
 

@@ -1,6 +1,6 @@
 /**
- * An unbiased integer in `0 … below − 1` (`below` 1 … 2^32) from a source of uniform 32-bit words:
- * words in the incomplete last stretch are thrown away.
+ * Returns an unbiased integer in `0 … below − 1` (`below` 1 … 2^32) from uniform 32-bit words, using rejection
+ * sampling.
  */
 export function uniformInteger(below: number, nextWord: () => number): number {
   const fair = 2 ** 32 - (2 ** 32 % below)
@@ -11,9 +11,9 @@ export function uniformInteger(below: number, nextWord: () => number): number {
 }
 
 /**
- * Makes 16 random bytes a v4 uuid in Kafka's text form; `undefined` where Kafka's tools would take the
- * text for an option (a leading `-`), so the caller draws again. The version bits keep it clear of the
- * reserved ids, which all begin with zeros.
+ * Formats 16 random bytes as a v4 UUID in Kafka's text form. Returns undefined if the text starts with `-`, which
+ * Kafka's tools would parse as an option; the caller then retries. The version bits rule out the reserved IDs,
+ * which all begin with zeros.
  */
 export function v4UuidText(bytes: Uint8Array): string | undefined {
   bytes[6] = (bytes[6]! & 0x0f) | 0x40

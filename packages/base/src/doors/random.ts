@@ -1,12 +1,15 @@
 import type { Uuid } from '../ids.ts'
 
-/** Randomness. The real one is cryptographically strong; the simulated one replays from a seed. */
+/**
+ * The randomness door. The real implementation is cryptographically strong; the simulated one is deterministic for
+ * a seed.
+ */
 export interface Random {
-  /** `count` fresh bytes. */
+  /** Returns `count` random bytes. */
   bytes(count: number): Uint8Array
-  /** Integer in `0 … below − 1`, uniform; `below` is 1 … 2^32. */
+  /** Returns a uniform integer in `0 … below − 1`; `below` is 1 … 2^32. */
   integer(below: number): number
-  /** Number in [0, 1). */
+  /** Returns a uniform number in [0, 1). */
   fraction(): number
   /** A random v4 uuid that Kafka accepts: not reserved, and its text does not begin with `-`. */
   uuid(): Uuid

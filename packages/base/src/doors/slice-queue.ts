@@ -1,9 +1,10 @@
-/** A piece of this size is worth a write of its own. */
+/** A buffer of at least this size is written directly instead of being copied together with others. */
 const UNCOPIED_BYTES_MIN = 65_536
 
 /**
- * Pieces that wait to be encrypted, cut into slices of a good size. Small pieces are joined, since each write
- * costs a record and a turn of the loop; large ones are cut, since a write is encrypted all at once.
+ * Queues buffers for encryption and returns them in slices of an efficient size. Small buffers are joined, because
+ * each write costs a TLS record and an event loop turn. Large ones are split, because a write is encrypted in one
+ * blocking call.
  */
 export class SliceQueue {
   readonly #scratch: Uint8Array
@@ -23,7 +24,10 @@ export class SliceQueue {
     if (piece.length > 0) this.#pieces.push(piece)
   }
 
-  /** Of a queue that is not empty. Valid until the next `take` of any queue. */
+  /**
+   * Takes the next slice, which is valid until the next `take` on any queue that shares the scratch buffer. The
+   * queue must not be empty.
+   */
   take(): Uint8Array {
     const scratch = this.#scratch
     if (this.#pieces.length === 1 || this.#pieces[0]!.length >= UNCOPIED_BYTES_MIN) {

@@ -1,19 +1,19 @@
 import { assert } from '../errors.ts'
 import type { DiskDone, DiskError, SyncClass } from './disk.ts'
 
-/** Syncs of one file: at most one runs and one waits; later callers share the waiting one. */
+/** The sync state of one file: at most one sync runs and one waits; later callers share the waiting one. */
 export interface FileSyncs<File> {
   readonly file: File
   readonly directory: DirectorySyncs<File>
   /** Callers of the running sync; `undefined` when none runs. */
   running: DiskDone[] | undefined
-  /** Callers of the sync that starts after the running one, or once the directory lets it. */
+  /** Callers of the next sync, which starts when the running one ends and the directory's limit allows. */
   waiting: DiskDone[] | undefined
   waitingClass: SyncClass
   isQueued: boolean
 }
 
-/** Syncs of one log directory, which share its device. */
+/** The sync state of one log directory, whose files share a device. */
 export interface DirectorySyncs<File> {
   runningCount: number
   runningFlushCount: number
@@ -40,26 +40,26 @@ const RUNNING_MAX = 2
 const RUNNING_FLUSHES_MAX = 1
 
 /**
- * Orders syncs. At most two run per directory and at most one of them is a segment flush, so a quorum
- * sync never queues behind a flush. A file that is waiting is in exactly one of its directory's two
- * queues, in the order of arrival; a quorum caller that joins a waiting flush moves it over.
+ * Schedules fsyncs. At most two run per directory, and at most one of them is a segment flush, so a quorum sync
+ * never queues behind a flush. A waiting file is in exactly one of its directory's two FIFO queues. If a quorum
+ * caller joins a waiting flush, the file moves to the quorum queue.
  *
  * | state of a file | `running` | `waiting` | `isQueued` |
  * | --- | --- | --- | --- |
  * | idle | – | – | no |
  * | running | set | – | no |
- * | running, one behind it | set | set | no: it is queued when the running one ends |
+ * | running, another waiting | set | set | no: it is queued when the running one ends |
  * | waiting for the directory | – | set | yes |
  */
 export class SyncScheduler<File> {
   readonly #issue: (file: File, done: DiskDone) => void
 
-  /** `issue` starts the sync and calls `done` later, never in the call. */
+  /** `issue` starts the sync and must call `done` asynchronously. */
   constructor(issue: (file: File, done: DiskDone) => void) {
     this.#issue = issue
   }
 
-  /** What was written before this call is on the device when `done` is called without an error. */
+  /** Syncs a file. All data written before this call is durable when `done` is called without an error. */
   sync(syncs: FileSyncs<File>, syncClass: SyncClass, done: DiskDone): void {
     if (syncs.waiting === undefined) {
       syncs.waiting = [done]
@@ -74,7 +74,7 @@ export class SyncScheduler<File> {
   }
 
   #enqueue(syncs: FileSyncs<File>): void {
-    assert(!syncs.isQueued, 'a file waits once')
+    assert(!syncs.isQueued, 'the file is already queued for a sync')
     syncs.isQueued = true
     syncs.directory[syncs.waitingClass].push(syncs)
   }
@@ -110,7 +110,7 @@ export class SyncScheduler<File> {
   #onSynced(syncs: FileSyncs<File>, syncClass: SyncClass, error: DiskError | null): void {
     const { directory } = syncs
     const callers = syncs.running
-    assert(callers !== undefined, 'a sync that ends was running')
+    assert(callers !== undefined, 'a sync completed that was not running')
     syncs.running = undefined
     directory.runningCount--
     if (syncClass === 'flush') directory.runningFlushCount--

@@ -1,45 +1,45 @@
 export type TlsVersion = 'TLSv1.2' | 'TLSv1.3'
 
-/** A private key with the certificates that vouch for it. */
+/** A private key and its certificate chain. */
 export interface TlsIdentity {
-  /** PEM, not encrypted. */
+  /** The private key as unencrypted PEM. */
   readonly key: string
-  /** PEM, one certificate each, the key's own first. */
+  /** One PEM certificate per entry, leaf first. */
   readonly chain: readonly string[]
 }
 
-/** Rules for a peer's certificates that differ from OpenSSL's and Node's. Certificates are DER. Nothing here throws. */
+/** Peer certificate checks that override OpenSSL's and Node's. Certificates are DER. No method throws. */
 export interface TlsPeerRules {
   /**
-   * Decides on a chain, the peer's own certificate first, after OpenSSL has. Returns undefined to accept it, or
-   * an error with one of OpenSSL's codes.
+   * Validates a certificate chain (leaf first) after OpenSSL has. Returns undefined to accept it, or an error with
+   * an OpenSSL error code.
    */
   checkChain(
     chain: readonly Uint8Array[],
     openSslError: Error | undefined,
     nowMs: number,
   ): Error | undefined
-  /** Undefined leaves the decision to Node's rules for host names. */
+  /** Whether the certificate matches `host`; undefined to use Node's hostname verification. */
   namesHost(certificate: Uint8Array, host: string): boolean | undefined
 }
 
 /**
- * One end of TLS connections, whatever kind of keystore it was read from. Immutable: the door prepares each
- * object once, and renewed certificates are a new object.
+ * TLS settings of a client or server, independent of the keystore format. Immutable, because the OpenSSL context is
+ * cached per object; renewed certificates need a new object.
  */
 export interface TlsSettings {
-  /** A server has one; a client where it is to show a certificate. */
+  /** The key and certificate to present. Required for a server; a client needs one only for mutual TLS. */
   readonly identity: TlsIdentity | undefined
-  /** PEM, one certificate each, roots or not; undefined: the system's authorities. */
+  /** Trusted certificates, one PEM per entry, not necessarily roots; undefined for the system's CAs. */
   readonly trusted: readonly string[] | undefined
-  /** Not empty. */
+  /** Enabled TLS versions; never empty. */
   readonly versions: readonly TlsVersion[]
-  /** By OpenSSL's names; empty: the door's defaults. */
+  /** Cipher suites by their OpenSSL names; empty for the defaults. */
   readonly cipherSuites: readonly string[]
-  /** Of a server: `ssl.client.auth`. */
+  /** Server only: `ssl.client.auth`. */
   readonly clientAuth: 'none' | 'requested' | 'required'
-  /** Of a client: whether the server's certificate has to name the host that was dialled. */
+  /** Client only: whether to verify that the server's certificate matches the host name. */
   readonly checksHostName: boolean
-  /** Without them OpenSSL and Node alone decide. */
+  /** Additional certificate checks. If absent, only OpenSSL's and Node's apply. */
   readonly peerRules?: TlsPeerRules
 }

@@ -2,31 +2,31 @@ import { threadId } from 'node:worker_threads'
 
 import type { ComputeTask } from '../../src/index.ts'
 
-/** Ends the thread that it runs in. */
+/** Exits the thread that runs it. */
 export const exitTask: ComputeTask<number, number> = {
   name: 'test/exit',
   run: (code) => process.exit(code),
 }
 
-/** Answers with what no thread can hand over. */
+/** Returns a value that cannot be cloned. */
 export const uncloneableTask: ComputeTask<null, unknown> = {
   name: 'test/uncloneable',
   run: () => () => {},
 }
 
-/** Not served by the worker. */
+/** Returns the ID of its thread. Not registered in the worker. */
 export const threadTask: ComputeTask<null, number> = {
   name: 'test/thread',
   run: () => threadId,
 }
 
-/** Answers with what it was given: bytes of its input, which no task may. */
+/** Returns its input bytes, which tasks must not do. */
 export const echoTask: ComputeTask<Uint8Array, Uint8Array> = {
   name: 'test/echo',
   run: (bytes) => bytes,
 }
 
-/** The thread that it ran in, and how many of the bytes are 1. */
+/** Returns its thread ID and the number of input bytes that are 1. */
 export const countTask: ComputeTask<CountInput, { threadId: number; ones: number }> = {
   name: 'test/count',
   run({ bytes, skip }) {

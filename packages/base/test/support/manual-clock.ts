@@ -5,10 +5,10 @@ interface Waiting {
   readonly callback: () => void
 }
 
-/** Time that a test moves by hand. */
+/** A clock that the test advances manually. */
 export class ManualClock implements Clock {
   nowMs: number
-  /** Timers that were ever set. */
+  /** The total number of timers set so far. */
   setCount: number
   #timers: Waiting[]
   #afterIo: (() => void)[]
@@ -62,7 +62,7 @@ export class ManualClock implements Clock {
     this.nowMs = Math.max(this.nowMs, ms)
   }
 
-  /** Time jumps to `ms` while the loop stands still; then the overdue timers run. */
+  /** Simulates an event loop stall: jumps to `ms`, then runs the overdue timers. */
   stallTo(ms: number): void {
     this.nowMs = ms
     for (
@@ -74,7 +74,7 @@ export class ManualClock implements Clock {
     }
   }
 
-  /** The end of a turn of I/O. */
+  /** Simulates the end of an I/O poll by running the `afterIo` callbacks. */
   passIo(): void {
     for (const callback of this.#afterIo.splice(0)) callback()
   }
