@@ -7,19 +7,28 @@ import { certificatesOf, expiryMsOf } from './pem.ts'
 
 export interface Authority {
   readonly role: AuthorityRole
-  /** Undefined for a user's own clients authority without a key: it is only trusted. */
+  /**
+   * The CA's key and certificate chain. Undefined for a user-provided clients CA without a key, which is only
+   * trusted.
+   */
   readonly identity: TlsIdentity | undefined
-  /** Those above an intermediate are not trusted: they would let in whatever else they have signed. */
+  /**
+   * The CA's own certificate. For an intermediate CA, its issuers are not trusted, since that would admit
+   * everything else they have signed.
+   */
   readonly certificate: X509Certificate
-  /** Of earlier keys, still trusted. */
+  /** Certificates of the CA's earlier keys that are still trusted. */
   readonly retired: readonly X509Certificate[]
-  /** Those of them that the user's own Secret lists: they stay when the nodes no longer need them. */
+  /**
+   * The retired certificates that the user's own Secret lists. They stay trusted even when the nodes no longer need
+   * them.
+   */
   readonly listed: readonly X509Certificate[]
   readonly keyGeneration: number
   readonly certGeneration: number
 }
 
-/** The current certificate first. */
+/** Returns all trusted certificates of a CA as PEM, the current one first. */
 export function trustedOf({ certificate, retired }: Authority): string[] {
   return [certificate, ...retired].map(String)
 }
@@ -29,14 +38,14 @@ export function generationOf(secret: Secret | undefined, name: string): number |
   return /^\d{1,9}$/.test(text) ? Number(text) : undefined
 }
 
-/** Of the files beside `ca.crt`. */
+/** Reads the retired CA certificates from a Secret: all `.crt` entries other than `ca.crt`. */
 export function retiredIn(secret: Secret | undefined): X509Certificate[] {
   return Object.keys(secret?.data ?? {})
     .filter((key) => key.endsWith('.crt') && key !== 'ca.crt')
     .flatMap((key) => certificatesOf(secretText(secret, key)).slice(0, 1))
 }
 
-/** By Strimzi's names: the time of the expiry, and a digit where two have the same. */
+/** Names retired certificates as Strimzi does: by expiry time, with a digit added if two expire together. */
 export function retiredFiles(retired: readonly X509Certificate[]): Map<string, string> {
   const files = new Map<string, string>()
   for (const certificate of retired) {

@@ -6,9 +6,9 @@ import type { Warning } from '../runtime/conditions.ts'
 export interface CertificateInput {
   readonly plan: ClusterPlan
   readonly addresses: ReadonlyMap<string, ListenerAddresses>
-  /** By name: those that the operator has made for the cluster, and those of `givenSecretNames` that exist. */
+  /** Secrets by name: those that the operator created for the cluster, plus the existing ones in `givenSecretNames`. */
   readonly secrets: ReadonlyMap<string, Secret>
-  /** Of the nodes and the Entity Operator: their annotations tell how far a new key has got. */
+  /** The pods of the nodes and the Entity Operator. Their annotations show the progress of a CA key replacement. */
   readonly pods: readonly Pod[]
   readonly nowMs: number
   readonly random: Random
@@ -16,18 +16,17 @@ export interface CertificateInput {
 
 export interface CertificatePlan {
   /**
-   * All that are to exist, applied in this order. Those of authorities carry the `resourceVersion` that they were
-   * decided from, and take `force-renew` and `force-replace` back in the write that fulfils them. A user's own Secrets
-   * are not among them.
+   * The Secrets to apply, in order, excluding user-provided ones. CA Secrets carry the `resourceVersion` that the
+   * plan was based on, and reset `force-renew` and `force-replace` in the same write that performs the renewal.
    */
   readonly secrets: readonly Secret[]
-  /** For `ClusterFacts`. */
+  /** Certificate annotations for each pod, passed on in `ClusterFacts`. */
   readonly annotations: ReadonlyMap<string, Labels>
-  /** With which the operator dials the replication listener. */
+  /** TLS settings with which the operator connects to the replication listener. */
   readonly operatorTls: TlsSettings
-  /** For the status, by the names of listeners with TLS: what their clients trust, as PEM. */
+  /** The PEM certificates that clients must trust, by TLS listener name, for the status. */
   readonly listenerCertificates: ReadonlyMap<string, readonly string[]>
-  /** A new key is on its way through the pods. */
+  /** True while a new CA key is being rolled out to the pods. */
   readonly isReplacing: boolean
   readonly warnings: readonly Warning[]
 }

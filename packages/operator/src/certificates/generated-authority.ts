@@ -1,6 +1,6 @@
 /**
- * An authority that the operator makes. Its key is decided first and written first, and the certificate follows from
- * the key: whichever of the two Secrets is missing or behind, by a kill or by hand, the next pass mends it.
+ * Creates or renews an operator-managed CA. The key is chosen and written first, and the certificate is derived
+ * from it. If either Secret is missing or outdated, after a crash or a manual edit, the next pass repairs it.
  */
 import type { X509Certificate } from 'node:crypto'
 import { createAuthority, createKey, truststoreOf } from '@samsa/security/issuing'
@@ -31,7 +31,7 @@ export function generateAuthority(
 ): Authority {
   const { plan, secrets, nowMs } = input
   const certSecret = secrets.get(authorityCertSecretName(plan.name, role))
-  // Where the Secret was deleted, the bundle still knows whom the nodes trust.
+  // If the certificate Secret was deleted, recover the trusted certificates from the trust bundle.
   const known =
     certSecret === undefined
       ? certificatesOf(secretText(secrets.get(trustBundleName(plan.name)), `${role}-ca.crt`))
@@ -76,7 +76,7 @@ function decideKey(
   }
   if (key === undefined || !isPrivateKey(key)) {
     throw new RefusedResourceError(
-      `The Secret ${name} has no private key in ca.key. Restore it, or delete the Secret to get a new authority.`,
+      `Secret ${name} has no private key in ca.key. Restore the key, or delete the Secret to generate a new CA.`,
     )
   }
   const keyGeneration = generationOf(secret, annotation.caKeyGeneration) ?? 0
@@ -93,14 +93,14 @@ function asks(secret: Secret | undefined, request: string): boolean {
   return secret?.metadata.annotations?.[request] === 'true'
 }
 
-/** The key's, then the certificate's. */
+/** Builds the two Secrets of a CA: first the key's, then the certificate's. */
 export function authoritySecrets(input: CertificateInput, authority: Authority): Secret[] {
   const { plan, secrets } = input
   const { role, identity, keyGeneration, certGeneration } = authority
   const isOwned = plan.spec[`${role}Ca`]?.generateSecretOwnerReference ?? true
   const secretOf = (name: string, request: string, annotations: Labels, data: Labels): Secret => {
     const live = secrets.get(name)
-    // Set here, the annotation is ours, and the next apply removes it.
+    // Setting the annotation to false makes the operator its field manager, so the next apply removes it.
     const fulfilled = asks(live, request) ? { [request]: 'false' } : {}
     const isTemplated = name === authorityCertSecretName(plan.name, 'cluster')
     const template = isTemplated ? plan.spec.kafka.template?.['clusterCaCert']?.metadata : undefined
@@ -152,7 +152,7 @@ function certificateData(
   if (!plan.settings.makesPkcs12) return data
   const live = secrets.get(authorityCertSecretName(plan.name, authority.role))
   const { 'ca.p12': store, 'ca.password': kept, ...before } = live?.data ?? {}
-  // A store has salt: made anew in each pass, it would change the Secret each time.
+  // A PKCS#12 store is salted, so recreating it in every pass would change the Secret each time.
   const isCurrent =
     store !== undefined && kept !== undefined && canonicalJson(before) === canonicalJson(data)
   if (isCurrent) return live!.data!

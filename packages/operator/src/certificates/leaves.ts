@@ -1,4 +1,4 @@
-/** Who gets a certificate of the cluster's authority, for which names, and in which Secret. */
+/** A certificate that the cluster CA issues: its subject, its host names and its Secret. */
 import { secretText } from '../kube/secret-data.ts'
 import type { ComponentType } from '../model/metadata.ts'
 import {
@@ -21,18 +21,18 @@ import type { TlsIdentity } from '@samsa/base'
 
 export interface Leaf {
   readonly secretName: string
-  /** With `.crt` and `.key` in the Secret. */
+  /** Base name of the `.crt` and `.key` entries in the Secret. */
   readonly file: string
   readonly component: ComponentType
   readonly commonName: string
   readonly hosts: readonly string[]
-  /** The pod that shows it, or the name of the Entity Operator; undefined for the Cluster Operator's own. */
+  /** The name of the pod or Entity Operator that presents the certificate; undefined for the Cluster Operator's own. */
   readonly holder: string | undefined
-  /** Listeners' own certificates, by their files. */
+  /** User-provided listener certificates, by file name. */
   readonly given: ReadonlyMap<string, TlsIdentity>
 }
 
-/** The Cluster Operator's comes first. */
+/** Lists all certificates that the cluster needs, the Cluster Operator's first. */
 export function leavesOf(
   input: CertificateInput,
   given: ReadonlyMap<Listener, TlsIdentity>,
@@ -101,7 +101,7 @@ function hostsOf(
   return [...new Set(hosts)].sort()
 }
 
-/** Of the listeners with `brokerCertChainAndKey`. */
+/** Reads the user-provided certificates of listeners that set `brokerCertChainAndKey`. */
 export function givenCertificates({ plan, secrets }: CertificateInput): Map<Listener, TlsIdentity> {
   const given = new Map<Listener, TlsIdentity>()
   for (const listener of plan.listeners) {
@@ -119,9 +119,10 @@ export function givenCertificates({ plan, secrets }: CertificateInput): Map<List
         ? 'does not exist'
         : certificates.length === 0
           ? `has no certificate in ${source.certificate}`
-          : `has no key in ${source.key} that fits its certificate`
+          : `has no key in ${source.key} that matches its certificate`
     throw new RefusedResourceError(
-      `The Secret ${source.secretName}, which listener ${listener.name} names in brokerCertChainAndKey, ${lack}. It needs both as PEM, the key without a password.`,
+      `Secret ${source.secretName}, referenced in brokerCertChainAndKey of listener ${listener.name}, ` +
+        `${lack}. It must contain a PEM certificate and an unencrypted PEM key.`,
     )
   }
   return given

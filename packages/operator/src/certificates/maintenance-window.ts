@@ -1,4 +1,7 @@
-/** Quartz' cron expressions, in UTC: second, minute, hour, day of the month, month, day of the week, and a year or none. */
+/**
+ * One field of a Quartz cron expression, evaluated in UTC. The fields are second, minute, hour, day of month,
+ * month, day of week, and an optional year.
+ */
 import { isoTime } from '@samsa/base'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import { DAY_MS } from './pem.ts'
@@ -6,7 +9,7 @@ import { DAY_MS } from './pem.ts'
 interface Field {
   readonly min: number
   readonly max: number
-  /** From `min` on. */
+  /** Space-separated names of the field's values, starting at `min`. */
   readonly names?: string
 }
 
@@ -23,10 +26,13 @@ const DAY_OF_MONTH = 3
 const MONTH = 4
 const DAY_OF_WEEK = 5
 
-/** Without windows it is always the time. Throws `RefusedResourceError` for one that cannot be read. */
+/**
+ * Whether `nowMs` is in a maintenance window; always true if none is configured. Throws `RefusedResourceError` for
+ * an invalid expression.
+ */
 export function isInWindow(windows: readonly string[] | undefined, nowMs: number): boolean {
   if (windows === undefined || windows.length === 0) return true
-  // All are read, so that a mistake shows at any time of the day.
+  // Parse every window, so that an invalid one is reported at any time of day.
   const results = windows.map((window) => {
     const parts = window.trim().toUpperCase().split(/\s+/)
     const terms = parts.map((part, index) =>
@@ -34,8 +40,8 @@ export function isInWindow(windows: readonly string[] | undefined, nowMs: number
     )
     if (parts.length < 6 || terms.flat().includes(undefined)) {
       throw new RefusedResourceError(
-        `spec.maintenanceTimeWindows: ${JSON.stringify(window)} is no cron expression that is understood here. ` +
-          'Write six fields from the second to the day of the week, as in "* * 0-1 ? * SUN,MON"; W is not supported.',
+        `spec.maintenanceTimeWindows: ${JSON.stringify(window)} is not a supported cron expression. Use ` +
+          'six fields, from second to day of week, as in "* * 0-1 ? * SUN,MON". W is not supported.',
       )
     }
     return terms.every((results) => results.includes(true))
@@ -43,15 +49,15 @@ export function isInWindow(windows: readonly string[] | undefined, nowMs: number
   return results.includes(true)
 }
 
-/** In the order of `fields`. */
+/** Splits a time into its cron field values, in the order of `fields`. */
 function valuesAt(wallMs: number): number[] {
   const [year, month, day, hour, minute, second] = isoTime(wallMs).split(/\D/).map(Number)
-  // 1 January 1970 was a Thursday, the fifth day of Quartz' week.
+  // 1 January 1970 was a Thursday, which is day 5 of the week in Quartz.
   const weekday = ((Math.floor(wallMs / DAY_MS) + 4) % 7) + 1
   return [second!, minute!, hour!, day!, month!, weekday, year!]
 }
 
-/** Undefined for a term that cannot be read. */
+/** Whether one term of a cron field matches the time; undefined if the term is invalid. */
 function matches(term: string, index: number, nowMs: number): boolean | undefined {
   const field = fields[index]
   if (field === undefined) return undefined
@@ -75,7 +81,7 @@ function isInRange(term: string, { min, max, names }: Field, value: number): boo
   const isOpen = first === undefined || step !== undefined
   const to = last === undefined ? (isOpen ? max : from) : numberOf(last)
   if (whole === undefined || [from, to].some((end) => end < min || end > max)) return undefined
-  // A range may go over the end: FRI-MON, 22-2.
+  // A range may wrap around, as in FRI-MON or 22-2.
   const size = max - min + 1
   const distance = (value - from + size) % size
   return distance <= (to - from + size) % size && distance % Number(step ?? 1) === 0

@@ -1,6 +1,6 @@
 import type { TlsIdentity, TlsSettings } from '@samsa/base'
 
-/** With which the Cluster Operator dials the replication listener. */
+/** Builds the TLS settings with which the Cluster Operator connects to the replication listener. */
 export function operatorTlsOf(identity: TlsIdentity, trusted: readonly string[]): TlsSettings {
   return {
     identity,

@@ -14,7 +14,7 @@ import type { CertificateInput } from './certificate-plan.ts'
 import { certificatesOf, expiryMsOf, identityOf, ownCertificateOf } from './pem.ts'
 import { isDue, type Renewal } from './renewal.ts'
 
-/** With `generateCertificateAuthority: false`: the user's Secrets are read and never written. */
+/** Reads a user-provided CA (`generateCertificateAuthority: false`). The operator never writes its Secrets. */
 export function readOwnAuthority(
   { plan, secrets }: CertificateInput,
   role: AuthorityRole,
@@ -30,19 +30,18 @@ export function readOwnAuthority(
   const identity = identityOf(secretText(keySecret, 'ca.key'), certificates)
   const certificate = identity === undefined ? certificates[0] : ownCertificateOf(identity)
   if (certificate === undefined) {
-    throw refuse(
-      `the Secret ${certName} has no certificate. Put the authority's into ca.crt, as PEM`,
-    )
+    throw refuse(`Secret ${certName} has no certificate. Put the CA certificate into ca.crt as PEM`)
   }
   if (identity === undefined && role === 'cluster') {
     throw refuse(
-      `the Secret ${keyName} has no key that fits ca.crt of ${certName}. Put it into ca.key, as PEM without a password`,
+      `Secret ${keyName} has no key that matches ca.crt in ${certName}. Put the key into ca.key as unencrypted PEM`,
     )
   }
   if (!certificate.ca)
-    throw refuse(`ca.crt of the Secret ${certName} is no authority's. It needs CA:TRUE`)
+    throw refuse(`ca.crt in Secret ${certName} is not a CA certificate. It needs CA:TRUE`)
   const listed = retiredIn(certSecret)
-  // Nodes still show certificates of a key that the user has replaced without keeping its certificate.
+  // If the user replaced the CA key and dropped the old certificate, keep trusting it: nodes still present
+  // certificates that it signed.
   const bundle = secretText(secrets.get(trustBundleName(plan.name)), 'cluster-ca.crt')
   const forgotten = certificatesOf(role === 'cluster' ? bundle : undefined).filter(
     (old) => ![certificate, ...listed].some(({ publicKey }) => publicKey.equals(old.publicKey)),
@@ -65,7 +64,8 @@ export function expiryWarnings(
 ): Warning[] {
   if (!isDue(certificate, { ...renewal, isInWindow: true })) return []
   const message =
-    `ca.crt of the Secret ${authorityCertSecretName(cluster, role)} is valid until ${isoTime(expiryMsOf(certificate))}. ` +
-    'The operator does not renew an authority that it has not made: put a new certificate there.'
+    `ca.crt in Secret ${authorityCertSecretName(cluster, role)} expires at ` +
+    `${isoTime(expiryMsOf(certificate))}. The operator does not renew a user-provided CA. Put a new ` +
+    'certificate into the Secret.'
   return [{ reason: 'CaCertificateExpiring', message }]
 }

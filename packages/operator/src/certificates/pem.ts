@@ -3,7 +3,7 @@ import type { TlsIdentity } from '@samsa/base'
 
 export const DAY_MS = 86_400_000
 
-/** In their order; none where the text has a damaged one. */
+/** Parses all PEM certificates in the text, in order. Returns none if any is malformed. */
 export function certificatesOf(text: string | undefined): X509Certificate[] {
   const blocks = text?.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []
   try {
@@ -22,7 +22,10 @@ export function isPrivateKey(text: string): boolean {
   }
 }
 
-/** Undefined unless one of the certificates is the key's. That one comes first. */
+/**
+ * Pairs a key with its certificate, which is placed first in the chain. Undefined if no certificate matches the
+ * key.
+ */
 export function identityOf(
   key: string | undefined,
   certificates: readonly X509Certificate[],

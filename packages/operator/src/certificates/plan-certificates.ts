@@ -1,12 +1,12 @@
 /**
- * The certificates of a cluster. A renewed authority keeps its key, and takes one roll. A new key takes three, each
- * begun when the annotations of all pods show that the last one is over:
+ * Plans the certificates of a cluster. Renewing a CA keeps its key and needs one rolling restart. Replacing the key
+ * needs three, and each starts once the annotations of all pods show that the previous one has finished:
  *
- * 1. The bundle has both authorities; pods are rolled to trust them. Certificates of the old key stay.
- * 2. All certificates are issued anew; pods are rolled to show them.
- * 3. The old authority leaves the bundle; pods are rolled to forget it.
+ * 1. The trust bundle contains both CAs, and pods restart to trust them. They keep their old certificates.
+ * 2. All certificates are reissued, and pods restart to present them.
+ * 3. The old CA is removed from the bundle, and pods restart to stop trusting it.
  *
- * An old clients authority stays until it expires, since its certificates are in users' hands.
+ * An old clients CA stays trusted until it expires, because users still hold its certificates.
  */
 import type { TlsIdentity } from '@samsa/base'
 import { issueCertificate } from '@samsa/security/issuing'
@@ -36,7 +36,7 @@ import { expiryWarnings, readOwnAuthority } from './own-authority.ts'
 import { certificatesOf, identityOf, isIssuedBy, ownCertificateOf } from './pem.ts'
 import { isDue, lifetimeOf, type Renewal } from './renewal.ts'
 
-/** On a leaf's Secret: the digest of the names that it was issued for. */
+/** Annotation on a certificate's Secret: the digest of the host names that it was issued for. */
 const HOSTS_HASH = 'samsa/hosts-hash'
 const roles = ['cluster', 'clients'] as const
 
@@ -44,11 +44,11 @@ interface Issued {
   readonly leaf: Leaf
   readonly identity: TlsIdentity
   readonly hostsHash: string
-  /** By a key that is being replaced. */
+  /** True if the certificate was signed by a CA key that is being replaced. */
   readonly isOld: boolean
 }
 
-/** Secrets that may be the user's own, and so lack our label. */
+/** Names of the Secrets that the user may have provided, which therefore lack the operator's label. */
 export function givenSecretNames({ name, listeners }: ClusterPlan): string[] {
   const names = [
     ...roles.flatMap((role) => [
@@ -62,7 +62,7 @@ export function givenSecretNames({ name, listeners }: ClusterPlan): string[] {
   return [...new Set(names)]
 }
 
-/** Throws `RefusedResourceError`. */
+/** Computes the desired certificates and Secrets. Throws `RefusedResourceError` for an invalid spec or Secret. */
 export function planCertificates(input: CertificateInput): CertificatePlan {
   const { plan, pods } = input
   const given = givenCertificates(input)
@@ -145,7 +145,7 @@ function holderOf(plan: ClusterPlan, { metadata }: Pod): string {
     : metadata.name
 }
 
-/** By holder: the digest of all certificates that its pod shows. */
+/** Computes a digest of the certificates that each pod presents, by holder name. */
 function shownHashes(issued: readonly Issued[]): Map<string, string> {
   const held = Map.groupBy(
     issued.filter(({ leaf }) => leaf.holder !== undefined),
@@ -156,7 +156,10 @@ function shownHashes(issued: readonly Issued[]): Map<string, string> {
   return new Map([...held].map(([holder, all]) => [holder, digestOf(all.map(chainsOf))]))
 }
 
-/** Keeps the certificate that the leaf has while it serves. `isTrusted`: all pods trust the authority's key. */
+/**
+ * Keeps the existing certificate if it is still usable, otherwise issues a new one. `isTrusted`: all pods trust the
+ * CA's current key.
+ */
 function issue(
   input: CertificateInput,
   leaf: Leaf,
@@ -193,7 +196,7 @@ function issue(
   } catch (error) {
     if (!(error instanceof RangeError)) throw error
     throw new RefusedResourceError(
-      `No certificate can be issued for ${leaf.secretName}: ${error.message}. Check spec.clusterCa and the host names of the listeners.`,
+      `Cannot issue a certificate for ${leaf.secretName}: ${error.message}. Check spec.clusterCa and the host names of the listeners.`,
     )
   }
 }

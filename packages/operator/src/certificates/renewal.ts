@@ -10,7 +10,7 @@ export interface Renewal {
   readonly isInWindow: boolean
 }
 
-/** `path` names the spec in a refusal. */
+/** Reads and validates a CA's validity and renewal periods. `path` names the spec field in the error message. */
 export function lifetimeOf(
   spec: AuthoritySpec | undefined,
   path: string,
@@ -18,11 +18,12 @@ export function lifetimeOf(
   const { validityDays = 365, renewalDays = 30 } = spec ?? {}
   if (renewalDays < validityDays) return { validityDays, renewalDays }
   throw new RefusedResourceError(
-    `${path}: with renewalDays ${renewalDays} and validityDays ${validityDays} a new certificate is due at once. Make renewalDays the smaller.`,
+    `${path}: renewalDays (${renewalDays}) must be less than validityDays (${validityDays}), or every new ` +
+      'certificate would need renewal immediately.',
   )
 }
 
-/** On its last day a certificate no longer waits for a maintenance window. */
+/** Whether a certificate must be renewed now. On its last day, renewal does not wait for a maintenance window. */
 export function isDue(
   certificate: X509Certificate,
   { renewalDays, nowMs, isInWindow }: Renewal,

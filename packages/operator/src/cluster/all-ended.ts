@@ -1,4 +1,7 @@
-/** As `Promise.all`, but it rejects only when all have ended: no request of one pass reaches into the next. */
+/**
+ * Like `Promise.all`, but rejects only after all promises have settled, so that no request of one pass overlaps the
+ * next pass.
+ */
 export async function allEnded<Value>(promises: readonly Promise<Value>[]): Promise<Value[]> {
   await Promise.allSettled(promises)
   return Promise.all(promises)

@@ -23,7 +23,7 @@ export async function applyCertificates(
     nowMs: context.clock.wallMs(),
     random: context.random,
   })
-  // One after the other: what an authority has signed must not be stored before the authority is.
+  // Apply the Secrets sequentially: a certificate must not be stored before the CA that signed it.
   for (const secret of certificates.secrets) await inventory.apply(secretKind, [secret])
   return certificates
 }

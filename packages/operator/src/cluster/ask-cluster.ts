@@ -9,7 +9,7 @@ import { label } from '../resources/labels.ts'
 import type { ClusterAdmin, ClusterPass } from './cluster-pass.ts'
 import { sentence } from './pod-trouble.ts'
 
-/** A cluster that does not answer must not keep its place in the queue from the others. */
+/** Timeout for querying a cluster, so that an unresponsive one does not block other clusters in the work queue. */
 const ANSWER_MS_MAX = 5000
 
 export interface Broker {
@@ -17,21 +17,21 @@ export interface Broker {
   readonly podName: string
 }
 
-/** Why there is no answer. */
+/** Why a query to the cluster failed. */
 export interface Silence {
-  /** A sentence for the status. */
+  /** A sentence for the status condition. */
   readonly message: string
-  /** The brokers and the operator do not accept each other's certificates. */
+  /** True if mutual TLS between the operator and the brokers failed. */
   readonly isLockedOut?: boolean
 }
 
-/** Puts a question to the first of `brokers` that can be reached. */
+/** Runs an admin query against the first reachable broker in `brokers`. */
 export type Ask = <Answer>(
   brokers: readonly Broker[],
   question: (admin: ClusterAdmin) => Promise<Answer>,
 ) => Promise<Result<Answer, Silence>>
 
-/** Over the replication listener, with a client that lasts for one question. */
+/** Creates a `QueryCluster` that connects to the replication listener, with a new client for each query. */
 export function askerOf(
   { context, options, findings }: ClusterPass,
   { name, namespace }: ClusterPlan,
@@ -51,7 +51,7 @@ export function askerOf(
       return success(response)
     } catch (error) {
       if (!(error instanceof ClientError)) throw error
-      const statement = `The operator gets no answer from the brokers on port ${ports.replication}`
+      const statement = `The operator cannot reach the brokers on port ${ports.replication}`
       const isLockedOut = error.code === 'CLIENT_AUTHENTICATION_FAILED'
       return failure({ message: sentence(statement, error.message), isLockedOut })
     } finally {
@@ -65,7 +65,7 @@ export function brokersOf({ nodes }: ClusterPlan): Broker[] {
   return nodes.filter(({ isBroker }) => isBroker)
 }
 
-/** The nodes whose pods are ready, and were made with that role. */
+/** Lists the nodes whose pods are ready and were created with the given role. */
 export function readyNodesOf(
   { inventory }: ClusterPass,
   role: 'brokerRole' | 'controllerRole',

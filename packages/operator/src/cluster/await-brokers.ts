@@ -2,7 +2,7 @@ import type { ClusterPlan } from '../model/plan.ts'
 import { type Ask, brokersOf } from './ask-cluster.ts'
 import type { Wait } from './cluster-pass.ts'
 
-/** Undefined once the cluster itself lists all its brokers. */
+/** Waits for all planned brokers to appear in DescribeCluster. Returns undefined once they do. */
 export async function awaitBrokers(plan: ClusterPlan, ask: Ask): Promise<Wait | undefined> {
   const brokers = brokersOf(plan)
   const answer = await ask(brokers, (admin) => admin.describeCluster())
@@ -11,5 +11,5 @@ export async function awaitBrokers(plan: ClusterPlan, ask: Ask): Promise<Wait | 
   const missing = brokers.filter(({ id }) => !listed.has(id))
   if (missing.length === 0) return undefined
   const pods = missing.map(({ podName }) => podName).join(', ')
-  return { message: `The cluster does not list these brokers yet: ${pods}.`, isPolled: true }
+  return { message: `Waiting for these brokers to join the cluster: ${pods}.`, isPolled: true }
 }

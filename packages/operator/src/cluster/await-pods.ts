@@ -8,7 +8,7 @@ import { troubleOf } from './pod-trouble.ts'
 
 const TOLD_TROUBLES_MAX = 5
 
-/** Undefined once every pod of the sets is ready and current. */
+/** Waits for the node pods. Returns undefined once every pod in the pod sets is ready and up to date. */
 export function awaitNodes(sets: readonly StrimziPodSet[], pods: readonly Pod[]): Wait | undefined {
   const live = new Map(pods.map((pod) => [pod.metadata.name, pod]))
   const errors = sets.flatMap(({ status }) =>
@@ -21,12 +21,12 @@ export function awaitNodes(sets: readonly StrimziPodSet[], pods: readonly Pod[])
       const pod = live.get(name)
       if (pod === undefined) return `Pod ${name} does not exist yet.`
       if (!isPodReady(pod)) return troubleOf(pod)
-      return isPodCurrent(pod, listed) ? [] : `Pod ${name} needs a restart to take up a change.`
+      return isPodCurrent(pod, listed) ? [] : `Pod ${name} needs a restart to apply a change.`
     })
   return troubles.length === 0 ? undefined : waitOf([...errors, ...troubles])
 }
 
-/** Undefined once only pods of the Deployment's present template run, and are ready. */
+/** Waits for the Entity Operator. Returns undefined once all pods of its Deployment are up to date and ready. */
 export function awaitEntityOperator(
   cluster: string,
   deployment: Deployment | undefined,

@@ -8,7 +8,10 @@ import { writeStatus } from '../runtime/write-status.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 import { creating } from './kafka-conditions.ts'
 
-/** A status that was lost, as in a restore from a backup, gets the id back from the pools or the nodes' ConfigMaps. */
+/**
+ * Finds the cluster ID. If the status was lost, as after a restore from backup, the ID comes from the pools or the
+ * nodes' ConfigMaps.
+ */
 export function knownClusterId({ kafka, pools, inventory }: ClusterPass): string | undefined {
   return [
     kafka.status?.clusterId,
@@ -17,7 +20,10 @@ export function knownClusterId({ kafka, pools, inventory }: ClusterPass): string
   ].find(Boolean)
 }
 
-/** Volumes are formatted with the id, so it stands in the status before anything uses it. */
+/**
+ * Chooses the cluster ID and writes it to the status before anything uses it, because volumes are formatted with
+ * it.
+ */
 export async function settleClusterId(pass: ClusterPass, plan: ClusterPlan): Promise<string> {
   const { context, kafka, inventory, findings } = pass
   if (kafka.status?.clusterId) return kafka.status.clusterId

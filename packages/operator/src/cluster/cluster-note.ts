@@ -1,4 +1,4 @@
-/** What the operator has to remember of a whole cluster: JSON in an annotation of the first controller's StrimziPodSet. */
+/** Cluster-wide operator state, stored as JSON in an annotation on the first controller's StrimziPodSet. */
 import type { ClusterPlan } from '../model/plan.ts'
 import { parsedAnnotation } from '../model/remembered-pools.ts'
 import { podSetKind } from '../resources/kinds.ts'
@@ -9,11 +9,14 @@ import type { ClusterPass } from './cluster-pass.ts'
 
 export interface Note<Value> {
   readonly found: Value
-  /** Writes only where `next` differs from what is there. */
+  /** Writes `next`, unless it equals the stored value. */
   readonly write: (next: Value) => Promise<void>
 }
 
-/** Where another pool has the first controller by now, the note follows it. */
+/**
+ * Loads the state stored in annotation `name`. If the first controller is now in another pool, moves the annotation
+ * there.
+ */
 export async function openNote<Value extends object>(
   { context, inventory }: ClusterPass,
   plan: ClusterPlan,

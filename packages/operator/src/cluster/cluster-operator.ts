@@ -17,13 +17,13 @@ import { removeRightsElsewhere } from './rights-elsewhere.ts'
 export type { ClusterAdmin } from './cluster-pass.ts'
 
 export interface ClusterOperatorOptions extends PassOptions {
-  /** The labels of the `Kafka`s that are this operator's; undefined for all. */
+  /** Label selector for the `Kafka` resources that this operator manages; undefined for all. */
   readonly resourceSelector: string | undefined
 }
 
 const PASSES_AT_ONCE_MAX = 10
 
-/** Makes a cluster of each `Kafka` and its pools. Its pods come from `startPodSetController`. */
+/** Starts reconciling each `Kafka` and its pools into a cluster. The pods are created by `startPodSetController`. */
 export function startClusterOperator(
   context: OperatorContext,
   options: ClusterOperatorOptions,
@@ -57,7 +57,10 @@ export function startClusterOperator(
   return controllerOf(queue, [...kafkas, ...pools, ...objects])
 }
 
-/** No watch tells of a `Kafka` that was deleted before this start, and has left its ClusterRoleBinding. */
+/**
+ * Queues every cluster that has a ClusterRoleBinding. No watch event reports a `Kafka` deleted before the operator
+ * started, and its binding must be removed.
+ */
 async function wakeBoundClusters(
   { api, logger }: OperatorContext,
   queue: WorkQueue,
@@ -70,7 +73,9 @@ async function wakeBoundClusters(
       }
     }
   } catch (error) {
-    logger.log('warn', 'cannot look for bindings of deleted clusters', { reason: String(error) })
+    logger.log('warn', 'cannot list ClusterRoleBindings of deleted clusters', {
+      reason: String(error),
+    })
   }
 }
 
@@ -90,7 +95,7 @@ async function reconcile(
     if (cluster.name !== '') await removeInitBinding(context.api, cluster)
     return {}
   }
-  // Not selected, or so new that its own event is still to come.
+  // The `Kafka` does not match the selector, or is so new that its watch event has not arrived yet.
   if (!isWatched(kafkas, cluster)) return {}
   const schedule = schedules.get(keyOf(cluster)) ?? { partitionCheckMs: 0 }
   schedules.set(keyOf(cluster), schedule)
@@ -99,7 +104,7 @@ async function reconcile(
       reconcileCluster(context, options, cluster, kafka, schedule),
     )
   } catch (error) {
-    // The status has said it, and trying again at once would not help.
+    // The status already reports the invalid resource, and an immediate retry would not help.
     if (!(error instanceof RefusedResourceError)) throw error
     return { againMs: Math.min(options.resyncMs, RECHECK_MS) }
   }

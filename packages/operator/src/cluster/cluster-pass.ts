@@ -28,27 +28,30 @@ export type ClusterAdmin = AdminOf<
 >
 
 export interface PassOptions {
-  /** Undefined stands for all. */
+  /** The watched namespaces; an undefined entry means all namespaces. */
   readonly namespaces: readonly (string | undefined)[]
-  /** Of this process among the operator's replicas: the name of its pod. */
+  /** The name of this operator replica's pod. */
   readonly identity: string
   readonly settings: ModelSettings
-  /** Between two passes over a cluster in which nothing changes. */
+  /** Interval between reconciliations of a cluster in which nothing changes. */
   readonly resyncMs: number
-  /** A cluster that waits for longer has the reason `TimeoutException`. The operator goes on all the same. */
+  /**
+   * After waiting this long, a cluster's condition gets the reason `TimeoutException`. Reconciliation still
+   * continues.
+   */
   readonly operationMsMax: number
-  /** Of the operator, for the status. */
+  /** The operator's version, for the status. */
   readonly version: string
   readonly connect: ConnectAdmin<ClusterAdmin>
-  /** Whether the node whose probes have this address says that it is recovering its logs. */
+  /** Checks whether the node with this probe address reports that it is recovering its logs. */
   readonly isRecovering: (address: Address) => Promise<boolean>
 }
 
-/** What the steps of one pass share. It ends with the pass. */
+/** State shared by the steps of one reconciliation pass, and discarded afterwards. */
 export interface ClusterPass {
   readonly context: OperatorContext
   readonly options: PassOptions
-  /** As the pass has read it. */
+  /** The `Kafka` resource as read at the start of the pass. */
   readonly kafka: Kafka
   readonly pools: readonly KafkaNodePool[]
   readonly inventory: Inventory
@@ -56,44 +59,47 @@ export interface ClusterPass {
   readonly schedule: Schedule
 }
 
-/** Outlives a pass, but only to spare the cluster requests: nothing depends on it after a restart of the operator. */
+/**
+ * In-memory state kept between passes, only to reduce requests to the cluster. It is safe to lose on an operator
+ * restart.
+ */
 export interface Schedule {
-  /** On the monotonic clock: partitions are not listed before then. */
+  /** The earliest monotonic time of the next check for offline partitions. */
   partitionCheckMs: number
 }
 
 export interface Plans {
-  /** What this pass makes. */
+  /** The plan that this pass applies. */
   readonly plan: ClusterPlan
-  /** What the resources ask for, and `plan` becomes once replicas and votes have moved. */
+  /** The plan that the resources specify. `plan` equals it once replicas have been reassigned and voters changed. */
   readonly wanted: ClusterPlan
-  /** The brokers that `plan` keeps for their partitions. */
+  /** Brokers that `plan` keeps only because they still host replicas. */
   readonly occupiedBrokers: ReadonlySet<number>
-  /** An annotation lets brokers and volumes go with their replicas. */
+  /** True if the skip-scaledown-check annotation allows removing brokers and volumes that still hold replicas. */
   readonly givesUp: boolean
 }
 
-/** What the steps have learnt for the status, however far they get. */
+/** Results that the steps collect for the status, even if the pass ends early. */
 export interface Findings {
-  /** The one that runs, or ran last. */
+  /** The name of the current or most recent step. */
   step: string
-  /** As it was last read or written. */
+  /** The `Kafka` status as last read or written. */
   status: KafkaStatus | undefined
   plan?: ClusterPlan
   listeners?: KafkaStatus['listeners']
   kafkaVersion?: string | undefined
-  /** As the cluster has it. */
+  /** The cluster's current `metadata.version`. */
   metadataVersion?: string
-  /** Something is left to do in a cluster that may be ready, and no watch tells when it can be done. */
+  /** Work remains that no watch event will trigger, so the pass must be requeued even if the cluster is ready. */
   isHeldBack?: boolean
-  /** The same, where that is a matter of seconds: replicas are being copied. */
+  /** Work such as a reassignment is in progress and may finish within seconds, so the pass is requeued soon. */
   isUnderWay?: boolean
   /** A broker has responded to a request of this pass. */
   hasResponse?: boolean
   readonly warnings: Warning[]
 }
 
-/** Takes a step under a name, which the status tells should it fail. */
+/** Returns a function that runs a named step. If the step fails, the status reports its name. */
 export function stepperOf({
   findings,
 }: ClusterPass): <Value>(name: string, take: () => Value) => Value {
@@ -103,10 +109,10 @@ export function stepperOf({
   }
 }
 
-/** Why a pass ends before the cluster is ready. */
+/** The reason that a pass ended before the cluster was ready. */
 export interface Wait {
-  /** Sentences for the status. */
+  /** The message of the status condition. */
   readonly message: string
-  /** No watch tells when it is over, so the next pass comes soon. */
+  /** No watch event ends this wait, so requeue after `POLL_MS`. */
   readonly isPolled?: boolean
 }

@@ -6,7 +6,10 @@ import { reasonOf } from './live-configs.ts'
 
 const DEFAULT_USER = { user: null } as const
 
-/** Makes the default user's quotas those of `spec.kafka.quotas`, or none. Resolves to whether any remain ours. */
+/**
+ * Sets the default user quotas to `spec.kafka.quotas`, or removes them. Returns whether operator-managed quotas
+ * remain.
+ */
 export async function applyDefaultQuotas(
   admin: ClusterAdmin,
   { quotas }: KafkaClusterSpec,
@@ -26,7 +29,7 @@ export async function applyDefaultQuotas(
   if (outcome.ok) return given !== undefined
   warn({
     reason: 'QuotasRefused',
-    message: `The cluster refuses spec.kafka.quotas: ${reasonOf(outcome.failure)}. Correct them.`,
+    message: `The cluster rejected spec.kafka.quotas: ${reasonOf(outcome.failure)}. Correct the quotas.`,
   })
   return true
 }

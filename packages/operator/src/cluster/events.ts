@@ -8,7 +8,7 @@ import { digestOf } from '../runtime/digest.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 export interface ClusterEvent {
-  /** The same in a pass that is repeated, so that it creates no second Event. */
+  /** The Event's name. It is deterministic, so that a repeated pass does not create a duplicate. */
   readonly name: string
   readonly type: 'Normal' | 'Warning'
   readonly action: string
@@ -17,7 +17,7 @@ export interface ClusterEvent {
   readonly related?: KubeObject
 }
 
-/** The API server rejects a longer note. Ours are ASCII. */
+/** The API server rejects an Event with a longer note. The operator's notes are ASCII, so length equals bytes. */
 const NOTE_BYTES_MAX = 1024
 const LIST_CHARACTERS_MAX = 150
 
@@ -56,7 +56,7 @@ export async function warnWithEvent(pass: ClusterPass, warning: Warning): Promis
   await recordEvent(pass, { name, type: 'Warning', action: 'Reconcile', reason, note: message })
 }
 
-/** As `a, b and 7 more`: the first item, and as many others as leave room for the rest of an Event's note. */
+/** Formats a list as `a, b and 7 more`, short enough for an Event's note. The first item is always included. */
 export function boundedList<Item>(items: readonly Item[], nameOf: (item: Item) => string): string {
   let text = ''
   for (const [at, item] of items.entries()) {

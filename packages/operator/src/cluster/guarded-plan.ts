@@ -1,4 +1,7 @@
-/** The plan, without the changes that would take replicas away with a broker or a volume, or a vote with a controller. */
+/**
+ * Plans the cluster, holding back changes that would remove a broker or volume with replicas, or a controller that
+ * is still a voter.
+ */
 import { failure } from '@samsa/base'
 import { operatorTlsOf } from '../certificates/operator-tls.ts'
 import { certificatesOf, identityOf } from '../certificates/pem.ts'
@@ -41,7 +44,10 @@ export async function guardedPlanOf(pass: ClusterPass): Promise<Plans> {
   return { plan, wanted, occupiedBrokers: held.occupiedBrokers, givesUp }
 }
 
-/** Empty where nothing has to stay. */
+/**
+ * Finds the brokers and volumes that must be kept because they hold replicas. Returns an empty object if there are
+ * none.
+ */
 async function replicaHoldOf(
   pass: ClusterPass,
   input: ClusterInput,
@@ -54,7 +60,7 @@ async function replicaHoldOf(
   const occupiedStorage = new Map<string, string>()
   for (const pool of wanted.pools) {
     const before = remembered.get(pool.name)
-    // A broker that stays for its partitions is restarted with the pool's volumes like any other.
+    // A broker kept for its replicas is restarted with the pool's new volumes like any other, so check it too.
     const keptIds = new Set([...pool.nodeIds, ...occupiedBrokers])
     const obstacle = await volumeObstacleOf(pass, pool, before, keptIds, ask)
     if (obstacle !== undefined) occupiedStorage.set(pool.name, obstacle)
@@ -90,7 +96,10 @@ async function occupancyOf(
   return { occupiedBrokers: new Set(leavingBrokers.filter((id) => holders.has(id))) }
 }
 
-/** With the certificate of the last pass: this one's depends on the plan. */
+/**
+ * Queries the cluster with the certificate stored by the previous pass, because this pass's certificate depends on
+ * the plan.
+ */
 function storedAskerOf(pass: ClusterPass, plan: ClusterPlan): Ask {
   const file = (secret: string, name: string): string | undefined =>
     secretText(

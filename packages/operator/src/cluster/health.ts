@@ -4,11 +4,11 @@ import type { Ask, Broker, Silence } from './ask-cluster.ts'
 import type { ClusterAdmin } from './cluster-pass.ts'
 
 export interface PartitionHealth extends PartitionDescription, TopicPartition {
-  /** `min.insync.replicas` of its topic. */
+  /** `min.insync.replicas` of the partition's topic. */
   readonly inSyncMin: number
 }
 
-/** What a cluster says of itself. */
+/** The state of a cluster's quorum, brokers and partitions, as reported by the cluster. */
 export interface Health {
   readonly quorum: QuorumDescription
   readonly unfenced: ReadonlySet<number>
@@ -18,8 +18,8 @@ export interface Health {
 const IN_SYNC_MIN = 'min.insync.replicas'
 
 /**
- * Each broker answers from its own copy of the metadata, which may be old. So the quorum's leader is asked first, and
- * the rest is taken from the first of `brokers` that has all which is committed.
+ * Fetches the cluster's health. A broker's copy of the metadata may be stale, so this describes the quorum first,
+ * then queries the first of `brokers` that has reached the metadata high watermark.
  */
 export async function askHealth(
   ask: Ask,
@@ -32,7 +32,8 @@ export async function askHealth(
     ({ logEndOffset }) => quorum.highWatermark >= 0 && logEndOffset >= quorum.highWatermark,
   )
   const witnesses = brokers.filter(({ id }) => current.some(({ replicaId }) => replicaId === id))
-  if (witnesses.length === 0) return failure({ message: 'No broker has the newest metadata yet.' })
+  if (witnesses.length === 0)
+    return failure({ message: 'No broker has caught up with the metadata log yet.' })
   return ask(witnesses, async (admin) => {
     const { brokers: listed } = await admin.describeCluster()
     const unfenced = new Set(listed.map(({ nodeId }) => nodeId))
@@ -40,7 +41,7 @@ export async function askHealth(
   })
 }
 
-/** The ids of the brokers that have replicas. */
+/** Returns the IDs of the brokers that host replicas. */
 export function holdersOf({ partitions }: Health): ReadonlySet<number> {
   return new Set(partitions.flatMap(({ replicas }) => replicas))
 }

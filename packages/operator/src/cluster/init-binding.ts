@@ -1,4 +1,7 @@
-/** The ClusterRoleBinding of `kafka-init` has no owner, so the operator removes it itself. */
+/**
+ * Deletes the ClusterRoleBinding of `kafka-init`. It has no owner reference, so Kubernetes does not garbage-collect
+ * it.
+ */
 import type { KubeApi } from '../kube/api.ts'
 import { clusterRoleBindingKind } from '../kube/kinds.ts'
 import { hasStatus, httpStatus } from '../kube/kube-error.ts'
@@ -16,7 +19,10 @@ export async function removeInitBinding(api: KubeApi, cluster: ClusterName): Pro
   })
 }
 
-/** The clusters that have one: a `Kafka` may have been deleted while no operator ran. */
+/**
+ * Lists the clusters that have a `kafka-init` ClusterRoleBinding. Their `Kafka` may have been deleted while no
+ * operator was running.
+ */
 export async function clustersWithInitBinding(api: KubeApi): Promise<ClusterName[]> {
   const labels = `${managedSelector},${label.kind}=Kafka`
   const listing = await unlessForbidden(() => api.list(clusterRoleBindingKind, { labels }))
@@ -29,7 +35,7 @@ function clusterOf(binding: KubeObject): ClusterName[] {
   return name && subject?.namespace ? [{ name, namespace: subject.namespace }] : []
 }
 
-/** An operator may run with rights in its namespaces alone. */
+/** Ignores 403 Forbidden, because the operator may have only namespaced permissions. */
 async function unlessForbidden<Value>(ask: () => Promise<Value>): Promise<Value | undefined> {
   try {
     return await ask()

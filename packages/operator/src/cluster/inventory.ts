@@ -15,12 +15,15 @@ export interface Place {
 
 const NAMED_OBJECTS_MAX = 10
 
-/** A cluster's objects during one pass: those that were there at its start, and those that it has asked for since. */
+/**
+ * Caches a cluster's Kubernetes objects during one pass: those listed at its start, and those read or applied
+ * since.
+ */
 export class Inventory {
   readonly #api: KubeApi
   readonly #cluster: string
   readonly #observed: readonly Desired[]
-  /** Undefined: looked for, and not there. */
+  /** Known objects by kind and name. An undefined value means that the object does not exist. */
   readonly #live = new Map<string, KubeObject | undefined>()
   readonly #wanted = new Set<string>()
 
@@ -31,26 +34,26 @@ export class Inventory {
     for (const { kind, object } of observed) this.#live.set(textOf(kind, object.metadata), object)
   }
 
-  /** Ours, as they were at the start of the pass. */
+  /** Returns the operator's objects of one kind, as listed at the start of the pass. */
   observed<Of extends KubeObject>(kind: Kind<Of>): Of[] {
     return ofKind(kind, this.#observed)
   }
 
-  /** Of the observed, those that the pass has not applied. */
+  /** Returns the objects that existed at the start of the pass but were not applied by it. */
   unwanted(): Desired[] {
     return this.#observed.filter(
       ({ kind, object }) => !this.#wanted.has(textOf(kind, object.metadata)),
     )
   }
 
-  /** Ours or not. Asks the server only for what the pass has not seen. */
+  /** Gets an object, whether or not the operator owns it. Calls the API server only on a cache miss. */
   async find<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName): Promise<Of | undefined> {
     const text = textOf(kind, name)
     if (!this.#live.has(text)) this.#live.set(text, await this.#api.get(kind, name))
     return this.#live.get(text) as Of | undefined
   }
 
-  /** Throws `RefusedResourceError` where an object that is not ours stands in one of these places. */
+  /** Throws `RefusedResourceError` if any of these names is taken by an object that the operator does not own. */
   async refuseForeign(places: readonly Place[]): Promise<void> {
     const found = await allEnded(places.map(({ kind, name }) => this.find(kind, name)))
     const foreign = places.filter((_, at) => {
@@ -60,12 +63,15 @@ export class Inventory {
     if (foreign.length > 0) throw foreignRefusal(foreign)
   }
 
-  /** Resolves to the objects as they are now. */
+  /** Applies objects of one kind and returns their live state. */
   async apply<Of extends KubeObject>(kind: Kind<Of>, objects: readonly Of[]): Promise<Of[]> {
     return ofKind(kind, await this.applyAll(objects.map((object) => ({ kind, object }))))
   }
 
-  /** Side by side, but a binding after its role, which the server looks up, and a Deployment after all it uses. */
+  /**
+   * Applies objects in parallel, except that RoleBindings follow their Roles (which the API server looks up) and
+   * Deployments come last.
+   */
   async applyAll(desired: readonly Desired[]): Promise<Desired[]> {
     await this.refuseForeign(desired.map(placeOf))
     const later = [roleBindingKind, deploymentKind]
@@ -103,9 +109,10 @@ function foreignRefusal(places: readonly Place[]): RefusedResourceError {
   const names = places.slice(0, NAMED_OBJECTS_MAX).map((it) => `${it.kind.name} ${it.name.name}`)
   const more = places.length > names.length ? ` and ${places.length - names.length} more` : ''
   return new RefusedResourceError(
-    `The cluster needs the names of objects that this operator has not made for it (its own have the label ` +
-      `${managedSelector}): ${names.join(', ')}${more}. They are left as they are. If another operator ` +
-      `runs this cluster, keep this one away from it; otherwise remove them, or give the Kafka another name.`,
+    `Objects that this operator did not create (they lack the label ${managedSelector}) use names that the ` +
+      `cluster needs: ${names.join(', ')}${more}. They were not changed. If another operator manages this ` +
+      'cluster, exclude it from this operator. Otherwise delete the objects, or use another name for the ' +
+      'Kafka.',
     'ForeignObjects',
   )
 }

@@ -7,13 +7,16 @@ import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import type { ClusterPass, Wait } from './cluster-pass.ts'
 
 const CREATING = 'Creating'
-/** Of a cluster that has been ready before. */
+/** The NotReady reason for a cluster that has been ready before. */
 export const RECONCILING = 'Reconciling'
 export const OVERDUE = 'TimeoutException'
 
 export const creating: Condition = notReady(CREATING, 'Kafka cluster is being deployed')
 
-/** How long the cluster has waited stands in the status alone: in the time of its condition. */
+/**
+ * Builds the NotReady condition for a wait. The wait's duration is tracked only by the condition's
+ * `lastTransitionTime`.
+ */
 export function waitCondition(pass: ClusterPass, { message }: Wait): Condition {
   const { context, options, kafka, findings } = pass
   const { conditions, observedGeneration, operatorLastSuccessfulVersion } = findings.status ?? {}

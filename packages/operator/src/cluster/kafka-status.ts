@@ -6,12 +6,15 @@ import type { OperatorContext } from '../runtime/context.ts'
 import { writeStatus } from '../runtime/write-status.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
-/** `observedGeneration` stays, since nothing of a newer spec has been done. */
+/**
+ * Reports that reconciliation is paused. `observedGeneration` is unchanged, because a newer spec has not been
+ * applied.
+ */
 export async function reportPause(context: OperatorContext, kafka: Kafka): Promise<void> {
   await writeStatus(context, kafkaKind, kafka, { ...kafka.status, conditions: [paused] })
 }
 
-/** What the pass has not got far enough to learn stays as it was. */
+/** Writes the `Kafka` status. Fields that the pass did not get far enough to compute keep their previous values. */
 export async function reportKafka(
   { context, options, kafka, findings }: Omit<ClusterPass, 'pools' | 'inventory' | 'schedule'>,
   condition: Condition,

@@ -1,9 +1,12 @@
-/** Kubernetes keeps up to 4 KiB of a container's last words. */
+/** Maximum length of the extracted failure. Kubernetes keeps up to 4 KiB of a container's termination message. */
 const LENGTH_MAX = 600
-/** With which the command line tells why it ends. */
+/** The prefix of an error message printed by the `samsa` command. */
 const COMMAND_PREFIX = /^samsa( [a-z-]+)+: /
 
-/** Why a container has ended, from the end of its log, whose first line may be cut. Empty where it does not say. */
+/**
+ * Extracts why a container failed from the tail of its log, whose first line may be truncated. Empty if the log
+ * gives no reason.
+ */
 export function failureIn(log: string): string {
   const lines = log.split('\n').map((line) => line.trim())
   const told = lines.filter((line) => COMMAND_PREFIX.test(line))
@@ -21,7 +24,7 @@ export function failureIn(log: string): string {
     .slice(-LENGTH_MAX)
 }
 
-/** Of Node, as when the heap is full, or of a node that has failed while it ran. */
+/** Extracts a fatal error from a log line: Node.js's own (such as out of memory), or a broker's `fatal` entry. */
 function fatalErrorOf(line: string): string | undefined {
   if (line.startsWith('FATAL ERROR: ')) return line.slice('FATAL ERROR: '.length)
   if (!line.startsWith('{')) return undefined

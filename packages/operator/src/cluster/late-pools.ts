@@ -5,8 +5,8 @@ import type { ClusterPass, Wait } from './cluster-pass.ts'
 import { listPools } from './observe.ts'
 
 /**
- * The first StrimziPodSet fixes the first voters, and the first pass begins while the rest of a manifest is still
- * being applied. So the pools are read once more, after the slow making of keys.
+ * Rereads the pools after the slow key generation, and waits if they changed. The first pass can start while a
+ * manifest is still being applied, and the first StrimziPodSet fixes the initial voters.
  */
 export async function awaitLatePools(
   { context, inventory, pools }: ClusterPass,
@@ -16,5 +16,5 @@ export async function awaitLatePools(
   const textOf = (all: readonly KafkaNodePool[]): string =>
     all.map(({ metadata }) => `${metadata.uid} ${metadata.generation}`).join()
   if (textOf(await listPools(context.api, plan)) === textOf(pools)) return undefined
-  return { message: 'The pools of the cluster are still being applied.', isPolled: true }
+  return { message: "The cluster's node pools are still being applied.", isPolled: true }
 }

@@ -1,4 +1,4 @@
-/** Whether the volumes that a pool no longer names may go. */
+/** Checks whether volumes that were removed from a pool's spec can be dropped safely. */
 import { partitionName } from '@samsa/base'
 import { valueOf } from '@samsa/client'
 import { claimKind, podKind } from '../kube/kinds.ts'
@@ -13,9 +13,12 @@ import { annotation } from '../resources/labels.ts'
 import { type Ask, readyNodesOf } from './ask-cluster.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
-const GIVE_UP = `give them up with the annotation ${annotation.skipScaleDownCheck}=true on the Kafka`
+const GIVE_UP = `discard the data by annotating the Kafka with ${annotation.skipScaleDownCheck}=true`
 
-/** Why they have to stay. `keptIds`: the nodes that do not go in this pass. */
+/**
+ * Returns why a pool's removed volumes must be kept, if they must. `keptIds`: the nodes that this pass does not
+ * remove.
+ */
 export async function volumeObstacleOf(
   pass: ClusterPass,
   pool: PoolPlan,
@@ -34,7 +37,7 @@ export async function volumeObstacleOf(
     ? pods.find((pod) => !isSettled(pass, pod))
     : undefined
   if (unsettled !== undefined) {
-    return `a volume that goes may hold the metadata log until pod ${unsettled} is ready with the last change (wait, or ${GIVE_UP})`
+    return `a removed volume may hold the metadata log until pod ${unsettled} is ready with the latest change (wait, or ${GIVE_UP})`
   }
   const brokerIds = before.brokerIds.filter((id) => keptIds.has(id))
   if (brokerIds.length === 0) return undefined
@@ -43,22 +46,25 @@ export async function volumeObstacleOf(
       leaving.flatMap((volume) => {
         const directory = valueOf(directories).find(({ path }) => path === logDirectory(volume, id))
         if (directory !== undefined && directory.errorCode !== 0) {
-          return `the volume ${volume.name} of broker ${id} has failed, and may hold replicas`
+          return `volume ${volume.name} of broker ${id} has failed and may hold replicas`
         }
         const [replica] = directory?.replicas ?? []
         if (replica === undefined) return []
         const name = partitionName(replica.topic, replica.partition)
-        return `the volume ${volume.name} of broker ${id} still holds replicas, such as ${name}`
+        return `volume ${volume.name} of broker ${id} still holds replicas, such as ${name}`
       }),
     ),
   )
   const [obstacle] = answer.ok
     ? answer.value
-    : ['not all brokers say whether the volumes that go hold replicas']
-  return obstacle && `${obstacle} (wait until they have moved, or ${GIVE_UP})`
+    : ['some brokers did not report whether the removed volumes hold replicas']
+  return obstacle && `${obstacle} (wait until the replicas have moved, or ${GIVE_UP})`
 }
 
-/** As with a class that does not exist. Such a volume holds nothing, and the pod that waits for it cannot say so. */
+/**
+ * Whether all claims of a volume are Pending, as with a missing storage class. Such a volume holds no data, and its
+ * pod cannot start to report that.
+ */
 function isUnbound(
   { inventory }: ClusterPass,
   volume: DataVolume,
@@ -68,7 +74,10 @@ function isUnbound(
   return pods.every((pod) => claims.get(claimName(volume, pod))?.status?.phase === 'Pending')
 }
 
-/** A node moves its metadata log when it starts, which may be long after its set has named another volume. */
+/**
+ * Whether a pod is ready and up to date. A node moves its metadata log at startup, which may be long after its pod
+ * set changed.
+ */
 function isSettled({ inventory }: ClusterPass, name: string): boolean {
   const sets = inventory.observed(podSetKind)
   const listed = sets.flatMap(({ spec }) => spec.pods).find((pod) => pod.metadata.name === name)

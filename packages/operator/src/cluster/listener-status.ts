@@ -7,7 +7,7 @@ import type { Listener, ListenerStatus } from '../resources/kafka.ts'
 import { allEnded } from './all-ended.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
-/** `certificates` are what clients trust, by the names of listeners with TLS. */
+/** Builds `status.listeners`. `certificates` has the certificates that clients must trust, by TLS listener name. */
 export async function listenerStatusOf(
   pass: ClusterPass,
   plan: ClusterPlan,
@@ -27,7 +27,7 @@ export async function listenerStatusOf(
   })
 }
 
-/** Without an address of its own, a listener is reached at its brokers' hosts. */
+/** Returns a listener's bootstrap addresses. If it has none of its own, the brokers' hosts are used. */
 function bootstrapOf(
   { configuration }: Listener,
   { bootstrap, bootstrapNodePort, brokers }: ListenerAddresses,
@@ -43,7 +43,7 @@ function bootstrapOf(
   })
 }
 
-/** By the ids of the brokers that they host. Only node ports need them. */
+/** Gets the Kubernetes node that runs each broker, by broker ID. Only nodeport listeners need this. */
 async function machinesOf(
   { context, inventory }: ClusterPass,
   { listeners, nodes }: ClusterPlan,

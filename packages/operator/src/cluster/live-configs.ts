@@ -8,22 +8,23 @@ import type { ClusterAdmin } from './cluster-pass.ts'
 import type { LiveRecord } from './live-record.ts'
 
 const ALL_BROKERS = { type: 'broker', name: '' } as const
-/** Kafka does not let it be removed (KIP-966), so it is set to its default. */
+/** Kafka does not allow removing this config (KIP-966), so the operator sets it to its default instead. */
 const IN_SYNC_MIN = 'min.insync.replicas'
 
 export interface LiveConfigInput {
   readonly spec: KafkaClusterSpec
   readonly recorded: LiveRecord['configs']
-  /** Of the nodes. */
+  /** The pods of the Kafka nodes. */
   readonly pods: readonly Pod[]
 }
 
-/** A value, or undefined to remove the key. */
+/** A config key with its new value, or with undefined to remove the key. */
 type Change = readonly [key: string, value: string | undefined]
 
 /**
- * Makes the defaults of all brokers follow the spec, and resolves to what is to stay recorded. A node keeps what it
- * has read from its file, so a key that has left the spec is held at its default until all pods are newer than that.
+ * Updates the cluster-wide dynamic broker configs to match the spec, and returns the keys that must stay recorded.
+ * A node keeps the value that it read from its file, so a key removed from the spec is overridden with its default
+ * until all pods have restarted.
  */
 export async function applyLiveConfigs(
   admin: ClusterAdmin,
@@ -47,7 +48,7 @@ export async function applyLiveConfigs(
     const reasons = [...refused].map(([key, reason]) => `${key} (${reason})`).join(', ')
     warn({
       reason: 'ConfigurationRefused',
-      message: `The cluster refuses these changes of spec.kafka.config, and goes on as before: ${reasons}. Correct them.`,
+      message: `The cluster rejected these changes to spec.kafka.config and keeps the previous values: ${reasons}. Correct them.`,
     })
   }
   const kept = Object.entries(recorded).filter(
@@ -56,7 +57,10 @@ export async function applyLiveConfigs(
   return Object.fromEntries(kept)
 }
 
-/** All together, since values may depend on each other; where that is refused, each alone. */
+/**
+ * Applies the changes together, since values may depend on each other. If that is rejected, applies them one by
+ * one. Returns the rejection reasons by key.
+ */
 async function refusalsOf(
   admin: ClusterAdmin,
   changes: readonly Change[],
@@ -80,7 +84,7 @@ async function alter(admin: ClusterAdmin, changes: readonly Change[]): Promise<s
   return outcome.ok ? undefined : reasonOf(outcome.failure)
 }
 
-/** Kafka's reason for a refusal. Any other error is thrown on. */
+/** Returns the broker's reason for rejecting a request. Rethrows any other error. */
 export function reasonOf(error: unknown): string {
   if (error instanceof RefusedError) return error.reason
   throw error

@@ -1,4 +1,7 @@
-/** Kafka does not say who has set a dynamic config or a quota. So what the operator sets is recorded before. All else is left alone. */
+/**
+ * The dynamic configs and quotas that the operator manages. Kafka does not track who set them, so the operator
+ * records its own beforehand and leaves all others unchanged.
+ */
 import { isoTime } from '@samsa/base'
 import { liveConfigOf } from '../model/live-config.ts'
 import type { ClusterPlan } from '../model/plan.ts'
@@ -8,19 +11,19 @@ import { openNote } from './cluster-note.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
 export interface LiveRecord {
-  /** For each key when it left the spec, or null while it is there. */
+  /** For each config key, the time it was removed from the spec; null while it is in the spec. */
   readonly configs: Readonly<Record<string, string | null>>
-  /** The default user's quotas are the operator's. */
+  /** True if the operator manages the default user quotas. */
   readonly hasQuotas: boolean
 }
 
 export interface RecordedLive {
   readonly record: LiveRecord
-  /** Writes only where `next` differs. */
+  /** Writes `next`, unless it equals the stored record. */
   readonly replace: (next: LiveRecord) => Promise<void>
 }
 
-/** Adds what the spec has now. */
+/** Loads the record of operator-managed configs and quotas, and adds those in the current spec. */
 export async function recordLive(
   pass: ClusterPass,
   plan: ClusterPlan,
@@ -29,7 +32,7 @@ export async function recordLive(
   const blank: LiveRecord = { configs: {}, hasQuotas: false }
   const note = await openNote(pass, plan, sets, annotation.liveSettings, blank)
   const { configs, hasQuotas } = note.found
-  // In whole seconds, as Kubernetes tells when a pod was made.
+  // Truncated to seconds, for comparison with a pod's `creationTimestamp`.
   const now = `${isoTime(pass.context.clock.wallMs()).slice(0, 19)}Z`
   const record: LiveRecord = {
     configs: Object.fromEntries([

@@ -7,7 +7,7 @@ import { applyDefaultQuotas } from './default-quotas.ts'
 import { applyLiveConfigs } from './live-configs.ts'
 import type { RecordedLive } from './live-record.ts'
 
-/** Dynamic configs and default quotas. What the cluster refuses is a warning. */
+/** Applies dynamic configs and default quotas. Changes that the cluster rejects become warnings. */
 export async function applyLiveSettings(
   { inventory, findings }: ClusterPass,
   plan: ClusterPlan,

@@ -6,7 +6,10 @@ import { reasonOf } from './live-configs.ts'
 
 const FEATURE = 'metadata.version'
 
-/** Only once all nodes run the new image: an older one may not be able to read the new level. */
+/**
+ * Updates `metadata.version`. Must run only after all nodes use the new image, because an older release may not
+ * support the new level.
+ */
 export async function moveMetadataVersion(
   { findings }: ClusterPass,
   plan: ClusterPlan,
@@ -24,8 +27,8 @@ export async function moveMetadataVersion(
       findings.warnings.push({
         reason: 'MetadataUpdateFailed',
         message:
-          `${FEATURE} stays at ${present}, and does not move to ${plan.metadataVersion}: ${reasonOf(error)}. ` +
-          `Write ${present} into spec.kafka.metadataVersion to keep it.`,
+          `Cannot update ${FEATURE} from ${present} to ${plan.metadataVersion}: ${reasonOf(error)}. To ` +
+          `keep the current version, set spec.kafka.metadataVersion to ${present}.`,
       })
       return level
     }

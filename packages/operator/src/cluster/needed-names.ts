@@ -24,7 +24,7 @@ export function authoritySecretNames(
   ])
 }
 
-/** Of the objects that later steps make, so that a name which is taken shows before the first write. */
+/** Lists the objects that later steps create, so that a name conflict is detected before the first write. */
 export function laterPlacesOf(plan: ClusterPlan): Place[] {
   const { name: cluster, namespace, spec } = plan
   const at = (kind: Kind, names: readonly string[]): Place[] =>

@@ -26,7 +26,7 @@ export interface ClusterName {
   readonly namespace: string
 }
 
-/** A change of one of these wakes a pass. The other kinds are put right at the next one. */
+/** A change to an object of these kinds triggers a pass. Other kinds are corrected in the next pass. */
 export const watchedKinds: readonly Kind[] = [
   podKind,
   podSetKind,
@@ -46,7 +46,7 @@ const listedKinds: readonly Kind[] = [
   disruptionBudgetKind,
 ]
 
-/** What all our objects of a cluster have. The kind keeps the Secrets of users out. */
+/** The labels on every object that the operator creates for a cluster. The kind label excludes KafkaUser Secrets. */
 export function ownLabels(cluster: string): Labels {
   return { [label.cluster]: cluster, [label.kind]: 'Kafka', [label.managed]: 'true' }
 }
@@ -57,7 +57,7 @@ export function isOwn(cluster: string, { metadata }: KubeObject): boolean {
   )
 }
 
-/** All that we have made for a cluster in its namespace. */
+/** Lists all objects that the operator has created for a cluster in its namespace. */
 export async function listOwn(api: KubeApi, cluster: ClusterName): Promise<Desired[]> {
   const scope = { namespace: cluster.namespace, labels: selectorOf(ownLabels(cluster.name)) }
   const lists = listedKinds.map(async (kind) => {
@@ -67,7 +67,7 @@ export async function listOwn(api: KubeApi, cluster: ClusterName): Promise<Desir
   return (await allEnded(lists)).flat()
 }
 
-/** The empty name stands for the pools that name no cluster. */
+/** Lists a cluster's node pools. An empty cluster name selects the pools without a cluster label. */
 export async function listPools(
   api: KubeApi,
   { name, namespace }: ClusterName,

@@ -1,4 +1,4 @@
-/** Warnings about partitions without a leader. They never hold up a pass. */
+/** Warnings about partitions without a leader. They never block a pass. */
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { TopicDescription } from '@samsa/client'
 import { LOST_LOG_DIRS } from '../model/node-config.ts'
@@ -11,16 +11,22 @@ import { boundedList, warnWithEvent } from './events.ts'
 
 const OFFLINE = 'OfflinePartitions'
 const LOST_VOLUME = 'LostVolume'
-/** Passes may follow each other within a second. 100,000 partitions are listed at most every 20 seconds. */
+/**
+ * Rate limit for listing partitions, since passes can be less than a second apart: 100,000 partitions are listed at
+ * most every 20 seconds.
+ */
 const PARTITIONS_PER_SECOND = 5000
 
 interface OfflinePartition extends TopicPartition {
   readonly isReplicated: boolean
-  /** Brokers of its replicas that are offline. */
+  /** IDs of the brokers whose replicas of the partition are offline. */
   readonly awaited: readonly number[]
 }
 
-/** Comes after other requests of the pass: if no broker has responded to those, another would only add its timeout. */
+/**
+ * Checks for offline partitions. Runs after the pass's other requests and is skipped if no broker responded to
+ * them, to avoid another timeout.
+ */
 export async function warnOfOfflinePartitions(
   pass: ClusterPass,
   plan: ClusterPlan,
@@ -44,14 +50,14 @@ export async function warnOfOfflinePartitions(
       return
     }
   }
-  // Nothing new is known, so the last warnings stay, and the check is repeated soon.
+  // There is no new information, so keep the previous warnings and check again soon.
   findings.isHeldBack = true
   for (const { reason, message = '' } of kafka.status?.conditions ?? []) {
     if (reason === OFFLINE || reason === LOST_VOLUME) findings.warnings.push({ reason, message })
   }
 }
 
-/** `live`: the ids of the unfenced brokers. */
+/** Builds the warnings about offline partitions. `live`: the IDs of the unfenced brokers. */
 export function offlineWarningsOf(
   topics: readonly TopicDescription[],
   live: ReadonlySet<number>,
@@ -78,12 +84,14 @@ export function offlineWarningsOf(
     })
   const sentences = [
     `Offline partitions (${offline.length}): ${boundedList(offline, partitionNameOf)}.`,
-    awaited.length === 0 ? 'All their replicas are online.' : `They wait for ${listOf(awaited)}.`,
+    awaited.length === 0
+      ? 'All their replicas are online.'
+      : `They are waiting for ${listOf(awaited)}.`,
     offline.some(({ isReplicated }) => isReplicated)
-      ? 'The controller elects the most complete log once all replicas are back, or after ' +
-        'samsa.unclean.recovery.timeout.ms if enough of them are. To override the wait, run ' +
-        '"samsa partition elect TOPIC --partition N --unclean": that may lose acknowledged records. ' +
-        "With --dry-run it shows each replica's log end."
+      ? 'The controller elects the replica with the most complete log once all replicas are back, or after ' +
+        'samsa.unclean.recovery.timeout.ms if enough of them are. To skip the wait, run "samsa partition ' +
+        'elect TOPIC --partition N --unclean", which may lose acknowledged records. Add --dry-run to see ' +
+        "each replica's log end offset."
       : 'They have no other replica.',
   ]
   const warnings = [{ reason: OFFLINE, message: sentences.join(' ') }]
@@ -91,9 +99,10 @@ export function offlineWarningsOf(
   const damaged = awaited.filter((id) => live.has(id))
   if (damaged.length === 0) return warnings
   const message =
-    `Offline partitions have replicas on a volume that is lost or has failed: ${listOf(damaged)}. ` +
-    'If the volume can be restored, restore it and restart the pod. If it is lost for good, annotate the pod with ' +
-    `${annotation.giveUpLostVolumes}=true: it restarts once with ${LOST_LOG_DIRS}, and partitions without another ` +
-    `replica start empty. Unlike ${annotation.deletePodAndClaims}, that keeps the volumes which the pod has now.`
+    `Offline partitions have replicas on a lost or failed volume: ${listOf(damaged)}. If the volume can be ` +
+    'restored, restore it and restart the pod. If it is permanently lost, annotate the pod with ' +
+    `${annotation.giveUpLostVolumes}=true: it restarts once with ${LOST_LOG_DIRS}, and partitions without ` +
+    `another replica start empty. Unlike ${annotation.deletePodAndClaims}, this keeps the pod's current ` +
+    'volumes.'
   return [...warnings, { reason: LOST_VOLUME, message }]
 }

@@ -1,4 +1,7 @@
-/** Strimzi makes objects of the same names from the same resources, so a cluster must never have both operators. */
+/**
+ * Strimzi creates objects with the same names from the same resources, so the two operators must never manage the
+ * same cluster.
+ */
 import type { KubeApi } from '../kube/api.ts'
 import { claimKind, type Kind, podKind } from '../kube/kinds.ts'
 import { httpStatus, KubeError } from '../kube/kube-error.ts'
@@ -18,7 +21,7 @@ const OTHER_OPERATOR = 'OtherOperator'
 const APACHE_VOLUMES = 'ApacheKafkaVolumes'
 const NAMED_MAX = 3
 
-/** Why a cluster is left alone. */
+/** The reason that this operator does not reconcile a cluster. */
 export interface Obstacle extends Warning {
   /** Whether the other operator may still be writing the status. */
   readonly sharesStatus: boolean
@@ -29,7 +32,10 @@ interface Variable {
   readonly value?: string
 }
 
-/** Sees other operators' pods in the namespaces that this one watches, and what they have made wherever they run. */
+/**
+ * Detects that another operator manages or created the cluster. Finds its pods only in the watched namespaces, but
+ * finds the objects that it created wherever it runs.
+ */
 export async function findObstacle(
   api: KubeApi,
   options: PassOptions,
@@ -50,17 +56,18 @@ export async function findObstacle(
   const volumes =
     claims.length === 0
       ? ''
-      : `Apache Kafka has written the volumes ${namesOf(claims)}. Samsa leaves them unchanged, since it lacks transactions ` +
-        'and the new group protocols: make a Kafka of another name, and mirror the topics into it.'
+      : `The volumes ${namesOf(claims)} were written by Apache Kafka. Samsa leaves them unchanged because it ` +
+        'does not support transactions or the new group protocols. Create a Kafka with another name, and ' +
+        'mirror the topics into it.'
   if (other !== undefined) {
-    const message = `Samsa's operator leaves this cluster alone while another one manages it. ${howToStop(other)} ${volumes}`
+    const message = `The Samsa operator does not reconcile this cluster while another operator manages it. ${howToStop(other)} ${volumes}`
     return { reason: OTHER_OPERATOR, message: message.trim(), sharesStatus: true }
   }
   if (sets.length > 0) {
     const message =
-      `Samsa's operator leaves this cluster alone, since Strimzi has made it: StrimziPodSet ${namesOf(sets)}. ` +
+      `The Samsa operator does not reconcile this cluster because Strimzi created it (StrimziPodSet ${namesOf(sets)}). ` +
       (volumes ||
-        "To replace it with an empty one, stop Strimzi's Cluster Operator, delete the Kafka and apply it again.")
+        "To replace it with an empty cluster, stop Strimzi's Cluster Operator, then delete the Kafka and apply it again.")
     return { reason: OTHER_OPERATOR, message, sharesStatus: true }
   }
   return claims.length === 0
@@ -68,7 +75,10 @@ export async function findObstacle(
     : { reason: APACHE_VOLUMES, message: volumes, sharesStatus: false }
 }
 
-/** A failure in another namespace must not stop this cluster: deleting a namespace takes our rights in it away. */
+/**
+ * Lists the pods of other operators. A failure in another namespace must not block this cluster, because deleting a
+ * namespace also revokes the operator's permissions in it.
+ */
 async function listOperatorPods(
   api: KubeApi,
   namespace: string | undefined,
@@ -82,13 +92,13 @@ async function listOperatorPods(
     const isElsewhere = namespace !== undefined && namespace !== metadata.namespace
     if (!(error instanceof KubeError) || !isElsewhere) throw error
     const isGone = error.status === httpStatus.forbidden || error.status === httpStatus.notFound
-    // A cluster that we have never run is not taken on a guess: the other operator may be in that namespace.
+    // Do not adopt a new cluster after a transient error: the other operator may be running in that namespace.
     if (isGone || isRunByUs) return []
     throw error
   }
 }
 
-/** What the other operator says of its cluster stays, since people wait for its `Ready`. */
+/** Reports the conflict in the status. The other operator's conditions are kept, because users wait for its `Ready`. */
 export async function reportObstacle(
   context: OperatorContext,
   kafka: Kafka,
@@ -106,7 +116,10 @@ export async function reportObstacle(
   await writeStatus(context, kafkaKind, kafka, { ...status, conditions, observedGeneration })
 }
 
-/** Our image in Strimzi's own Deployment has none of our labels. */
+/**
+ * Whether an operator pod is a Samsa operator. Also compares the image, because Samsa's image in Strimzi's
+ * Deployment has none of Samsa's labels.
+ */
 function isOurs({ metadata, spec }: Pod, { identity, settings }: PassOptions): boolean {
   return metadata.name === identity || spec.containers.some(({ image }) => image === settings.image)
 }
@@ -132,9 +145,9 @@ function howToStop({ metadata: { name, namespace, labels, ownerReferences } }: P
   const deployment = replicaSet?.replace(`-${labels?.['pod-template-hash']}`, '')
   const stop =
     deployment === undefined
-      ? `Stop the pod ${name} in the namespace ${namespace}`
+      ? `Stop pod ${name} in namespace ${namespace}`
       : `Stop it with "kubectl -n ${namespace} scale deployment ${deployment} --replicas 0"`
-  return `${stop}, or keep it from this Kafka with STRIMZI_CUSTOM_RESOURCE_SELECTOR.`
+  return `${stop}, or exclude this Kafka with its STRIMZI_CUSTOM_RESOURCE_SELECTOR.`
 }
 
 function namesOf(objects: readonly KubeObject[]): string {

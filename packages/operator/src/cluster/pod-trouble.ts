@@ -1,7 +1,7 @@
 import type { ContainerStatus, Pod } from '../kube/objects.ts'
 import { failureIn } from './last-words.ts'
 
-/** What keeps a pod from being ready, as a sentence. */
+/** Explains in one sentence why a pod is not ready. */
 export function troubleOf({ metadata, spec, status = {} }: Pod): string {
   const pod = `Pod ${metadata.name}`
   if (metadata.deletionTimestamp !== undefined) return `${pod} is being deleted.`
@@ -25,7 +25,7 @@ function containerTrouble(pod: string, container: ContainerStatus): string | und
   const end = state.terminated ?? lastState?.terminated
   if (end === undefined || end.exitCode === 0) return undefined
   const words = failureIn(end.message ?? '') || end.reason
-  return sentence(`${pod}: its container ${name} ended with code ${end.exitCode}`, words)
+  return sentence(`${pod}: container ${name} exited with code ${end.exitCode}`, words)
 }
 
 export function sentence(statement: string, detail: string | undefined): string {

@@ -18,7 +18,10 @@ export async function reportPools(pass: ClusterPass): Promise<void> {
   )
 }
 
-/** The ids stay: a `Kafka` that comes back finds its nodes and their volumes by them. */
+/**
+ * Marks pools as having no `Kafka`. Their node IDs are kept, so that a recreated `Kafka` finds its nodes and
+ * volumes.
+ */
 export async function reportPoolsWithoutKafka(
   context: OperatorContext,
   { name, namespace }: ClusterName,
@@ -27,7 +30,7 @@ export async function reportPoolsWithoutKafka(
   const message =
     name === ''
       ? `The pool has no label ${label.cluster}. Set it to the name of a Kafka in namespace ${namespace}.`
-      : `There is no Kafka ${name} in namespace ${namespace}. Create it, or correct the pool's label ${label.cluster}.`
+      : `Kafka ${name} does not exist in namespace ${namespace}. Create it, or correct the pool's label ${label.cluster}.`
   await allEnded(
     pools.map((pool) =>
       writeStatus(context, nodePoolKind, pool, {

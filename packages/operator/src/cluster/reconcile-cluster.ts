@@ -15,10 +15,10 @@ import { takeSteps } from './steps.ts'
 
 const POLL_MS = 500
 const UNDER_WAY_POLL_MS = 2000
-/** For a cluster that is not ready: its wait may be overdue by then, or an object that is not watched has changed. */
+/** Requeue interval for a cluster that is not ready, to notice a timeout or a change to an unwatched object. */
 export const RECHECK_MS = 15_000
 
-/** One pass. It rejects after it has put the failure into the status. */
+/** Runs one reconciliation pass. On failure, writes the error to the status and then rejects. */
 export async function reconcileCluster(
   context: OperatorContext,
   options: PassOptions,
@@ -50,16 +50,16 @@ export async function reconcileCluster(
     return await report(pass, wait)
   } catch (error) {
     const condition = failureCondition(findings.step, error)
-    // Somebody else was quicker, which the next pass mends: the cluster is none the worse for it.
+    // A conflict with a concurrent write is harmless: the next pass retries.
     const isRace = hasStatus(error, httpStatus.conflict)
-    // Where the status cannot be written either, the first error is the one to tell.
+    // If writing the status fails too, throw the original error.
     if (!isRace) await Promise.allSettled([reportKafka(start, condition)])
     if (error instanceof RefusedResourceError) throw error
     throw new Error(condition.message, { cause: error })
   }
 }
 
-/** The pools first: whoever has waited for `Ready` finds their status written. */
+/** Writes the pools' statuses first, so that they are current when the `Kafka` becomes `Ready`. */
 async function report(pass: ClusterPass, wait: Wait | undefined): Promise<Pass> {
   const { resyncMs } = pass.options
   const condition = wait === undefined ? ready : waitCondition(pass, wait)

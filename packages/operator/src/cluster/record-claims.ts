@@ -7,7 +7,10 @@ import { canonicalJson } from '../runtime/digest.ts'
 import { allEnded } from './all-ended.ts'
 import type { ClusterPass } from './cluster-pass.ts'
 
-/** After the sets, so that only nodes which may have run are recorded. A claim that its node has left loses its record. */
+/**
+ * Annotates each claim with its node's record, and removes the record from unused claims. Runs after the pod sets
+ * are applied, so that only nodes that may have run are recorded.
+ */
 export async function recordClaims(
   { context, inventory }: ClusterPass,
   plan: ClusterPlan,

@@ -8,8 +8,8 @@ import { FINALIZER, hasFinalizer } from '../topics/claims.ts'
 import type { ClusterName } from './observe.ts'
 
 /**
- * For a cluster whose `Kafka` is gone, and its Topic Operator with it: nobody else would take the finalizer off its
- * KafkaTopics, which would keep their namespace from being deleted. Kafka is not asked, and the records stay.
+ * Removes the finalizer from the KafkaTopics of a deleted `Kafka`. Its Topic Operator no longer exists, so they
+ * would block deletion of their namespace. The topics' data in Kafka is not touched.
  */
 export async function releaseTopics(
   { api, logger }: OperatorContext,
@@ -22,7 +22,9 @@ export async function releaseTopics(
     const finalizers = metadata.finalizers?.filter((one) => one !== FINALIZER)
     const patch = { metadata: { resourceVersion: metadata.resourceVersion, finalizers } }
     await api.patch(topicKind, metadata, patch).catch(unlessMissing)
-    logger.log('info', 'released a KafkaTopic whose cluster is gone', { resource: keyOf(metadata) })
+    logger.log('info', 'removed the finalizer of a KafkaTopic whose cluster was deleted', {
+      resource: keyOf(metadata),
+    })
   }
 }
 

@@ -11,14 +11,14 @@ import { removeInitBinding } from './init-binding.ts'
 import { authoritySecretNames } from './needed-names.ts'
 import { claimsOfPod } from './rolling/roll-nodes.ts'
 
-/** Deletes what we have made and this pass has not applied, so it comes after all steps that apply. */
+/** Deletes the operator's objects that this pass did not apply. Must run after all steps that apply objects. */
 export async function removeUnwanted(
   { context, inventory }: ClusterPass,
   plan: ClusterPlan,
 ): Promise<Wait | undefined> {
   const keptSecrets = new Set([...authoritySecretNames(plan.name), ...givenSecretNames(plan)])
   const unwanted = inventory.unwanted().filter((one) => isRemovable(one, keptSecrets))
-  // A pod that its set has listed until now may be made at this very moment.
+  // Include the pods that the pod sets listed until now, because one may be getting created at this moment.
   const listed = inventory.observed(podSetKind).flatMap(({ spec }) => spec.pods)
   const pods = [...inventory.observed(podKind), ...listed]
   const free = unwanted.filter((one) => !pods.some((pod) => isUsedBy(pod, one)))

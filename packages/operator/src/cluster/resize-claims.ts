@@ -7,8 +7,8 @@ import type { ClusterPass } from './cluster-pass.ts'
 const NAMED_CLAIMS_MAX = 5
 
 /**
- * Lets claims grow that can, and resolves to `wanted` with the sizes that they have now. So applying them never fails
- * for a size: not for one that somebody has raised by hand, nor for one that Kubernetes refuses.
+ * Expands the claims that can be expanded, and returns `wanted` with each claim's actual size. Applying them then
+ * never fails on a size that was raised manually or that Kubernetes rejects.
  */
 export async function resizeClaims(
   pass: ClusterPass,
@@ -20,7 +20,7 @@ export async function resizeClaims(
   for (const claim of wanted) {
     const found = live.get(claim.metadata.name) ?? claim
     const size = sizeOf(claim)
-    // Kubernetes resizes only bound claims; binding wakes the pass that does it.
+    // Kubernetes resizes only bound claims. Binding triggers another pass.
     const isDue = amountOf(size) > amountOf(sizeOf(found)) && found.status?.phase === 'Bound'
     const obstacle = isDue ? await grow(pass, found, size) : undefined
     if (obstacle !== undefined)
@@ -35,7 +35,7 @@ export async function resizeClaims(
 
 const sizeOf = ({ spec }: PersistentVolumeClaim): string => spec.resources.requests.storage
 
-/** Resolves to why it cannot. */
+/** Expands a claim. Returns the reason if that is not possible. */
 async function grow(
   pass: ClusterPass,
   { metadata, spec: { storageClassName } }: PersistentVolumeClaim,
@@ -43,7 +43,7 @@ async function grow(
 ): Promise<string | undefined> {
   if (!storageClassName) return 'it has no storage class'
   if (!(await mayExpand(pass, storageClassName))) {
-    return `the storage class ${storageClassName} does not have allowVolumeExpansion`
+    return `storage class ${storageClassName} does not set allowVolumeExpansion`
   }
   try {
     await pass.context.api.patch(claimKind, metadata, {
@@ -57,7 +57,10 @@ async function grow(
   }
 }
 
-/** An operator with rights in one namespace cannot read classes, and leaves it to the API server. */
+/**
+ * Whether a storage class allows expansion. A namespaced operator cannot read storage classes, so it lets the API
+ * server decide.
+ */
 async function mayExpand({ context }: ClusterPass, name: string): Promise<boolean> {
   try {
     return (await context.api.get(storageClassKind, { name }))?.allowVolumeExpansion === true
@@ -73,6 +76,8 @@ function warningOf(troubles: readonly string[]): { reason: string; message: stri
     troubles.slice(0, NAMED_CLAIMS_MAX).join(', ') + (untold > 0 ? ` and ${untold} more` : '')
   return {
     reason: 'PvcResizingWarning',
-    message: `These claims cannot grow, and stay: ${told}. Allow it, or move the partitions to a new pool.`,
+    message:
+      `These PersistentVolumeClaims cannot be expanded and keep their size: ${told}. Enable volume ` +
+      'expansion, or reassign the partitions to a new pool.',
   }
 }

@@ -10,8 +10,8 @@ import { type ClusterName, ownLabels } from './observe.ts'
 import { releaseTopics } from './release-topics.ts'
 
 /**
- * Takes back an Entity Operator's rights in namespaces that it watches no longer. No owner can do that across
- * namespaces. The binding goes last, since it alone tells whose the rights are.
+ * Removes an Entity Operator's RBAC objects from namespaces that it no longer watches, since owner references do
+ * not work across namespaces. The RoleBinding is deleted last, because only it identifies the cluster.
  */
 export async function removeRightsElsewhere(
   context: OperatorContext,
@@ -40,12 +40,12 @@ export async function removeRightsElsewhere(
     }
   }
   for (const namespace of namespaces) {
-    // A failure in another namespace must not stop this cluster. The next pass tries again.
+    // A failure in another namespace must not block this cluster. The next pass retries.
     await removeIn(namespace).catch((error: unknown) => {
       const isElsewhere = namespace !== undefined && namespace !== cluster.namespace
       if (!(error instanceof KubeError) || !isElsewhere) throw error
       const isGone = error.status === httpStatus.forbidden || error.status === httpStatus.notFound
-      // Once the Kafka is deleted, only a failure brings another pass.
+      // After the Kafka is deleted, only an error triggers another pass.
       if (isDeleted && !isGone) throw error
       context.logger.log('warn', 'cannot remove unused role bindings', {
         namespace,

@@ -12,7 +12,7 @@ import { changeVoters } from './quorum/change-voters.ts'
 import { makeQuorumDynamic } from './quorum/dynamic-quorum.ts'
 import { finishRoll, rollOn, type RollWait } from './rolling/roll.ts'
 
-/** The steps that bring running nodes to what their sets and the spec say. Undefined once they are there. */
+/** Brings the running nodes in line with their pod sets and the spec. Returns undefined once they match. */
 export async function settleNodes(
   pass: ClusterPass,
   plans: Plans,
@@ -22,7 +22,7 @@ export async function settleNodes(
   const { plan } = plans
   const step = stepperOf(pass)
   const recorded = await step('live settings', () => recordLive(pass, plan, sets))
-  // Neither waits for pods: the node that is to go may be the one that is down.
+  // Draining and voter changes do not wait for pods, because the node being removed may be the one that is down.
   const drainWait = await step('moves', () => drain(pass, plans, sets, ask))
   const votersWait = await step('voters', () => changeVoters(pass, plans, ask))
   if (votersWait?.hasActed === true) return votersWait
@@ -33,7 +33,7 @@ export async function settleNodes(
     (await step('brokers', () => awaitBrokers(plan, ask))) ??
     (await step('rolling restart', () => finishRoll(pass, plan, sets, ask)))
   if (wait !== undefined && wait.isHeldUp !== true) return wait
-  // Also while the roll is held up: another min.insync.replicas may be what lets it go on.
+  // Apply dynamic configs even if the rolling restart is blocked: a new min.insync.replicas may unblock it.
   const liveWait = await step('live settings', () => applyLiveSettings(pass, plan, recorded, ask))
   return (
     wait ??

@@ -31,7 +31,7 @@ import { brokersGivingUp } from './rolling/lost-volumes.ts'
 import { settleNodes } from './settle-nodes.ts'
 import { unregisterBrokers } from './unregister-brokers.ts'
 
-/** The steps of a pass, in their order. Resolves to what the cluster waits for, or to undefined where it is ready. */
+/** Runs the steps of a pass in order. Returns what the cluster is waiting for, or undefined if it is ready. */
 export async function takeSteps(pass: ClusterPass): Promise<Wait | undefined> {
   const { inventory, findings } = pass
   const step = stepperOf(pass)
@@ -69,13 +69,14 @@ export async function takeSteps(pass: ClusterPass): Promise<Wait | undefined> {
   findings.kafkaVersion = sets[0]?.metadata.annotations?.[annotation.kafkaVersion]
   await step('claim records', () => recordClaims(pass, plan, clusterId))
 
-  // All that a pod needs is written, and nothing is removed yet.
+  // At this point everything that the pods need has been applied, and nothing has been removed.
   const ask = askerOf(pass, plan, certificates.operatorTls)
   const nodesWait = await settleNodes(pass, plans, sets, ask)
   await step('partitions', () => warnOfOfflinePartitions(pass, plan, ask))
   if (nodesWait !== undefined) return nodesWait
 
-  // After the nodes, in each phase of a new key too: it has to trust what they show, and they what it shows.
+  // Update the Entity Operator after the nodes, also in each phase of a CA key replacement, so that both always
+  // trust each other's certificates.
   const made = await step('Entity Operator', () =>
     inventory.applyAll(entityOperatorOf(plan, facts)),
   )
@@ -88,7 +89,7 @@ export async function takeSteps(pass: ClusterPass): Promise<Wait | undefined> {
   return removalWait ?? awaitEntityOperator(plan.name, deployment, pods) ?? awaitKey(certificates)
 }
 
-/** The objects that need nothing but the plan. */
+/** Builds the objects that depend only on the plan. */
 function groundworkOf(plan: ClusterPlan, claims: readonly PersistentVolumeClaim[]): Desired[] {
   return [
     ...accessOf(plan),
@@ -99,5 +100,5 @@ function groundworkOf(plan: ClusterPlan, claims: readonly PersistentVolumeClaim[
 
 function awaitKey({ isReplacing }: CertificatePlan): Wait | undefined {
   if (!isReplacing) return undefined
-  return { message: 'The new key of an authority has not reached all pods yet.' }
+  return { message: 'The new CA key has not been rolled out to all pods yet.' }
 }

@@ -2,7 +2,10 @@ import type { ClusterPlan } from '../model/plan.ts'
 import { type Ask, brokersOf } from './ask-cluster.ts'
 import type { ClusterPass, Wait } from './cluster-pass.ts'
 
-/** Once their pods are gone. The cluster itself remembers which they are, however long ago they left. */
+/**
+ * Unregisters removed brokers once their pods are deleted. They are found from the cluster's registrations, however
+ * long ago they were removed.
+ */
 export async function unregisterBrokers(
   { context }: ClusterPass,
   plan: ClusterPlan,
@@ -21,6 +24,6 @@ export async function unregisterBrokers(
   })
   if (!answer.ok) return { message: answer.failure.message, isPolled: true }
   if (answer.value.length === 0) return undefined
-  const message = `These brokers are in no pool, and the cluster still counts on them: ${answer.value.join(', ')}.`
+  const message = `These brokers are not in any pool but are still registered and unfenced: ${answer.value.join(', ')}.`
   return { message, isPolled: true }
 }

@@ -14,7 +14,7 @@ const ASK_EVERY_MS = 100
 export interface InstallDoors {
   readonly api: KubeApi
   readonly clock: Clock
-  /** A line of progress. */
+  /** Prints a progress line. */
   readonly tell: (line: string) => void
 }
 
@@ -23,7 +23,7 @@ interface DefinitionObject extends KubeObject {
   readonly status?: { readonly conditions?: readonly Condition[] | null }
 }
 
-/** The operator comes last, when the API server serves its kinds. Rejects with `KubeError`. */
+/** Applies the CRDs, waits until they are established, then applies the operator. Rejects with `KubeError`. */
 export async function applyInstallation(
   doors: InstallDoors,
   settings: InstallSettings,
@@ -32,7 +32,8 @@ export async function applyInstallation(
   const definitions = unpackDefinitions()
   for (const definition of definitions) {
     const live = await liveDefinition(doors.api, definitionNameOf(definition.kind))
-    // What was stored stays so: the CRDs that were there cannot come back once a version is stored that they lack.
+    // Keep the existing storage version. Once objects are stored in a version that the previous CRDs lack, those
+    // CRDs cannot be restored.
     const stored = live?.spec.versions.find(
       ({ name, storage }) => storage && definition.versions.includes(name),
     )
@@ -52,7 +53,7 @@ async function checkWatched(
     if (name === namespace || (await api.get(namespaceKind, { name })) !== undefined) continue
     throw new KubeError(
       httpStatus.notFound,
-      `There is no namespace ${name} to watch, so nothing was applied. Make it: kubectl create namespace ${name}`,
+      `Namespace ${name}, which is to be watched, does not exist, so nothing was applied. Create it: kubectl create namespace ${name}`,
     )
   }
 }
@@ -75,7 +76,7 @@ async function established({ api, clock }: InstallDoors, name: string): Promise<
     if (clock.monotonicMs() >= deadlineMs) {
       throw new KubeError(
         httpStatus.none,
-        `The CRD ${name} is not established after ${ESTABLISHED_WITHIN_MS / 1000} s. See why: kubectl describe crd ${name}`,
+        `CRD ${name} was not established within ${ESTABLISHED_WITHIN_MS / 1000} s. For the cause, run: kubectl describe crd ${name}`,
       )
     }
     await new Promise<void>((resolve) => void clock.setTimer(ASK_EVERY_MS, resolve))

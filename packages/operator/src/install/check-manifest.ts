@@ -8,7 +8,7 @@ const text: Schema = { type: 'string' }
 const texts: Schema = { type: 'object', additionalProperties: text }
 const anything: Schema = { 'x-kubernetes-preserve-unknown-fields': true }
 
-/** A CRD leaves `metadata` to the API server. */
+/** The schema of `metadata`, which CRDs omit because the API server validates it. */
 const metadata: Schema = {
   type: 'object',
   properties: {
@@ -33,7 +33,7 @@ const metadata: Schema = {
   },
 }
 
-/** What the API server would keep of a new resource, or why it would not. */
+/** Validates a manifest as the API server would. Returns the object that it would store, or the validation errors. */
 export function checkManifest(
   { kind, versions, schema: own }: Definition,
   manifest: KubeObject,

@@ -5,22 +5,22 @@ import type { Schema } from './schema.ts'
 
 export interface Fault {
   readonly path: FieldPath
-  /** Goes on from the field's name: `is missing.` */
+  /** The error text that follows the field's name, such as `is missing.` */
   readonly message: string
 }
 
 const typeWords = {
   object: 'a map',
   array: 'a list',
-  string: 'a text',
-  integer: 'a whole number',
+  string: 'a string',
+  integer: 'an integer',
   number: 'a number',
   boolean: 'true or false',
 } as const
 
 type TypeName = keyof typeof typeWords
 
-/** What an API server refuses when it is asked to be strict, as kubectl asks it, but for rules in CEL. */
+/** Validates a value like the API server's strict mode, which kubectl uses. CEL rules are not evaluated. */
 export function faultsOf(schema: Schema, value: unknown, path: FieldPath = []): Fault[] {
   const message = typeFault(schema, value) ?? valueFault(schema, value)
   if (message !== undefined) return [{ path, message }]
@@ -33,7 +33,7 @@ export function faultsOf(schema: Schema, value: unknown, path: FieldPath = []): 
   return isFields(value) ? fieldFaults(schema, value, path) : []
 }
 
-/** The API server drops a field that is null where the schema knows it. */
+/** Removes null values of fields that are in the schema, as the API server does. */
 export function withoutNulls(schema: Schema | undefined, value: unknown): unknown {
   if (schema === undefined) return value
   if (Array.isArray(value)) return value.map((item) => withoutNulls(schema.items, item))
@@ -79,7 +79,7 @@ function valueFault(schema: Schema, value: unknown): string | undefined {
       return `must be one of ${choices.join(', ')}, not "${value}".`
     }
     if (pattern !== undefined && !new RegExp(pattern).test(value)) {
-      return `must match ${pattern}, which "${value}" does not.`
+      return `must match ${pattern}, but is "${value}".`
     }
   }
   if (typeof value === 'number') {
@@ -87,7 +87,7 @@ function valueFault(schema: Schema, value: unknown): string | undefined {
     if (value > maximum) return `must be at most ${maximum}, not ${value}.`
   }
   const isShort = Array.isArray(value) && value.length < minItems
-  return isShort ? `must list at least ${minItems}.` : undefined
+  return isShort ? `must have at least ${minItems} item(s).` : undefined
 }
 
 function fieldFaults(schema: Schema, value: Fields, path: FieldPath): Fault[] {
@@ -98,7 +98,7 @@ function fieldFaults(schema: Schema, value: Fields, path: FieldPath): Fault[] {
     if (schema['x-kubernetes-preserve-unknown-fields'] === true) return []
     const near = nearestName(name, Object.keys(schema.properties ?? {}))
     const remedy = near === undefined ? 'Remove it.' : `Did you mean ${near}?`
-    return [{ path: [...path, name], message: `is not a field here. ${remedy}` }]
+    return [{ path: [...path, name], message: `is not a known field. ${remedy}` }]
   })
   for (const name of schema.required ?? []) {
     if (!has(name)) faults.push({ path: [...path, name], message: 'is missing.' })

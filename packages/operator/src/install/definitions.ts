@@ -5,7 +5,10 @@ import { label } from '../resources/labels.ts'
 import { packedDefinitions } from './definitions.table.ts'
 import type { Schema } from './schema.ts'
 
-/** One of Strimzi's kinds. All its versions have one schema, so that none loses what was written through another. */
+/**
+ * The CRD of one Strimzi kind. All versions share one schema, so that no version drops fields written through
+ * another.
+ */
 export interface Definition {
   readonly kind: Kind
   readonly names: Fields
@@ -48,7 +51,7 @@ export function definitionNameOf({ plural, group }: Kind): string {
   return `${plural}.${group}`
 }
 
-/** The CRD. */
+/** Builds the CustomResourceDefinition object. */
 export function definitionObjectOf(definition: Definition, storedVersion = 'v1'): KubeObject {
   const { kind, names, versions, subresources, columns, schema } = definition
   return {

@@ -9,7 +9,7 @@ import {
 } from '../model/names.ts'
 import type { ClusterPlan } from '../model/plan.ts'
 
-/** The Secrets of a cluster, for which no key has to be made. */
+/** Builds a cluster's Secrets without data, so that rendering does not have to generate keys. */
 export function emptySecretsOf(plan: ClusterPlan): Secret[] {
   const { name, spec, nodes } = plan
   const secrets = (component: ComponentType, names: readonly string[]): Secret[] =>

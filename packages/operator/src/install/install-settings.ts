@@ -3,17 +3,17 @@ import type { Fields, ObjectName } from '../kube/objects.ts'
 import type { Desired } from '../model/plan.ts'
 import { label } from '../resources/labels.ts'
 
-/** Of the Deployment, its service account and its lease, and the start of the names of its roles. */
+/** The name of the operator's Deployment, ServiceAccount and Lease, and the prefix of its role names. */
 export const OPERATOR_NAME = 'samsa-cluster-operator'
 
 export interface InstallSettings {
   readonly namespace: string
-  /** Its own namespace where undefined. */
+  /** The namespaces to watch; undefined for the operator's own namespace. */
   readonly watch: readonly string[] | '*' | undefined
   readonly image: string
 }
 
-/** An object of the installation. */
+/** Builds an object of the operator's installation, with the standard labels. */
 export function installed(kind: Kind, name: ObjectName, content: Fields = {}): Desired {
   const labels = { app: 'samsa', [label.managed]: 'true' }
   return { kind, object: { ...typeOf(kind), metadata: { ...name, labels }, ...content } }

@@ -5,7 +5,7 @@ import type { InstallSettings } from './install-settings.ts'
 import { operatorDeploymentOf } from './operator-deployment.ts'
 import { rolesOf } from './roles.ts'
 
-/** In the order in which they are applied. */
+/** Builds all objects of the installation, in the order in which they are applied. */
 export function installationOf(settings: InstallSettings): Desired[] {
   const definitions = unpackDefinitions().map((definition) => ({
     kind: definitionKind,
@@ -14,9 +14,9 @@ export function installationOf(settings: InstallSettings): Desired[] {
   return [...definitions, ...operatorObjectsOf(settings)]
 }
 
-/** All but the CRDs. */
+/** Builds the objects of the installation other than the CRDs. */
 export function operatorObjectsOf(settings: InstallSettings): Desired[] {
-  // Without our labels: it may be there already, with other things in it.
+  // The Namespace gets no Samsa labels, because it may already exist and contain other workloads.
   const namespace = { ...typeOf(namespaceKind), metadata: { name: settings.namespace } }
   return [
     ...(settings.namespace === 'default' ? [] : [{ kind: namespaceKind, object: namespace }]),

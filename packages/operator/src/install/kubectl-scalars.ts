@@ -9,7 +9,7 @@ function integerOf(text: string): number {
   return text.startsWith('-') ? -Number(digits) : Number(digits)
 }
 
-/** YAML 1.1 as kubectl has it: `yes` is true and `0440` octal, but dates and `12:30` stay text. */
+/** YAML 1.1 scalars as kubectl parses them: `yes` is true and `0440` is octal, but dates and `12:30` stay strings. */
 export const kubectlScalars: readonly ScalarTag[] = [
   scalar('null', /^(~|null|Null|NULL|)$/, () => null),
   scalar('bool', /^(y|Y|yes|Yes|YES|true|True|TRUE|on|On|ON)$/, () => true),

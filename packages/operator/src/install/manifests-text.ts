@@ -2,7 +2,10 @@ import { stringify } from 'yaml'
 import type { KubeObject } from '../kube/objects.ts'
 import { kubectlScalars } from './kubectl-scalars.ts'
 
-/** A YAML document each. A text has quotes where kubectl, YAML 1.1 or YAML 1.2 would take it for something else. */
+/**
+ * Serializes each object as a YAML document. Quotes any string that kubectl, YAML 1.1 or YAML 1.2 would parse as
+ * another type.
+ */
 export function manifestsText(objects: readonly KubeObject[]): string {
   const options = {
     customTags: [...kubectlScalars],

@@ -15,19 +15,22 @@ import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import { type FieldPath, isFields } from './field-path.ts'
 import { kubectlScalars } from './kubectl-scalars.ts'
 
-/** What aliases may add to a document. */
+/** Maximum number of characters that YAML aliases may expand to in one document. */
 const ALIASED_CHARACTERS_MAX = 1024 * 1024
 
 export interface Manifest {
   readonly object: KubeObject
-  /** `kafka.yaml:12`: of the field, or of the nearest one above it that is written out. */
+  /**
+   * Returns a field's location, such as `kafka.yaml:12`. If the field is absent, returns that of its nearest
+   * ancestor.
+   */
   placeOf(path: FieldPath): string
 }
 
 type PlaceAt = (offset: number) => string
 
 /**
- * The objects in YAML or JSON, read as kubectl reads them. `source` names the text in errors. Throws
+ * Parses YAML or JSON manifests as kubectl does. `source` names the input in error messages. Throws
  * `RefusedResourceError`.
  */
 export function readManifests(text: string, source: string): KubeObject[] {
@@ -42,7 +45,7 @@ export function readPlacedManifests(text: string, source: string): Manifest[] {
     customTags: [...kubectlScalars],
     merge: true,
     uniqueKeys: false,
-    // They would quote the text, which may be a Secret's.
+    // Pretty errors would quote the input, which may contain a Secret.
     prettyErrors: false,
     logLevel: 'error',
     lineCounter,
@@ -57,14 +60,14 @@ export function readPlacedManifests(text: string, source: string): Manifest[] {
 function valueOf(document: Document.Parsed, placeAt: PlaceAt): unknown {
   const [error] = document.errors
   if (error !== undefined) {
-    throw new RefusedResourceError(`${placeAt(error.pos[0])}: this is not YAML: ${error.message}.`)
+    throw new RefusedResourceError(`${placeAt(error.pos[0])}: invalid YAML: ${error.message}.`)
   }
   checkAliases(document, placeAt)
   try {
     return document.toJS({ maxAliasCount: -1 })
   } catch (cause) {
     const place = placeAt(document.range[0])
-    throw new RefusedResourceError(`${place}: this is not YAML: ${(cause as Error).message}.`)
+    throw new RefusedResourceError(`${place}: invalid YAML: ${(cause as Error).message}.`)
   }
 }
 
@@ -79,8 +82,8 @@ function checkAliases(document: Document.Parsed, placeAt: PlaceAt): void {
       if (size !== undefined && aliased <= ALIASED_CHARACTERS_MAX) return size
       const fault =
         size === undefined
-          ? `*${node.source} names no anchor that ends before it.`
-          : `aliases add more than ${ALIASED_CHARACTERS_MAX} characters to this document. Use fewer.`
+          ? `alias *${node.source} does not refer to a complete anchor earlier in the document.`
+          : `aliases expand this document by more than ${ALIASED_CHARACTERS_MAX} characters. Use fewer aliases.`
       throw new RefusedResourceError(`${placeAt(node.range?.[0] ?? 0)}: ${fault}`)
     }
     if (!isScalar(node) && !isCollection(node)) return 0
@@ -97,7 +100,7 @@ function manifestsIn(value: unknown, placeOf: Manifest['placeOf']): Manifest[] {
   const refuse = (fault: string): never => {
     throw new RefusedResourceError(`${placeOf([])}: ${fault}.`)
   }
-  if (!isFields(value)) return refuse('a manifest is a map with apiVersion, kind and metadata')
+  if (!isFields(value)) return refuse('a manifest must be a map with apiVersion, kind and metadata')
   const { apiVersion, kind, metadata, items } = value
   if (typeof kind !== 'string') return refuse('this manifest has no kind')
   if (kind.endsWith('List') && (Array.isArray(items) || items === null)) {
@@ -107,7 +110,7 @@ function manifestsIn(value: unknown, placeOf: Manifest['placeOf']): Manifest[] {
   }
   if (typeof apiVersion !== 'string') return refuse(`this ${kind} has no apiVersion`)
   if (!isFields(metadata) || typeof metadata['name'] !== 'string') {
-    return refuse(`this ${kind} needs a text in metadata.name`)
+    return refuse(`metadata.name of this ${kind} must be a string`)
   }
   return [{ object: value as KubeObject, placeOf }]
 }

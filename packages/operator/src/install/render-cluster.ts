@@ -20,7 +20,7 @@ export interface RenderedCluster {
   readonly warnings: readonly string[]
 }
 
-/** As at its first start. Throws `RefusedResourceError`. */
+/** Renders the objects of a new cluster. Throws `RefusedResourceError`. */
 export function renderCluster(
   kafka: Kafka,
   pools: readonly KafkaNodePool[],

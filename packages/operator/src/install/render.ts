@@ -18,14 +18,14 @@ export interface Source {
 }
 
 export interface RenderSettings {
-  /** Of resources that name none. */
+  /** The default namespace for resources that do not specify one. */
   readonly namespace: string
   readonly image: string
 }
 
 export interface Rendering {
   readonly objects: KubeObject[]
-  /** Warnings, and what was skipped: a line each. */
+  /** Warnings and notices about skipped resources, one line each. */
   readonly remarks: string[]
   readonly refusals: string[]
 }
@@ -37,16 +37,19 @@ const OTHER_KINDS: readonly string[] =
   )
 
 interface Resource {
-  /** `kafka.yaml:1: Kafka my-cluster`. */
+  /** The resource's location and name for messages, such as `kafka.yaml:1: Kafka my-cluster`. */
   readonly title: string
   readonly kind: string
-  /** `namespace/name` of the `Kafka` that it is, or names in its label. */
+  /** `namespace/name` of the resource's `Kafka`: itself, or the one in its cluster label. */
   readonly cluster: string
-  /** Undefined where it was refused. */
+  /** The validated object; undefined if it is invalid. */
   readonly object: KubeObject | undefined
 }
 
-/** What the operator makes of manifests in an empty cluster. Throws `RefusedResourceError` where one cannot be read. */
+/**
+ * Renders the objects that the operator would create from the manifests in an empty Kubernetes cluster. Throws
+ * `RefusedResourceError` if a manifest cannot be parsed.
+ */
 export function render(sources: readonly Source[], settings: RenderSettings): Rendering {
   const rendering: Rendering = { objects: [], remarks: [], refusals: [] }
   const resources = resourcesOf(sources, settings.namespace, rendering)
@@ -55,7 +58,7 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
   for (const { title, cluster } of pools) {
     if (kafkas.some((kafka) => kafka.cluster === cluster)) continue
     rendering.remarks.push(
-      `${title}: skipped: its label ${label.cluster} names no Kafka of its namespace in these files.`,
+      `${title}: skipped: its label ${label.cluster} does not match any Kafka of its namespace in these files.`,
     )
   }
   for (const resource of resources) {
@@ -80,7 +83,10 @@ export function render(sources: readonly Source[], settings: RenderSettings): Re
   return rendering
 }
 
-/** `owners` has the cluster of each object so far. Throws `RefusedResourceError` if another cluster has one of the names. */
+/**
+ * Records the cluster's object names in `owners`. Throws `RefusedResourceError` if another cluster already uses one
+ * of them.
+ */
 function reserveNames(
   owners: Map<string, string>,
   cluster: string,
@@ -90,13 +96,16 @@ function reserveNames(
   const taken = names.find((name) => owners.has(name))
   if (taken !== undefined) {
     throw new RefusedResourceError(
-      `It needs the ${taken}, and so does the Kafka ${owners.get(taken)}. Rename one of the Kafkas or its pool.`,
+      `The name of ${taken} is also used by Kafka ${owners.get(taken)}. Rename one of the Kafkas or its pool.`,
     )
   }
   for (const name of names) owners.set(name, cluster)
 }
 
-/** Why no operator would reconcile a KafkaTopic or KafkaUser. Files without a Kafka are taken to belong to one elsewhere. */
+/**
+ * Explains why no operator would reconcile a KafkaTopic or KafkaUser. If the files contain no Kafka, it is assumed
+ * to be defined elsewhere.
+ */
 function entityWarningOf(
   { kind, object }: Resource,
   kafkas: readonly Resource[],
@@ -112,22 +121,23 @@ function entityWarningOf(
   const named = kafkas
     .map((kafka) => kafka.object as Kafka)
     .filter(({ metadata }) => metadata.name === cluster)
-  if (named.length === 0) return `its label ${label.cluster} names no Kafka in these files.`
+  if (named.length === 0)
+    return `its label ${label.cluster} does not match any Kafka in these files.`
   const isWatched = named.some(({ metadata, spec }) => {
     const operator = spec?.entityOperator?.[field]
     return operator !== undefined && (operator.watchedNamespace || metadata.namespace) === namespace
   })
   if (isWatched) return undefined
-  return `the Kafka ${cluster} has no spec.entityOperator.${field} that watches the namespace ${namespace}, so it is ignored.`
+  return `Kafka ${cluster} has no spec.entityOperator.${field} that watches namespace ${namespace}, so this resource is ignored.`
 }
 
-/** Like kubectl, accepts an empty file only beside one that has a manifest. */
+/** Reads all sources. Like kubectl, accepts an empty file only if another file contains a manifest. */
 function readSources(sources: readonly Source[], into: Rendering): Manifest[] {
   const read = sources.map(({ text, name }) => readPlacedManifests(text, name))
   const manifests = read.flat()
   for (const { name } of sources.filter((_, at) => read[at]?.length === 0)) {
-    if (manifests.length === 0) into.refusals.push(`${name}: there is no manifest in it.`)
-    else into.remarks.push(`${name}: warning: there is no manifest in it.`)
+    if (manifests.length === 0) into.refusals.push(`${name}: no manifests found.`)
+    else into.remarks.push(`${name}: warning: no manifests found.`)
   }
   return manifests
 }
@@ -142,12 +152,13 @@ function resourcesOf(sources: readonly Source[], namespace: string, into: Render
     if (definition === undefined) {
       const error = kindErrorOf(manifest.object, definitions)
       if (error !== undefined) into.refusals.push(`${title}: ${error}`)
-      else into.remarks.push(`${title}: skipped: the operator makes nothing of this kind.`)
+      else into.remarks.push(`${title}: skipped: the operator does not manage this kind.`)
       continue
     }
     const name = { name: metadata.name, namespace: metadata.namespace || namespace }
     const key = `${kind} ${keyOf(name)}`
-    if (resources.has(key)) into.remarks.push(`${title}: warning: it replaces an earlier one.`)
+    if (resources.has(key))
+      into.remarks.push(`${title}: warning: it replaces an earlier resource with the same name.`)
     const owner = kind === kafkaKind.name ? metadata.name : metadata.labels?.[label.cluster]
     const object = checked(definition, manifest, into)
     resources.set(key, {
@@ -160,7 +171,7 @@ function resourcesOf(sources: readonly Source[], namespace: string, into: Render
   return [...resources.values()]
 }
 
-/** For a kind that is none of `definitions`. Undefined if the API server may know it. */
+/** Returns an error for a kind that is not in `definitions`; undefined if it may be valid for the API server. */
 function kindErrorOf(
   { apiVersion, kind }: KubeObject,
   definitions: readonly Definition[],
@@ -171,7 +182,7 @@ function kindErrorOf(
   const isOfGroup = apiVersion.startsWith(`${kafkaKind.group}/`)
   if (!isOfGroup && !byLowerCase.has(kind.toLowerCase())) return undefined
   const meant = byLowerCase.get(nearestName(kind.toLowerCase(), byLowerCase.keys()) ?? '')
-  return `there is no such kind. ${meant ? `Did you mean ${meant}?` : `Use one of ${kinds.join(', ')}.`}`
+  return `unknown kind. ${meant ? `Did you mean ${meant}?` : `Use one of ${kinds.join(', ')}.`}`
 }
 
 function checked(

@@ -27,7 +27,7 @@ import { installed, type InstallSettings, OPERATOR_NAME } from './install-settin
 const read = ['get', 'list', 'watch']
 const manage = [...read, 'create', 'patch', 'delete']
 
-/** One for each group. */
+/** Builds RBAC rules, one for each API group. */
 function rules(verbs: readonly string[], kinds: readonly Kind[], subresource = ''): Fields[] {
   return [...Map.groupBy(kinds, ({ group }) => group)].map(([group, ofGroup]) => ({
     apiGroups: [group],
@@ -36,7 +36,10 @@ function rules(verbs: readonly string[], kinds: readonly Kind[], subresource = '
   }))
 }
 
-/** Kubernetes lets nobody hand on a right that they lack: those to topics and users, and to update Secrets, are for the Entity Operator. */
+/**
+ * The operator's namespaced RBAC rules. It can grant only permissions that it has, so the rules for topics, users
+ * and updating Secrets are there for the Entity Operator.
+ */
 function namespacedRules(): Fields[] {
   const withStatus = [kafkaKind, nodePoolKind, topicKind, userKind, podSetKind]
   return [
@@ -58,7 +61,7 @@ function globalRules(): Fields[] {
   ]
 }
 
-/** A right to create cannot be limited to a name. */
+/** RBAC rules for leader election. The `create` verb cannot be restricted to a resource name. */
 function leaseRules(): Fields[] {
   const own = rules(['get', 'patch'], [leaseKind])
   return [
@@ -83,7 +86,7 @@ export function rolesOf({ namespace, watch = [namespace] }: InstallSettings): De
       roleRef: { apiGroup: kind.group, kind: kind.name, name: metadata.name },
       subjects: [{ kind: serviceAccountKind.name, name: OPERATOR_NAME, namespace }],
     }
-    // Operators in several namespaces each have their own.
+    // The name includes the namespace, so that operators in different namespaces do not share a binding.
     return within === undefined
       ? installed(clusterRoleBindingKind, { name: `${metadata.name}-${namespace}` }, content)
       : installed(roleBindingKind, { name: metadata.name, namespace: within }, content)
@@ -93,7 +96,8 @@ export function rolesOf({ namespace, watch = [namespace] }: InstallSettings): De
     namespaced,
     global,
     lease,
-    // Under Strimzi's name, since the operator binds it for its pods with Strimzi's roles as well.
+    // Uses Strimzi's role name, because the operator must also be able to bind it when it runs with Strimzi's
+    // roles.
     role(clusterRoleKind, { name: INIT_ROLE }, rules(['get'], [kubeNodeKind])),
     bind(global, undefined),
     bind(lease, namespace),

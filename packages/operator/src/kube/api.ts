@@ -2,14 +2,14 @@ import type { Kind } from './kinds.ts'
 import type { Fields, KubeObject, ObjectName } from './objects.ts'
 
 export interface Scope {
-  /** All namespaces where absent. */
+  /** The namespace; all namespaces if absent. */
   readonly namespace?: string | undefined
-  /** A label selector as `kubectl -l` takes it. */
+  /** A label selector, in the syntax of `kubectl -l`. */
   readonly labels?: string | undefined
 }
 
 export interface Listing<Of> {
-  /** With `apiVersion` and `kind`, which the server leaves out of lists. */
+  /** The listed objects, with `apiVersion` and `kind` filled in (the API server omits them in lists). */
   readonly items: readonly Of[]
   readonly resourceVersion: string
 }
@@ -19,14 +19,15 @@ export type WatchEvent<Of> =
   | { readonly type: 'BOOKMARK'; readonly resourceVersion: string }
 
 export interface Watch {
-  /** Resolves when the server or `close` ends it. Rejects with status 410 where its version is too old. */
+  /** Resolves when the server or `close` ends the watch. Rejects with status 410 if its resource version is too old. */
   readonly ended: Promise<void>
   close(): void
 }
 
 /**
- * The operator's door to Kubernetes. Every method rejects with `KubeError`. Objects come without
- * `metadata.managedFields`, and are sent in the version that the server serves, whatever their `apiVersion` says.
+ * The operator's door to Kubernetes. Every method rejects with `KubeError`. Returned objects have no
+ * `metadata.managedFields`. Objects are sent in the API version that the server serves, regardless of their
+ * `apiVersion`.
  */
 export interface KubeApi {
   get<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName): Promise<Of | undefined>
@@ -37,17 +38,23 @@ export interface KubeApi {
     resourceVersion: string,
     onEvent: (event: WatchEvent<Of>) => void,
   ): Watch
-  /** Status 409 where the name is taken. */
+  /** Creates an object. Rejects with status 409 if it already exists. */
   create<Of extends KubeObject>(kind: Kind<Of>, object: Of): Promise<Of>
   /**
-   * Server-side apply, forced: fields that were applied before and are missing now are removed, those of other
-   * writers stay. With a `resourceVersion`, status 409 where the object has changed since.
+   * Forced server-side apply: previously applied fields that are now missing are removed, and other managers'
+   * fields are kept. If `resourceVersion` is set, rejects with status 409 if the object has changed.
    */
   apply<Of extends KubeObject>(kind: Kind<Of>, object: Of): Promise<Of>
-  /** A JSON merge patch: null removes a field. `metadata.resourceVersion` is a precondition here too. */
+  /**
+   * Applies a JSON merge patch, in which null removes a field. If set, `metadata.resourceVersion` is a
+   * precondition.
+   */
   patch<Of extends KubeObject>(kind: Kind<Of>, name: ObjectName, patch: Fields): Promise<Of>
-  /** Replaces the whole status. Status 404 where the object is gone, or is another one of the same name. */
+  /** Replaces the whole status. Rejects with status 404 if the object was deleted or recreated. */
   setStatus<Of extends KubeObject>(kind: Kind<Of>, object: Of, status: object): Promise<Of>
-  /** No error where it is gone. With a `uid`, a newer object of the same name stays. */
+  /**
+   * Deletes an object, and succeeds if it does not exist. With a `uid`, a newer object of the same name is not
+   * deleted.
+   */
   delete(kind: Kind, name: ObjectName & { readonly uid?: string | undefined }): Promise<void>
 }

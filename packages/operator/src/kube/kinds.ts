@@ -11,16 +11,16 @@ import type {
   StorageClass,
 } from './objects.ts'
 
-/** Where the API server keeps objects of type `Of`. */
+/** Describes the Kubernetes API resource for objects of type `Of`. */
 export interface Kind<Of extends KubeObject = KubeObject> {
   readonly name: Of['kind']
   readonly plural: string
-  /** Empty for the core group. */
+  /** The API group; empty for the core group. */
   readonly group: string
-  /** The first that the server serves is used. */
+  /** API versions in order of preference. The first that the server serves is used. */
   readonly versions: readonly [string, ...string[]]
   readonly isNamespaced: boolean
-  /** Never set: it carries the type. */
+  /** Never set at runtime; it only carries the type parameter. */
   readonly of?: Of
 }
 
@@ -33,7 +33,7 @@ export function defineKind<Of extends KubeObject>(
   return { group, name, plural, versions: ['v1'], isNamespaced: true, ...rest }
 }
 
-/** `apiVersion` and `kind` of a new object. */
+/** Returns the `apiVersion` and `kind` fields for a new object. */
 export function typeOf({ group, name }: Kind): { apiVersion: string; kind: string } {
   return { apiVersion: group === '' ? 'v1' : `${group}/v1`, kind: name }
 }

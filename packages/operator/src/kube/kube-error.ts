@@ -1,7 +1,7 @@
 import { BrokerError } from '@samsa/base'
 
 export const httpStatus = {
-  /** No answer came. */
+  /** No response was received. */
   none: 0,
   forbidden: 403,
   notFound: 404,
@@ -10,7 +10,7 @@ export const httpStatus = {
   invalid: 422,
 } as const
 
-/** The API server refused a request, or did not answer it. */
+/** The API server rejected a request or did not respond. */
 export class KubeError extends BrokerError {
   override readonly name = 'KubeError'
   readonly code = 'OPERATOR_KUBERNETES'

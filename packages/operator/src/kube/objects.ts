@@ -1,8 +1,8 @@
-/** Kubernetes' own objects, with the fields that the operator reads. Others pass through untyped. */
+/** Types of built-in Kubernetes objects, with the fields that the operator reads. Other fields pass through untyped. */
 
 export type Labels = Readonly<Record<string, string>>
 
-/** A part of an object that the operator copies without looking into it. */
+/** A part of an object that the operator copies without interpreting it. */
 export type Fields = Readonly<Record<string, unknown>>
 
 export interface OwnerReference {
@@ -14,7 +14,7 @@ export interface OwnerReference {
   readonly blockOwnerDeletion?: boolean
 }
 
-/** Names an object of a known kind; without a namespace where the kind has none. */
+/** The name of an object of a known kind. Cluster-scoped objects have no namespace. */
 export interface ObjectName {
   readonly name: string
   readonly namespace?: string | undefined
@@ -101,7 +101,7 @@ export interface Service extends KubeObject {
 
 export interface Secret extends KubeObject {
   readonly type?: string
-  /** Base64. */
+  /** The Secret's values, base64-encoded. */
   readonly data?: Labels
 }
 
@@ -132,7 +132,7 @@ export type NodeAddressType =
   | 'InternalIP'
   | 'Hostname'
 
-/** A machine of Kubernetes; a "node" without more words is one of Kafka. */
+/** A Kubernetes Node. Elsewhere in this package, "node" alone means a Kafka node. */
 export interface KubeNode extends KubeObject {
   readonly status?: {
     readonly addresses?: readonly { readonly type: NodeAddressType; readonly address: string }[]
@@ -172,13 +172,13 @@ export function nameOfKey(key: string): { readonly namespace: string; readonly n
   return { namespace: key.slice(0, slash), name: key.slice(slash + 1) }
 }
 
-/** A pod that is being deleted is not ready, whatever its last condition says. */
+/** Whether a pod is ready. A terminating pod is not, regardless of its Ready condition. */
 export function isPodReady({ metadata, status }: Pod): boolean {
   if (metadata.deletionTimestamp !== undefined) return false
   return status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') ?? false
 }
 
-/** Kubernetes deletes what has this reference together with `owner`. */
+/** Builds an owner reference, so that Kubernetes garbage-collects the object when `owner` is deleted. */
 export function ownerReferenceTo(owner: KubeObject, isController = false): OwnerReference {
   const { apiVersion, kind, metadata } = owner
   const { name, uid = '' } = metadata

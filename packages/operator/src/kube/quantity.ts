@@ -1,4 +1,4 @@
-/** `1000m` and `1` are the same amount, as are `1024Mi` and `1Gi`. NaN for what is no quantity. */
+/** Parses a Kubernetes quantity, so that `1000m` equals `1` and `1024Mi` equals `1Gi`. Returns NaN if it is invalid. */
 export function amountOf(quantity: unknown): number {
   if (typeof quantity !== 'string') return typeof quantity === 'number' ? quantity : NaN
   const [, digits, prefix, binary] = /^([\d.]+)([mkKMGTPE])(i?)$/.exec(quantity) ?? []

@@ -1,6 +1,6 @@
 import type { Labels, Secret } from './objects.ts'
 
-/** Undefined where the Secret or its key is missing. */
+/** Decodes one value of a Secret; undefined if the Secret or the key is missing. */
 export function secretText(secret: Secret | undefined, key: string): string | undefined {
   const data = secret?.data
   if (data === undefined || !Object.hasOwn(data, key)) return undefined

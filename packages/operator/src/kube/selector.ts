@@ -8,7 +8,7 @@ export function selectorOf(labels: Labels): string {
     .join(',')
 }
 
-/** Whether a selector, as `kubectl -l` takes it, selects these labels. One that is malformed selects nothing. */
+/** Whether a label selector (`kubectl -l` syntax) matches the labels. A malformed selector matches nothing. */
 export function selects(selector: string, labels: Labels = {}): boolean {
   if (selector.trim() === '') return true
   return selector.split(/,(?![^(]*\))/).every((term) => {

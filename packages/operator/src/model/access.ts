@@ -12,7 +12,7 @@ import { type ComponentType, metadataOf, selectorLabels } from './metadata.ts'
 import { kafkaName, ports } from './names.ts'
 import type { ClusterPlan, Desired } from './plan.ts'
 
-/** Who the nodes are to Kubernetes, who may reach them, and how many may be evicted. */
+/** Builds the nodes' ServiceAccount, ClusterRoleBinding, NetworkPolicy and PodDisruptionBudget. */
 export function accessOf(plan: ClusterPlan): Desired[] {
   const { nodes, settings, spec } = plan
   const { serviceAccount, podDisruptionBudget: budget } = spec.kafka.template ?? {}
@@ -27,7 +27,8 @@ export function accessOf(plan: ClusterPlan): Desired[] {
           desired(disruptionBudgetKind, metadataOf(plan, 'kafka', name, budget?.metadata), {
             spec: {
               selector: { matchLabels: selectorLabels(plan, 'kafka') },
-              // Kubernetes takes `maxUnavailable` only of pods whose controller it can ask for their number.
+              // Use `minAvailable`: Kubernetes supports `maxUnavailable` only for pods whose controller has a scale
+              // subresource.
               minAvailable: Math.max(nodes.length - unavailableMax, 0),
             },
           }),
@@ -40,7 +41,7 @@ export function desired(kind: Kind, metadata: ObjectMeta, content: Fields = {}):
   return { kind, object: { ...typeOf(kind), metadata, ...content } }
 }
 
-/** None where the operator is to make none. */
+/** Builds a component's NetworkPolicy, or none if policy generation is disabled. */
 export function networkPolicyOf(
   plan: ClusterPlan,
   component: ComponentType,
@@ -53,7 +54,7 @@ export function networkPolicyOf(
   return [desired(networkPolicyKind, metadataOf(plan, component, name), { spec })]
 }
 
-/** Without peers, anybody may connect. */
+/** Builds an ingress rule for a port. Without peers, it allows all sources. */
 export function ingressRule(port: number, peers: readonly Fields[] = []): Fields {
   return { ports: [{ port, protocol: 'TCP' }], from: peers.length === 0 ? undefined : peers }
 }

@@ -14,7 +14,7 @@ import { portOfTemplate } from './port-template.ts'
 
 type Addresses = ReadonlyMap<string, ListenerAddresses>
 
-/** What Kubernetes gives to services, by their names. */
+/** Looks up the load balancer address or node port that Kubernetes allocated to a Service, by its name. */
 interface Allocations {
   readonly balancerOf: (service: string) => string
   readonly nodePortOf: (service: string) => number | string
@@ -22,7 +22,10 @@ interface Allocations {
 
 const NAMED_SERVICES_MAX = 10
 
-/** By the listeners' names. The failure says what Kubernetes has yet to give to the live services. */
+/**
+ * Resolves the addresses of each listener, by name. Fails with a message if Kubernetes has not allocated all of
+ * them yet.
+ */
 export function addressesOf(
   plan: ClusterPlan,
   services: readonly Service[],
@@ -32,12 +35,12 @@ export function addressesOf(
   const named = missing.slice(0, NAMED_SERVICES_MAX)
   const more = missing.length > named.length ? ` and ${missing.length - named.length} more` : ''
   return failure(
-    `Kubernetes has yet to give out ${named.join(', ')}${more}. If this lasts, see the events of these ` +
-      'Services; where nothing provides load balancers, use the type nodeport.',
+    `Waiting for Kubernetes to allocate ${named.join(', ')}${more}. If this persists, check the events of ` +
+      'these Services. If the cluster has no load balancer provider, use the listener type nodeport.',
   )
 }
 
-/** With `<what is missing>` in the place of each thing that is. */
+/** Like `addressesOf`, but uses a `<description>` placeholder for each address or port that is not allocated yet. */
 export function addressesSoFar(
   plan: ClusterPlan,
   services: readonly Service[],
@@ -108,7 +111,7 @@ function usualAddressOf(
   return { host: host + domainOf(plan, listener), port }
 }
 
-/** What the listener's configuration puts in the place of a broker's usual address. */
+/** Returns the advertised host and port that the listener's configuration sets for a broker, if any. */
 export function advertisedOf(
   listener: Listener,
   node: NodePlan,

@@ -16,15 +16,15 @@ export function checkAuthorization({ authorization }: KafkaClusterSpec): void {
   const { authorizerClass, superUsers = [], type } = authorization
   if (type === 'custom' && authorizerClass !== STANDARD_AUTHORIZER) {
     throw new RefusedResourceError(
-      `spec.kafka.authorization.authorizerClass is ${authorizerClass ?? 'missing'}, and Samsa runs no Java classes: ` +
-        `use the type simple, or ${STANDARD_AUTHORIZER}.`,
+      `spec.kafka.authorization.authorizerClass is ${authorizerClass ?? 'missing'}, but Samsa cannot load ` +
+        `Java classes. Use the type simple, or ${STANDARD_AUTHORIZER}.`,
     )
   }
   // `super.users` has no way to escape its separator or a placeholder.
   const user = superUsers.find((name) => /;|\$\{/.test(name))
   if (user === undefined) return
   throw new RefusedResourceError(
-    `spec.kafka.authorization.superUsers has "${user}": write one user an entry, without ; and \${.`,
+    `spec.kafka.authorization.superUsers has the invalid entry "${user}". List one user per entry, without ; or \${.`,
   )
 }
 

@@ -1,4 +1,4 @@
-/** The services of listeners that are not internal: one to bootstrap from, and one for each broker. */
+/** The Services of listeners other than `internal`: one for bootstrap and one per broker. */
 import { serviceKind, typeOf } from '../kube/kinds.ts'
 import type { Fields, Labels, ObjectMeta, Service } from '../kube/objects.ts'
 import type { BrokerOverride, Listener, ServiceOverride } from '../resources/kafka.ts'
@@ -60,7 +60,7 @@ function brokerService(plan: ClusterPlan, listener: Listener, node: NodePlan): S
   return serviceOf(listener, metadata, selector, override)
 }
 
-/** A node port that is not named here is Kubernetes' own field, which an apply leaves as it is. */
+/** If no node port is specified, Kubernetes assigns and owns the field, and applying the Service does not change it. */
 function serviceOf(
   listener: Listener,
   metadata: ObjectMeta,

@@ -7,16 +7,14 @@ import { PORT_MAX } from './ports.ts'
 
 const SERVICE_NAME_LENGTH_MAX = 63
 
-/** What can be wrong with a listener only together with the brokers, or with other listeners. */
+/** Runs the listener checks that depend on the brokers or on other listeners. */
 export function checkListenerAddresses(plan: ClusterPlan, warn: Warn): void {
   for (const listener of plan.listeners) {
     warnOfUnknownBrokers(plan, listener, warn)
     const fault =
       nameFaultOf(plan, listener) ?? portFaultOf(plan, listener) ?? nodePortFaultOf(plan, listener)
     if (fault === undefined) continue
-    throw new RefusedResourceError(
-      `The listener ${listener.name} in spec.kafka.listeners ${fault}.`,
-    )
+    throw new RefusedResourceError(`Listener ${listener.name} in spec.kafka.listeners ${fault}.`)
   }
 }
 
@@ -24,14 +22,15 @@ function warnOfUnknownBrokers({ nodes }: ClusterPlan, listener: Listener, warn: 
   const brokerIds = nodes.filter(({ isBroker }) => isBroker).map(({ id }) => id)
   const configured = (listener.configuration?.brokers ?? []).map(({ broker }) => broker)
   const unknown = configured.filter((id) => !brokerIds.includes(id))
-  // Entries for brokers to come are usual. Together with a broker that has none, the ids are probably wrong.
+  // Entries for future brokers are common. Warn only if an existing broker also has no entry, which suggests wrong
+  // IDs.
   const missing = brokerIds.filter((id) => !configured.includes(id))
   if (unknown.length === 0 || missing.length === 0) return
   warn({
     reason: 'UnknownBrokers',
     message:
-      `configuration.brokers of the listener ${listener.name} has an entry for ${unknown[0]}, which is not a broker, ` +
-      `and none for broker ${missing[0]}. Check the ids against status.nodeIds of the pools.`,
+      `configuration.brokers of listener ${listener.name} has an entry for ${unknown[0]}, which is not a ` +
+      `broker, and none for broker ${missing[0]}. Compare the IDs with status.nodeIds of the pools.`,
   })
 }
 
@@ -44,7 +43,7 @@ function nameFaultOf({ name, nodes }: ClusterPlan, listener: Listener): string |
   ].find(({ length }) => length > SERVICE_NAME_LENGTH_MAX)
   return (
     service &&
-    `needs the Service ${service}, whose name has more than ${SERVICE_NAME_LENGTH_MAX} characters: shorten the listener's name`
+    `needs the Service ${service}, whose name is longer than ${SERVICE_NAME_LENGTH_MAX} characters: shorten the listener's name`
   )
 }
 
@@ -53,8 +52,8 @@ function portFaultOf({ nodes }: ClusterPlan, listener: Listener): string | undef
     const { port } = advertisedOf(listener, node)
     if (port === undefined || (port >= 1 && port <= PORT_MAX)) continue
     return Number.isNaN(port)
-      ? 'has an advertisedPortTemplate that cannot be read: write whole numbers and {nodeId} with +, - and *, such as 9000 + {nodeId}'
-      : `advertises the port ${port} for broker ${node.id}: keep it from 1 to ${PORT_MAX}`
+      ? 'has an invalid advertisedPortTemplate: use integers and {nodeId} with +, - and *, such as 9000 + {nodeId}'
+      : `advertises port ${port} for broker ${node.id}: use a port from 1 to ${PORT_MAX}`
   }
   return undefined
 }
@@ -63,7 +62,7 @@ function nodePortFaultOf({ listeners }: ClusterPlan, listener: Listener): string
   const all = listeners.flatMap(nodePortsOf)
   const shared = nodePortsOf(listener).find((port) => all.indexOf(port) !== all.lastIndexOf(port))
   if (shared === undefined) return undefined
-  return `has the nodePort ${shared}, which is named twice: give each Service its own`
+  return `has the duplicate nodePort ${shared}: give each Service its own node port`
 }
 
 function nodePortsOf({ configuration: { bootstrap, brokers = [] } = {} }: Listener): number[] {

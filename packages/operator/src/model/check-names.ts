@@ -6,13 +6,16 @@ import type { ClusterPlan } from './plan.ts'
 const HOST_LENGTH_MAX = 63
 const COMMON_NAME_LENGTH_MAX = 64
 
-/** Resources may have longer names than services, hosts and the subjects of certificates, and dots in them. */
+/**
+ * Checks the cluster and pool names. Resource names may contain dots and be longer than Service names, host names
+ * and certificate subjects allow.
+ */
 export function checkNames({ name, nodes }: ClusterPlan): void {
   const lengthMax = COMMON_NAME_LENGTH_MAX - componentCommonName('', 'entity-topic-operator').length
   if (name.length > lengthMax || !/^[a-z][a-z\d-]*$/.test(name)) {
     throw new RefusedResourceError(
-      `Services and certificates cannot be named after ${name}: give the Kafka a name of at most ${lengthMax} ` +
-        'characters that begins with a letter and has no dot.',
+      `${name} cannot be used in Service and certificate names. Give the Kafka a name of at most ` +
+        `${lengthMax} characters that starts with a letter and has no dot.`,
     )
   }
   const node = nodes.find(
@@ -20,12 +23,15 @@ export function checkNames({ name, nodes }: ClusterPlan): void {
   )
   if (node === undefined) return
   throw new RefusedResourceError(
-    `The pod ${node.podName} needs a name of at most ${HOST_LENGTH_MAX} characters without a dot: rename the pool ` +
+    `The pod name ${node.podName} must have at most ${HOST_LENGTH_MAX} characters and no dot. Rename pool ` +
       `${node.pool.name}.`,
   )
 }
 
-/** Services select pods by Strimzi's labels, and the operator would write its annotations and a template's in turn. */
+/**
+ * Rejects reserved labels and annotations. Services select pods by Strimzi's labels, and the operator's annotations
+ * and a template's would keep overwriting each other.
+ */
 export function checkLabels({ kafka, pools, spec }: ClusterPlan): void {
   const templates = [
     spec.kafka.template,
@@ -43,7 +49,8 @@ export function checkLabels({ kafka, pools, spec }: ClusterPlan): void {
     .find((key) => key.startsWith('samsa/'))
   if (annotated !== undefined) {
     throw new RefusedResourceError(
-      `Annotations below samsa/ are the operator's own: remove ${annotated} from the templates of the Kafka and its pools.`,
+      `Annotations with the prefix samsa/ are reserved for the operator. Remove ${annotated} from the ` +
+        'templates of the Kafka and its pools.',
     )
   }
   const ofServices = spec.kafka.listeners.flatMap(({ configuration = {} }) => [
@@ -56,6 +63,7 @@ export function checkLabels({ kafka, pools, spec }: ClusterPlan): void {
     .find((key) => key.startsWith('strimzi.io/') && key !== label.cluster)
   if (reserved === undefined) return
   throw new RefusedResourceError(
-    `Labels below strimzi.io/ are the operator's own: remove ${reserved} from the Kafka, its listeners, its pools and their templates.`,
+    `Labels with the prefix strimzi.io/ are reserved for the operator. Remove ${reserved} from the Kafka, ` +
+      'its listeners, its pools and their templates.',
   )
 }

@@ -4,7 +4,7 @@ import { nodeIdIn, type Remembered } from './remembered-pools.ts'
 import { userConfigOf } from './user-config.ts'
 import { dataVolumesOf, isPersistent, keepsMetadata } from './volumes.ts'
 
-/** `isFixed`: the plan was made to keep the controllers that the cluster has. */
+/** Validates the planned controllers. `isFixed`: the plan had to keep the cluster's current controllers. */
 export function checkQuorum(
   { nodes }: ClusterPlan,
   before: Remembered,
@@ -17,11 +17,14 @@ export function checkQuorum(
   if (controllers.length % 2 === 1) return
   warn({
     reason: 'KafkaKRaftControllerNodeCount',
-    message: `${controllers.length} controllers survive no more failures than ${controllers.length - 1}: have 3 or 5.`,
+    message: `${controllers.length} controllers tolerate no more failures than ${controllers.length - 1}. Use 3 or 5.`,
   })
 }
 
-/** A voter that has lost its disk gets its vote back from a majority, so controllers without disks stay static. */
+/**
+ * Rejects controller changes for a static quorum. Controllers on ephemeral storage stay static, because a dynamic
+ * voter that loses its disk needs a majority to rejoin.
+ */
 function checkChange(
   controllers: readonly NodePlan[],
   { pools, voters }: Remembered,
@@ -35,11 +38,13 @@ function checkChange(
     ({ storage }) => storage !== undefined && !keepsMetadata(storage),
   )
   if (!isEphemeral && !isFixed) return
-  const when = isEphemeral ? 'where one has ephemeral storage' : 'before the cluster is running'
+  const when = isEphemeral
+    ? 'if any of them has ephemeral storage'
+    : 'before the cluster is running'
   throw new RefusedResourceError(
-    `The controllers cannot change ${when}. They are ${[...voters].join(', ')}, and would be ` +
-      `${pods.join(', ') || 'none'}. Undo the change; for more brokers, add a pool with the role broker alone. ` +
-      'For a new, empty cluster, delete the Kafka and its PersistentVolumeClaims, and apply it again.',
+    `The controllers cannot change ${when}. They are ${[...voters].join(', ')}, and would become ` +
+      `${pods.join(', ') || 'none'}. Undo the change. To add brokers, add a pool with only the broker role. ` +
+      'To start a new, empty cluster, delete the Kafka and its PersistentVolumeClaims, and apply it again.',
   )
 }
 
@@ -54,7 +59,10 @@ const WARNED_IF_UNSET = [
   ['KafkaMinInsyncReplicas', 'min.insync.replicas'],
 ] as const
 
-/** `awaitsNodes`: the plan leaves out nodes that are to come. */
+/**
+ * Validates replication settings against the broker count. `awaitsNodes`: the plan omits nodes that will be added
+ * later.
+ */
 export function checkReplication(
   { nodes, spec }: ClusterPlan,
   awaitsNodes: boolean,
@@ -66,15 +74,15 @@ export function checkReplication(
   const excessive = NEEDING_BROKERS.find((key) => Number(config.get(key)) > brokers.length)
   if (excessive !== undefined && !awaitsNodes) {
     throw new RefusedResourceError(
-      `spec.kafka.config has ${excessive}=${config.get(excessive)}, more than the number of brokers ` +
-        `(${brokers.length}): lower it, or add brokers.`,
+      `spec.kafka.config sets ${excessive}=${config.get(excessive)}, which exceeds the number of brokers ` +
+        `(${brokers.length}). Lower it, or add brokers.`,
     )
   }
   for (const [reason, key] of WARNED_IF_UNSET) {
     if (brokers.length === 1 || config.has(key)) continue
     warn({
       reason,
-      message: `${key} is 1, so records can be lost with one broker: set it in spec.kafka.config.`,
+      message: `${key} defaults to 1, so losing one broker can lose records. Set it in spec.kafka.config.`,
     })
   }
 }
@@ -83,12 +91,14 @@ function checkRole(role: string, nodes: readonly NodePlan[], warn: Warn): void {
   const [first, second] = nodes
   if (first === undefined) {
     throw new RefusedResourceError(
-      `The cluster has no ${role}: add a KafkaNodePool with that role and at least one replica.`,
+      `The cluster has no ${role}. Add a KafkaNodePool with that role and at least one replica.`,
     )
   }
   if (second !== undefined || dataVolumesOf(first.pool.spec.storage).some(isPersistent)) return
   warn({
     reason: 'KafkaStorage',
-    message: `The only ${role} has ephemeral storage, and loses all it has when its pod is replaced: use a persistent-claim to keep it.`,
+    message:
+      `The only ${role} has ephemeral storage and loses all its data when its pod is replaced. Use ` +
+      'persistent-claim storage to keep the data.',
   })
 }

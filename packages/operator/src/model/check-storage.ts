@@ -10,7 +10,7 @@ import type { WantedPool } from './wanted-pools.ts'
 export function checkStorage({ name, spec: { storage } }: WantedPool): void {
   const fault = faultOf(storage)
   if (fault !== undefined) {
-    throw new RefusedResourceError(`The storage of the pool ${name} ${fault}.`)
+    throw new RefusedResourceError(`The storage of pool ${name} ${fault}.`)
   }
 }
 
@@ -19,7 +19,7 @@ function faultOf(storage: Storage): string | undefined {
   if (volumes.length === 0) return 'has no volumes: add one'
   if (storage.type === 'jbod') {
     const ids = new Set(volumes.map(({ spec }) => spec.id))
-    if (ids.has(undefined) || ids.size < volumes.length) return 'needs another id for each volume'
+    if (ids.has(undefined) || ids.size < volumes.length) return 'needs a unique id for each volume'
   }
   if (volumes.some((volume) => isPersistent(volume) && !(amountOf(volume.spec.size) > 0))) {
     return 'needs a size, such as 100Gi, for each persistent-claim'
@@ -28,12 +28,15 @@ function faultOf(storage: Storage): string | undefined {
     return 'has kraftMetadata on several volumes: keep it on one'
   }
   if (volumes.some(isPersistent) && !isPersistent(metadataVolumeOf(storage))) {
-    return 'would keep partitions and lose their metadata: put kraftMetadata on a persistent-claim'
+    return 'would persist partitions but not their metadata: set kraftMetadata on a persistent-claim volume'
   }
   return undefined
 }
 
-/** A change that the volumes of running nodes cannot follow is ignored as a whole, as Strimzi does. */
+/**
+ * Returns the storage that a pool actually uses. If a change cannot be applied to existing volumes, all storage
+ * changes are ignored, as in Strimzi.
+ */
 export function storageInEffect(
   { name, spec }: WantedPool,
   remembered: RememberedPool | undefined,
@@ -46,17 +49,17 @@ export function storageInEffect(
     warn({
       reason: 'KafkaStorage',
       message:
-        `All changes to the storage of the pool ${name} are ignored: ${obstacle}. Undo that change, or move the ` +
+        `All storage changes of pool ${name} are ignored: ${obstacle}. Undo that change, or reassign the ` +
         'partitions to a new pool.',
     })
     return remembered.storage
   }
   if (occupancy === undefined) return spec.storage
-  warn({ reason: 'KafkaStorage', message: `The pool ${name} keeps its volumes: ${occupancy}.` })
+  warn({ reason: 'KafkaStorage', message: `Pool ${name} keeps its current volumes: ${occupancy}.` })
   return withNewVolumes(remembered.storage, spec.storage)
 }
 
-/** New volumes come at once, since the replicas of those that go may need the room. */
+/** Adds new volumes immediately, because replicas from the removed volumes may need the space. */
 function withNewVolumes(before: Storage, after: Storage): Storage {
   if (before.type !== 'jbod' || after.type !== 'jbod') return before
   const had = before.volumes ?? []
@@ -71,11 +74,11 @@ function withNewVolumes(before: Storage, after: Storage): Storage {
 }
 
 function obstacleOf(before: Storage, after: Storage): string | undefined {
-  if (before.type !== after.type) return `its type cannot change from ${before.type}`
+  if (before.type !== after.type) return `the storage type cannot change from ${before.type}`
   const volumes = new Map(dataVolumesOf(after).map((volume) => [volume.name, volume]))
   const metadata = metadataVolumeOf(before)
   if (!volumes.has(metadata.name)) {
-    return `volume ${metadata.spec.id} holds the metadata log, and can go once kraftMetadata has moved it to another`
+    return `volume ${metadata.spec.id} holds the metadata log, and can be removed only after kraftMetadata has moved the log to another volume`
   }
   return dataVolumesOf(before)
     .map((volume) => volumeObstacleOf(volume, volumes.get(volume.name) ?? volume))
@@ -86,7 +89,7 @@ function volumeObstacleOf({ name, spec }: DataVolume, after: DataVolume): string
   const changed = (['type', 'class', 'selector', 'sizeLimit'] as const).find(
     (field) => canonicalJson(spec[field]) !== canonicalJson(after.spec[field]),
   )
-  if (changed !== undefined) return `the ${changed} of the volume ${name} cannot change`
+  if (changed !== undefined) return `the ${changed} of volume ${name} cannot change`
   const shrinks = amountOf(after.spec.size) < amountOf(spec.size)
-  return shrinks ? `the volume ${name} cannot shrink from ${spec.size}` : undefined
+  return shrinks ? `volume ${name} cannot shrink from ${spec.size}` : undefined
 }

@@ -1,6 +1,6 @@
 /**
- * A StrimziPodSet may be deleted by hand, and goes with its `Kafka`. So each claim repeats what its set says: the
- * volumes are of use only to the same nodes of the same cluster.
+ * Builds the record stored on each claim, a copy of its StrimziPodSet's state. The set can be deleted manually or
+ * with its `Kafka`, and the volumes are usable only by the same nodes of the same cluster.
  */
 import type { PersistentVolumeClaim } from '../kube/objects.ts'
 import { annotation, label } from '../resources/labels.ts'
@@ -21,7 +21,7 @@ export function recordOf(plan: ClusterPlan, pool: PoolPlan, clusterId: string): 
   }
 }
 
-/** Undefined for a claim that its node has left, and for one that is being deleted. */
+/** Reads a claim's record; undefined if no node uses the claim any more or it is being deleted. */
 export function recordIn({ metadata }: PersistentVolumeClaim): ClaimRecord | undefined {
   if (metadata.deletionTimestamp !== undefined) return undefined
   const found = parsedAnnotation(metadata.annotations?.[annotation.claimRecord])
@@ -31,8 +31,8 @@ export function recordIn({ metadata }: PersistentVolumeClaim): ClaimRecord | und
 }
 
 /**
- * The id of the cluster whose controllers' volumes the pools of `plan` would use. Those of brokers do not count: under
- * their old id and without the old metadata, they would drop their partitions.
+ * Returns the cluster ID recorded on controller volumes that `plan` would reuse. Broker volumes are ignored: with
+ * the old ID but without the old metadata, brokers would delete their partitions.
  */
 export function keptClusterId(
   plan: ClusterPlan,

@@ -1,4 +1,7 @@
-/** How a node's `server.config` names what only its pod has: mounted files and variables. */
+/**
+ * Config providers, through which a node's `server.config` refers to the files and environment variables of its
+ * pod.
+ */
 import { mountPaths } from './names.ts'
 import type { Property } from './properties.ts'
 
@@ -10,7 +13,7 @@ const PACKAGE = 'org.apache.kafka.common.config.provider'
 export const fileIn = (folder: string, name: string): string => `\${${FILES}:${folder}:${name}}`
 export const variableNamed = (name: string): string => `\${${VARIABLES}:${name}}`
 
-/** Ours, beside those that the user's configuration lists. */
+/** Builds the config provider settings: the operator's providers, added to those in the user's configuration. */
 export function providerProperties(given: ReadonlyMap<string, string>): Property[] {
   const { certificates, init, trustBundle } = mountPaths
   return [

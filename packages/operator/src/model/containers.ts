@@ -1,4 +1,4 @@
-/** What the pods of nodes and of the Entity Operator have in common. */
+/** Code shared by the pods of Kafka nodes and of the Entity Operator. */
 import type { Container, Fields, Pod } from '../kube/objects.ts'
 import type { JvmOptions, Probe, ResourceTemplate } from '../resources/shared.ts'
 import { checkPod } from './check-pod.ts'
@@ -11,7 +11,7 @@ export interface Named extends Fields {
 
 export interface ContainerParts extends Fields {
   readonly name: string
-  /** As the resource names it. */
+  /** The image specified in the resource, if any. */
   readonly image: string | undefined
   readonly jvmOptions: JvmOptions | undefined
   readonly env: readonly Named[]
@@ -30,7 +30,7 @@ const MEBIBYTE = 2 ** 20
 const HEAP_MEBIBYTES_MIN = 64
 const TMP_VOLUME = 'strimzi-tmp'
 
-/** Fields of a pod's template that a pod has under the same name. */
+/** Fields that are copied unchanged from the pod template to the pod spec. */
 const POD_FIELDS: ReadonlySet<string> = new Set(
   `imagePullSecrets securityContext terminationGracePeriodSeconds affinity tolerations topologySpreadConstraints
   priorityClassName schedulerName hostAliases dnsPolicy dnsConfig enableServiceLinks hostUsers`.split(
@@ -50,7 +50,7 @@ export function listIn(template: ResourceTemplate | undefined, field: string): r
   return (template?.[field] ?? []) as readonly Named[]
 }
 
-/** The operator's own variables win over those of the template. */
+/** Builds a container. The operator's environment variables take precedence over the template's. */
 export function containerOf(
   settings: ModelSettings,
   { image, jvmOptions, env, volumeMounts, ...rest }: ContainerParts,
@@ -73,7 +73,7 @@ export function containerOf(
       capabilities: { drop: ['ALL'] },
       readOnlyRootFilesystem: true,
     },
-    // The sentence with which a start is refused gets into the pod's status.
+    // Puts the error of a failed start into the pod's status.
     terminationMessagePolicy: 'FallbackToLogsOnError',
   }
 }
@@ -86,7 +86,10 @@ function heapLimitOf(jvmOptions: JvmOptions | undefined): Named[] {
   return [{ name: HEAP_VARIABLE, value: `--max-old-space-size=${limit}` }]
 }
 
-/** Without a template it meets the restricted standard of pod security. Throws `RefusedResourceError`. */
+/**
+ * Builds a pod spec. Without a template, it meets the restricted Pod Security Standard. Throws
+ * `RefusedResourceError`.
+ */
 export function podSpecOf(
   settings: ModelSettings,
   parts: PodParts,
@@ -102,7 +105,7 @@ export function podSpecOf(
       runAsNonRoot: true,
       runAsUser: USER_ID,
       runAsGroup: USER_ID,
-      // A fresh volume belongs to root. Its owner is changed once, not file by file at each start.
+      // A new volume is owned by root. Change its ownership once, not for every file at every start.
       fsGroup: USER_ID,
       fsGroupChangePolicy: 'OnRootMismatch',
       seccompProfile: { type: 'RuntimeDefault' },
@@ -124,7 +127,10 @@ export function livenessProbe(path: string, port: number, given: Probe | undefin
   return { httpGet: { path, port }, ...timing, ...timingOf(given) }
 }
 
-/** Asked each second from the start, since every step of a roll waits for it. */
+/**
+ * Builds a readiness probe that runs every second from the start, because each step of a rolling restart waits for
+ * it.
+ */
 export function readinessProbe(path: string, port: number, given: Probe | undefined): Fields {
   return { httpGet: { path, port }, periodSeconds: 1, timeoutSeconds: 5, ...timingOf(given) }
 }

@@ -1,4 +1,4 @@
-/** A listener's authentication of type `custom`: its `listenerConfig` holds Kafka's own keys. */
+/** Listener authentication of type `custom`, whose `listenerConfig` contains Kafka config keys. */
 import { loadStaticConfig } from '@samsa/config'
 import { ALLOWED_URLS_KEY } from '@samsa/security'
 import type { Listener } from '../resources/kafka.ts'
@@ -10,8 +10,8 @@ const PLACEHOLDER = /\$\{[^{}]*:[^{}]*\}/g
 const TRIAL_PREFIX = 'listener.name.trial.'
 
 export const OAUTH_ADVICE: string =
-  'for OAuth write type: custom, sasl: true, and in listenerConfig sasl.enabled.mechanisms: OAUTHBEARER, ' +
-  `${JWKS_URL_KEY}, sasl.oauthbearer.expected.issuer and sasl.oauthbearer.expected.audience`
+  'for OAuth, set type: custom and sasl: true, and in listenerConfig set sasl.enabled.mechanisms: ' +
+  `OAUTHBEARER, ${JWKS_URL_KEY}, sasl.oauthbearer.expected.issuer and sasl.oauthbearer.expected.audience`
 
 export function protocolOf(listener: Listener): string {
   return `${usesSasl(listener) ? 'SASL_' : ''}${listener.tls ? 'SSL' : 'PLAINTEXT'}`
@@ -22,7 +22,10 @@ function usesSasl({ authentication }: Listener): boolean {
   return type === 'scram-sha-512' || (type === 'custom' && sasl)
 }
 
-/** Without the listener's prefix, in order. Its certificate is the operator's to set. */
+/**
+ * Returns the `listenerConfig` entries, sorted and without the listener prefix. Keystore settings are dropped,
+ * because the operator sets the certificate.
+ */
 export function customProperties(listener: Listener): Property[] {
   return Object.entries(listenerConfigOf(listener))
     .filter(([key]) => !key.startsWith('ssl.keystore.'))
@@ -34,38 +37,47 @@ function listenerConfigOf({ authentication }: Listener): Readonly<Record<string,
   return (authentication?.type === 'custom' && authentication.listenerConfig) || {}
 }
 
-/** A node calls only the OAuth providers that are listed. Whoever writes the `Kafka` may choose them. */
+/**
+ * Adds the configured OAuth URLs to the node's allow list. The author of the `Kafka` resource is trusted to choose
+ * them.
+ */
 export function allowedUrlProperties(properties: readonly Property[]): Property[] {
   const urls = properties.filter(([key]) => /\boauthbearer\.\w+\.endpoint\.url$/.test(key))
   if (urls.length === 0) return []
   return [[ALLOWED_URLS_KEY, [...new Set(urls.map(([, url]) => url.trim()))].join(',')]]
 }
 
-/** What would keep a node from starting, as the end of a sentence about the listener. */
+/**
+ * Validates custom authentication. Returns a problem that would stop a node from starting, as the end of a sentence
+ * about the listener.
+ */
 export function customFaultOf(listener: Listener, warn: Warn): string | undefined {
   if (listener.authentication?.type !== 'custom') return undefined
   const given = listenerConfigOf(listener)
   const nested = Object.keys(given).find((key) =>
     [given[key]].flat().some((value) => typeof value === 'object'),
   )
-  if (nested !== undefined) return `needs text, a number, true or false for ${nested}`
+  if (nested !== undefined) return `needs a string, number or boolean for ${nested}`
   const properties = customProperties(listener)
   const foreign = properties.find(
     ([key, value]) => key.endsWith('.class') && !/^\s*(org\.apache\.kafka\.|$)/.test(value),
   )
   if (foreign !== undefined) {
-    return `has a class in ${foreign[0]} that is not Kafka's own, and no Java class is loaded: use PLAIN or SCRAM without it; ${OAUTH_ADVICE}`
+    return (
+      `sets ${foreign[0]} to a class that is not built into Kafka, but Samsa cannot load Java classes: use ` +
+      `PLAIN or SCRAM without it; ${OAUTH_ADVICE}`
+    )
   }
   const { faults, idle } = tryOnNode(listener, properties)
   if (faults.length > 0) {
-    return `has a listenerConfig with which no node starts. ${faults.join(' ').replace(/\.$/, '')}`
+    return `has an invalid listenerConfig. ${faults.join(' ').replace(/\.$/, '')}`
   }
   const kept = new Map(properties)
   const ignored = Object.keys(given).filter((key) => !kept.has(key) || idle.includes(key))
   if (ignored.length > 0) {
     warn({
       reason: 'IgnoredListenerConfiguration',
-      message: `These keys in the listenerConfig of the listener ${listener.name} have no effect, and can be removed: ${ignored.join(', ')}.`,
+      message: `These listenerConfig keys of listener ${listener.name} have no effect and can be removed: ${ignored.join(', ')}.`,
     })
   }
   const hasOauth =
@@ -73,7 +85,9 @@ export function customFaultOf(listener: Listener, warn: Warn): string | undefine
   if (hasOauth && !properties.some(([key]) => key.endsWith(JWKS_URL_KEY))) {
     warn({
       reason: 'UnsignedTokens',
-      message: `The listener ${listener.name} takes unsigned OAuth tokens, so any client can be any user: set ${JWKS_URL_KEY} in its listenerConfig.`,
+      message:
+        `Listener ${listener.name} accepts unsigned OAuth tokens, so any client can impersonate any user. ` +
+        `Set ${JWKS_URL_KEY} in its listenerConfig.`,
     })
   }
   return undefined
@@ -83,7 +97,8 @@ function tryOnNode(
   listener: Listener,
   properties: readonly Property[],
 ): { readonly faults: readonly string[]; readonly idle: readonly string[] } {
-  // What a config provider gives is known only in the pod; within a JAAS value any text does for it.
+  // Config provider values are known only in the pod. Skip them, except inside a JAAS value, where any text can
+  // substitute for them.
   const known = properties.flatMap(([key, value]): Property[] => {
     const isWithinJaas = key.endsWith('sasl.jaas.config') && !value.trim().startsWith('$')
     if (value.search(PLACEHOLDER) >= 0 && !isWithinJaas) return []

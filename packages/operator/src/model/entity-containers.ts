@@ -20,11 +20,11 @@ import {
 } from './names.ts'
 import type { ClusterPlan } from './plan.ts'
 
-/** One of the two operators. */
+/** The Topic Operator or the User Operator. */
 export interface Entity {
   readonly is: 'topic' | 'user'
   readonly spec: EntityContainerSpec
-  /** The one that it watches. */
+  /** The namespace that the operator watches. */
   readonly namespace: string
   readonly port: number
 }
@@ -32,7 +32,7 @@ export interface Entity {
 const INTERVAL_SECONDS_DEFAULT = 120
 const trust = { name: 'ca-certs', mountPath: '/etc/cluster-ca-certs', readOnly: true }
 
-/** Those that the `Kafka` asks for. */
+/** Returns the entity operators that the `Kafka` enables. */
 export function entitiesOf({ spec, namespace }: ClusterPlan): Entity[] {
   return (['topic', 'user'] as const).flatMap((is) => {
     const own = spec.entityOperator?.[`${is}Operator`]
@@ -56,7 +56,7 @@ export function entityVolumesOf(plan: ClusterPlan): Named[] {
   ]
 }
 
-/** `annotations`: those of the pod that tell of its certificates. */
+/** Builds the container of one entity operator. `annotations`: the pod's certificate annotations. */
 export function entityContainerOf(
   plan: ClusterPlan,
   entity: Entity,
@@ -109,7 +109,7 @@ function userVariablesOf(
     STRIMZI_SECRET_PREFIX: spec.entityOperator?.userOperator?.secretPrefix,
     STRIMZI_ACLS_ADMIN_API_SUPPORTED: String(spec.kafka.authorization !== undefined),
     STRIMZI_PKCS12_KEYSTORE_GENERATION: settings.makesPkcs12 ? undefined : 'false',
-    // This pod is replaced after the nodes, so they all trust this generation.
+    // The Entity Operator pod is replaced after the nodes, so all nodes already trust this CA generation.
     SAMSA_CLIENTS_CA_GENERATION: annotations[annotation.clientsCaCertGeneration],
   }
 }

@@ -23,14 +23,17 @@ import type { ClusterFacts, ClusterPlan, Desired } from './plan.ts'
 
 const COMPONENT = 'entity-operator'
 
-/** What one of the two operators may do in one namespace. */
+/** The RBAC rules of the Topic Operator or User Operator in one namespace. */
 interface Grant {
   readonly is: Entity['is']
   readonly namespace: string
   readonly rules: readonly Fields[]
 }
 
-/** The Deployment comes last, after all that its pod needs. Empty where the `Kafka` asks for neither operator. */
+/**
+ * Builds the Entity Operator's objects, with the Deployment after its dependencies. Empty if the `Kafka` enables
+ * neither operator.
+ */
 export function entityOperatorOf(plan: ClusterPlan, facts: ClusterFacts): Desired[] {
   const entities = entitiesOf(plan)
   if (entities.length === 0) return []
@@ -51,7 +54,7 @@ export function entityOperatorOf(plan: ClusterPlan, facts: ClusterFacts): Desire
     desired(deploymentKind, sectionMetadata(plan, 'deployment'), {
       spec: {
         replicas: 1,
-        // Two would work against each other.
+        // Two instances must never run together, because they would conflict.
         strategy: { type: 'Recreate' },
         selector,
         template: podTemplateOf(plan, facts),
@@ -90,7 +93,7 @@ function grantsOf(plan: ClusterPlan, { is, namespace }: Entity): Grant[] {
   return [watched, { is, namespace: plan.namespace, rules: [authority] }]
 }
 
-/** One Role in each namespace, and a binding for each operator that works there. */
+/** Builds one Role per namespace, and a RoleBinding for each operator that uses it. */
 function rightsOf(plan: ClusterPlan, grants: readonly Grant[]): Desired[] {
   const name = entityOperatorName(plan.name)
   const binding = {

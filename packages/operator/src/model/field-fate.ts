@@ -1,23 +1,26 @@
-/** The words in which `field-fates.table.ts` is written. */
+/** Building blocks for `field-support.table.ts`. */
 import type { Fields } from '../kube/objects.ts'
 import type { ClusterPlan } from './plan.ts'
 
-/** A field as a resource has it. */
+/** A field's value in a resource, with its context. */
 export interface GivenField {
   readonly value: unknown
-  /** The object that has the field, or the list that it is in. */
+  /** The object or list that contains the field. */
   readonly owner: Fields
   readonly plan: ClusterPlan
 }
 
-/** It holds for all below the field, unless `fields` or `items` tell more. */
+/** How the operator supports a field. Applies to all nested fields too, unless `fields` or `items` is set. */
 export interface Fate {
   readonly outcome: 'honoured' | 'warned' | 'refused'
-  /** Of a warning a few words; of a refusal the rest of a sentence that begins with the field. */
+  /**
+   * The explanation: a short phrase for a warning; for an error, the rest of a sentence that starts with the
+   * field's path.
+   */
   readonly why?: string
   readonly fields?: Fates
   readonly items?: Fate
-  /** Another fate, where the value or what stands beside it calls for one. */
+  /** Returns a different rule if the value or its sibling fields require one. */
   readonly instead?: (given: GivenField) => Fate | undefined
 }
 
@@ -29,7 +32,7 @@ export const refused = (why: string): Fate => ({ outcome: 'refused', why })
 export const section = (fields: Fates): Fate => ({ ...honoured, fields })
 export const listOf = (items: Fate): Fate => ({ ...honoured, items })
 
-/** One fate for the fields in `names`, between which stands white space. */
+/** Applies one rule to all fields in `names`, a whitespace-separated list. */
 export function all(names: string, fate: Fate = honoured): Fates {
   return Object.fromEntries(names.split(/\s+/).map((name) => [name, fate]))
 }
@@ -38,11 +41,11 @@ export function unless(instead: NonNullable<Fate['instead']>, fate: Fate = honou
   return { ...fate, instead: (given) => instead(given) ?? fate.instead?.(given) }
 }
 
-/** A schema has the fields of all types of an object side by side. */
+/** Limits a field to objects of the given types. A CRD schema lists the fields of all types together. */
 export function forType(type: string, fate: Fate = honoured): Fate {
   return unless(({ owner }) => {
     const given = String(owner['type'])
-    return type.split(' ').includes(given) ? undefined : warned(`not for the type ${given}`)
+    return type.split(' ').includes(given) ? undefined : warned(`does not apply to type ${given}`)
   }, fate)
 }
 

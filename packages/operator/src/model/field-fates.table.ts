@@ -1,4 +1,4 @@
-/** What becomes of each field of `Kafka` and `KafkaNodePool`, in all generations of their schemas. */
+/** How the operator supports each field of `Kafka` and `KafkaNodePool`, across all schema versions. */
 import type { Labels } from '../kube/objects.ts'
 import { PROBE_FIELDS } from './containers.ts'
 import { isStrimziImage } from './images.ts'
@@ -20,10 +20,10 @@ import {
 import { type LogLevels, nodeLogLevels, operatorLogLevels } from './logging.ts'
 import { isOwnVariable } from './own-variables.ts'
 
-const noJava = warned('Samsa runs no Java')
-const noZooKeeper = warned('Samsa needs no ZooKeeper')
-const noRoutes = warned('routes and ingresses are not made yet')
-const noJmx = warned('there is no JMX: the port tcp-prometheus has the metrics')
+const noJava = warned('Samsa does not use a JVM')
+const noZooKeeper = warned('Samsa does not use ZooKeeper')
+const noRoutes = warned('routes and ingresses are not supported yet')
+const noJmx = warned('JMX is not supported: metrics are on the port tcp-prometheus')
 
 const metadata = section(all('labels annotations'))
 const object = section({ metadata })
@@ -33,7 +33,7 @@ const probe = section(all(PROBE_FIELDS.join(' ')))
 
 const image = unless(({ value, plan }) =>
   isStrimziImage(String(value), plan.settings)
-    ? warned("Samsa's image runs in place of Strimzi's")
+    ? warned("Samsa's image is used instead of Strimzi's")
     : undefined,
 )
 
@@ -51,7 +51,7 @@ function logging(levelsOf: (loggers: Labels) => LogLevels): Fate {
       Object.fromEntries(Object.keys(value as Labels).map((key) => [key, fateOf(key)])),
     )
   })
-  const external = warned('files of log4j are not read: set levels with the type inline')
+  const external = warned('log4j files are not supported: set levels with type inline')
   return exceptTypes({ external }, section({ type: honoured, loggers, valueFrom: external }))
 }
 
@@ -75,14 +75,14 @@ const volumeFields: Fates = {
   type: honoured,
   ...all('size class selector deleteClaim volumeAttributesClass', forType('persistent-claim')),
   sizeLimit: forType('ephemeral'),
-  overrides: warned('all nodes of a pool have one class: make a pool for each'),
+  overrides: warned('all nodes of a pool use one storage class: create a pool for each class'),
 }
 
 const storage = section({
   ...volumeFields,
-  // The only volume has the metadata log, and needs no id.
+  // A single volume always holds the metadata log and needs no ID.
   kraftMetadata: forType('ephemeral persistent-claim'),
-  id: warned('only the volumes of jbod have one'),
+  id: warned('only jbod volumes have an id'),
   volumes: forType('jbod', listOf(section({ ...volumeFields, ...all('id kraftMetadata') }))),
 })
 
@@ -126,13 +126,15 @@ const madeListener = section({
   }),
 })
 
-/** One that is left out has a warning of its own, which stands for all its fields. */
+/** An unsupported listener already has its own warning, which covers all its fields. */
 const listener = unless(({ value, plan }) => {
   const isMade = plan.listeners.some(({ name }) => name === (value as { name: string }).name)
   return isMade ? undefined : honoured
 }, madeListener)
 
-const outsideAuthorizer = refused('asks for Keycloak or OPA, which Samsa lacks: use simple')
+const outsideAuthorizer = refused(
+  'requires Keycloak or OPA, which Samsa does not support: use type simple',
+)
 
 const authorization = section({
   type: exceptValues(all('keycloak opa', outsideAuthorizer)),
@@ -152,18 +154,18 @@ const rack = exceptTypes(
   {
     'environment-variable': section({
       ...all('type envVarName'),
-      topologyKey: warned('only for the type topology-label'),
+      topologyKey: warned('applies only to type topology-label'),
     }),
   },
   section({
     type: honoured,
     topologyKey: honoured,
-    envVarName: warned('only for the type environment-variable'),
+    envVarName: warned('applies only to type environment-variable'),
   }),
 )
 
 const noQuotaPlugin = warned(
-  "Strimzi's quota plugin is Java, so nothing is limited: use the type kafka",
+  "Strimzi's Java quota plugin is not supported, so no quotas apply: use type kafka",
 )
 
 const quotas = exceptTypes(
@@ -172,7 +174,7 @@ const quotas = exceptTypes(
     ...all('type producerByteRate consumerByteRate requestPercentage controllerMutationRate'),
     ...all(
       'excludedPrincipals minAvailableBytesPerVolume minAvailableRatioPerVolume',
-      warned('only for the type strimzi'),
+      warned('applies only to type strimzi'),
     ),
   }),
 )
@@ -180,11 +182,11 @@ const quotas = exceptTypes(
 const metricsConfig = exceptTypes(
   {
     strimziMetricsReporter: warned(
-      "the port tcp-prometheus always has all metrics, named as by Strimzi's rules for the JMX exporter, not as by its reporter",
+      "the port tcp-prometheus always serves all metrics, with the names from Strimzi's JMX exporter rules, not those of its metrics reporter",
     ),
   },
   warned(
-    "its rules are not read: the port tcp-prometheus always has the metrics, named as by Strimzi's example rules",
+    "custom rules are not supported: the port tcp-prometheus always serves the metrics, with the names from Strimzi's example rules",
   ),
 )
 
@@ -196,11 +198,11 @@ const poolTemplates: Fates = {
   ...all('perPodRoute perPodIngress', noRoutes),
 }
 
-/** From before node pools: it counts where the pool `kafka` is filled in. */
+/** Marks a field that predates node pools. It applies only if the operator generates the implicit pool `kafka`. */
 function withoutPools(fate: Fate): Fate {
   return unless(({ plan }) => {
     const isUsed = plan.pools.some(({ name, resource }) => name === 'kafka' && !resource)
-    return isUsed ? undefined : warned('the node pools have their own')
+    return isUsed ? undefined : warned('the node pools define their own')
   }, fate)
 }
 
@@ -216,7 +218,7 @@ const kafka = section({
   metricsConfig,
   logging: logging(nodeLogLevels),
   quotas,
-  tieredStorage: warned('Samsa has no tiered storage, so all records stay on the volumes'),
+  tieredStorage: warned('tiered storage is not supported, so all records stay on the volumes'),
   replicas: withoutPools(honoured),
   storage: withoutPools(storage),
   template: section({
@@ -233,7 +235,9 @@ const kafka = section({
 const operatorFields: Fates = {
   ...all('watchedNamespace reconciliationIntervalMs resources'),
   reconciliationIntervalSeconds: unless(({ owner }) =>
-    'reconciliationIntervalMs' in owner ? warned('reconciliationIntervalMs counts') : undefined,
+    'reconciliationIntervalMs' in owner
+      ? warned('reconciliationIntervalMs takes precedence')
+      : undefined,
   ),
   image,
   ...all('livenessProbe readinessProbe', probe),
@@ -246,7 +250,7 @@ const entityOperator = section({
   topicOperator: section({
     ...operatorFields,
     startupProbe: probe,
-    topicMetadataMaxAttempts: warned('the operator tries until it succeeds'),
+    topicMetadataMaxAttempts: warned('the operator retries until it succeeds'),
   }),
   userOperator: section({ ...operatorFields, secretPrefix: honoured }),
   tlsSidecar: noZooKeeper,
@@ -255,7 +259,7 @@ const entityOperator = section({
       metadata,
       deploymentStrategy: exceptValues(
         { Recreate: honoured },
-        warned('it is always Recreate, since two operators would work against each other'),
+        warned('it is always Recreate, because two running operators would conflict'),
       ),
     }),
     pod: section(podFields),
@@ -275,19 +279,23 @@ const authority = section(
     certificateExpirationPolicy`),
 )
 
-/** Of `spec`. */
+/** Support for the fields of `Kafka.spec`. */
 export const kafkaFate: Fate = section({
   kafka,
   entityOperator,
   ...all('clusterCa clientsCa', authority),
   maintenanceTimeWindows: honoured,
   zookeeper: noZooKeeper,
-  cruiseControl: warned('Cruise Control is not run, so nothing moves partitions by itself'),
-  kafkaExporter: warned('Kafka Exporter is not run, so there are no metrics of the lag of groups'),
+  cruiseControl: warned(
+    'Cruise Control is not deployed, so partitions are not rebalanced automatically',
+  ),
+  kafkaExporter: warned(
+    'Kafka Exporter is not deployed, so its consumer lag metrics are not available',
+  ),
   jmxTrans: noJmx,
 })
 
-/** Of `spec`. */
+/** Support for the fields of `KafkaNodePool.spec`. */
 export const nodePoolFate: Fate = section({
   ...all('replicas roles resources'),
   storage,

@@ -1,4 +1,4 @@
-/** The pools, without the changes that the cluster is not ready for. */
+/** Holds back pool changes that the cluster is not ready for. */
 import { annotation } from '../resources/labels.ts'
 import type { NodePoolSpec } from '../resources/node-pool.ts'
 import type { ClusterInput, PoolPlan, Warn } from './plan.ts'
@@ -6,7 +6,10 @@ import { nodeIdIn, type Remembered, type RememberedPool } from './remembered-poo
 
 type Role = NodePoolSpec['roles'][number]
 
-/** A deleted pool is among them while its set has pods, which so go as those of a pool that shrinks do. */
+/**
+ * Returns the pools with unsafe changes held back. A deleted pool is included while its set has pods, so it is
+ * scaled down like any other pool.
+ */
 export function heldPools(
   planned: readonly PoolPlan[],
   input: ClusterInput,
@@ -27,7 +30,7 @@ export function heldPools(
   })
 }
 
-/** With the roles that it had, so that its pods stay as they are. */
+/** Plans a deleted pool with its previous roles, so that its pods are not restarted. */
 function deletedPool(
   name: string,
   { nodeIds, brokerIds, podFields, storage = { type: 'ephemeral' } }: RememberedPool,
@@ -44,12 +47,12 @@ function deletedPool(
   }
 }
 
-/** Those of `ids` that the pool does not have in that role. */
+/** Returns the `ids` that the pool no longer has in the given role. */
 function leaving({ nodeIds, spec }: PoolPlan, role: Role, ids: readonly number[]): number[] {
   return ids.filter((id) => !spec.roles.includes(role) || !nodeIds.includes(id))
 }
 
-/** Undoes what would take `ids` or their role away. */
+/** Reverts any change that would remove the nodes `ids` or their role. */
 function keeping(pool: PoolPlan, role: Role, ids: readonly number[]): PoolPlan {
   if (leaving(pool, role, ids).length === 0) return pool
   const nodeIds = [...new Set([...pool.nodeIds, ...ids])].sort((one, other) => one - other)
@@ -57,7 +60,10 @@ function keeping(pool: PoolPlan, role: Role, ids: readonly number[]): PoolPlan {
   return { ...pool, nodeIds, spec: { ...pool.spec, roles, replicas: nodeIds.length } }
 }
 
-/** Undoes what would make controllers besides `controllerIds`. `brokerIds` are the brokers that the pool has now. */
+/**
+ * Reverts any change that would add controllers other than `controllerIds`. `brokerIds` are the pool's current
+ * brokers.
+ */
 function withOnly(
   pool: PoolPlan,
   controllerIds: ReadonlySet<number>,
@@ -82,12 +88,12 @@ function warnOfBrokers(
   const ids = staying.join(', ')
   const why =
     doubt === undefined
-      ? `they have partitions: ${ids}. Wait until those have moved`
-      : `they may have partitions: ${ids}. ${doubt} Wait until the cluster answers`
+      ? `they still host partitions: ${ids}. Wait until the partitions are reassigned`
+      : `they may still host partitions: ${ids}. ${doubt} Wait until the cluster responds`
   warn({
     reason: 'ScaleDownPreventionCheck',
     message:
-      `Brokers of the pool ${name} stay because ${why}, ` +
-      `or give them up with the annotation ${annotation.skipScaleDownCheck}=true on the Kafka.`,
+      `Brokers of pool ${name} are not removed because ${why}, or discard their replicas by annotating the ` +
+      `Kafka with ${annotation.skipScaleDownCheck}=true.`,
   })
 }

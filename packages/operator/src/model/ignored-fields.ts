@@ -4,17 +4,17 @@ import { type Fate, fateIn, type GivenField } from './field-fate.ts'
 import { kafkaFate, nodePoolFate } from './field-fates.table.ts'
 import type { ClusterPlan, Warn } from './plan.ts'
 
-/** A field that is not honoured. */
+/** A field that is ignored, rejected or unknown. */
 interface Finding {
   readonly path: string
-  /** Undefined where the table lacks the field: Strimzi's CRDs may be newer than this operator. */
+  /** The field's rule; undefined if it is not in the table, since Strimzi's CRDs may be newer than this operator. */
   readonly fate: Fate | undefined
 }
 
-/** For each cause: a status is for people, and has to fit into its resource. */
+/** Maximum field paths listed per cause, to keep the status readable and within the resource size limit. */
 const PATHS_NAMED_MAX = 20
 
-/** Holds the `Kafka` and its pools against the table of fields. Throws `RefusedResourceError`. */
+/** Checks the `Kafka` and its pools against the field support table. Throws `RefusedResourceError`. */
 export function checkFields(plan: ClusterPlan, warn: Warn): void {
   const ofSpec = (fate: Fate, value: unknown): Finding[] =>
     findingsOf('spec', fate, { value, owner: {}, plan })
@@ -22,7 +22,7 @@ export function checkFields(plan: ClusterPlan, warn: Warn): void {
     ...ofSpec(kafkaFate, plan.spec),
     ...plan.pools.flatMap(({ name, resource }) =>
       ofSpec(nodePoolFate, resource?.spec).map(({ path, fate }) => ({
-        path: `${path} of the pool ${name}`,
+        path: `${path} of pool ${name}`,
         fate,
       })),
     ),
@@ -41,7 +41,7 @@ export function checkFields(plan: ClusterPlan, warn: Warn): void {
   if (unknown === undefined) return
   warn({
     reason: 'UnknownFields',
-    message: `This version of Samsa does not know these fields, so they have no effect: ${pathsText(unknown)}.`,
+    message: `These fields are unknown to this version of Samsa and have no effect: ${pathsText(unknown)}.`,
   })
 }
 

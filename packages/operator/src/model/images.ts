@@ -1,12 +1,15 @@
-/** Images that a `Kafka` names. Only Samsa's can run the arguments that the operator gives its containers. */
+/**
+ * Checks the images that a `Kafka` specifies. Only Samsa's image accepts the arguments that the operator passes to
+ * its containers.
+ */
 import type { ClusterPlan, Warn } from './plan.ts'
 import type { ModelSettings } from './settings.ts'
 
-/** In any registry, since many mirror them. */
+/** Matches Strimzi's repositories in any registry, because they are often mirrored. */
 const STRIMZI_REPOSITORY = /(^|\/)(strimzi\/(kafka|operator)|amq-streams\/[\w-]+)$/
-/** Some mirrors have no nested paths. */
+/** Matches Strimzi's repositories in mirrors that flatten nested paths. */
 const FLATTENED_REPOSITORY = /strimzi[-_.](kafka|operator)$/
-/** As `0.45.0-kafka-3.9.0`. Mirrors, and images built on Strimzi's, usually keep it. */
+/** Matches Strimzi's tags, such as `0.45.0-kafka-3.9.0`. Mirrors and derived images usually keep the tag. */
 const STRIMZI_TAG = /^(latest|(0\.\d\d|[1-9]\d*\.\d+)\.\d+(-rc\d+)?)-kafka-\d+\.\d+\.\d+/
 
 function parseImage(image: string): { readonly repository: string; readonly tag: string } {
@@ -41,6 +44,8 @@ export function checkImages({ spec, settings }: ClusterPlan, warn: Warn): void {
   const fields = unknown.map(([path, image]) => `${path} (${image})`).join(', ')
   warn({
     reason: 'UnknownImage',
-    message: `These images are used as they are, and start only if they are built from Samsa's: ${fields}. Remove a field to use ${settings.image}.`,
+    message:
+      `These images are used unchanged, and start only if they are based on Samsa's image: ${fields}. Remove ` +
+      `a field to use ${settings.image}.`,
   })
 }

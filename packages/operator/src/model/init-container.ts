@@ -1,4 +1,7 @@
-/** `kafka-init` asks Kubernetes what only a scheduled pod can know: the rack and the addresses of its machine. */
+/**
+ * The `kafka-init` container reads what is known only after scheduling: the rack and addresses of the pod's
+ * Kubernetes node.
+ */
 import { clusterRoleBindingKind, clusterRoleKind, typeOf } from '../kube/kinds.ts'
 import type { Container } from '../kube/objects.ts'
 import { advertisedOf } from './addresses.ts'
@@ -8,11 +11,11 @@ import { INIT_ROLE, initBindingName, kafkaName, mountPaths } from './names.ts'
 import type { ClusterPlan, Desired, NodePlan } from './plan.ts'
 import { topologyKeyOf } from './rack.ts'
 
-/** What a node's pod has for it. */
+/** The parts that the init container adds to a node's pod. */
 export interface InitParts {
   readonly containers?: readonly Container[]
   readonly volumes: readonly Named[]
-  /** Of the node's own container, which gets the findings and no token. */
+  /** Mounts for the Kafka container, which gets the init container's output but not the service account token. */
   readonly mounts: readonly Named[]
 }
 
@@ -32,7 +35,7 @@ export function initPartsOf(plan: ClusterPlan, node: NodePlan): InitParts {
     args: ['operator', 'init-node'],
     env: [{ name: 'NODE_NAME', valueFrom: fieldOf('spec.nodeName') }, ...questions],
     jvmOptions: undefined,
-    // The node's own: the pod needs no more for it, and keeps its class of service.
+    // Reusing the Kafka container's resources keeps the pod's total requests and its QoS class unchanged.
     resources,
     volumeMounts: [
       findings,
@@ -51,7 +54,7 @@ export function initPartsOf(plan: ClusterPlan, node: NodePlan): InitParts {
   return {
     containers: [containerOf(plan.settings, parts, template?.['initContainer'])],
     volumes: [
-      // On disk, where it outlasts a restart of the machine.
+      // Stored on disk, not in memory, so that the output survives a reboot of the machine.
       { name: FINDINGS_VOLUME, emptyDir: {} },
       { name: TOKEN_VOLUME, projected: { sources } },
     ],
@@ -61,7 +64,7 @@ export function initPartsOf(plan: ClusterPlan, node: NodePlan): InitParts {
 
 const fieldOf = (fieldPath: string) => ({ fieldRef: { apiVersion: 'v1', fieldPath } })
 
-/** As the variables of `samsa operator init-node`. */
+/** Builds the environment variables that select what `samsa operator init-node` looks up. */
 function questionsOf({ listeners, spec }: ClusterPlan, node: NodePlan): Named[] {
   if (!node.isBroker) return []
   const key = topologyKeyOf(spec.kafka)
@@ -78,7 +81,7 @@ export function needsInitBinding(plan: ClusterPlan): boolean {
   return plan.nodes.some((node) => questionsOf(plan, node).length > 0)
 }
 
-/** The right to read Kubernetes' Nodes. It is in no namespace, so the `Kafka` cannot own it. */
+/** Builds the ClusterRoleBinding for reading Kubernetes Nodes. It is cluster-scoped, so the `Kafka` cannot own it. */
 export function initBindingOf(plan: ClusterPlan): Desired[] {
   if (!needsInitBinding(plan)) return []
   const template = plan.spec.kafka.template?.['clusterRoleBinding']

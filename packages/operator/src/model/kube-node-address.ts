@@ -1,6 +1,6 @@
 import type { KubeNode, NodeAddressType } from '../kube/objects.ts'
 
-/** From the one that is most likely to be reached from outside. */
+/** Kubernetes Node address types, starting with the one most likely to be reachable from outside. */
 export const nodeAddressTypes: readonly NodeAddressType[] = [
   'ExternalDNS',
   'ExternalIP',
@@ -9,7 +9,7 @@ export const nodeAddressTypes: readonly NodeAddressType[] = [
   'Hostname',
 ]
 
-/** Where clients reach the node ports of a machine. */
+/** Returns the address at which clients reach a Kubernetes Node's node ports. */
 export function kubeNodeAddress(
   { status }: KubeNode,
   preferred: NodeAddressType | undefined,

@@ -1,4 +1,4 @@
-/** The listeners in a node's `server.config`. */
+/** Builds the listener settings of a node's `server.config`. */
 import { assert } from '@samsa/base'
 import type { Listener } from '../resources/kafka.ts'
 import { fileIn } from './config-providers.ts'
@@ -22,7 +22,7 @@ interface Endpoint {
   readonly port: number
   readonly advertised: string
   readonly protocol: string
-  /** Without the listener's prefix. */
+  /** The listener's settings, without the `listener.name.` prefix. */
   readonly properties: readonly Property[]
 }
 
@@ -45,7 +45,7 @@ export function listenerProperties(
         ...plan.listeners.map((listener) => clientEndpoint(listener, node, facts)),
       ]
     : []
-  // A broker dials the control plane with the settings of that listener.
+  // Brokers also need the control plane listener's settings, to connect to the controllers.
   const known = [controlPlane, ...ofBroker]
   const open = node.isController ? known : ofBroker
   return [
@@ -94,14 +94,14 @@ function advertisedText(
   facts: ClusterFacts,
 ): string {
   const address = facts.addresses.get(name)?.brokers.get(node.id)
-  assert(address !== undefined, `the listener ${name} has an address for broker ${node.id}`)
+  assert(address !== undefined, `listener ${name} has no address for broker ${node.id}`)
   const { host, port } = address
   if (host !== undefined) return `${host.includes(':') ? `[${host}]` : host}:${port}`
   const file = initFiles.address(configuration?.preferredNodePortAddressType)
   return `${fileIn(mountPaths.init, file)}:${port}`
 }
 
-/** `file` is in the node's Secret, with `.crt` and `.key`. */
+/** Builds keystore settings. `file` is the base name of the `.crt` and `.key` entries in the node's Secret. */
 function keystoreOf(file: string): Property[] {
   return [
     ['ssl.keystore.type', 'PEM'],
@@ -110,7 +110,7 @@ function keystoreOf(file: string): Property[] {
   ]
 }
 
-/** Only holders of a certificate from that authority get in. */
+/** Builds truststore settings that require a client certificate issued by the given CA. */
 function trustOf(authority: AuthorityRole): Property[] {
   return [
     ['ssl.truststore.type', 'PEM'],

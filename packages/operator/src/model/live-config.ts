@@ -1,16 +1,19 @@
-/** Which keys of `spec.kafka.config` change while nodes run, and which need a restart. */
+/** Determines which `spec.kafka.config` keys can change dynamically and which need a restart. */
 import { findBrokerKey, isChangeable, topicKeys } from '@samsa/config'
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
 import type { NodePlan } from './plan.ts'
 import { hasPlaceholder, userConfigOf } from './user-config.ts'
 
-/** Families of keys that only the broker of a node reads. The key tables do not tell roles apart. */
+/** Prefixes of keys that only brokers read. The config key tables do not distinguish between roles. */
 const BROKER_PREFIXES: readonly string[] =
   'auto.create.topics. group. log.cleaner. log.retention. log.roll. offsets. replica. share. transaction.'.split(
     ' ',
   )
 
-/** Set as defaults of all brokers. Config providers and what they give are read only from the file. */
+/**
+ * Returns the keys that are applied as cluster-wide dynamic configs. Config providers and their placeholders are
+ * excluded, because they work only in the file.
+ */
 export function liveConfigOf(spec: KafkaClusterSpec): ReadonlyMap<string, string> {
   const isLive = ([key, value]: readonly [string, string]): boolean =>
     isChangeable(key) &&
@@ -20,14 +23,20 @@ export function liveConfigOf(spec: KafkaClusterSpec): ReadonlyMap<string, string
   return new Map([...userConfigOf(spec)].filter(isLive))
 }
 
-/** The user's keys whose change does not restart `node`. They are in its file all the same, for its next start. */
+/**
+ * Returns the user's keys whose change does not restart `node`. They are still written to its file, for the next
+ * start.
+ */
 export function keysWithoutRestart(spec: KafkaClusterSpec, node: NodePlan): ReadonlySet<string> {
   const isForBrokers = (key: string): boolean => BROKER_PREFIXES.some((one) => key.startsWith(one))
   const others = node.isBroker ? [] : [...userConfigOf(spec).keys()].filter(isForBrokers)
   return new Set([...liveConfigOf(spec).keys(), ...others])
 }
 
-/** What counts in a node whose file lacks `key`: its default, or the same in coarser units (`log.retention.hours`). */
+/**
+ * Returns the effective value of `key` if it is not in a node's file: its default, or a synonym in coarser units
+ * such as `log.retention.hours`.
+ */
 export function valueWithout(key: string, spec: KafkaClusterSpec): string | undefined {
   const own = findBrokerKey(key)?.defaultText
   if (own !== null) return own

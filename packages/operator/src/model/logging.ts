@@ -1,19 +1,19 @@
-/** `logging` of the type inline, whose keys are lines of a file for log4j 1 or 2. */
+/** The log levels from `logging` of type `inline`, whose keys are log4j 1 or log4j 2 properties. */
 import { type LogLevel, logLevels, ROOT_LOGGER } from '@samsa/base'
 import { loggerNames } from '@samsa/config'
 import type { Labels } from '../kube/objects.ts'
 import type { Logging } from '../resources/shared.ts'
 
 export interface LogLevels {
-  /** By logger. */
+  /** Log levels by logger name. */
   readonly levels: ReadonlyMap<string, LogLevel>
-  /** Why a key has no effect. */
+  /** For each ignored key, the reason that it has no effect. */
   readonly unused: ReadonlyMap<string, string>
 }
 
 const ROOT_KEY = /^(kafka\.root\.logger\.level|log4j\.rootLogger|rootLogger(\.level)?)$/
 
-/** log4j 2 sets levels by ids. These have a name in Strimzi's own file, so a manifest need not give one. */
+/** Logger names for the log4j 2 IDs that Strimzi's default configuration defines, so a manifest need not name them. */
 const NAMES_OF_IDS: ReadonlyMap<string, string> = new Map([
   ['kafka', 'kafka'],
   ['controller', 'kafka.controller'],
@@ -29,12 +29,12 @@ export function operatorLogLevels(loggers: Labels): LogLevels {
   return levelsOf(loggers, [ROOT_LOGGER])
 }
 
-/** For `samsa operator start-node`. */
+/** Builds the logging arguments of `samsa operator start-node`. */
 export function nodeLogArguments(logging: Logging | undefined): string[] {
   return argumentsOf(nodeLogLevels(inlineLoggersOf(logging)))
 }
 
-/** For the Topic Operator and the User Operator. */
+/** Builds the logging arguments of the Topic Operator and the User Operator. */
 export function operatorLogArguments(logging: Logging | undefined): string[] {
   return argumentsOf(operatorLogLevels(inlineLoggersOf(logging)))
 }
@@ -55,16 +55,16 @@ function levelsOf(loggers: Labels, known: readonly string[]): LogLevels {
   for (const key of Object.keys(loggers).sort()) {
     const name = loggerOf(key, loggers)
     const level = levelOf(String(loggers[key]))
-    if (name === undefined) unused.set(key, 'only levels can be set')
-    else if (!known.includes(name)) unused.set(key, `the loggers are ${known.join(', ')}`)
+    if (name === undefined) unused.set(key, 'only log levels can be set')
+    else if (!known.includes(name)) unused.set(key, `valid loggers are ${known.join(', ')}`)
     else if (key.startsWith('logger.') && key.endsWith('.name')) continue
-    else if (level === undefined) unused.set(key, `the levels are ${logLevels.join(', ')}`)
+    else if (level === undefined) unused.set(key, `valid levels are ${logLevels.join(', ')}`)
     else levels.set(name, level)
   }
   return { levels, unused }
 }
 
-/** Undefined for a key that is about something else, as an appender or a layout. */
+/** Returns the logger that a key configures; undefined for other keys, such as an appender or a layout. */
 function loggerOf(key: string, loggers: Labels): string | undefined {
   if (ROOT_KEY.test(key)) return ROOT_LOGGER
   const id = /^logger\.([^.]+)\.(level|name)$/.exec(key)?.[1]
@@ -72,11 +72,11 @@ function loggerOf(key: string, loggers: Labels): string | undefined {
     id === undefined
       ? /^log4j\.logger\.(.+)$/.exec(key)?.[1]
       : (loggers[`logger.${id}.name`] ?? NAMES_OF_IDS.get(id) ?? id)
-  // Kafka's newer parts lie in packages below org.apache.
+  // Newer Kafka classes are in `org.apache.kafka` packages; map them to `kafka`.
   return name?.replace(/^org\.apache\.(?=kafka\.)/, '')
 }
 
-/** Appenders may follow it: `INFO, CONSOLE`. */
+/** Parses a log4j level, ignoring any appenders after it, as in `INFO, CONSOLE`. */
 function levelOf(value: string): LogLevel | undefined {
   const word = value.split(',')[0]!.trim().toLowerCase()
   const name = word === 'off' ? 'fatal' : word === 'all' ? 'trace' : word

@@ -9,7 +9,7 @@ export type ComponentType = 'kafka' | 'entity-operator' | 'certificate-authority
 
 const LABEL_LENGTH_MAX = 63
 
-/** What services and policies select a component's pods by. */
+/** The labels by which Services and policies select a component's pods. */
 export function selectorLabels({ name }: Pick<Cluster, 'name'>, component: ComponentType): Labels {
   return {
     [label.cluster]: name,
@@ -18,7 +18,7 @@ export function selectorLabels({ name }: Pick<Cluster, 'name'>, component: Compo
   }
 }
 
-/** Of an object that the `Kafka` owns, with the labels that it inherits and those of a template. */
+/** Builds the metadata of an object owned by the `Kafka`, including inherited and template labels. */
 export function metadataOf(
   cluster: Cluster,
   component: ComponentType,
@@ -55,7 +55,7 @@ export function labelValue(text: string): string {
   return text.slice(0, LABEL_LENGTH_MAX).replace(/[-._]+$/, '')
 }
 
-/** As `metadataOf`, with the labels of a pool too. */
+/** Like `metadataOf`, and also adds the pool's labels. */
 export function poolMetadataOf(
   cluster: Cluster,
   pool: PoolPlan,

@@ -1,10 +1,10 @@
-/** Names of a cluster's objects, hosts and paths: Strimzi's. `cluster` is the name of the `Kafka`. */
+/** Names of a cluster's objects, hosts and paths, which match Strimzi's. `cluster` is the name of the `Kafka`. */
 
 export type AuthorityRole = 'cluster' | 'clients'
 
 export const ports = { controlPlane: 9090, replication: 9091, http: 9404 } as const
 
-/** Also of its service account and disruption budget, and the common name of its nodes' certificates. */
+/** The name of the nodes' ServiceAccount and PodDisruptionBudget, and the common name of their certificates. */
 export const kafkaName = (cluster: string): string => `${cluster}-kafka`
 export const bootstrapServiceName = (cluster: string): string => `${cluster}-kafka-bootstrap`
 export const brokersServiceName = (cluster: string): string => `${cluster}-kafka-brokers`
@@ -13,12 +13,12 @@ export const entityOperatorName = (cluster: string): string => `${cluster}-entit
 export const entityBindingName = (cluster: string, entity: 'topic' | 'user'): string =>
   `${cluster}-entity-${entity}-operator-role`
 
-/** Also of the node's ConfigMap and Secret. */
+/** The name of a node's pod, ConfigMap and Secret. */
 export function podName(cluster: string, pool: string, nodeId: number): string {
   return `${cluster}-${pool}-${nodeId}`
 }
 
-/** Where other nodes and the operator reach a pod. */
+/** The DNS name at which other nodes and the operator reach a pod. */
 export function podHost(cluster: string, namespace: string, pod: string): string {
   return `${pod}.${brokersServiceName(cluster)}.${namespace}.svc`
 }
@@ -28,12 +28,15 @@ interface ListenerName {
   readonly port: number
 }
 
-/** Of a listener that is not internal. */
+/** The name of the bootstrap Service of a listener other than `internal`. */
 export function listenerBootstrapName(cluster: string, listener: ListenerName): string {
   return `${cluster}-kafka-${listener.name}-bootstrap`
 }
 
-/** The listener `external` on 9094 keeps the names from the time when a cluster had one such listener. */
+/**
+ * The name of a per-broker Service. The listener `external` on port 9094 keeps Strimzi's legacy names, without the
+ * listener name.
+ */
 export function brokerServiceName(
   cluster: string,
   { name, port }: ListenerName,
@@ -43,7 +46,7 @@ export function brokerServiceName(
   return `${podSetName(cluster, node.pool.name)}${infix}-${node.id}`
 }
 
-/** The ClusterRole that may read Kubernetes' Nodes. */
+/** The ClusterRole that allows reading Kubernetes Nodes. */
 export const INIT_ROLE = 'strimzi-kafka-broker'
 
 export function initBindingName(cluster: {
@@ -53,18 +56,24 @@ export function initBindingName(cluster: {
   return `strimzi-${cluster.namespace}-${cluster.name}-kafka-init`
 }
 
-/** Holds `ca.key`. */
+/** The name of the Secret with a CA's `ca.key`. */
 export const authorityKeySecretName = (cluster: string, role: AuthorityRole): string =>
   `${cluster}-${role}-ca`
-/** Holds `ca.crt`, `ca.p12`, `ca.password`, and while a key is replaced the old certificate. */
+/**
+ * The name of the Secret with a CA's `ca.crt`, `ca.p12` and `ca.password`, plus the old certificate during a key
+ * replacement.
+ */
 export const authorityCertSecretName = (cluster: string, role: AuthorityRole): string =>
   `${cluster}-${role}-ca-cert`
-/** Holds `cluster-ca.crt` and `clients-ca.crt`: all certificates of each authority that are trusted now. */
+/**
+ * The name of the Secret with `cluster-ca.crt` and `clients-ca.crt`, which contain all currently trusted
+ * certificates of each CA.
+ */
 export const trustBundleName = (cluster: string): string => `${cluster}-trustbundle`
 
 export type Component = 'cluster-operator' | 'entity-topic-operator' | 'entity-user-operator'
 
-/** Holds `cluster-operator.crt` and `.key`, or `entity-operator.crt` and `.key`. */
+/** The name of the Secret with `cluster-operator.crt` and `.key`, or `entity-operator.crt` and `.key`. */
 export const componentSecretName = (cluster: string, component: Component): string =>
   `${cluster}-${component}-certs`
 
@@ -74,15 +83,15 @@ export function componentCommonName(cluster: string, component: Component): stri
 
 export const ORGANIZATION = 'io.strimzi'
 
-/** As `super.users` names the holder of a certificate that the cluster's authority issued. */
+/** The principal of a certificate issued by the cluster CA, as written in `super.users`. */
 export const principalOf = (commonName: string): string => `User:CN=${commonName},O=${ORGANIZATION}`
 
-/** With `.crt` and `.key` in a node's Secret, beside `POD.crt` and `POD.key`: a listener's own certificate. */
+/** The base name of a listener's user-provided `.crt` and `.key` entries in a node's Secret. */
 export function listenerCertificateKey(listener: ListenerName): string {
   return `${listener.name}-${listener.port}`
 }
 
-/** Where a node's pod has its ConfigMap, its Secret, the trust bundle and the findings of its init container. */
+/** Mount paths in a node's pod: its ConfigMap, its Secret, the trust bundle and the init container's output. */
 export const mountPaths = {
   config: '/opt/kafka/custom-config',
   certificates: '/opt/kafka/broker-certs',
@@ -90,7 +99,7 @@ export const mountPaths = {
   init: '/opt/kafka/init',
 } as const
 
-/** What the init container writes. An address is asked for with the type that a listener prefers. */
+/** Names of the files that the init container writes. There is one address file per preferred address type. */
 export const initFiles = {
   rack: 'rack.id',
   address: (preferred: string | undefined): string => `address.${preferred ?? 'default'}`,

@@ -14,16 +14,18 @@ import { userConfigOf } from './user-config.ts'
 import { logDirectoriesOf, logDirectory, metadataVolumeOf } from './volumes.ts'
 
 /**
- * Names all controllers, also once the metadata log says who votes. A node whose log is empty neither votes nor
- * leads before it has heard from all that are named, so it founds no second cluster. One whose log is old asks them who leads.
+ * This setting lists all controllers, even with a dynamic quorum. A node with an empty log does not vote or lead
+ * until it has reached all of them, so it cannot start a second cluster. A node with a stale log uses the list to
+ * find the leader.
  */
 const VOTERS = 'controller.quorum.voters'
 
 export const LOST_LOG_DIRS = 'samsa.lost.log.dirs'
 
 /**
- * One for each node, named as its pod: what `samsa operator start-node` reads. The nodes of `givingUp` give up their lost
- * log directories at their next start. That is no part of a pod's revision, so it causes no restart.
+ * Builds each node's ConfigMap, which is named after its pod and read by `samsa operator start-node`. Nodes in
+ * `givingUp` discard their lost log directories at their next start; that is not part of the pod revision, so it
+ * causes no restart.
  */
 export function nodeConfigMapsOf(
   plan: ClusterPlan,
@@ -47,7 +49,7 @@ export function nodeConfigMapsOf(
   }))
 }
 
-/** It names no other broker, so that adding one restarts none. */
+/** Builds a node's `server.config`. It does not mention other brokers, so adding a broker restarts none. */
 function serverConfigOf(
   plan: ClusterPlan,
   node: NodePlan,
@@ -59,7 +61,7 @@ function serverConfigOf(
   return propertiesText(properties)
 }
 
-/** The part of `serverConfigOf` for whose change the node has to start anew. */
+/** Returns the part of `serverConfigOf` whose change requires a restart. */
 export function restartConfigOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts): string {
   const spared = new Set([...keysWithoutRestart(plan.spec.kafka, node), VOTERS])
   return propertiesText(propertiesOf(plan, node, facts).filter(([key]) => !spared.has(key)))

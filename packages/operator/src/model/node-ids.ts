@@ -3,16 +3,16 @@ import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import type { Warn } from './plan.ts'
 import type { WantedPool } from './wanted-pools.ts'
 
-/** Both ends count; `from` may be the higher. */
+/** An inclusive range of node IDs. `from` may be greater than `to`. */
 type Range = readonly [from: number, to: number]
 
-/** A StrimziPodSet holds all pods of its pool, and has to fit into one object of the API server. */
+/** Maximum replicas per pool: a StrimziPodSet contains all its pods and must fit in one Kubernetes object. */
 const REPLICAS_MAX = 300
 const NODE_ID_MAX = 2 ** 31 - 1
 
 /**
- * The ids of a pool with `spec.replicas` nodes, ascending. It grows by the lowest that are not `taken`, which it adds
- * there, and shrinks by its highest, unless its annotations name others.
+ * Scales a pool's node IDs to `spec.replicas` and returns them in ascending order. Adds the lowest IDs not in
+ * `taken` (which is updated) and removes the highest, unless the pool's annotations specify others.
  */
 export function scaledNodeIds(
   pool: WantedPool,
@@ -23,7 +23,7 @@ export function scaledNodeIds(
   const { replicas } = pool.spec
   if (replicas > REPLICAS_MAX) {
     throw new RefusedResourceError(
-      `The pool ${pool.name} has ${replicas} replicas, and at most ${REPLICAS_MAX} fit: add another pool.`,
+      `Pool ${pool.name} has ${replicas} replicas, but the maximum is ${REPLICAS_MAX}. Add another pool.`,
     )
   }
   const ids = new Set(current.toSorted((one, other) => other - one))
@@ -61,7 +61,7 @@ function rangesOf({ name, resource }: WantedPool, key: string, warn: Warn): Rang
   }
   warn({
     reason: 'InvalidNodeIds',
-    message: `The annotation ${key} of KafkaNodePool ${name} is ignored: write a list such as [3, 10-20].`,
+    message: `The annotation ${key} of KafkaNodePool ${name} is invalid and ignored. Use a list such as [3, 10-20].`,
   })
   return []
 }

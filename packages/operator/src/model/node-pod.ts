@@ -34,7 +34,7 @@ const CONFIG_VOLUME = 'kafka-metrics-and-logging'
 const CERTIFICATES_VOLUME = 'broker-certs'
 const TRUST_VOLUME = 'ca-certs'
 
-/** Its `revision` changes with everything for which the node has to start anew. */
+/** Builds a node's pod. Its `revision` annotation changes whenever the node needs a restart. */
 export function nodePodOf(plan: ClusterPlan, node: NodePlan, facts: ClusterFacts): Pod {
   const { podName, pool } = node
   const template = pool.spec.template?.['pod']
@@ -104,7 +104,7 @@ function kafkaContainerOf(
     env: [],
     jvmOptions,
     resources,
-    // It answers while logs are recovered, however long that takes.
+    // `/livez` also succeeds during log recovery, however long that takes.
     livenessProbe: livenessProbe('/livez', ports.http, spec.kafka.livenessProbe),
     readinessProbe: readinessProbe('/readyz', ports.http, spec.kafka.readinessProbe),
     volumeMounts: [

@@ -4,7 +4,7 @@ import { entitiesOf, entityContainerOf } from './entity-containers.ts'
 import { initPartsOf } from './init-container.ts'
 import type { ClusterPlan } from './plan.ts'
 
-/** Whether the operator gives a container this variable itself, so that a template cannot. */
+/** Whether the operator sets this environment variable in the container, so that a template cannot override it. */
 export function isOwnVariable(plan: ClusterPlan, container: string, variable: string): boolean {
   if (container === 'kafka') {
     const hasHeapLimit = plan.pools.some(({ spec }) => spec.jvmOptions?.['-Xmx'] !== undefined)

@@ -16,13 +16,13 @@ import { rememberedPools, rememberedVoters } from './remembered-pools.ts'
 import { checkUserConfig } from './user-config.ts'
 import { planMetadataVersion } from './versions.ts'
 
-/** Which nodes and listeners a cluster is to have. Throws `RefusedResourceError`. */
+/** Plans the nodes and listeners of a cluster. Throws `RefusedResourceError`. */
 export function planCluster(input: ClusterInput): ClusterPlan {
   const { kafka, podSets, records, settings, isQuorumFixed = false } = input
   const { name, namespace = 'default' } = kafka.metadata
   const { spec } = kafka
   if (spec?.kafka === undefined) {
-    throw new RefusedResourceError('spec.kafka is missing: add it, with at least one listener.')
+    throw new RefusedResourceError('spec.kafka is missing. Add it, with at least one listener.')
   }
   const warnings: Warning[] = []
   const warn: Warn = (warning) => void warnings.push(warning)
@@ -70,12 +70,16 @@ function nodesOf(cluster: string, pool: PoolPlan): NodePlan[] {
   }))
 }
 
-/** Whoever may write a `Kafka` would get rights in any namespace (CVE-2026-55225). */
+/**
+ * Watching another namespace is opt-in, because the author of a `Kafka` could otherwise gain permissions in any
+ * namespace (CVE-2026-55225).
+ */
 function checkWatchedNamespace(plan: ClusterPlan): void {
   const away = entitiesOf(plan).find(({ namespace }) => namespace !== plan.namespace)
   if (away === undefined || plan.settings.allowsWatchedNamespace) return
   throw new RefusedResourceError(
-    `spec.entityOperator.${away.is}Operator.watchedNamespace names another namespace, ${away.namespace}: remove it, or set ` +
-      'STRIMZI_ENTITY_OPERATOR_WATCHED_NAMESPACE_ENABLED=true for the Cluster Operator.',
+    `spec.entityOperator.${away.is}Operator.watchedNamespace is set to another namespace, ` +
+      `${away.namespace}. Remove it, or set STRIMZI_ENTITY_OPERATOR_WATCHED_NAMESPACE_ENABLED=true on the ` +
+      'Cluster Operator.',
   )
 }

@@ -13,7 +13,10 @@ const EXTERNAL: readonly Type[] = ['nodeport', 'loadbalancer', 'cluster-ip', ...
 const PORT_MIN = 9092
 const JMX_PORT = 9999
 
-/** Options of `configuration`, its `bootstrap` and its `brokers` that only some types have. */
+/**
+ * The listener types that support each option of `configuration`, `bootstrap` and `brokers`. Options not listed
+ * apply to all types.
+ */
 const TYPES_OF_OPTIONS: Readonly<Record<string, readonly Type[]>> = {
   useServiceDnsDomain: ['internal', 'cluster-ip'],
   class: ['ingress', 'loadbalancer'],
@@ -38,10 +41,10 @@ const TYPES_OF_OPTIONS: Readonly<Record<string, readonly Type[]>> = {
   parentRefs: ['tlsroute'],
 }
 
-/** The listeners that are made. */
+/** Validates the listeners and returns those of a supported type. */
 export function planListeners(given: readonly Listener[] | undefined, warn: Warn): Listener[] {
   if (given === undefined || given.length === 0) {
-    throw new RefusedResourceError('spec.kafka.listeners is empty: add a listener.')
+    throw new RefusedResourceError('spec.kafka.listeners is empty. Add a listener.')
   }
   for (const listener of given) {
     const fault =
@@ -50,14 +53,12 @@ export function planListeners(given: readonly Listener[] | undefined, warn: Warn
       optionFaultOf(listener) ??
       (MADE.includes(listener.type) ? customFaultOf(listener, warn) : undefined)
     if (fault !== undefined) {
-      throw new RefusedResourceError(
-        `The listener ${listener.name} in spec.kafka.listeners ${fault}.`,
-      )
+      throw new RefusedResourceError(`Listener ${listener.name} in spec.kafka.listeners ${fault}.`)
     }
     if (MADE.includes(listener.type)) continue
     warn({
       reason: 'UnsupportedListener',
-      message: `The listener ${listener.name} is left out, since its type ${listener.type} is not made: use ${MADE.join(', ')}.`,
+      message: `Listener ${listener.name} is ignored because its type ${listener.type} is not supported. Use one of ${MADE.join(', ')}.`,
     })
   }
   return given.filter(({ type }) => MADE.includes(type))
@@ -65,12 +66,12 @@ export function planListeners(given: readonly Listener[] | undefined, warn: Warn
 
 function identityFaultOf(listener: Listener, all: readonly Listener[]): string | undefined {
   const { name, port } = listener
-  if (!/^[a-z\d]{1,11}$/.test(name)) return 'needs a name of 1 to 11 small letters and digits'
+  if (!/^[a-z\d]{1,11}$/.test(name)) return 'needs a name of 1 to 11 lowercase letters and digits'
   if (!(port >= PORT_MIN && port <= PORT_MAX) || port === ports.http || port === JMX_PORT) {
     return `needs a port from ${PORT_MIN} to ${PORT_MAX}, other than ${ports.http} and ${JMX_PORT}`
   }
   const isShared = all.filter((other) => other.name === name || other.port === port).length > 1
-  if (isShared) return 'needs a name and a port that no other listener has'
+  if (isShared) return 'needs a unique name and a unique port'
   const portName = listenerPort(listener).name
   const named = [controlPlanePort, replicationPort, httpPort, ...all.map(listenerPort)]
   const isTaken = named.some((other) => other.name === portName && other.port !== port)
@@ -88,12 +89,12 @@ function securityFaultOf({
     return `has authentication of type oauth, which needs Strimzi's Java classes: ${OAUTH_ADVICE}`
   }
   if (tls) return undefined
-  if (type === 'route' || type === 'ingress') return `needs tls: true for the type ${type}`
+  if (type === 'route' || type === 'ingress') return `needs tls: true for type ${type}`
   if (login === 'tls') return 'needs tls: true for authentication of type tls'
   return configuration?.brokerCertChainAndKey && 'needs tls: true for brokerCertChainAndKey'
 }
 
-/** An option that asks for nothing is no fault on any type. */
+/** Whether an option is empty or has its default value, which is accepted for any listener type. */
 function isIdle(key: string, value: unknown): boolean {
   if (typeof value === 'object') return Object.keys(value ?? {}).length === 0
   return (
@@ -112,11 +113,14 @@ function optionFaultOf({ configuration = {}, type }: Listener): string | undefin
         Object.hasOwn(TYPES_OF_OPTIONS, key) &&
         TYPES_OF_OPTIONS[key]?.includes(type) === false,
     )
-  if (foreign !== undefined) return `has ${foreign[0]}, which the type ${type} lacks: remove it`
+  if (foreign !== undefined)
+    return `sets ${foreign[0]}, which type ${type} does not support: remove it`
   const hosts = [
     advertisedHostTemplate?.replaceAll(/\{node(Id|PodName)\}/g, '0'),
     ...brokers.map(({ advertisedHost }) => advertisedHost),
   ]
   const host = hosts.find((one) => one !== undefined && !/^[\w.:-]+$/.test(one))
-  return host === undefined ? undefined : `advertises "${host}": write a host name or an IP address`
+  return host === undefined
+    ? undefined
+    : `advertises the invalid host "${host}": use a host name or an IP address`
 }

@@ -6,7 +6,7 @@ import type { ClusterInput, PoolPlan, Warn } from './plan.ts'
 import type { Remembered } from './remembered-pools.ts'
 import { type WantedPool, wantedPools } from './wanted-pools.ts'
 
-/** In the order of their names, in which new nodes also get their ids. */
+/** Plans the pools, sorted by name. New nodes get their IDs in the same order. */
 export function planPools(
   input: ClusterInput,
   spec: KafkaSpec,
@@ -36,7 +36,10 @@ export function planPools(
 
 const byName = (one: WantedPool, other: WantedPool): number => (one.name < other.name ? -1 : 1)
 
-/** A status may have been copied from another pool with the rest of a manifest. */
+/**
+ * Takes the node IDs from a pool's status, skipping any already taken: the status may have been copied from another
+ * pool's manifest.
+ */
 function takeIdsOfStatus({ resource }: WantedPool, taken: Set<number>): number[] {
   const ids = (resource?.status?.nodeIds ?? []).filter((id) => !taken.has(id))
   for (const id of ids) taken.add(id)

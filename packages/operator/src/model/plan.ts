@@ -1,7 +1,7 @@
 /**
- * The model is pure, and has two stages. `planCluster` turns resources into a `ClusterPlan`: which nodes and listeners
- * there are. Functions of the plan make the objects; those for pods also need `ClusterFacts`, which are known only once
- * services and certificates exist.
+ * The model is pure and has two stages. `planCluster` turns resources into a `ClusterPlan` of nodes and listeners.
+ * Other functions build Kubernetes objects from the plan; those for pods also need `ClusterFacts`, which are known
+ * only once Services and certificates exist.
  */
 import type { Address } from '@samsa/base'
 import type { Kind } from '../kube/kinds.ts'
@@ -16,19 +16,19 @@ import type { ModelSettings } from './settings.ts'
 export interface ClusterInput {
   readonly kafka: Kafka
   readonly pools: readonly KafkaNodePool[]
-  /** As they are now: they remember which nodes there are, and with which roles and storage. */
+  /** The existing pod sets, which record the current nodes, their roles and their storage. */
   readonly podSets: readonly StrimziPodSet[]
-  /** Of the cluster's claims, which stand in for sets that are gone. */
+  /** The records on the cluster's claims, used for pools whose pod set was deleted. */
   readonly records?: readonly ClaimRecord[]
-  /** Brokers that stay brokers whatever their pools say, since they have partitions. */
+  /** Brokers that must be kept regardless of their pool's spec, because they host partitions. */
   readonly occupiedBrokers: ReadonlySet<number>
-  /** Where they only may have some: a sentence that says why the cluster could not tell. */
+  /** Set if it is unknown whether those brokers host partitions: a sentence that explains why the query failed. */
   readonly occupancyDoubt?: string | undefined
-  /** By the names of pools that keep the volumes they have: what one that goes would take with it. */
+  /** Pools that must keep their current volumes, by name, with the reason. */
   readonly occupiedStorage?: ReadonlyMap<string, string>
-  /** Controllers that stay controllers whatever their pools say, since they may still vote. */
+  /** Controllers that must be kept regardless of their pool's spec, because they may still be voters. */
   readonly heldVoters?: ReadonlySet<number>
-  /** No controller is added: the quorum is static, or may be. */
+  /** True if no controller may be added, because the quorum is or may be static. */
   readonly isQuorumFixed?: boolean
   readonly settings: ModelSettings
 }
@@ -40,22 +40,22 @@ export interface ClusterPlan {
   readonly spec: KafkaSpec
   readonly settings: ModelSettings
   readonly pools: readonly PoolPlan[]
-  /** Of all pools, by id. */
+  /** The nodes of all pools, sorted by ID. */
   readonly nodes: readonly NodePlan[]
-  /** Brokers that run now, and are to be removed or to lose the role. */
+  /** Current brokers that are to be removed or to lose the broker role. */
   readonly leavingBrokers: readonly number[]
-  /** Those that are made: the others are among the warnings. */
+  /** The listeners of supported types. The others are reported in `warnings`. */
   readonly listeners: readonly Listener[]
-  /** The `metadata.version` that the cluster is to have, as `4.3-IV0`. */
+  /** The target `metadata.version`, such as `4.3-IV0`. */
   readonly metadataVersion: string
   readonly warnings: readonly Warning[]
 }
 
 export interface PoolPlan {
   readonly name: string
-  /** Undefined for a pool that the operator has filled in. */
+  /** The pool's resource; undefined for a pool that the operator generated. */
   readonly resource: KafkaNodePool | undefined
-  /** As it takes effect: with the Kafka's defaults, and without changes that were turned down. */
+  /** The effective spec: with defaults from the Kafka, and without rejected changes. */
   readonly spec: NodePoolSpec
   readonly nodeIds: readonly number[]
 }
@@ -68,39 +68,45 @@ export interface NodePlan {
   readonly isController: boolean
 }
 
-/** Where clients reach a listener. A port is text only as a placeholder, where there is no cluster to give one. */
+/**
+ * The addresses at which clients reach a listener. A port is a string only as a placeholder, when rendering without
+ * a cluster.
+ */
 export interface ListenerAddresses {
-  /** Empty for node ports, whose hosts are known once pods are scheduled, and without a bootstrap service. */
+  /**
+   * The bootstrap addresses. Empty for nodeport listeners, whose hosts are known only after scheduling, and if
+   * there is no bootstrap Service.
+   */
   readonly bootstrap: readonly Address[]
-  /** All names that the bootstrap service has in the cluster's DNS. */
+  /** All in-cluster DNS names of the bootstrap Service. */
   readonly bootstrapAliases?: readonly string[]
   readonly bootstrapNodePort?: number | string
-  /** By node id. */
+  /** Each broker's address, by node ID. */
   readonly brokers: ReadonlyMap<number, BrokerAddress>
 }
 
 export interface BrokerAddress {
-  /** Undefined where the pod finds it itself: that of its Kubernetes node. */
+  /** The broker's host; undefined if the pod looks up its Kubernetes node's address itself. */
   readonly host: string | undefined
   readonly port: number | string
 }
 
 export interface ClusterFacts {
   readonly clusterId: string
-  /** By the listeners' names. */
+  /** Listener addresses, by listener name. */
   readonly addresses: ReadonlyMap<string, ListenerAddresses>
   /**
-   * Annotations that say which certificates a pod has, so that it is rolled when they change: by the names of pods, and
-   * under `entityOperatorName` for the Entity Operator.
+   * Annotations that identify a pod's certificates, so that it restarts when they change. Keyed by pod name, or by
+   * `entityOperatorName` for the Entity Operator.
    */
   readonly certificateAnnotations: ReadonlyMap<string, Labels>
 }
 
-/** An object beside its kind, in lists of several kinds. */
+/** A desired object and its kind, for lists that mix kinds. */
 export interface Desired {
   readonly kind: Kind
   readonly object: KubeObject
 }
 
-/** How the steps of planning tell of what has no effect. */
+/** The callback through which planning steps report warnings. */
 export type Warn = (warning: Warning) => void

@@ -9,7 +9,10 @@ import { nodePodOf } from './node-pod.ts'
 import type { ClusterFacts, ClusterPlan } from './plan.ts'
 import { KAFKA_VERSION } from './versions.ts'
 
-/** One for each pool. The `Kafka` owns them, so that deleting a pool cannot take brokers with partitions away. */
+/**
+ * Builds one StrimziPodSet per pool. The `Kafka` owns them, so deleting a pool cannot remove brokers that host
+ * partitions.
+ */
 export function podSetsOf(plan: ClusterPlan, facts: ClusterFacts): StrimziPodSet[] {
   const voters = plan.nodes.filter(({ isController }) => isController).map(({ podName }) => podName)
   return plan.pools.map((pool) => {

@@ -1,8 +1,8 @@
 const TEMPLATE_LENGTH_MAX = 200
 
 /**
- * The value of an `advertisedPortTemplate` for a node: whole numbers and `{nodeId}` with `+`, `-`, `*` and brackets.
- * NaN for any other text.
+ * Evaluates an `advertisedPortTemplate` for a node: integers and `{nodeId}` with `+`, `-`, `*` and parentheses.
+ * Returns NaN for any other text.
  */
 export function portOfTemplate(template: string, nodeId: number): number {
   if (template.length > TEMPLATE_LENGTH_MAX) return NaN

@@ -1,4 +1,4 @@
-/** The ports of a node, under the names that they have in pods and services. */
+/** A node's ports, with their names in pods and Services. */
 import type { ServicePort } from '../kube/objects.ts'
 import type { Listener } from '../resources/kafka.ts'
 import { ports } from './names.ts'
@@ -14,7 +14,7 @@ export const controlPlanePort: NamedPort = { name: 'tcp-ctrlplane', port: ports.
 export const replicationPort: NamedPort = { name: 'tcp-replication', port: ports.replication }
 export const httpPort: NamedPort = { name: 'tcp-prometheus', port: ports.http }
 
-/** Two listeners keep the names that their ports had in Strimzi's first releases. */
+/** Returns a listener's named port. `plain` and `tls` keep the port names from Strimzi's first releases. */
 export function listenerPort({ name, port, type }: Listener): NamedPort {
   const isInternal = type === 'internal'
   if (isInternal && name === 'plain' && port === 9092) return { name: 'tcp-clients', port }

@@ -1,6 +1,6 @@
 export type Property = readonly [key: string, value: string]
 
-/** Escapes no more than it has to, so that addresses stay readable in a ConfigMap. */
+/** Serializes properties with minimal escaping, so that addresses stay readable in a ConfigMap. */
 export function propertiesText(properties: Iterable<Property>): string {
   const line = ([key, value]: Property): string =>
     `${key.replaceAll(/[^\w.-]/g, escaped)}=${value.replaceAll(/^ |\\|[^ -~]/g, escaped)}\n`

@@ -24,16 +24,16 @@ export function checkRack({ rack }: KafkaClusterSpec): void {
   if (rack.type === 'environment-variable') {
     if (/^[a-z_][\w.-]*$/i.test(rack.envVarName ?? '')) return
     throw new RefusedResourceError(
-      'spec.kafka.rack has the type environment-variable: set envVarName to the name of a variable.',
+      'spec.kafka.rack has type environment-variable, so envVarName must be the name of an environment variable.',
     )
   }
   if (/^([a-z\d.-]{1,253}\/)?[A-Za-z\d][\w.-]{0,62}$/.test(rack.topologyKey ?? '')) return
   throw new RefusedResourceError(
-    'spec.kafka.rack needs the key of a label as its topologyKey, such as topology.kubernetes.io/zone.',
+    'spec.kafka.rack.topologyKey must be a label key, such as topology.kubernetes.io/zone.',
   )
 }
 
-/** The label of Kubernetes' Nodes that names racks. */
+/** Returns the Kubernetes Node label whose value is the rack. */
 export function topologyKeyOf({ rack }: KafkaClusterSpec): string | undefined {
   return rack?.type === 'environment-variable' ? undefined : rack?.topologyKey
 }
@@ -48,14 +48,17 @@ export function rackProperties({ spec }: ClusterPlan, { isBroker }: NodePlan): P
   return [['broker.rack', value]]
 }
 
-/** The template's, and with it: only on machines that are in a rack, and in different racks where that can be. */
+/**
+ * Extends the template's affinity: pods must run on nodes with the rack label, and are spread across racks if
+ * possible.
+ */
 export function affinityOf(plan: ClusterPlan, { pool }: NodePlan): Fields | undefined {
   const given = pool.spec.template?.['pod']?.['affinity'] as Affinity | undefined
   const topologyKey = topologyKeyOf(plan.spec.kafka)
   if (topologyKey === undefined) return given
   const { nodeAffinity, podAntiAffinity } = given ?? {}
   const terms = nodeAffinity?.[REQUIRED]?.nodeSelectorTerms ?? []
-  // One term that holds is enough for the scheduler, so each gets the demand.
+  // Node selector terms are ORed, so add the requirement to each term.
   const nodeSelectorTerms = (terms.length > 0 ? terms : [{}]).map((term) => ({
     ...term,
     matchExpressions: [...(term.matchExpressions ?? []), { key: topologyKey, operator: 'Exists' }],

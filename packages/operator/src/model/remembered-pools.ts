@@ -1,4 +1,4 @@
-/** What a cluster's StrimziPodSets say of the nodes that it has now, and its claims where a set is gone. */
+/** Recovers a cluster's current nodes from its StrimziPodSets, or from its claims if a set was deleted. */
 import type { Pod } from '../kube/objects.ts'
 import { annotation, label } from '../resources/labels.ts'
 import type { NodePoolSpec } from '../resources/node-pool.ts'
@@ -15,20 +15,20 @@ export interface RememberedPool {
 }
 
 export interface Remembered {
-  /** By their names. */
+  /** The existing pools, by name. */
   readonly pools: ReadonlyMap<string, RememberedPool>
-  /** The pods of the controllers. */
+  /** The pod names of the controllers. */
   readonly voters: ReadonlySet<string>
 }
 
 export interface ClaimRecord extends Omit<RememberedPool, 'podFields'> {
   readonly clusterId: string
   readonly pool: string
-  /** Names of pods. */
+  /** The pod names of the controllers. */
   readonly voters: readonly string[]
 }
 
-/** By the pools' names. */
+/** Returns the existing pools, by name. */
 export function rememberedPools(
   cluster: string,
   podSets: readonly StrimziPodSet[],
@@ -56,8 +56,8 @@ export function rememberedPools(
 }
 
 /**
- * The pods of the controllers; none for a new cluster. Each StrimziPodSet names all, since the others may not be made
- * yet. Of its own pods a set knows best.
+ * Returns the pod names of the controllers; empty for a new cluster. Every StrimziPodSet lists all of them, because
+ * other sets may not exist yet. For its own pods, a set's spec takes precedence.
  */
 export function rememberedVoters(
   podSets: readonly StrimziPodSet[],
@@ -86,7 +86,7 @@ export function nodeIdIn(podName: string): number {
   return Number(podName.slice(podName.lastIndexOf('-') + 1))
 }
 
-/** An annotation that somebody has damaged remembers nothing. */
+/** Parses a JSON annotation; undefined if it is missing or malformed. */
 export function parsedAnnotation(json: string | undefined): unknown {
   try {
     return JSON.parse(json ?? 'null') ?? undefined

@@ -54,7 +54,7 @@ function brokersService(plan: ClusterPlan, listeners: readonly Listener[]): Serv
     spec: {
       type: 'ClusterIP',
       clusterIP: 'None',
-      // Nodes have to find each other to become ready.
+      // Nodes must be able to resolve each other before they become ready.
       publishNotReadyAddresses: true,
       selector: selectorLabels(plan, 'kafka'),
       ports: [controlPlanePort, replicationPort, ...listeners.map(listenerPort)].map(servicePort),

@@ -1,21 +1,21 @@
 import type { Labels } from '../kube/objects.ts'
 
-/** What the Cluster Operator's environment says of the objects that it makes. */
+/** Settings from the Cluster Operator's environment that affect the objects it creates. */
 export interface ModelSettings {
-  /** Of nodes, their init containers and the Entity Operator: one image does all. */
+  /** The one image used for nodes, init containers and the Entity Operator. */
   readonly image: string
   readonly imagePullPolicy: string | undefined
   readonly imagePullSecrets: readonly string[]
-  /** Where the operator runs, for network policies; undefined outside of Kubernetes. */
+  /** The operator's namespace, for NetworkPolicies; undefined if it runs outside Kubernetes. */
   readonly operatorNamespace: string | undefined
   readonly operatorNamespaceLabels: Labels | undefined
   readonly dnsDomain: string
   readonly makesNetworkPolicies: boolean
   readonly makesDisruptionBudgets: boolean
   readonly makesPkcs12: boolean
-  /** Whether the Entity Operator may watch another namespace than its cluster's. */
+  /** Whether the Entity Operator may watch a namespace other than its cluster's. */
   readonly allowsWatchedNamespace: boolean
-  /** Labels of a resource that its objects do not inherit. */
+  /** Matches the labels of a resource that its objects do not inherit. */
   readonly excludedLabels: RegExp
 }
 

@@ -1,4 +1,4 @@
-/** `spec.kafka.config`. */
+/** Validates and filters `spec.kafka.config`. */
 import { loadStaticConfig } from '@samsa/config'
 import { configText, mayBeRounded } from '../resources/config-text.ts'
 import type { KafkaClusterSpec } from '../resources/kafka.ts'
@@ -7,7 +7,10 @@ import { warnOfIdleKeys } from './idle-config.ts'
 import type { Warn } from './plan.ts'
 import { propertiesText, type Property } from './properties.ts'
 
-/** Keys that the operator sets itself: Strimzi's list, the port of the probes and our config providers. */
+/**
+ * Prefixes of the keys that only the operator may set: Strimzi's list, plus the probe port and the operator's
+ * config providers.
+ */
 const FORBIDDEN_PREFIXES: readonly string[] =
   `listeners advertised. broker. listener. host.name port inter.broker.listener.name sasl. ssl. security. password.
   log.dir authorizer. super.user node.id process.roles controller. metadata.log.dir cordoned.log.dirs
@@ -27,7 +30,7 @@ const UNUSED_PREFIXES: readonly string[] =
   `zookeeper. cruise.control.metrics. client.quota.callback.static. prometheus.metrics.reporter.
   ssl.secure.random.implementation controller.socket.timeout.ms`.split(/\s+/)
 
-/** The least that a node needs, beside which the user's keys are tried. */
+/** A minimal node configuration, against which the user's keys are validated. */
 const TRIAL_NODE: readonly Property[] = [
   ['node.id', '0'],
   ['process.roles', 'broker,controller'],
@@ -48,7 +51,7 @@ function isForbidden(key: string): boolean {
   )
 }
 
-/** The keys that a user may set, in order, with their values as text. */
+/** Returns the user's allowed config keys, sorted, with their values as strings. */
 export function userConfigOf({ config = {} }: KafkaClusterSpec): ReadonlyMap<string, string> {
   const keys = Object.keys(config).filter((key) => !isForbidden(key) && !isUnused(key))
   return new Map(keys.sort().map((key) => [key, textOf(key, config[key])]))
@@ -57,23 +60,21 @@ export function userConfigOf({ config = {} }: KafkaClusterSpec): ReadonlyMap<str
 function textOf(key: string, value: unknown): string {
   const text = configText(value)
   if (text !== undefined) return text
-  throw new RefusedResourceError(
-    `spec.kafka.config needs text, a number, true or false for ${key}.`,
-  )
+  throw new RefusedResourceError(`spec.kafka.config: ${key} must be a string, number or boolean.`)
 }
 
-/** What a config provider gives is known only in the pod. */
+/** Whether a value contains a config provider placeholder, which can be resolved only in the pod. */
 export function hasPlaceholder(value: string): boolean {
   return /\$\{.*:.*\}/.test(value)
 }
 
-/** Refuses here what would keep a node from starting, before any pod is replaced for it. */
+/** Rejects a configuration that would stop a node from starting, before any pod is restarted with it. */
 export function checkUserConfig(spec: KafkaClusterSpec, warn: Warn): void {
   const known = [...userConfigOf(spec)].filter(([, value]) => !hasPlaceholder(value))
   const loaded = loadStaticConfig({ propertiesText: propertiesText([...TRIAL_NODE, ...known]) })
   if (!loaded.ok) {
     const faults = loaded.failure.map(({ message }) => message).join(' ')
-    throw new RefusedResourceError(`No node starts with this spec.kafka.config. ${faults}`)
+    throw new RefusedResourceError(`spec.kafka.config is invalid. ${faults}`)
   }
   const given = Object.keys(spec.config ?? {}).sort()
   const rounded = given.filter((key) => mayBeRounded(spec.config?.[key]))
@@ -87,7 +88,7 @@ export function checkUserConfig(spec: KafkaClusterSpec, warn: Warn): void {
   if (forbidden.length > 0) {
     warn({
       reason: 'ForbiddenConfiguration',
-      message: `These keys of spec.kafka.config are the operator's to set, and are left out: ${forbidden.join(', ')}. Remove them.`,
+      message: `These keys of spec.kafka.config are managed by the operator and are ignored: ${forbidden.join(', ')}. Remove them.`,
     })
   }
   const { unusedKeys, warnings } = loaded.value

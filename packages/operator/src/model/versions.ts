@@ -2,10 +2,10 @@ import type { KafkaClusterSpec } from '../resources/kafka.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import type { Warn } from './plan.ts'
 
-/** The release of Apache Kafka that the nodes follow, whatever `spec.kafka.version` says. */
+/** The Apache Kafka release that the nodes are compatible with, regardless of `spec.kafka.version`. */
 export const KAFKA_VERSION = '4.3.1'
 
-/** The first `metadata.version` with all that a `Kafka` can ask for: SCRAM and several volumes. */
+/** The oldest `metadata.version` that supports everything a `Kafka` can specify: SCRAM and JBOD. */
 const OLDEST = '3.7-IV2'
 const NEWEST = '4.3-IV0'
 const LEVELS: readonly string[] =
@@ -15,7 +15,7 @@ const LEVELS: readonly string[] =
 
 const OLDEST_FEATURE_LEVEL = 17
 
-/** Of a version that `planMetadataVersion` has given. */
+/** Returns the feature level of a version returned by `planMetadataVersion`. */
 export function featureLevelOf(metadataVersion: string): number {
   return OLDEST_FEATURE_LEVEL + LEVELS.indexOf(metadataVersion)
 }
@@ -24,27 +24,28 @@ export function metadataVersionOf(featureLevel: number): string {
   return LEVELS[featureLevel - OLDEST_FEATURE_LEVEL] ?? `level ${featureLevel}`
 }
 
-/** The `metadata.version` that the cluster is to have; `spec.kafka.version` is checked on the way. */
+/** Returns the target `metadata.version`, and validates `spec.kafka.version`. */
 export function planMetadataVersion(spec: KafkaClusterSpec, warn: Warn): string {
   const { version = KAFKA_VERSION, metadataVersion = NEWEST } = spec
   const age = compare(version, KAFKA_VERSION)
   if (!/^\d+\.\d+(\.\d+)?$/.test(version) || age > 0) {
     throw new RefusedResourceError(
-      `spec.kafka.version is ${version}, and this Samsa follows Kafka ${KAFKA_VERSION}: write that, or remove the field.`,
+      `spec.kafka.version is ${version}, but this Samsa release implements Kafka ${KAFKA_VERSION}. Use ` +
+        'that version, or remove the field.',
       'UnsupportedKafkaVersionException',
     )
   }
   if (age < 0) {
     warn({
       reason: 'KafkaVersion',
-      message: `spec.kafka.version is ${version}, and the nodes follow Kafka ${KAFKA_VERSION}: write that, or remove the field.`,
+      message: `spec.kafka.version is ${version}, but the nodes implement Kafka ${KAFKA_VERSION}. Use that version, or remove the field.`,
     })
   }
   const level = levelOf(metadataVersion)
   if (level !== NEWEST) {
     warn({
       reason: 'KafkaMetadataVersion',
-      message: `spec.kafka.metadataVersion is ${metadataVersion}, which holds the cluster at ${level}: write ${NEWEST}, or remove the field.`,
+      message: `spec.kafka.metadataVersion is ${metadataVersion}, which keeps the cluster at ${level}. Set it to ${NEWEST}, or remove the field.`,
     })
   }
   return level
@@ -58,12 +59,12 @@ function levelOf(given: string): string {
   if (level !== undefined) return level
   if (release !== undefined && compare(given, OLDEST) < 0) return OLDEST
   throw new RefusedResourceError(
-    `spec.kafka.metadataVersion is ${given}, which this Samsa does not know: write ${NEWEST}, or remove the field.`,
+    `spec.kafka.metadataVersion is ${given}, which this Samsa release does not support. Set it to ${NEWEST}, or remove the field.`,
     'UnsupportedKafkaVersionException',
   )
 }
 
-/** By the numbers that both have. */
+/** Compares two versions by the numeric components that both have. */
 function compare(one: string, other: string): number {
   const numbersOf = (text: string): number[] => (`${text}`.match(/\d+/g) ?? []).map(Number)
   const others = numbersOf(other)

@@ -1,9 +1,9 @@
 import type { Pod } from '../kube/objects.ts'
 import type { Storage, Volume } from '../resources/shared.ts'
 
-/** A volume of a pool's storage, as each of its pods has it. */
+/** One volume of a pool's storage, as mounted in each pod. */
 export interface DataVolume {
-  /** In the pod: `data`, or with JBOD `data-ID`. */
+  /** The volume's name in the pod: `data`, or `data-ID` with JBOD. */
   readonly name: string
   readonly mountPath: string
   readonly spec: Volume
@@ -11,7 +11,7 @@ export interface DataVolume {
 
 const mountPathOf = (name: string): string => `/var/lib/kafka/${name}`
 
-/** In the order of their ids. */
+/** Returns the volumes of a storage spec, sorted by ID. */
 export function dataVolumesOf(storage: Storage): DataVolume[] {
   const named = (name: string, spec: Volume): DataVolume => ({
     name,
@@ -26,7 +26,10 @@ export function dataVolumesOf(storage: Storage): DataVolume[] {
 
 export const isPersistent = ({ spec }: DataVolume): boolean => spec.type === 'persistent-claim'
 
-/** The one that is marked, or else the first that outlives its pod. `storage` has at least one. */
+/**
+ * Returns the volume for the metadata log: the one with `kraftMetadata`, otherwise the first persistent one,
+ * otherwise the first. `storage` must have a volume.
+ */
 export function metadataVolumeOf(storage: Storage): DataVolume {
   const volumes = dataVolumesOf(storage)
   const marked = volumes.find(({ spec }) => spec.kraftMetadata === 'shared')
@@ -37,7 +40,7 @@ export const keepsMetadata = (storage: Storage): boolean => isPersistent(metadat
 
 export const claimName = ({ name }: DataVolume, pod: string): string => `${name}-${pod}`
 
-/** A folder in the volume, whose root may hold `lost+found`. */
+/** The log directory is a subdirectory of the volume, because the volume's root may contain `lost+found`. */
 export function logDirectory({ mountPath }: Pick<DataVolume, 'mountPath'>, nodeId: number): string {
   return `${mountPath}/kafka-log${nodeId}`
 }
@@ -48,7 +51,7 @@ export function logDirectoriesOf(storage: Storage, nodeId: number): string[] {
 
 const DATA_VOLUME = /^data(-\d+)?$/
 
-/** Without the claims that a template adds. */
+/** Returns the names of a pod's data claims, excluding claims added by a template. */
 export function dataClaimNamesIn({ spec }: Pod): string[] {
   const volumes = (spec['volumes'] ?? []) as readonly {
     readonly name: string
@@ -59,7 +62,7 @@ export function dataClaimNamesIn({ spec }: Pod): string[] {
     .flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? [])
 }
 
-/** Those that the pod was made with. */
+/** Returns the log directories on the volumes that a pod was created with. */
 export function logDirectoriesIn({ spec }: Pod, nodeId: number): string[] {
   const volumes = (spec['volumes'] ?? []) as readonly { readonly name: string }[]
   return volumes

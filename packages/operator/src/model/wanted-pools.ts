@@ -9,8 +9,8 @@ export type WantedPool = Omit<PoolPlan, 'nodeIds'>
 const REPLICAS_DEFAULT = 3
 
 /**
- * The pools of the resources, and one that is filled in where a `Kafka` from before node pools has no controllers.
- * `running` are the names of those that have a StrimziPodSet.
+ * Returns the declared pools. If a `Kafka` that predates node pools has no controllers, adds an implicit pool.
+ * `running`: the names of the pools that have a StrimziPodSet.
  */
 export function wantedPools(
   { kafka, pools }: ClusterInput,
@@ -22,10 +22,10 @@ export function wantedPools(
   if (given.some((pool) => pool.spec.roles.includes('controller'))) return given
   const filled = filledPool(spec, given)
   if (filled === undefined || (!running.has(filled.name) && awaitsPools(kafka, given))) {
-    const lack = given.length === 0 ? 'has no KafkaNodePool' : 'has no pool of controllers'
+    const lack = given.length === 0 ? 'has no KafkaNodePool' : 'has no controller pool'
     const roles = given.length === 0 ? 'the roles controller and broker' : 'the role controller'
     throw new RefusedResourceError(
-      `The cluster ${lack}: add a KafkaNodePool with ${roles} and the label ` +
+      `The cluster ${lack}. Add a KafkaNodePool with ${roles} and the label ` +
         `${label.cluster}=${kafka.metadata.name}.`,
       'InvalidConfigurationException',
     )
@@ -34,8 +34,9 @@ export function wantedPools(
   warn({
     reason: 'KafkaNodePoolFilledIn',
     message:
-      `No KafkaNodePool has the role controller, so the pool ${filled.name} is filled in: replicas ${replicas}, ` +
-      `roles ${roles.join(' and ')}, storage ${storage.type}. A KafkaNodePool of that name takes its nodes over.`,
+      `No KafkaNodePool has the controller role, so the operator uses an implicit pool ${filled.name}: ` +
+      `replicas ${replicas}, roles ${roles.join(' and ')}, storage ${storage.type}. Create a KafkaNodePool ` +
+      'with that name to take over its nodes.',
   })
   return [...given, filled]
 }
@@ -50,7 +51,7 @@ function givenPool(resource: KafkaNodePool): WantedPool {
   return { name: metadata.name, resource, spec }
 }
 
-/** No controllers are made up where the `Kafka` says that its own are on their way. */
+/** Whether the `Kafka`'s annotations announce its own controller pool, in which case no implicit pool is added. */
 function awaitsPools({ metadata, spec }: Kafka, given: readonly WantedPool[]): boolean {
   const isEnabled = (name: string): boolean => metadata.annotations?.[name] === 'enabled'
   if (!isEnabled(annotation.nodePools)) return false
@@ -70,7 +71,7 @@ function filledPool(spec: KafkaSpec, given: readonly WantedPool[]): WantedPool |
   })
   const hasOwnNodes = spec.kafka.storage !== undefined || spec.kafka.replicas !== undefined
   if (hasOwnNodes && isFree('kafka')) return pool('kafka', ['controller', 'broker'], spec.kafka)
-  // Pools of brokers beside ZooKeeper: controllers take its place.
+  // For broker pools with ZooKeeper, add a controller pool that replaces ZooKeeper.
   const zookeeper = spec['zookeeper'] as Partial<NodePoolSpec> | undefined
   if (zookeeper === undefined || given.length === 0 || !isFree('controllers')) return undefined
   return pool('controllers', ['controller'], zookeeper)

@@ -2,10 +2,10 @@ import { NodeClock, NodeNet, NodeRandom } from '@samsa/base/node'
 import { Admin } from '@samsa/client'
 import type { ConnectAdmin } from '../runtime/context.ts'
 
-/** Short, since a pass must not hang on a node that is down: the next one asks again. */
+/** Short timeouts, so that a pass does not hang on a node that is down. The next pass retries. */
 const limits = { connectMsMax: 2000, requestMsMax: 5000, operationMsMax: 5000 } as const
 
-/** Admin clients on the real network, for the Cluster Operator. */
+/** Returns a factory of admin clients that use the real network, for the Cluster Operator. */
 export function nodeAdminConnector(): ConnectAdmin<Admin> {
   const doors = { net: new NodeNet({}), clock: new NodeClock(), random: new NodeRandom() }
   const clientId = 'samsa-cluster-operator'

@@ -6,7 +6,10 @@ import { proxyPorts } from './proxy-agent.ts'
 
 const NEVER_PROXIED = ['localhost', '127.0.0.0/8', '::1']
 
-/** As kubectl: the cluster's `proxy-url`, or else `HTTPS_PROXY` unless `NO_PROXY` names the server. Throws `SettingsError`. */
+/**
+ * Chooses the proxy as kubectl does: the cluster's `proxy-url`, otherwise `HTTPS_PROXY` unless `NO_PROXY` matches
+ * the server. Throws `SettingsError`.
+ */
 export function chooseProxy(
   cluster: KubeconfigEntry,
   server: URL,
@@ -25,11 +28,16 @@ export function chooseProxy(
 function parseProxy(text: string, source: string): URL {
   const url = URL.parse(text)
   if (url?.hostname && Object.hasOwn(proxyPorts, url.protocol)) return url
-  // The text may have a password.
-  throw new SettingsError(`${source} needs a URL that begins with http://, https:// or socks5://.`)
+  // Do not quote the URL in the error: it may contain a password.
+  throw new SettingsError(
+    `${source} must be a URL that starts with http://, https:// or socks5://.`,
+  )
 }
 
-/** `entry` is `*`, an IP address, a subnet, a domain with its subdomains, or with a leading dot those alone. */
+/**
+ * Whether a `NO_PROXY` entry matches the server. An entry is `*`, an IP address, a subnet, or a domain with its
+ * subdomains (only the subdomains if it starts with a dot).
+ */
 function isExempt(server: URL, entry: string): boolean {
   if (entry === '*') return true
   const host = server.hostname.replace(/^\[|\]$/g, '')

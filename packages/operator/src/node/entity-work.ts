@@ -11,7 +11,7 @@ import type { PemTexts } from './tls-secrets.ts'
 const BOOTSTRAP = 'STRIMZI_KAFKA_BOOTSTRAP_SERVERS'
 const limits = { connectMsMax: 5000, requestMsMax: 15_000, operationMsMax: 15_000 } as const
 
-/** What the file of `--command-config` says. Its security stands in place of that of the variables. */
+/** Settings from the `--command-config` file. Its security settings replace those from environment variables. */
 export interface CommandConfig {
   readonly security: ClientSecurity
   readonly bootstrap: readonly Address[] | undefined
@@ -22,7 +22,7 @@ export interface EntityProcessOptions extends ProcessOptions {
   readonly commandConfig?: CommandConfig | undefined
 }
 
-/** The work of an operator that has one admin client for one cluster, as those of topics and of users do. */
+/** Sets up an operator that uses one admin client for one cluster: the Topic Operator or the User Operator. */
 export async function entityWork(
   variables: Variables,
   file: CommandConfig | undefined,
@@ -34,7 +34,7 @@ export async function entityWork(
   const named = variables.addresses(BOOTSTRAP)
   const bootstrap =
     (named.length > 0 ? named : file?.bootstrap) ??
-    variables.refuse(BOOTSTRAP, 'HOST:PORT of a broker')
+    variables.refuse(BOOTSTRAP, 'the HOST:PORT of a broker')
   const clientId = variables.text('STRIMZI_CLIENT_ID') ?? file?.clientId ?? usualClientId
   const security =
     file?.security ?? (await readKafkaSecurity(variables, doors, await readSecrets()))

@@ -7,11 +7,11 @@ import type { Environment } from '../runtime/settings.ts'
 import type { Credentials, CredentialSource, KubeAccess } from './kube-access.ts'
 import { fieldsOf, type KubeconfigEntry, listOf } from './kubeconfig.ts'
 
-/** The usual lifetime of a code for a login in a browser. */
+/** Timeout for a credential plugin: the usual lifetime of a browser login code. */
 const PLUGIN_MS_MAX = 15 * 60_000
 const OUTPUT_CHARACTERS_MAX = 1024 * 1024
 const QUOTED_CHARACTERS_MAX = 500
-/** Credentials are fetched anew so long before they expire. */
+/** Credentials are refreshed this long before they expire. */
 const MARGIN_MS = 10_000
 
 type Reach = Pick<KubeAccess, 'server' | 'trusted' | 'serverName' | 'skipsVerification' | 'proxy'>
@@ -21,7 +21,7 @@ interface Issued {
   readonly untilMs: number
 }
 
-/** Runs the user's credential plugin (client.authentication.k8s.io), once for all requests that wait. */
+/** Gets credentials from the user's exec plugin (client.authentication.k8s.io). Concurrent requests share one run. */
 export function execCredentials(
   user: KubeconfigEntry,
   reach: Reach,
@@ -81,10 +81,15 @@ async function runPlugin(
   })
   const issued = issuedOf(stdout)
   if (issued !== undefined) return issued
-  throw new SettingsError(`${plugin} printed no ExecCredential with a token or a certificate.`)
+  throw new SettingsError(
+    `${plugin} did not print an ExecCredential with a token or a certificate.`,
+  )
 }
 
-/** Passes the plugin's stderr on while it runs: a login code is of use only then. */
+/**
+ * Collects the plugin's stdout. Its stderr is forwarded live, because it may show a login code that the user needs
+ * now.
+ */
 async function outputOf(child: ChildProcess): Promise<string> {
   let [stdout, stderr] = ['', '']
   child.stdout?.setEncoding('utf8').on('data', (text: string) => {
@@ -96,7 +101,7 @@ async function outputOf(child: ChildProcess): Promise<string> {
   })
   const [code, signal] = (await once(child, 'close')) as [number | null, string | null]
   if (code === 0) return stdout
-  throw new Error(`it ended with ${signal ?? `code ${code}`}. ${stderr}`.trim())
+  throw new Error(`it exited with ${signal ?? `code ${code}`}. ${stderr}`.trim())
 }
 
 function infoOf({ server, trusted, serverName, skipsVerification, proxy }: Reach): object {

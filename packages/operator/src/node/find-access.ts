@@ -15,8 +15,8 @@ export interface KubeChoice {
 const SERVICE_ACCOUNT_FOLDER = '/var/run/secrets/kubernetes.io/serviceaccount'
 
 /**
- * The first of: the file that is named, those of KUBECONFIG, the pod's service account, ~/.kube/config. Rejects with
- * `SettingsError`.
+ * Finds the API server credentials, using the first of: `--kubeconfig`, KUBECONFIG, the pod's service account,
+ * ~/.kube/config. Rejects with `SettingsError`.
  */
 export async function findAccess(
   { kubeconfig, context }: KubeChoice,
@@ -34,10 +34,10 @@ export async function findAccess(
   const paths = kubeconfig === undefined ? usual.filter((path) => existsSync(path)) : [kubeconfig]
   if (paths.length === 0) {
     throw new SettingsError(
-      `there is no kubeconfig at ${usual.join(' or ')}. Name one with --kubeconfig or KUBECONFIG.`,
+      `no kubeconfig found at ${usual.join(' or ')}. Specify one with --kubeconfig or KUBECONFIG.`,
     )
   }
-  // An operator in a pod does without a parser of YAML in its memory.
+  // Imported lazily, so that an operator in a pod does not load the YAML parser.
   const { accessOfKubeconfig } = await import('./kubeconfig-access.ts')
   return accessOfKubeconfig(paths, context, environment)
 }
@@ -48,7 +48,7 @@ async function accessOfPod(server: URL, folder: string): Promise<KubeAccess> {
   return {
     server,
     trusted: await read('ca.crt'),
-    // The kubelet replaces the token well before it expires.
+    // Read the token for each request, because the kubelet rotates it before it expires.
     credentials: { current: async () => ({ token: await read('token') }) },
     namespace: await read('namespace'),
     isInPod: true,

@@ -23,7 +23,7 @@ export async function openHealthPort(
     if (path === '/healthy') return [200, 'healthy\n']
     if (path === '/ready') return isReady() ? [200, 'ready\n'] : [503, 'not ready\n']
     if (path === '/metrics') return [200, metricsText(metrics)]
-    return [404, 'There are /healthy, /ready and /metrics.\n']
+    return [404, 'Not found. Available paths: /healthy, /ready and /metrics.\n']
   }
   const server = createServer((request, response) => {
     const [status, text] = pageAt(request.url?.split('?')[0])
@@ -36,7 +36,7 @@ export async function openHealthPort(
   await once(server, 'listening').catch((cause: unknown) => {
     const { code } = cause as NodeJS.ErrnoException
     throw new SettingsError(
-      `cannot listen on ${addressText({ host, port })} (${code}). Name another address with --http-address.`,
+      `cannot listen on ${addressText({ host, port })} (${code}). Choose another address with --http-address.`,
       { cause },
     )
   })

@@ -12,9 +12,9 @@ import { watchLines } from './watch-lines.ts'
 
 const fieldManager = 'samsa-operator'
 const PAGE_ITEMS_MAX = 250
-/** The server ends a watch after this to twice this time, so that they do not all end together. */
+/** A watch times out after a random time between this and twice this, so that watches do not all end together. */
 const WATCH_SECONDS_MIN = 120
-/** A watch that is silent so much longer than the server was to keep it has lost its connection. */
+/** A watch that is still silent this long after its server-side timeout is considered disconnected. */
 const WATCH_GRACE_MS = 15_000
 
 interface Page<Of> {
@@ -23,7 +23,7 @@ interface Page<Of> {
   readonly items: readonly Of[] | null
 }
 
-/** Kubernetes' API server, over HTTPS. */
+/** The real `KubeApi`: an HTTPS client for the Kubernetes API server. */
 export class HttpKubeApi implements KubeApi {
   readonly #transport: KubeTransport
   readonly #discovery: Discovery
@@ -35,7 +35,7 @@ export class HttpKubeApi implements KubeApi {
     this.#random = doors.random
   }
 
-  /** Requests and watches that are under way fail, and so do all later ones. */
+  /** Fails all requests and watches in flight, and all later ones. */
   close(): void {
     this.#transport.close()
   }
@@ -138,10 +138,10 @@ export class HttpKubeApi implements KubeApi {
     try {
       return await this.#write('set the status of', call)
     } catch (error) {
-      // A failed test has the same code as a status that breaks the schema.
+      // A failed JSON patch `test` and a schema violation both return 422, so check the UID to distinguish them.
       if (!hasStatus(error, httpStatus.invalid)) throw error
       if ((await this.get(kind, metadata))?.metadata.uid === metadata.uid) throw error
-      throw new KubeError(httpStatus.notFound, `${subjectOf(call)} was deleted meanwhile.`)
+      throw new KubeError(httpStatus.notFound, `${subjectOf(call)} was deleted concurrently.`)
     }
   }
 
@@ -163,7 +163,10 @@ export class HttpKubeApi implements KubeApi {
     return withoutManagedFields(bodyOf(await this.#send(call), `${verb} ${subjectOf(call)}`) as Of)
   }
 
-  /** Definitions are upgraded under a running operator: a version that has gone is looked for again. */
+  /**
+   * Sends a request. CRDs can be upgraded while the operator runs, so if the API version is no longer served,
+   * discovery is repeated.
+   */
   async #send(call: Call, stream?: Stream): Promise<Answer> {
     const known = await this.#discovery.apiVersionOf(call.kind)
     const answer = await this.#transport.send(requestOf(call, known), stream)

@@ -1,4 +1,4 @@
-/** What a broker's init container does: it writes down what Kubernetes knows of the pod's machine. */
+/** A broker's init container writes the rack and addresses of the pod's Kubernetes Node to files. */
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { KubeApi } from '../kube/api.ts'
@@ -9,15 +9,18 @@ import { initFiles } from '../model/names.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 
 export interface InitNodeOptions {
-  /** Of the Kubernetes Node. */
+  /** The name of the Kubernetes Node. */
   readonly nodeName: string
-  /** The label whose value is the rack; undefined where no rack is asked for. */
+  /** The Node label whose value is the rack; undefined if rack awareness is off. */
   readonly topologyKey: string | undefined
   readonly wantsAddress: boolean
   readonly directory: string
 }
 
-/** Resolves to the files and their texts. Rejects with `RefusedResourceError`, `KubeError` or the system's error. */
+/**
+ * Writes the files and returns their contents by name. Rejects with `RefusedResourceError`, `KubeError` or a file
+ * system error.
+ */
 export async function initNode(
   api: KubeApi,
   { directory, nodeName, topologyKey, wantsAddress }: InitNodeOptions,
@@ -25,7 +28,7 @@ export async function initNode(
   const machine = await api.get(kubeNodeKind, { name: nodeName })
   if (machine === undefined) {
     throw new RefusedResourceError(
-      `Kubernetes has no Node ${nodeName}: delete the pod, so that it is scheduled anew.`,
+      `Kubernetes Node ${nodeName} does not exist. Delete the pod so that it is rescheduled.`,
     )
   }
   const files = {
@@ -40,18 +43,19 @@ function rackOf({ metadata: { labels = {}, name } }: KubeNode, key: string): str
   const rack = Object.hasOwn(labels, key) ? labels[key] : undefined
   if (rack) return rack
   throw new RefusedResourceError(
-    `The Kubernetes Node ${name} has no value for the label ${key}: label it, or change spec.kafka.rack.topologyKey.`,
+    `Kubernetes Node ${name} has no value for the label ${key}. Add the label, or change spec.kafka.rack.topologyKey.`,
   )
 }
 
-/** One for each preference that a listener may have, as it stands before a port. */
+/** Builds one address file per preferred address type. IPv6 addresses get brackets, because a port is appended. */
 function addressFilesOf(machine: KubeNode): Record<string, string> {
   const entries = [undefined, ...nodeAddressTypes].map((preferred): [string, string] => {
     const host = kubeNodeAddress(machine, preferred)
     if (host !== undefined)
       return [initFiles.address(preferred), host.includes(':') ? `[${host}]` : host]
     throw new RefusedResourceError(
-      `The Kubernetes Node ${machine.metadata.name} has no address in its status: set advertisedHost for the brokers of the nodeport listener.`,
+      `Kubernetes Node ${machine.metadata.name} has no address in its status. Set advertisedHost for the ` +
+        'brokers of the nodeport listener.',
     )
   })
   return Object.fromEntries(entries)

@@ -16,13 +16,13 @@ const PROTOCOL = 'STRIMZI_SECURITY_PROTOCOL'
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
 
-/** Not passed over like other variables without effect, since they may hold the login. */
+/** Unsupported variables that cause an error instead of being ignored, because they may contain credentials. */
 const javaVariables = [
   'STRIMZI_KAFKA_ADMIN_CLIENT_CONFIGURATION',
   'STRIMZI_SASL_CUSTOM_CONFIG_JSON',
 ]
 
-/** By the keys of Kafka's client. */
+/** Kafka client config keys, each with the environment variable that names its PEM file. */
 const pemFiles = [
   ['ssl.truststore.certificates', 'SAMSA_TLS_TRUSTED_FILE'],
   ['ssl.keystore.certificate.chain', 'SAMSA_TLS_CERTIFICATE_FILE'],
@@ -36,7 +36,10 @@ const tlsVariables = [
   ['ssl.endpoint.identification.algorithm', 'STRIMZI_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM'],
 ] as const
 
-/** TLS and login towards Kafka. Rejects with `SettingsError` or `SecurityConfigError`, which name the variable. */
+/**
+ * Reads the TLS and SASL settings for connecting to Kafka. Rejects with a `SettingsError` or `SecurityConfigError`
+ * that names the variable.
+ */
 export async function readKafkaSecurity(
   variables: Variables,
   doors: Doors,
@@ -45,7 +48,7 @@ export async function readKafkaSecurity(
   const unusable = javaVariables.find((name) => variables.text(name) !== undefined)
   if (unusable !== undefined) {
     throw new SettingsError(
-      `${unusable} is not read here. Put the client's properties into a file, and name it with --command-config.`,
+      `${unusable} is not supported. Put the client properties into a file and pass it with --command-config.`,
     )
   }
   const protocol = variables.choice(PROTOCOL, protocols)
@@ -54,9 +57,9 @@ export async function readKafkaSecurity(
   const wantsLogin = variables.flag('STRIMZI_SASL_ENABLED', false)
   const hasTls = protocol?.endsWith('SSL') ?? wantsTls
   const hasLogin = protocol?.startsWith('SASL') ?? wantsLogin
-  if (wantsTls && !hasTls) variables.refuse(PROTOCOL, 'SSL or SASL_SSL where TLS is turned on')
+  if (wantsTls && !hasTls) variables.refuse(PROTOCOL, 'SSL or SASL_SSL when TLS is enabled')
   if (wantsLogin && !hasLogin) {
-    variables.refuse(PROTOCOL, 'SASL_SSL or SASL_PLAINTEXT where STRIMZI_SASL_ENABLED is true')
+    variables.refuse(PROTOCOL, 'SASL_SSL or SASL_PLAINTEXT when STRIMZI_SASL_ENABLED is true')
   }
   const readFile = async (path: string): Promise<Uint8Array> => readSmallFileSync(path)
   const sources = { ...doors, readFile, nowMs: doors.clock.wallMs() }
@@ -93,7 +96,7 @@ async function tlsProperties(
 
 function loginProperties(variables: Variables): SecurityProperties {
   const missing = (name: string): never => {
-    throw new SettingsError(`${name} is not set, and a login with SASL needs it.`)
+    throw new SettingsError(`${name} is not set, but SASL authentication requires it.`)
   }
   const given = (name: string): string => variables.exact(name) || missing(name)
   const mechanism =

@@ -1,4 +1,4 @@
-/** What proves who we are: a token, a certificate with its key (PEM), or nothing. */
+/** Credentials for the API server: a token, a PEM certificate and key, or none. */
 export interface Credentials {
   readonly token?: string | undefined
   readonly cert?: string | undefined
@@ -6,25 +6,25 @@ export interface Credentials {
 }
 
 export interface CredentialSource {
-  /** Asked before each request. */
+  /** Returns the current credentials. Called before each request. */
   current(): Promise<Credentials>
-  /** The server has refused them: the next are to be fetched anew. */
+  /** Discards cached credentials after the server has rejected them. */
   forget?(): void
 }
 
-/** How an API server is reached. */
+/** Connection settings for a Kubernetes API server. */
 export interface KubeAccess {
-  /** With https, and a path where a gateway stands before the server. */
+  /** The server's https URL, with a path if it is accessed through a gateway. */
   readonly server: URL
-  /** PEM; undefined: the system's authorities. */
+  /** Trusted CA certificates as PEM; undefined for the system's CAs. */
   readonly trusted?: string | undefined
-  /** The name in the server's certificate, where it is not the host. */
+  /** The name to verify in the server's certificate, if it differs from the host. */
   readonly serverName?: string | undefined
   readonly skipsVerification?: boolean | undefined
-  /** With http, https or socks5; undefined for direct connections. */
+  /** An http, https or socks5 proxy; undefined for direct connections. */
   readonly proxy?: URL | undefined
   readonly credentials: CredentialSource
-  /** Of the service account, or of the kubeconfig's context. */
+  /** The default namespace, from the service account or the kubeconfig context. */
   readonly namespace: string
   readonly isInPod: boolean
 }

@@ -4,14 +4,17 @@ import type { Answer } from './kube-transport.ts'
 
 const QUOTED_CHARACTERS_MAX = 200
 
-/** Kubernetes' `Status`: why it refuses. */
+/** The Kubernetes `Status` object in an error response. */
 export interface Refusal {
   readonly code?: number
   readonly message?: string
   readonly details?: { readonly name?: string }
 }
 
-/** Throws `KubeError` where the answer is a refusal, with the server's message. `what` is as `list pods`. */
+/**
+ * Parses a response body. Throws `KubeError` with the server's message for an error status. `what` describes the
+ * request, such as `list pods`.
+ */
 export function bodyOf(answer: Answer, what: string): unknown {
   ensureSuccess(answer, what)
   return jsonOf(answer.text, what)
@@ -27,12 +30,12 @@ export function jsonOf(text: string, what: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    // The parser's message would quote the text, which may be of a Secret.
-    throw new KubeError(httpStatus.none, `cannot ${what}: the answer is not JSON.`)
+    // Omit the parser's message: it quotes the text, which may contain a Secret.
+    throw new KubeError(httpStatus.none, `cannot ${what}: the response is not valid JSON.`)
   }
 }
 
-/** A 404 for an object names it; one for a whole resource, or a version of it, names nothing. */
+/** Whether a 404 is about the resource type or its version. A 404 about one object includes the object's name. */
 export function isResourceUnknown({ status, text }: Answer): boolean {
   return status === httpStatus.notFound && !refusalOf(text).details?.name
 }
@@ -44,7 +47,10 @@ export function withoutManagedFields<Of extends KubeObject>(object: Of): Of {
   return { ...object, metadata }
 }
 
-/** Empty for what a proxy has answered. */
+/**
+ * Parses the `Status` in an error response. Returns an empty object if it is not JSON, as with a proxy's error
+ * page.
+ */
 function refusalOf(text: string): Refusal {
   try {
     return (JSON.parse(text) as Refusal | null) ?? {}

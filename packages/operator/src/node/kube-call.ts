@@ -3,12 +3,12 @@ import { httpStatus, KubeError } from '../kube/kube-error.ts'
 import { rootOf } from './kube-discovery.ts'
 import type { KubeRequest } from './kube-transport.ts'
 
-/** A request about a kind, before its version is known. */
+/** An API request for a kind whose API version has not been resolved yet. */
 export interface Call {
   readonly method: KubeRequest['method']
   readonly kind: Kind
   readonly namespace: string | undefined
-  /** Absent for the whole collection. */
+  /** The object's name; absent for a request on the whole collection. */
   readonly name?: string
   readonly subresource?: 'status'
   readonly query?: Readonly<Record<string, string | undefined>>
@@ -28,20 +28,26 @@ export function requestOf(call: Call, apiVersion: string): KubeRequest {
   }
 }
 
-/** As `Pod kafka/one` or `pods in kafka`, for messages. */
+/** Describes a request's target for messages, such as `Pod kafka/one` or `pods in kafka`. */
 export function subjectOf({ kind, namespace, name }: Call): string {
   const isWithin = kind.isNamespaced && namespace !== undefined
   if (name === undefined) return isWithin ? `${kind.plural} in ${namespace}` : kind.plural
   return `${kind.name} ${isWithin ? `${namespace}/` : ''}${name}`
 }
 
-/** No escape keeps these three from meaning another path: an empty name would be the whole collection. */
+/**
+ * Escapes a URL path segment. Rejects the empty string, `.` and `..`, which would address another path even if
+ * escaped.
+ */
 function escaped(segment: string): string {
   if (!['', '.', '..'].includes(segment)) return encodeURIComponent(segment)
-  throw new KubeError(httpStatus.invalid, `"${segment}" is not a name in Kubernetes.`)
+  throw new KubeError(httpStatus.invalid, `"${segment}" is not a valid Kubernetes name.`)
 }
 
-/** The server reads an apply as YAML, which refuses or folds these characters unless they are escaped. */
+/**
+ * Serializes a request body. The server parses an apply as YAML, which rejects or folds these characters unless
+ * they are escaped.
+ */
 function jsonText(value: unknown): string {
   return JSON.stringify(value).replace(
     /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g,

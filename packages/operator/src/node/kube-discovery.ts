@@ -3,7 +3,7 @@ import { httpStatus, KubeError } from '../kube/kube-error.ts'
 import { bodyOf } from './kube-answer.ts'
 import type { KubeTransport } from './kube-transport.ts'
 
-/** Which version of each kind the server serves. */
+/** Discovers and caches the API version that the server serves for each kind. */
 export class Discovery {
   readonly #transport: KubeTransport
   readonly #found = new Map<string, Promise<string>>()
@@ -12,13 +12,13 @@ export class Discovery {
     this.#transport = transport
   }
 
-  /** As `apps/v1`. A kind with one version is taken to be served. */
+  /** Returns a kind's API version, such as `apps/v1`. A kind with only one version is assumed to be served. */
   async apiVersionOf(kind: Kind): Promise<string> {
     if (kind.versions.length === 1) return apiVersionOf(kind, kind.versions[0])
     return this.#found.get(resourceName(kind)) ?? this.discover(kind)
   }
 
-  /** Asks the server anew. Rejects with status 404 where it serves none of the kind's versions. */
+  /** Queries the server, bypassing the cache. Rejects with status 404 if it serves none of the kind's versions. */
   discover(kind: Kind): Promise<string> {
     const found = this.#ask(kind)
     this.#found.set(resourceName(kind), found)
@@ -37,7 +37,7 @@ export class Discovery {
       if (resources?.some(({ name }) => name === kind.plural)) return apiVersion
     }
     const missing = `Kubernetes does not serve ${resourceName(kind)} (${kind.versions.join(' or ')}).`
-    const remedy = ' Run samsa operator install --apply, which adds the CustomResourceDefinitions.'
+    const remedy = ' Run samsa operator install --apply to install the CustomResourceDefinitions.'
     throw new KubeError(
       httpStatus.notFound,
       missing + (kind.group.endsWith('strimzi.io') ? remedy : ''),

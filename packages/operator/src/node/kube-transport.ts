@@ -7,7 +7,7 @@ import { ProxyAgent, type TunnelOptions } from './proxy-agent.ts'
 
 export interface KubeRequest {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE'
-  /** With its query. */
+  /** The URL path, including the query string. */
   readonly path: string
   readonly body?: { readonly type: string; readonly text: string } | undefined
 }
@@ -17,9 +17,9 @@ export interface Answer {
   readonly text: string
 }
 
-/** Reads a successful response piece by piece, in place of `Answer.text`. */
+/** Receives a successful response incrementally, instead of through `KubeResponse.text`. */
 export interface Stream {
-  /** Ends the request, which then rejects. */
+  /** Aborts the request, which then rejects. */
   readonly signal: AbortSignal
   readonly silenceMsMax: number
   onText(text: string): void
@@ -27,9 +27,9 @@ export interface Stream {
 
 const REQUEST_MS_MAX = 30_000
 const ANSWER_CHARACTERS_MAX = 128 * 1024 * 1024
-/** Less than load balancers leave an idle connection open. */
+/** Idle connections are closed after this time, which is shorter than typical load balancer idle timeouts. */
 const IDLE_MS_MAX = 30_000
-/** As client-go. */
+/** The same retry limits as client-go. */
 const RETRIES_MAX = 10
 const RETRY_AFTER_SECONDS_MAX = 10
 const UNAUTHORIZED = 401
@@ -40,7 +40,10 @@ interface Response extends Answer {
   readonly retryAfter: string | undefined
 }
 
-/** Undefined if the server does not ask for a retry. It has not carried out such a request, so any method is safe. */
+/**
+ * Returns the delay before a retry; undefined if the server did not request one. Such a request was not processed,
+ * so any method is safe to retry.
+ */
 function retryDelayMsOf({ status, retryAfter = '' }: Response): number | undefined {
   const seconds = /^\d+$/.test(retryAfter) ? Number(retryAfter) : undefined
   const isRetried =
@@ -48,12 +51,12 @@ function retryDelayMsOf({ status, retryAfter = '' }: Response): number | undefin
   return isRetried ? Math.min(seconds ?? 1, RETRY_AFTER_SECONDS_MAX) * 1000 : undefined
 }
 
-/** Requests to one API server, over connections that are kept. */
+/** Sends requests to one API server over keep-alive connections. */
 export class KubeTransport {
   readonly #access: KubeAccess
   readonly #clock: Clock
   readonly #agent: Agent
-  /** One for each request or pause that is under way. */
+  /** One controller for each request or retry delay in progress. */
   readonly #pending = new Set<AbortController>()
   #isClosed = false
 
@@ -64,7 +67,10 @@ export class KubeTransport {
     this.#agent = access.proxy ? new ProxyAgent(access.proxy, options) : new Agent(options)
   }
 
-  /** Resolves with any answer; rejects with a `KubeError` of status 0 where none comes. */
+  /**
+   * Resolves with the response, whatever its status. Rejects with a `KubeError` of status 0 if there is no
+   * response.
+   */
   async send(asked: KubeRequest, stream?: Stream): Promise<Answer> {
     try {
       return await this.#sendPatiently(asked, stream)
@@ -76,7 +82,7 @@ export class KubeTransport {
     }
   }
 
-  /** What is under way fails, and so does all that follows. */
+  /** Fails all requests in flight, and all later ones. */
   close(): void {
     this.#isClosed = true
     for (const one of this.#pending) one.abort(new Error('the client is closed'))
@@ -138,7 +144,7 @@ export class KubeTransport {
   ): Promise<Response> {
     const credentials = await this.#access.credentials.current()
     const limit = (ms: number): Timer =>
-      this.#clock.setTimer(ms, () => ending.abort(new Error(`no answer within ${ms} ms`)))
+      this.#clock.setTimer(ms, () => ending.abort(new Error(`no response within ${ms} ms`)))
     let timer = limit(REQUEST_MS_MAX)
     try {
       const response = await this.#open(asked, credentials, ending.signal)
@@ -151,12 +157,12 @@ export class KubeTransport {
       }
       heard()
       let text = ''
-      // The decoder holds back a character whose bytes are not all there.
+      // The decoder buffers a multi-byte character that is split across chunks.
       for await (const piece of response.setEncoding('utf8') as AsyncIterable<string>) {
         heard()
         if (reader === undefined) text += piece
         else reader.onText(piece)
-        if (text.length > ANSWER_CHARACTERS_MAX) throw new Error('the answer is too long')
+        if (text.length > ANSWER_CHARACTERS_MAX) throw new Error('the response is too large')
       }
       return { status, text, retryAfter: response.headers['retry-after'] }
     } finally {
@@ -202,7 +208,8 @@ export class KubeTransport {
         resolve(response)
       })
       sent.on('error', (error: NodeJS.ErrnoException) => {
-        // The server may close a kept connection just as it is used. All but POST can be sent twice.
+        // The server may close a keep-alive connection just as it is reused. All methods except POST are safe to
+        // resend.
         const isStale = !isAnswered && sent.reusedSocket && error.code === 'ECONNRESET'
         if (isStale && method !== 'POST' && !signal.aborted) {
           resolve(this.#open(asked, credentials, signal))

@@ -5,7 +5,7 @@ import { execCredentials } from './exec-credentials.ts'
 import type { CredentialSource, KubeAccess } from './kube-access.ts'
 import { type KubeconfigEntry, readKubeconfig } from './kubeconfig.ts'
 
-/** Skipping one would act as another user than the file means. */
+/** Unsupported kubeconfig keys. They are rejected, because ignoring one would authenticate as the wrong user. */
 const unsupported = ['auth-provider', 'username', 'as', 'as-groups', 'as-uid']
 
 export async function accessOfKubeconfig(
@@ -16,13 +16,15 @@ export async function accessOfKubeconfig(
   const config = await readKubeconfig(paths)
   const name = chosen ?? config.currentContext
   if (name === undefined) {
-    throw new SettingsError(`${paths.join(', ')} has no current-context. Name one with --context.`)
+    throw new SettingsError(
+      `${paths.join(', ')} has no current-context. Specify one with --context.`,
+    )
   }
   const context = config.entry('context', name)
   const cluster = supported(config.entry('cluster', context.text('cluster') ?? ''))
   const server = URL.parse(cluster.text('server') ?? '')
   if (server?.protocol !== 'https:') {
-    throw new SettingsError(`${cluster.title} needs a server that begins with https://.`)
+    throw new SettingsError(`${cluster.title} needs a server URL that starts with https://.`)
   }
   const reach = {
     server,

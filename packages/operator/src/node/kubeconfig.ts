@@ -7,7 +7,7 @@ import { readSettingFile } from './read-setting-file.ts'
 /** A cluster, user or context of a kubeconfig. */
 export class KubeconfigEntry {
   readonly fields: Fields
-  /** `the user "me" of FILE`, for messages. */
+  /** Describes the entry in messages, such as `the user "me" of FILE`. */
   readonly title: string
   readonly #file: string
 
@@ -22,7 +22,7 @@ export class KubeconfigEntry {
     return typeof value === 'string' && value !== '' ? value : undefined
   }
 
-  /** Paths are relative to the file that names them. */
+  /** Resolves a path relative to the kubeconfig file that contains it. */
   resolve(path: string): string {
     return resolve(dirname(this.#file), path)
   }
@@ -32,7 +32,7 @@ export class KubeconfigEntry {
     return path && readSettingFile(this.resolve(path), `the ${key} of ${this.title}`)
   }
 
-  /** What `KEY-data` holds in Base64, or else the file at `KEY`. */
+  /** Returns the base64-decoded value of `KEY-data`, or else the contents of the file at `KEY`. */
   async pem(key: string): Promise<string | undefined> {
     const data = this.text(`${key}-data`)
     return data === undefined ? this.file(key) : Buffer.from(data, 'base64').toString()
@@ -41,11 +41,11 @@ export class KubeconfigEntry {
 
 export interface Kubeconfig {
   readonly currentContext: string | undefined
-  /** Throws `SettingsError` where there is none of that name. */
+  /** Looks up an entry by name. Throws `SettingsError` if it does not exist. */
   entry(sort: 'cluster' | 'user' | 'context', name: string): KubeconfigEntry
 }
 
-/** Of several files the first that has a name counts, as for kubectl. */
+/** Reads and merges kubeconfig files. As in kubectl, the first file that defines a name wins. */
 export async function readKubeconfig(paths: readonly string[]): Promise<Kubeconfig> {
   const files = await Promise.all(paths.map(async (path) => ({ path, top: await parsed(path) })))
   return {
@@ -59,7 +59,7 @@ export async function readKubeconfig(paths: readonly string[]): Promise<Kubeconf
           .find((item) => item['name'] === name)
         if (found) return new KubeconfigEntry(fieldsOf(found[sort]), `the ${sort} "${name}"`, path)
       }
-      throw new SettingsError(`there is no ${sort} "${name}" in ${paths.join(' or ')}.`)
+      throw new SettingsError(`${sort} "${name}" was not found in ${paths.join(' or ')}.`)
     },
   }
 }
@@ -68,8 +68,8 @@ async function parsed(path: string): Promise<Fields> {
   const document = parseDocument(await readSettingFile(path, 'the kubeconfig'))
   const [error] = document.errors
   if (error === undefined) return fieldsOf(document.toJS())
-  // The parser's own message quotes the line, which may hold a key.
-  throw new SettingsError(`${path} is no valid YAML at line ${error.linePos?.[0].line ?? 1}.`)
+  // Omit the parser's message: it quotes the line, which may contain a private key.
+  throw new SettingsError(`${path} has invalid YAML at line ${error.linePos?.[0].line ?? 1}.`)
 }
 
 export function fieldsOf(value: unknown): Fields {

@@ -4,7 +4,7 @@ import type { Address } from '@samsa/base'
 
 const ANSWER_MS_MAX = 3000
 
-/** Whether a node says at `/readyz` that it is loading its logs. One that does not answer is not. */
+/** Whether a node's `/readyz` reports that it is loading its logs. False if the node does not respond. */
 export function isNodeRecovering({ host, port }: Address): Promise<boolean> {
   const signal = AbortSignal.timeout(ANSWER_MS_MAX)
   return new Promise<string>((resolve, reject) => {

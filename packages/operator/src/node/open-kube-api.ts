@@ -6,14 +6,17 @@ import { HttpKubeApi } from './http-kube-api.ts'
 
 export interface OpenKubeApi {
   readonly api: KubeApi
-  /** Of the service account, or of the kubeconfig's context. */
+  /** The default namespace, from the service account or the kubeconfig context. */
   readonly namespace: string
   readonly isInPod: boolean
-  /** What is under way fails, and so does all that follows. */
+  /** Fails all requests in flight, and all later ones. */
   readonly close: () => void
 }
 
-/** Sends nothing yet. Rejects with `SettingsError` where no server or no credentials are found. */
+/**
+ * Creates an API client without sending a request. Rejects with `SettingsError` if no server or credentials are
+ * found.
+ */
 export async function openKubeApi(
   choice: KubeChoice = {},
   environment: Environment = process.env,

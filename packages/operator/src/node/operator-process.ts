@@ -14,25 +14,25 @@ const STOP_MS_MAX = 20_000
 export interface ProcessOptions extends KubeChoice {
   readonly environment: Environment
   readonly logger: Logger
-  /** Of /healthy, /ready and /metrics. An empty host means all addresses. */
+  /** The listen address for /healthy, /ready and /metrics. An empty host means all addresses. */
   readonly httpAddress: Address
 }
 
-/** What one of the operators does. */
+/** The operator-specific part of a process: its controller and optional leader election. */
 export interface Work {
-  /** Absent: it starts at once. */
+  /** Leader election settings. If absent, the controller starts immediately. */
   readonly lease?: LeaseSettings | undefined
   start(context: OperatorContext): Controller
 }
 
 export interface RunningOperator {
   readonly httpAddress: Address
-  /** Resolves when it has lost the lead; `stop` is still to be called. */
+  /** Resolves when the operator loses leadership. The caller must still call `stop`. */
   readonly failed: Promise<Error>
   stop(): Promise<void>
 }
 
-/** What all operators have in common as processes. Rejects with `SettingsError`. */
+/** Starts an operator process: API client, health port and leader election. Rejects with `SettingsError`. */
 export async function startProcess(
   options: ProcessOptions,
   prepare: (variables: Variables, kube: OpenKubeApi) => Promise<Work>,
@@ -42,7 +42,8 @@ export async function startProcess(
     const variables = new Variables(options.environment)
     const work = await prepare(variables, kube)
     const unread = variables.unread().join(', ')
-    if (unread !== '') options.logger.log('info', 'variables without effect', { variables: unread })
+    if (unread !== '')
+      options.logger.log('info', 'ignoring unused environment variables', { variables: unread })
     return await run(work, kube, options)
   } catch (error) {
     kube.close()
@@ -74,7 +75,8 @@ async function run(
   }
   election = work.lease && new LeaderElection(context, work.lease, start)
   const running = election ?? start()
-  // Another may lead within seconds: passes that are under way must write no more.
+  // Close the API client as soon as leadership is lost: another replica may take over within seconds, so running
+  // passes must stop writing.
   const failed = election?.lost.finally(kube.close) ?? new Promise<Error>(() => {})
   return {
     httpAddress: port.address,

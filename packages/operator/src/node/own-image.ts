@@ -3,23 +3,27 @@ import { podKind } from '../kube/kinds.ts'
 import type { Container, ObjectName } from '../kube/objects.ts'
 import { SettingsError } from '../runtime/settings-error.ts'
 
-const REMEDY = "Name Samsa's image with SAMSA_IMAGE or --image."
+const REMEDY = "Set Samsa's image with SAMSA_IMAGE or --image."
 
-/** The image of the operator's container; `name` is undefined outside of a pod. Rejects with `SettingsError`. */
+/**
+ * Returns the image of the operator's own container. `name` is undefined outside a pod. Rejects with
+ * `SettingsError`.
+ */
 export async function ownImage(api: KubeApi, name: ObjectName | undefined): Promise<string> {
-  if (name === undefined) throw new SettingsError(`the image for nodes is not known. ${REMEDY}`)
+  if (name === undefined)
+    throw new SettingsError(`cannot determine the image for Kafka nodes. ${REMEDY}`)
   const unknown = (reason: string): SettingsError =>
-    new SettingsError(`the image of the operator's own pod is not known: ${reason}. ${REMEDY}`)
+    new SettingsError(`cannot determine the image of the operator's pod: ${reason}. ${REMEDY}`)
   const pod = await api.get(podKind, name).catch((error: unknown) => {
     throw unknown((error as Error).message)
   })
   const containers = pod?.spec.containers ?? []
   const own = containers.find(isOperator) ?? containers[0]
-  if (own === undefined) throw unknown(`there is no Pod ${name.name} in ${name.namespace}`)
+  if (own === undefined) throw unknown(`Pod ${name.name} does not exist in ${name.namespace}`)
   return own.image
 }
 
-/** A service mesh may put its own container first. */
+/** Identifies the operator's container by its variables, because a service mesh may inject its own container first. */
 function isOperator(container: Container): boolean {
   const variables = (container['env'] ?? []) as readonly { readonly name: string }[]
   return variables.some(({ name }) => name.startsWith('STRIMZI_'))

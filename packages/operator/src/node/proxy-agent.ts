@@ -14,7 +14,7 @@ export interface TunnelOptions {
   readonly tunnelSignal?: AbortSignal
 }
 
-/** The protocols of proxies, with their default ports. */
+/** Supported proxy protocols, with their default ports. */
 export const proxyPorts: Readonly<Record<string, number>> = {
   'http:': 80,
   'https:': 443,
@@ -22,12 +22,12 @@ export const proxyPorts: Readonly<Record<string, number>> = {
   'socks5h:': 1080,
 }
 
-/** RFC 1928 and 1929. */
+/** SOCKS5 constants (RFC 1928 and 1929). */
 const socks = { version: 5, loginVersion: 1, noLogin: 0, password: 2, connect: 1 } as const
 const socksAddress = { ipv4: 1, name: 3, ipv6: 4 } as const
 const SOCKS_TEXT_BYTES_MAX = 255
 
-/** Connects through a tunnel of an HTTP or SOCKS5 proxy. TLS runs from end to end, so the proxy sees no credentials. */
+/** Connects through an HTTP or SOCKS5 proxy tunnel. TLS is end to end, so the proxy cannot see the credentials. */
 export class ProxyAgent extends Agent {
   readonly #proxy: URL
 
@@ -43,7 +43,8 @@ export class ProxyAgent extends Agent {
     const socket = dial(this.#proxy, options)
     const abort = (): void => void socket.destroy(new Error('aborted'))
     options.tunnelSignal?.addEventListener('abort', abort)
-    // The handshake reports errors while it waits; one between two waits must not end the process.
+    // The handshake reports errors only while it awaits a read. An error between two reads must not crash the
+    // process.
     socket.on('error', () => {})
     const target = { host: options.host ?? '', port: Number(options.port) }
     const handshake = this.#proxy.protocol.startsWith('socks') ? openSocksTunnel : openHttpTunnel
@@ -52,7 +53,7 @@ export class ProxyAgent extends Agent {
       .then(() => done(null, super.createConnection({ ...options, socket } as RequestOptions)!))
       .catch((cause: unknown) => {
         socket.destroy()
-        // Not the whole URL, which may have a password.
+        // Report only the proxy's host, because its URL may contain a password.
         done(new Error(`proxy ${this.#proxy.host}: ${messageOf(cause)}`, { cause }), socket)
       })
   }
@@ -82,13 +83,13 @@ async function openSocksTunnel(socket: Socket, proxy: URL, { host, port }: Addre
   const methods = proxy.username === '' ? [socks.noLogin] : [socks.noLogin, socks.password]
   socket.write(Buffer.from([socks.version, methods.length, ...methods]))
   const [version, method] = await readBytes(socket, 2)
-  if (version !== socks.version) throw new Error('it does not speak SOCKS5')
+  if (version !== socks.version) throw new Error('it is not a SOCKS5 proxy')
   if (method === socks.password) {
     const login = [proxy.username, proxy.password].flatMap((text) => withLength(unescape(text)))
     socket.write(Buffer.from([socks.loginVersion, ...login]))
     const [, status] = await readBytes(socket, 2)
     if (status !== 0) throw new Error('the user name or password was rejected')
-  } else if (method !== socks.noLogin) throw new Error('it requires a login')
+  } else if (method !== socks.noLogin) throw new Error('it requires authentication')
 
   const address = isIPv4(host)
     ? [socksAddress.ipv4, ...host.split('.').map(Number)]
@@ -100,7 +101,7 @@ async function openSocksTunnel(socket: Socket, proxy: URL, { host, port }: Addre
       `the connection to ${addressText({ host, port })} failed with SOCKS5 reply ${reply}`,
     )
   }
-  // The rest of the address that the proxy has bound, and its port.
+  // Skip the rest of the proxy's bound address, and its port.
   const restBytes = type === socksAddress.ipv4 ? 3 : type === socksAddress.ipv6 ? 15 : firstByte
   await readBytes(socket, restBytes + 2)
 }
@@ -108,7 +109,7 @@ async function openSocksTunnel(socket: Socket, proxy: URL, { host, port }: Addre
 function withLength(text: string): number[] {
   const bytes = Buffer.from(text)
   if (bytes.length <= SOCKS_TEXT_BYTES_MAX) return [bytes.length, ...bytes]
-  throw new Error(`SOCKS5 takes no name or password of more than ${SOCKS_TEXT_BYTES_MAX} bytes`)
+  throw new Error(`SOCKS5 names and passwords are limited to ${SOCKS_TEXT_BYTES_MAX} bytes`)
 }
 
 function readBytes(socket: Socket, count: number): Promise<Buffer> {

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { SettingsError } from '../runtime/settings-error.ts'
 
-/** Rejects with `SettingsError`, in which `what` says who named the file. */
+/** Reads a file that a setting refers to. Rejects with a `SettingsError` that describes the file as `what`. */
 export async function readSettingFile(path: string, what: string): Promise<string> {
   try {
     return await readFile(path, 'utf8')

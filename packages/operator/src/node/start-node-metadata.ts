@@ -3,13 +3,17 @@ import { cp, open, readdir, rename, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 
 const METADATA_LOG = '__cluster_metadata-0'
-/** In the root of a volume, where no node looks: a log that is not whole yet, or no longer. */
+/**
+ * Holds a metadata log that is partly copied or being deleted. It is in the volume's root, which a node never
+ * reads.
+ */
 const IN_TRANSIT = 'metadata-in-transit'
 
 /**
- * Moves the metadata log from another of `logDirs` to `target`, and resolves with where it was. A whole log is in one
- * of the two at every moment: a voter that lost it could help to elect a leader which lacks committed records. Where a
- * crash has left it in both they are equal, since no node starts before the old one is gone.
+ * Moves the metadata log from another of `logDirs` to `target`, and returns its previous directory. A complete log
+ * exists in one of the two at all times, because a voter that lost it could help elect a leader that lacks
+ * committed records. If a crash leaves it in both, the copies are identical, since the node never starts before the
+ * old one is deleted.
  */
 export async function moveMetadataLog(
   logDirs: readonly string[],
@@ -18,7 +22,7 @@ export async function moveMetadataLog(
   for (const directory of logDirs) await rm(transitOf(directory), { recursive: true, force: true })
   const hasLog = (directory: string): boolean => existsSync(join(directory, METADATA_LOG))
   const [source, another] = logDirs.filter((one) => one !== target && hasLog(one))
-  // Of several, the node says itself that somebody has to choose.
+  // If there are several logs, do nothing: the node reports the conflict when it starts.
   if (source === undefined || another !== undefined) return undefined
   if (!hasLog(target)) await copyLog(source, target)
   await rename(join(source, METADATA_LOG), transitOf(source))
@@ -38,7 +42,7 @@ async function copyLog(source: string, target: string): Promise<void> {
   await sync(target)
 }
 
-/** Of a file or a folder. */
+/** Fsyncs a file or directory. */
 export async function sync(path: string): Promise<void> {
   const handle = await open(path)
   try {

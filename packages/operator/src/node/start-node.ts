@@ -1,4 +1,7 @@
-/** What a node's pod does to its volumes before the node starts. An entry of its own: no broker loads the operator. */
+/**
+ * Prepares a pod's volumes before its node starts. A separate entry point, so that brokers do not load the
+ * operator.
+ */
 import { existsSync } from 'node:fs'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -8,23 +11,23 @@ import { moveMetadataLog, sync } from './start-node-metadata.ts'
 
 export { configFiles, mountPaths } from '../model/names.ts'
 
-/** Beside `kafka-logN`: Samsa has begun this volume. */
+/** A marker file next to `kafka-logN`, showing that Samsa initialized the volume. */
 const MARKER = 'written-by-samsa'
 const META_PROPERTIES = 'meta.properties'
 
 export interface NodeVolumes {
   readonly clusterId: string
-  /** Each is a folder in the root of a volume of its own. */
+  /** The log directories, each in the root of its own volume. */
   readonly logDirs: readonly string[]
-  /** One of `logDirs`. */
+  /** The directory for the metadata log, which is one of `logDirs`. */
   readonly metadataLogDir: string
-  /** Formats one of `logDirs` by itself. */
+  /** Formats a single log directory. */
   readonly format: (directory: string) => Promise<void>
 }
 
 /**
- * Marks and formats new volumes, and brings the metadata log to where it is looked for. Rejects with
- * `RefusedResourceError` before anything is written, or with the system's error.
+ * Marks and formats new volumes, and moves the metadata log to its configured directory. Rejects with
+ * `RefusedResourceError` before writing anything, or with a file system error.
  */
 export async function prepareVolumes(volumes: NodeVolumes, logger: Logger): Promise<void> {
   const { clusterId, format, logDirs, metadataLogDir } = volumes
@@ -43,7 +46,7 @@ export async function prepareVolumes(volumes: NodeVolumes, logger: Logger): Prom
     await writeFile(join(volume, MARKER), text, { flush: true })
     await sync(volume)
   }
-  // No pod starts without its volumes: one that is empty is a new disk, never one that is yet to be mounted.
+  // Pods start only after their volumes are mounted, so an empty volume is always a new disk.
   for (const directory of logDirs) if (!isFormatted(directory)) await format(directory)
   const from = await moveMetadataLog(logDirs, metadataLogDir)
   if (from !== undefined) logger.log('info', 'moved the metadata log', { from, to: metadataLogDir })
@@ -55,9 +58,9 @@ async function refuseApacheData(volume: string, names: readonly string[]): Promi
   for (const name of names.filter((one) => /^kafka-log\d+$/.test(one))) {
     if ((await readdir(join(volume, name))).length === 0) continue
     throw new RefusedResourceError(
-      `${join(volume, name)} was written by Apache Kafka, and is left unchanged: Samsa lacks transactions and the ` +
-        'new group protocols, which its data may need. Run it with Strimzi again, and copy the topics to a Samsa ' +
-        'cluster of another name.',
+      `${join(volume, name)} was written by Apache Kafka and is left unchanged, because its data may need ` +
+        'transactions or the new group protocols, which Samsa does not support. Run it with Strimzi again, ' +
+        'and copy the topics to a Samsa cluster with another name.',
     )
   }
 }
@@ -68,8 +71,8 @@ async function refuseOtherCluster(directory: string, clusterId: string): Promise
   const found = meta.ok ? meta.value.get('cluster.id') : undefined
   if (found === undefined || found === clusterId) return
   throw new RefusedResourceError(
-    `${directory} belongs to the cluster ${found}, and this Kafka has the id ${clusterId}. To keep the data, ` +
-      `write ${found} into status.clusterId of the Kafka and its pools. To begin empty, delete the ` +
+    `${directory} belongs to cluster ${found}, but this Kafka has the cluster ID ${clusterId}. To keep the ` +
+      `data, set status.clusterId of the Kafka and its pools to ${found}. To start empty, delete the ` +
       'PersistentVolumeClaims and the pod.',
   )
 }

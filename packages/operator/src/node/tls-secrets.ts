@@ -6,7 +6,7 @@ import { secretText } from '../kube/secret-data.ts'
 import { SettingsError } from '../runtime/settings-error.ts'
 import type { Variables } from '../runtime/settings.ts'
 
-/** Strimzi's two operators have other variables for the same. */
+/** Names of the variables that refer to TLS Secrets. They differ between Strimzi's Topic Operator and User Operator. */
 export interface TlsSecretVariables {
   readonly namespace: string
   readonly trustedSecret: string
@@ -15,10 +15,10 @@ export interface TlsSecretVariables {
   readonly certificateName: string
 }
 
-/** By the keys of Kafka's client; `variable` is the one that a refusal names. */
+/** PEM texts by Kafka client config key. `variable` is the environment variable to name in error messages. */
 export type PemTexts = ReadonlyMap<string, { readonly variable: string; readonly text: string }>
 
-/** What the Secrets hold that the variables name. Rejects with `SettingsError`. */
+/** Reads the TLS Secrets that the environment variables refer to. Rejects with `SettingsError`. */
 export async function readTlsSecrets(
   api: KubeApi,
   variables: Variables,
@@ -30,7 +30,7 @@ export async function readTlsSecrets(
   const take = (key: string, variable: string, secret: Secret, what: string, text = ''): void => {
     if (text !== '') return void texts.set(key, { variable, text })
     throw new SettingsError(
-      `the Secret ${namespace}/${secret.metadata.name}, which ${variable} names, has no ${what}.`,
+      `Secret ${namespace}/${secret.metadata.name}, referenced by ${variable}, has no ${what}.`,
     )
   }
   const trusted = await secretOf(api, variables, names.trustedSecret, namespace)
@@ -46,7 +46,13 @@ export async function readTlsSecrets(
     ['ssl.keystore.certificate.chain', names.certificateName, 'entity-operator.crt'],
   ] as const) {
     const file = variables.text(variable) ?? usual
-    take(key, names.ownSecret, own, `${file}; ${variable} names another key`, secretText(own, file))
+    take(
+      key,
+      names.ownSecret,
+      own,
+      `${file}; set ${variable} to use another key`,
+      secretText(own, file),
+    )
   }
   return texts
 }
@@ -59,7 +65,7 @@ async function secretOf(
 ): Promise<Secret | undefined> {
   const name = variables.text(variable)
   if (name === undefined) return undefined
-  const named = `the Secret ${namespace}/${name}, which ${variable} names,`
+  const named = `Secret ${namespace}/${name}, referenced by ${variable},`
   const secret = await api.get(secretKind, { name, namespace }).catch((cause: unknown) => {
     if (!(cause instanceof KubeError)) throw cause
     throw new SettingsError(`${named} cannot be read: ${cause.message}`, { cause })

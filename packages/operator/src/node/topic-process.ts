@@ -12,7 +12,7 @@ const tlsVariables: TlsSecretVariables = {
   certificateName: 'STRIMZI_TLS_CERT_NAME',
 }
 
-/** The Topic Operator. Rejects with `SettingsError` or `SecurityConfigError`. */
+/** Starts the Topic Operator. Rejects with `SettingsError` or `SecurityConfigError`. */
 export function startTopicProcess(options: EntityProcessOptions): Promise<RunningOperator> {
   return startProcess(options, (variables, { api, namespace }) => {
     const settings = readTopicSettings(variables, namespace)

@@ -14,7 +14,7 @@ const tlsVariables: TlsSecretVariables = {
   certificateName: 'STRIMZI_EO_CERT_NAME',
 }
 
-/** The User Operator. Rejects with `SettingsError` or `SecurityConfigError`. */
+/** Starts the User Operator. Rejects with `SettingsError` or `SecurityConfigError`. */
 export function startUserProcess(options: EntityProcessOptions): Promise<RunningOperator> {
   return startProcess(options, (variables, { api, namespace }) => {
     const settings = readUserSettings(variables, namespace)
@@ -32,7 +32,7 @@ export function startUserProcess(options: EntityProcessOptions): Promise<Running
   })
 }
 
-/** The name that a KafkaUser would have for this client, wherever its credentials were read. */
+/** Returns the KafkaUser name that corresponds to this client's SASL login or TLS certificate. */
 export function userOf({ login, tls }: ClientSecurity): string | undefined {
   const [certificate] = tls?.().identity?.chain ?? []
   if (login !== undefined || certificate === undefined) return login?.username

@@ -3,14 +3,17 @@ import { httpStatus, KubeError } from '../kube/kube-error.ts'
 import type { KubeObject } from '../kube/objects.ts'
 import { jsonOf, type Refusal, withoutManagedFields } from './kube-answer.ts'
 
-/** etcd takes objects of 1.5 MiB by default; as JSON they are longer. */
+/** Maximum length of a watch event. etcd limits objects to 1.5 MiB by default, and their JSON is larger. */
 export const LINE_CHARACTERS_MAX: number = 8 * 1024 * 1024
 
 type Line<Of> =
   | { readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK'; readonly object: Of }
   | { readonly type: 'ERROR'; readonly object: Refusal }
 
-/** Takes the text of a watch, cut anywhere, and tells each event. Throws `KubeError` for an `ERROR` event. */
+/**
+ * Returns a parser for a watch stream, which accepts text split at any point and calls `onEvent` for each event. It
+ * throws `KubeError` for an `ERROR` event.
+ */
 export function watchLines<Of extends KubeObject>(
   what: string,
   onEvent: (event: WatchEvent<Of>) => void,

@@ -8,13 +8,16 @@ import { reconcilePodSet } from './reconcile-pod-set.ts'
 import { controllerOf, startWakers } from './wakers.ts'
 
 export interface PodSetControllerOptions {
-  /** Undefined stands for all. */
+  /** The watched namespaces; an undefined entry means all namespaces. */
   readonly namespaces: readonly (string | undefined)[]
 }
 
 const PASSES_AT_ONCE_MAX = 10
 
-/** Keeps the pods of the sets that have our label. A pause of their `Kafka` does not stop it. */
+/**
+ * Starts the controller that maintains the pods of Samsa's StrimziPodSets. It keeps running while their `Kafka` is
+ * paused.
+ */
 export function startPodSetController(
   context: OperatorContext,
   { namespaces }: PodSetControllerOptions,

@@ -18,7 +18,10 @@ import type { Pass } from '../runtime/work-queue.ts'
 import { writeStatus } from '../runtime/write-status.ts'
 import { isPodCurrent } from './revision.ts'
 
-/** One pod that fails holds up no other. The pass rejects after it has put the failure into the status. */
+/**
+ * Reconciles a pod set. A failure for one pod does not block the others; it is written to the status, and the pass
+ * then rejects.
+ */
 export async function reconcilePodSet(context: OperatorContext, name: ObjectName): Promise<Pass> {
   const { api } = context
   const scope = { namespace: name.namespace, labels: selectorOf(memberLabels(name)) }
@@ -45,7 +48,7 @@ export async function reconcilePodSet(context: OperatorContext, name: ObjectName
   return {}
 }
 
-/** Resolves to the pod where it is listed and stays. */
+/** Creates, deletes or adopts one pod. Returns the pod if it is listed in the set and not being deleted. */
 async function reconcilePod(
   api: KubeApi,
   set: StrimziPodSet,
@@ -56,7 +59,7 @@ async function reconcilePod(
   if (live.metadata.deletionTimestamp !== undefined) return undefined
   const phase = live.status?.phase
   if (listed === undefined || phase === 'Failed' || phase === 'Succeeded') {
-    // Its end wakes the pass that makes it anew.
+    // The deletion triggers another pass, which recreates the pod if it is still listed.
     await api.delete(podKind, live.metadata)
     return undefined
   }
@@ -71,7 +74,7 @@ function memberLabels(set: ObjectName): Labels {
   return { [label.controllerName]: set.name, [label.managed]: 'true' }
 }
 
-/** Not a pod that has copied our labels and belongs to another kind of controller. */
+/** Excludes pods that have the operator's labels but belong to another kind of controller. */
 function isAdoptable({ metadata }: Pod): boolean {
   const owners = metadata.ownerReferences ?? []
   return owners.every(({ controller, kind }) => controller !== true || kind === podSetKind.name)
@@ -89,6 +92,6 @@ function podOf(set: StrimziPodSet, listed: Pod): Pod {
 
 function errorCondition(pod: string, error: unknown): Condition {
   const cause = messageOf(error)
-  const message = `Pod ${pod} cannot be made or changed: ${cause}`
+  const message = `Cannot create or update pod ${pod}: ${cause}`
   return { type: 'Error', status: 'True', reason: 'KubernetesClientException', message }
 }

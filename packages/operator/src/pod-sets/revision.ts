@@ -1,7 +1,7 @@
 import type { Pod } from '../kube/objects.ts'
 import { annotation } from '../resources/labels.ts'
 
-/** Whether `live` was made from what its set says of it now. */
+/** Whether the `live` pod was created from the pod set's current definition. */
 export function isPodCurrent(live: Pod, listed: Pod): boolean {
   return revisionOf(live) === revisionOf(listed)
 }

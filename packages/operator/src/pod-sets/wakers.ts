@@ -9,13 +9,13 @@ import type { WorkQueue } from '../runtime/work-queue.ts'
 export interface WakerOptions {
   readonly kind: Kind
   readonly labels: Scope['labels']
-  /** The resource in the object's namespace whose pass is due; undefined for none. */
+  /** Maps an object to the name of the resource to reconcile, in the same namespace; undefined for none. */
   readonly resourceOf: (object: KubeObject) => string | undefined
-  /** For kinds whose status the pass writes itself. */
+  /** Ignores status-only changes. Set for kinds whose status the operator writes itself. */
   readonly ignoresStatus?: boolean
 }
 
-/** All that stays in memory of a watched object. */
+/** The small part of a watched object that is cached in memory. */
 export interface Trace extends KubeObject {
   readonly wakes: string | undefined
   readonly digest: string | undefined
@@ -23,7 +23,7 @@ export interface Trace extends KubeObject {
 
 export type Waker = Informer<KubeObject, Trace>
 
-/** One informer for each namespace. They only wake passes, which read what they need themselves. */
+/** Starts one informer per namespace. They only trigger passes, which read the objects that they need themselves. */
 export function startWakers(
   doors: InformerDoors,
   queue: WorkQueue,
@@ -43,7 +43,10 @@ export function startWakers(
   )
 }
 
-/** It is synced once all namespaces have been tried and one is listed: a namespace that fails does not make it unready. */
+/**
+ * Combines a queue and its informers into a `Controller`. It is synced once every namespace has been tried and one
+ * has been listed, so a failing namespace does not make the operator unready.
+ */
 export function controllerOf(queue: WorkQueue, wakers: readonly Waker[]): Controller {
   const byNamespace = [...Map.groupBy(wakers, ({ namespace }) => namespace).values()]
   const listed = byNamespace.map((group) => Promise.all(group.map(({ synced }) => synced)))
@@ -69,7 +72,7 @@ function traceOf(object: KubeObject, { kind, resourceOf, ignoresStatus }: WakerO
     kind: kind.name,
     metadata: { name, namespace, resourceVersion },
     wakes: resource === undefined ? undefined : keyOf({ namespace, name: resource }),
-    // A change of the spec shows in `generation`.
+    // The metadata digest covers spec changes too, through `generation`.
     digest: ignoresStatus === true ? digestOf(rest) : undefined,
   }
 }

@@ -1,6 +1,9 @@
 const LONG_BOUND = 2 ** 63
 
-/** A value of a resource's `config` as Kafka takes it. Undefined for a map or null, which it has no form for. */
+/**
+ * Converts a value in a resource's `config` to a Kafka config string. Undefined for a map or null, which Kafka
+ * cannot represent.
+ */
 export function configText(value: unknown): string | undefined {
   if (typeof value === 'string') return value
   if (typeof value === 'boolean') return String(value)
@@ -10,14 +13,17 @@ export function configText(value: unknown): string | undefined {
   return items.includes(undefined) ? undefined : items.join(',')
 }
 
-/** Java's largest long, which people write for "never", is rounded beyond its range when JSON is read. */
+/**
+ * Formats a number. JSON parsing rounds Java's `Long.MAX_VALUE`, often used for "never", out of range, so it is
+ * restored here.
+ */
 function numberText(value: number): string {
   if (value === LONG_BOUND) return '9223372036854775807'
   if (value === -LONG_BOUND) return '-9223372036854775808'
   return String(value)
 }
 
-/** Whether reading JSON may have changed the digits of a number. */
+/** Whether a number is so large that JSON parsing may have rounded it. */
 export function mayBeRounded(value: unknown): boolean {
   if (typeof value !== 'number' || Math.abs(value) === LONG_BOUND) return false
   return Math.abs(value) > Number.MAX_SAFE_INTEGER

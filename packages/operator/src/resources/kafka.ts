@@ -1,4 +1,4 @@
-/** `Kafka`, with the fields of v1 and of v1beta2. */
+/** The `Kafka` resource, with the fields of both v1 and v1beta2. */
 import type { Condition, Fields, KubeObject, Labels, NodeAddressType } from '../kube/objects.ts'
 import type { JvmOptions, Logging, Probe, Quotas, Storage, Templates } from './shared.ts'
 
@@ -41,7 +41,7 @@ export interface KafkaClusterSpec extends Fields {
   readonly logging?: Logging
   readonly template?: Templates
   readonly quotas?: Fields & Quotas & { readonly type: 'kafka' | 'strimzi' }
-  /** v1beta2, from before node pools: this and the next two. */
+  /** `replicas`, `storage` and `resources` are v1beta2 fields that predate node pools. */
   readonly replicas?: number
   readonly storage?: Storage
   readonly resources?: Fields
@@ -77,9 +77,9 @@ export interface ListenerConfiguration extends Fields {
   readonly bootstrap?: ServiceOverride & { readonly alternativeNames?: readonly string[] }
   readonly brokers?: readonly BrokerOverride[]
   readonly useServiceDnsDomain?: boolean
-  /** With `{nodeId}` and `{nodePodName}`. */
+  /** A host name template, which may contain `{nodeId}` and `{nodePodName}`. */
   readonly advertisedHostTemplate?: string
-  /** Arithmetic over `{nodeId}`. */
+  /** An arithmetic expression for the port, which may contain `{nodeId}`. */
   readonly advertisedPortTemplate?: string
   readonly perBrokerLabelsTemplate?: Labels
   readonly perBrokerAnnotationsTemplate?: Labels
@@ -115,7 +115,7 @@ export interface EntityContainerSpec extends Fields {
   readonly watchedNamespace?: string
   readonly image?: string
   readonly reconciliationIntervalMs?: number
-  /** v1beta2. */
+  /** Exists only in v1beta2. */
   readonly reconciliationIntervalSeconds?: number
   readonly startupProbe?: Probe
   readonly livenessProbe?: Probe
@@ -148,6 +148,6 @@ export interface ListenerStatus {
   readonly name: string
   readonly addresses: readonly { readonly host: string; readonly port: number }[]
   readonly bootstrapServers: string
-  /** PEM. */
+  /** The PEM certificates that clients must trust. */
   readonly certificates?: readonly string[] | undefined
 }

@@ -7,7 +7,7 @@ import type { KafkaUser } from './user.ts'
 
 const GROUP = 'kafka.strimzi.io'
 
-/** Where Strimzi's own CRDs serve both, a write through v1 deletes the fields that only v1beta2 has. */
+/** Prefer v1beta2: if Strimzi's CRDs serve both versions, a write through v1 drops the fields that only v1beta2 has. */
 const both = { versions: ['v1beta2', 'v1'] } as const
 
 export const kafkaKind: Kind<Kafka> = defineKind(GROUP, 'Kafka', 'kafkas', both)

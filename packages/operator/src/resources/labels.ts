@@ -1,4 +1,4 @@
-/** Labels and annotations: Strimzi's, and below `samsa/` our own. */
+/** Label and annotation keys. Those with the `samsa/` prefix are Samsa's; the rest are Strimzi's. */
 
 export const label = {
   cluster: 'strimzi.io/cluster',
@@ -11,7 +11,10 @@ export const label = {
   controllerRole: 'strimzi.io/controller-role',
   controller: 'strimzi.io/controller',
   controllerName: 'strimzi.io/controller-name',
-  /** `true` on all that this operator makes: it tells its objects from Strimzi's, which have the same names. */
+  /**
+   * Set to `true` on every object that this operator creates, to distinguish them from Strimzi's objects with the
+   * same names.
+   */
   managed: 'samsa/managed',
 } as const
 
@@ -24,7 +27,7 @@ export const annotation = {
   removeNodeIds: 'strimzi.io/remove-node-ids',
   forceRenew: 'strimzi.io/force-renew',
   forceReplace: 'strimzi.io/force-replace',
-  /** On a pod: the digest of what its StrimziPodSet said of it when it was made. */
+  /** On a pod: the digest of its definition in the StrimziPodSet when it was created. */
   revision: 'strimzi.io/revision',
   storage: 'strimzi.io/storage',
   deleteClaim: 'strimzi.io/delete-claim',
@@ -36,27 +39,27 @@ export const annotation = {
   clusterCaCertGeneration: 'strimzi.io/cluster-ca-cert-generation',
   clientsCaCertGeneration: 'strimzi.io/clients-ca-cert-generation',
   serverCertHash: 'strimzi.io/server-cert-hash',
-  /** On a pod: the digest of the authorities that it trusts. */
+  /** On a pod: the digest of the CA certificates that it trusts. */
   trustHash: 'samsa/trust-hash',
   nodePools: 'strimzi.io/node-pools',
   kraft: 'strimzi.io/kraft',
-  /** On a StrimziPodSet: the pods of all controllers of the cluster, with commas. */
+  /** On a StrimziPodSet: the comma-separated pod names of all controllers in the cluster. */
   voters: 'samsa/voters',
-  /** On a StrimziPodSet, as JSON: what its pods need of their pool, should that be deleted. */
+  /** On a StrimziPodSet, as JSON: the pool settings that its pods need, in case the pool is deleted. */
   poolSpec: 'samsa/pool-spec',
   /** On a StrimziPodSet, as JSON: the dynamic configs and quotas that the operator has set in Kafka. */
   liveSettings: 'samsa/live-settings',
-  /** On a StrimziPodSet, as JSON: the brokers that the operator empties, and those on which it has set a cordon. */
+  /** On a StrimziPodSet, as JSON: the brokers that the operator is draining, and those that it has cordoned. */
   drains: 'samsa/drains',
   /** On a claim, as JSON: the cluster and the nodes that it belongs to. */
   claimRecord: 'samsa/claim-record',
-  /** On a pod, set by the user: restart it, and give up the log directories that it no longer has. */
+  /** On a pod, set by the user: restart the pod and discard its lost log directories. */
   giveUpLostVolumes: 'samsa/give-up-lost-volumes',
-  /** On a node's ConfigMap: its `server.config` gives up lost log directories until the next pod is ready. */
+  /** On a node's ConfigMap: its `server.config` discards lost log directories, until the next pod is ready. */
   givingUp: 'samsa/giving-up-lost-volumes',
   /** The digest of the object as it was last applied. */
   appliedHash: 'samsa/applied-hash',
 } as const
 
-/** Selects what this operator has made. */
+/** The label selector for objects that this operator created. */
 export const managedSelector = 'samsa/managed=true'

@@ -1,6 +1,6 @@
 import type { Condition, KubeObject, Labels, Pod } from '../kube/objects.ts'
 
-/** Pods by name, each written out whole. Its controller makes the missing ones, and never replaces one that runs. */
+/** A list of complete pod definitions. Its controller creates missing pods and never replaces a running one. */
 export interface StrimziPodSet extends KubeObject {
   readonly spec: {
     readonly selector: { readonly matchLabels: Labels }

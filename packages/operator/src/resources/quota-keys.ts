@@ -1,6 +1,6 @@
 import type { Quotas } from './shared.ts'
 
-/** Each field of `Quotas` beside Kafka's key for it. */
+/** Maps each field of `Quotas` to its Kafka quota key. */
 export const quotaKeys: readonly (readonly [field: keyof Quotas, key: string])[] = [
   ['producerByteRate', 'producer_byte_rate'],
   ['consumerByteRate', 'consumer_byte_rate'],

@@ -1,4 +1,4 @@
-/** Shapes that several of Strimzi's resources use. The API server has checked them against the CRDs. */
+/** Types shared by several Strimzi resources. The API server has already validated them against the CRDs. */
 import type { Fields, Labels } from '../kube/objects.ts'
 
 export interface MetadataTemplate {
@@ -41,7 +41,7 @@ export interface Quotas {
   readonly controllerMutationRate?: number
 }
 
-/** By the name of the section: `pod`, `kafkaContainer`, `bootstrapService`, … */
+/** Templates by section name, such as `pod`, `kafkaContainer` or `bootstrapService`. */
 export type Templates = Readonly<Record<string, ResourceTemplate | undefined>>
 
 export interface Volume extends Fields {

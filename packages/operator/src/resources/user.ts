@@ -30,6 +30,6 @@ export interface AclRule {
   }
   readonly host?: string
   readonly operations?: readonly string[]
-  /** v1beta2. */
+  /** Exists only in v1beta2. */
   readonly operation?: string
 }

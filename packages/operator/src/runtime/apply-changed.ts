@@ -6,8 +6,8 @@ import { annotation } from '../resources/labels.ts'
 import { digestOf } from './digest.ts'
 
 /**
- * Applies `desired` unless `live` has it already, so that a pass which finds all in order writes nothing. The digest in
- * an annotation shows fields that are no longer wanted, the comparison those that somebody else has changed.
+ * Applies `desired` unless `live` already matches it, so that an idle pass writes nothing. A digest annotation
+ * detects fields removed from `desired`; a field comparison detects changes by other writers.
  */
 export async function applyChanged<Of extends KubeObject>(
   api: KubeApi,
@@ -26,7 +26,10 @@ export async function applyChanged<Of extends KubeObject>(
 
 const quantityFields: readonly string[] = ['requests', 'limits', 'sizeLimit']
 
-/** The server adds defaults, leaves out what is empty, zero or false, and writes quantities in its own way. */
+/**
+ * Whether `live` contains everything in `wanted`. Allows for the API server adding defaults, omitting empty, zero
+ * or false values, and normalizing quantities.
+ */
 function isWithin(wanted: unknown, live: unknown, isQuantity = false): boolean {
   if (wanted === undefined || wanted === null) return true
   if (isQuantity && amountOf(wanted) === amountOf(live)) return true
@@ -41,7 +44,10 @@ function isWithin(wanted: unknown, live: unknown, isQuantity = false): boolean {
   )
 }
 
-/** Kubernetes adds the finalizer of a load balancer, and the second family of a service with two stacks. */
+/**
+ * Drops list entries that Kubernetes adds itself: a load balancer's finalizer, and the second IP family of a
+ * dual-stack Service.
+ */
 function ownPartOf(key: string, wanted: unknown, live: unknown): unknown {
   if (!Array.isArray(wanted) || !Array.isArray(live)) return live
   if (key === 'finalizers') return wanted.filter((item) => live.includes(item))

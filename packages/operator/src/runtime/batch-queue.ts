@@ -2,34 +2,38 @@ import type { Clock, Logger, Random, Timer } from '@samsa/base'
 import { backoffMs } from './backoff.ts'
 import { messageOf } from './message-of.ts'
 
-/** Strimzi's, for topics and for users. */
+/** Batching settings of the Topic Operator and User Operator, the same as Strimzi's. */
 export const BATCHING = { concurrency: 4, batchKeysMax: 100, lingerMs: 100 } as const
 
 export interface BatchQueueOptions {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
-  /** Batches that are worked on at a time. */
+  /** Maximum number of batches processed concurrently. */
   readonly concurrency: number
   readonly batchKeysMax: number
-  /** How long a batch that is not full waits for more keys while another one runs. */
+  /** How long a partial batch waits for more keys while another batch is running. */
   readonly lingerMs: number
-  /** Resolves with the keys to try again with back-off. A rejection is logged, and counts for all. */
+  /**
+   * Processes a batch and returns the keys to retry with backoff. If it rejects, the error is logged and all keys
+   * are retried.
+   */
   readonly reconcile: (keys: readonly string[]) => Promise<Iterable<string>>
 }
 
 /**
- * Works on keys in batches. A key is never in two at a time, and however often it is added meanwhile, one more pass
- * follows. An idle queue begins at once. Keys that fail together are tried again together.
+ * A work queue that processes keys in batches. A key is never in two batches at once, and adding it any number of
+ * times during a pass causes one more pass. An idle queue starts immediately. Keys that fail together are retried
+ * together.
  */
 export class BatchQueue {
   readonly #options: BatchQueueOptions
-  /** In the order of their coming. */
+  /** Queued keys, in arrival order. */
   readonly #waiting = new Set<string>()
   readonly #busy = new Set<string>()
   readonly #batches = new Set<Promise<void>>()
   readonly #failures = new Map<string, number>()
-  /** The keys that each timer will add. */
+  /** Pending retry timers, with the keys that each will requeue. */
   readonly #retries = new Map<Timer, Set<string>>()
   #linger: Timer | undefined
   #isLookDue = false
@@ -45,14 +49,14 @@ export class BatchQueue {
     this.#waiting.add(key)
     if (this.#isLookDue) return
     this.#isLookDue = true
-    // After this turn's other events, which belong in the same batch.
+    // Start at the end of the event loop turn, so that its other events join the same batch.
     this.#options.clock.endOfTurn(() => {
       this.#isLookDue = false
       this.#startWaiting()
     })
   }
 
-  /** Resolves when the batches that are running have ended. */
+  /** Stops the queue. Resolves when the running batches have finished. */
   async stop(): Promise<void> {
     this.#isStopped = true
     this.#waiting.clear()

@@ -2,11 +2,11 @@ import { isoTime } from '@samsa/base'
 import type { Condition, KubeObject } from '../kube/objects.ts'
 import { annotation } from '../resources/labels.ts'
 
-/** Something in a resource that has no effect, or not the one that it has under Strimzi. */
+/** A status warning, for example about a field that has no effect or behaves differently than in Strimzi. */
 export interface Warning {
-  /** One word in upper camel case; Strimzi's where it has one. */
+  /** The condition reason, in UpperCamelCase. Uses Strimzi's reason if there is one. */
   readonly reason: string
-  /** Names the field, and says what to do. */
+  /** The condition message, which names the field and says what to do. */
   readonly message: string
 }
 
@@ -25,7 +25,10 @@ export function warningCondition({ reason, message }: Warning): Condition {
   return { type: 'Warning', status: 'True', reason, message }
 }
 
-/** A condition that held before keeps its time, so that a status which says nothing new is equal to the last. */
+/**
+ * Sets `lastTransitionTime` on each condition. An unchanged condition keeps its time, so that an unchanged status
+ * is not rewritten.
+ */
 export function withTransitionTimes(
   conditions: readonly Condition[],
   previous: readonly Condition[] | undefined,

@@ -2,7 +2,7 @@ import type { Address, Clock, Logger, Metrics, Random, TlsSettings } from '@sams
 import type { Admin } from '@samsa/client'
 import type { KubeApi } from '../kube/api.ts'
 
-/** What every controller is given. */
+/** The dependencies passed to every controller. */
 export interface OperatorContext {
   readonly api: KubeApi
   readonly clock: Clock
@@ -11,16 +11,16 @@ export interface OperatorContext {
   readonly metrics: Metrics
 }
 
-/** The methods of an admin client that somebody uses. */
+/** The subset of `Admin` methods that a caller uses. */
 export type AdminOf<Method extends keyof Admin> = Pick<Admin, Method | 'close'>
 
-/** The caller closes the client. */
+/** Creates an admin client, which the caller must close. */
 export type ConnectAdmin<Client> = (bootstrap: readonly Address[], tls: TlsSettings) => Client
 
-/** Runs from its creation on. */
+/** A controller, which starts running when it is created. */
 export interface Controller {
-  /** Resolves once it has listed all that it watches. */
+  /** Resolves once the initial list of all watched objects is complete. */
   readonly synced: Promise<void>
-  /** Resolves when the passes that are running have ended. */
+  /** Stops the controller. Resolves when the running passes have finished. */
   stop(): Promise<void>
 }

@@ -1,7 +1,7 @@
-/** Of the calls to Kubernetes that one batch makes. */
+/** Maximum concurrent Kubernetes calls in one batch. */
 const AT_ONCE_MAX = 8
 
-/** Acts on a few items at a time. `act` has to catch its own failures. */
+/** Runs `act` for each item with limited concurrency. `act` must catch its own errors. */
 export async function forEachLimited<Item>(
   items: readonly Item[],
   act: (item: Item) => Promise<void>,

@@ -16,20 +16,27 @@ export interface InformerDoors {
 export interface InformerOptions<Of extends KubeObject, Kept extends KubeObject> {
   readonly kind: Kind<Of>
   readonly scope: Scope
-  /** What stays in memory of each object. */
+  /** Reduces an object to the part that is cached. */
   readonly keep: (object: Of) => Kept
-  /** `previous` is absent for a new object, `current` for a deleted one. The cache has the change already. */
+  /** Called after the cache is updated. `previous` is undefined for a new object, and `current` for a deleted one. */
   readonly onChange: (current: Kept | undefined, previous: Kept | undefined) => void
-  /** After `onChange`, with the object's last state. Not for one that a new list merely lacks. */
+  /**
+   * Called after `onChange` for a DELETED watch event, with the object's last state. Not called for an object that
+   * is only missing from a relist.
+   */
   readonly onDeletedEvent?: (object: Of) => void
 }
 
-/** A watch that ends sooner counts as failed, so that a proxy which cuts each one is not dialled in a loop. */
+/**
+ * A watch that ends sooner than this counts as failed, so that a proxy that drops every watch does not cause a
+ * tight loop.
+ */
 const WATCH_MS_MIN = 1000
 
 /**
- * The objects of a kind, kept current: it lists, then watches from the list's version. A watch that ends goes on from
- * its last event or bookmark; one that the server refuses, as with 410, lists anew and reports the difference.
+ * Caches the objects of one kind by listing them and then watching from the list's resource version. An ended watch
+ * resumes from its last event or bookmark. If the server rejects the watch, as with 410 Gone, the informer lists
+ * again and reports the differences.
  */
 export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
   /** Resolves after the first list. */
@@ -42,9 +49,9 @@ export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
   readonly #objects = new Map<string, Kept>()
   #onSynced: () => void = () => {}
   #onFailed: () => void = () => {}
-  /** A failure that lasts, as in a deleted namespace, is logged once. */
+  /** The last logged error, so that a persistent failure (such as a deleted namespace) is logged only once. */
   #loggedReason: string | undefined
-  /** Undefined where a list is due. */
+  /** The resource version to watch from; undefined if a new list is needed. */
   #resourceVersion: string | undefined
   #failures = 0
   #watch: Watch | undefined
@@ -61,7 +68,7 @@ export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
     this.#follow()
   }
 
-  /** By `keyOf`. */
+  /** Returns a cached object by its `keyOf` key. */
   get(key: string): Kept | undefined {
     return this.#objects.get(key)
   }
@@ -81,7 +88,8 @@ export class Informer<Of extends KubeObject, Kept extends KubeObject = Of> {
     const startMs = clock.monotonicMs()
     const again = (error?: unknown): void => {
       if (this.#isStopped) return
-      // Not only 410: a server that was restored from a backup refuses our version as too new.
+      // Relist after any error status, not only 410: a server restored from a backup rejects the resource version
+      // as too new.
       const isRefused = error instanceof KubeError && error.status !== httpStatus.none
       if (isRefused) this.#resourceVersion = undefined
       if (error !== undefined && !hasStatus(error, httpStatus.gone)) this.#warn(error)

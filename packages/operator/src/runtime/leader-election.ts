@@ -5,12 +5,15 @@ import type { Controller, OperatorContext } from './context.ts'
 import { LeaseClaim, type LeaseSettings } from './lease.ts'
 import { messageOf } from './message-of.ts'
 
-/** A request that hangs must leave time for others before the renewal is overdue. */
+/** Attempts per renew deadline, so that one hanging request leaves time for others. */
 const ATTEMPTS_PER_RENEWAL = 4
 
-/** Runs a controller while this process holds the lease. It leads once: after a loss the process has to end. */
+/** Runs a controller while this process holds the Lease. After losing leadership, the process must exit. */
 export class LeaderElection {
-  /** Resolves when the lead is lost. Passes may still be running, and must be kept from writing at once. */
+  /**
+   * Resolves when leadership is lost. Passes may still be running, and the caller must stop their writes
+   * immediately.
+   */
   readonly lost: Promise<Error>
   readonly #context: OperatorContext
   readonly #settings: LeaseSettings
@@ -21,7 +24,7 @@ export class LeaderElection {
   #holder: string | undefined
   #attempt: Promise<void>
   #startedAttempts = 0
-  /** The number of the newest attempt that has learned who holds the lease. */
+  /** The number of the latest attempt that learned who holds the Lease. */
   #answeredAttempt = 0
   #retry: Timer | undefined
   #deadline: Timer | undefined
@@ -36,12 +39,12 @@ export class LeaderElection {
     this.#attempt = this.#try()
   }
 
-  /** It has seen that another leads. */
+  /** Whether this process is a standby that has seen another leader. */
   get isStandingBy(): boolean {
     return this.#controller === undefined && this.#holder !== undefined
   }
 
-  /** The lease is renewed until the last pass has ended, and released then. */
+  /** Stops the controller, renewing the Lease until its last pass has finished, and then releases the Lease. */
   async stop(): Promise<void> {
     if (this.#state === 'running') this.#state = 'stopping'
     await this.#controller?.stop()
@@ -58,13 +61,14 @@ export class LeaderElection {
   async #try(): Promise<void> {
     const { clock } = this.#context
     const { identity, renewMsMax, retryMs } = this.#settings
-    // Others may see the write from now on, however late its answer comes.
+    // Measure the deadline from before the request, because others may see the write long before its response
+    // arrives.
     const untilMs = clock.monotonicMs() + renewMsMax
     const attempt = ++this.#startedAttempts
-    // A slow attempt is not abandoned: it may be the first to succeed.
+    // Schedule the next attempt without cancelling this one, which may still succeed first.
     this.#retryAfter(Math.max(retryMs, Math.floor(renewMsMax / ATTEMPTS_PER_RENEWAL)))
     const holder = await this.#claim.claim().catch((error: unknown) => {
-      if (!hasStatus(error, httpStatus.conflict)) this.#warn('take or renew', error)
+      if (!hasStatus(error, httpStatus.conflict)) this.#warn('acquire or renew', error)
     })
     if (this.#isOver() || attempt < this.#answeredAttempt) return
     if (holder !== undefined) this.#answeredAttempt = attempt
@@ -99,7 +103,7 @@ export class LeaderElection {
 
   #lose(why: string): void {
     this.#end('lost')
-    const message = `the Lease ${keyOf(this.#settings)} ${why}, so this operator leads no longer.`
+    const message = `lost leadership: Lease ${keyOf(this.#settings)} ${why}.`
     this.#onLost(new KubeError(httpStatus.none, message))
   }
 

@@ -7,15 +7,18 @@ export interface LeaseSettings {
   readonly name: string
   readonly namespace: string
   readonly identity: string
-  /** Others take a lease that has not changed for so long. */
+  /** Other candidates may take over a Lease that has been unchanged for this long. */
   readonly durationMs: number
-  /** A leader that has not renewed for so long gives up. */
+  /** The leader steps down if it cannot renew the Lease for this long. */
   readonly renewMsMax: number
-  /** Between attempts to take or renew. */
+  /** Interval between attempts to acquire or renew the Lease. */
   readonly retryMs: number
 }
 
-/** One candidate's steps on a Lease. Each write names the version that it has read, so of two only one succeeds. */
+/**
+ * One candidate's operations on a Lease. Each write is conditional on the resource version that was read, so only
+ * one of two concurrent writes succeeds.
+ */
 export class LeaseClaim {
   readonly #api: KubeApi
   readonly #clock: Clock
@@ -28,13 +31,16 @@ export class LeaseClaim {
     this.#settings = settings
   }
 
-  /** Takes or renews the lease unless another holds it, and resolves with its holder. Status 409: another was first. */
+  /**
+   * Acquires or renews the Lease unless another candidate holds it, and returns the holder. Rejects with status 409
+   * if it loses a race.
+   */
   async claim(): Promise<string> {
     const { name, namespace, identity, durationMs } = this.#settings
     const lease = await this.#api.get(leaseKind, { name, namespace })
     const other = this.#otherHolder(lease)
     if (other !== undefined) return other
-    // Kubernetes' MicroTime is refused with fewer than six digits.
+    // Kubernetes rejects a MicroTime with fewer than six fractional digits.
     const now = isoTime(this.#clock.wallMs()).replace('Z', '000Z')
     const leaseDurationSeconds = Math.ceil(durationMs / 1000)
     const renewed = { holderIdentity: identity, leaseDurationSeconds, renewTime: now }
@@ -54,7 +60,10 @@ export class LeaseClaim {
     return identity
   }
 
-  /** Lets the next one in at once. A lease that another holds stays. */
+  /**
+   * Releases the Lease so that another candidate can take over immediately. Does nothing if this process does not
+   * hold it.
+   */
   async release(): Promise<void> {
     const { name, namespace, identity } = this.#settings
     const lease = await this.#api.get(leaseKind, { name, namespace })
@@ -63,8 +72,9 @@ export class LeaseClaim {
   }
 
   /**
-   * The times in a lease are of another machine's clock, so only how long we have seen it unchanged counts. One that
-   * was deleted holds as long: its holder does not know yet.
+   * Returns the other holder if its Lease is still valid. The Lease's timestamps come from another clock, so expiry
+   * is measured from when this process last saw it change. A deleted Lease stays valid just as long, because its
+   * holder does not know yet.
    */
   #otherHolder(lease: Lease | undefined): string | undefined {
     const nowMs = this.#clock.monotonicMs()

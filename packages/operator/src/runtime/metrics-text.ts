@@ -1,8 +1,8 @@
 import { labelText, type Metrics, numberText } from '@samsa/base'
 
 /**
- * All instruments in Prometheus' format. A histogram is its count and sum, and the gauge `NAME_max` that Strimzi's
- * dashboards read: the largest value since the scrape before the last.
+ * Renders all metrics in Prometheus text format. A histogram becomes its count, its sum, and the gauge `NAME_max`
+ * that Strimzi's dashboards use: the largest value in the last two scrape intervals.
  */
 export function metricsText(metrics: Metrics): string {
   const families = new Map<string, string>()

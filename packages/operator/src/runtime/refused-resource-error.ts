@@ -1,10 +1,13 @@
 import { BrokerError } from '@samsa/base'
 
-/** A resource asks for what cannot be made. Its status says so until somebody changes it, or what it refers to. */
+/**
+ * A resource is invalid or unsupported. Its status shows the error until the resource, or an object it refers to,
+ * is changed.
+ */
 export class RefusedResourceError extends BrokerError {
   override readonly name = 'RefusedResourceError'
   readonly code = 'OPERATOR_RESOURCE_REFUSED'
-  /** Of the condition: Strimzi's where it has one. */
+  /** The condition reason. Uses Strimzi's reason if there is one. */
   readonly reason: string
 
   constructor(message: string, reason = 'InvalidResourceException') {

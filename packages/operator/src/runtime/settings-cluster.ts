@@ -3,32 +3,32 @@ import type { LeaseSettings } from './lease.ts'
 import { SettingsError } from './settings-error.ts'
 import { isNamespaceName, readResyncMs, type Variables } from './settings.ts'
 
-/** Where the process runs. */
+/** Where the operator process is running. */
 export interface Whereabouts {
-  /** Of the service account, or of the kubeconfig's context. */
+  /** The default namespace, from the service account or the kubeconfig context. */
   readonly namespace: string
   readonly isInPod: boolean
-  /** Differs between operators that run at the same time: in a pod, its name. */
+  /** A name that is unique among running operators; in a pod, the pod's name. */
   readonly name: string
 }
 
 export interface ClusterOperatorSettings {
-  /** Undefined stands for all. */
+  /** The watched namespaces; an undefined entry means all namespaces. */
   readonly namespaces: readonly (string | undefined)[]
   readonly resourceSelector: string | undefined
   readonly resyncMs: number
   readonly operationMsMax: number
   readonly identity: string
-  /** Pods are kept running, and nothing else is changed. */
+  /** If true, the operator only keeps existing pod sets running and changes nothing else. */
   readonly runsPodSetsOnly: boolean
-  /** Undefined: that of the operator's own pod. */
+  /** The image for Kafka nodes; undefined to use the operator's own image. */
   readonly image: string | undefined
   readonly model: Omit<ModelSettings, 'image'>
-  /** Undefined without leader election. */
+  /** Leader election settings; undefined if it is disabled. */
   readonly lease: LeaseSettings | undefined
 }
 
-/** From the variables of Strimzi's Cluster Operator. Throws `SettingsError`. */
+/** Reads the settings from the environment variables of Strimzi's Cluster Operator. Throws `SettingsError`. */
 export function readClusterSettings(
   variables: Variables,
   here: Whereabouts,
@@ -55,7 +55,7 @@ function readNamespaces(variables: Variables, home: string): readonly (string | 
   if (names.length === 0) return [home]
   if (names.length === 1 && names[0] === '*') return [undefined]
   if (names.every(isNamespaceName)) return names
-  return variables.refuse('STRIMZI_NAMESPACE', 'namespaces with commas, or * alone')
+  return variables.refuse('STRIMZI_NAMESPACE', 'a comma-separated list of namespaces, or only *')
 }
 
 function readModel(variables: Variables, here: Whereabouts): Omit<ModelSettings, 'image'> {
@@ -95,7 +95,8 @@ function readLease(variables: Variables, identity: string, home: string): LeaseS
   const retryMs = variables.milliseconds(`${prefix}_RETRY_PERIOD_MS`, 2000)
   if (retryMs >= renewMsMax || renewMsMax >= durationMs) {
     throw new SettingsError(
-      `${prefix}_RETRY_PERIOD_MS (${retryMs}) has to be less than ${prefix}_RENEW_DEADLINE_MS (${renewMsMax}), and that less than ${prefix}_LEASE_DURATION_MS (${durationMs}).`,
+      `${prefix}_RETRY_PERIOD_MS (${retryMs}) must be less than ${prefix}_RENEW_DEADLINE_MS ` +
+        `(${renewMsMax}), which must be less than ${prefix}_LEASE_DURATION_MS (${durationMs}).`,
     )
   }
   return {

@@ -8,7 +8,7 @@ export interface TopicOperatorSettings {
   readonly alterableConfigs: 'all' | readonly string[]
 }
 
-/** From the variables of Strimzi's Topic Operator. Throws `SettingsError`. */
+/** Reads the settings from the environment variables of Strimzi's Topic Operator. Throws `SettingsError`. */
 export function readTopicSettings(variables: Variables, home: string): TopicOperatorSettings {
   return {
     namespace: variables.namespace('STRIMZI_NAMESPACE') ?? home,

@@ -5,19 +5,19 @@ import { readResyncMs, type Variables } from './settings.ts'
 
 export interface ClientsAuthoritySettings {
   readonly namespace: string
-  /** Undefined where no authority is named: users of the type tls are refused then. */
+  /** Names of the clients CA's Secrets. If undefined, users of type tls are rejected. */
   readonly secrets: { readonly certificate: string; readonly key: string } | undefined
-  /** The generation of its certificate that the brokers trust. Undefined: any. */
+  /** The CA certificate generation that the brokers trust; undefined to assume that they trust the current one. */
   readonly trustedGeneration: number | undefined
 }
 
 export interface UserOperatorSettings {
   readonly namespace: string
-  /** A label selector; all KafkaUsers of the namespace where absent. */
+  /** A label selector; undefined selects all KafkaUsers in the namespace. */
   readonly labels: string | undefined
   readonly resyncMs: number
   readonly secretPrefix: string
-  /** Labels of a KafkaUser that its Secret does not inherit. */
+  /** Matches the labels of a KafkaUser that its Secret does not inherit. */
   readonly excludedLabels: RegExp
   readonly authority: ClientsAuthoritySettings
   readonly validityDays: number
@@ -25,19 +25,19 @@ export interface UserOperatorSettings {
   readonly maintenanceWindows: readonly string[]
   readonly makesPkcs12: boolean
   readonly managesAcls: boolean
-  /** Users that keep what they have in Kafka without a KafkaUser. */
+  /** Matches users whose ACLs, quotas and credentials are kept even without a KafkaUser. */
   readonly ignoredUsers: RegExp | undefined
-  /** The operator's own login, which it must not remove either. */
+  /** The operator's own user, which is also never removed. */
   readonly ownUser?: string | undefined
 }
 
-/** From the variables of Strimzi's User Operator. Throws `SettingsError`. */
+/** Reads the settings from the environment variables of Strimzi's User Operator. Throws `SettingsError`. */
 export function readUserSettings(variables: Variables, home: string): UserOperatorSettings {
   const namespace = variables.namespace('STRIMZI_NAMESPACE') ?? home
   const validityDays = wholeNumber(variables, 'STRIMZI_CA_VALIDITY') ?? 365
   const renewalDays = wholeNumber(variables, 'STRIMZI_CA_RENEWAL') ?? 30
   if (renewalDays >= validityDays) {
-    variables.refuse('STRIMZI_CA_VALIDITY', `more days than STRIMZI_CA_RENEWAL, ${renewalDays}`)
+    variables.refuse('STRIMZI_CA_VALIDITY', `more days than STRIMZI_CA_RENEWAL (${renewalDays})`)
   }
   return {
     namespace,
@@ -68,7 +68,7 @@ function authorityOf(variables: Variables, namespace: string): ClientsAuthorityS
 function wholeNumber(variables: Variables, name: string): number | undefined {
   const text = variables.text(name)
   if (text === undefined) return undefined
-  return /^\d{1,9}$/.test(text) ? Number(text) : variables.refuse(name, 'a whole number')
+  return /^\d{1,9}$/.test(text) ? Number(text) : variables.refuse(name, 'a non-negative integer')
 }
 
 function windowsOf(variables: Variables, name: string): string[] {
@@ -78,6 +78,6 @@ function windowsOf(variables: Variables, name: string): string[] {
     return windows
   } catch (error) {
     if (!(error instanceof RefusedResourceError)) throw error
-    return variables.refuse(name, 'cron expressions such as * * 0-1 ? * SUN, with ; between them')
+    return variables.refuse(name, 'semicolon-separated cron expressions such as * * 0-1 ? * SUN')
   }
 }

@@ -4,7 +4,7 @@ import { SettingsError } from './settings-error.ts'
 
 export type Environment = Readonly<Record<string, string | undefined>>
 
-/** The longest that a timer can wait. */
+/** The maximum delay of a timer. */
 const TIME_MS_MAX = 2 ** 31 - 1
 const KEY = String.raw`\w[\w./-]*`
 const VALUE = String.raw`[\w.-]*`
@@ -12,17 +12,20 @@ const TERM = String.raw`\s*(!?${KEY}|${KEY}\s*(==?|!=)\s*${VALUE}|${KEY}\s+(in|n
 const SELECTOR = new RegExp(`^${TERM}(,${TERM})*$`)
 const LABEL = new RegExp(String.raw`^(${KEY})\s*=\s*(${VALUE})$`)
 
-/** Reads an environment, in which an empty variable counts as not set. Bad values throw `SettingsError`. */
+/**
+ * Reads typed settings from environment variables. An empty variable counts as unset. Invalid values throw
+ * `SettingsError`.
+ */
 export class Variables {
   readonly #environment: Environment
-  // The command reads this one, for its logger.
+  // Names of the variables read so far. STRIMZI_LOG_LEVEL is read by the CLI, for its logger.
   readonly #read = new Set(['STRIMZI_LOG_LEVEL'])
 
   constructor(environment: Environment) {
     this.#environment = environment
   }
 
-  /** Strimzi's variables that are set, and that nobody has asked for. */
+  /** Returns the `STRIMZI_` variables that are set but were never read. */
   unread(): string[] {
     return Object.keys(this.#environment)
       .filter((name) => name.startsWith('STRIMZI_') && !this.#read.has(name))
@@ -30,7 +33,7 @@ export class Variables {
       .sort()
   }
 
-  /** Untrimmed, and also where it is empty. */
+  /** Returns a variable's raw value, untrimmed and possibly empty. */
   exact(name: string): string | undefined {
     this.#read.add(name)
     return this.#environment[name]
@@ -42,7 +45,7 @@ export class Variables {
 
   refuse(name: string, wanted: string): never {
     throw new SettingsError(
-      `${name} wants ${wanted}, got ${JSON.stringify(this.text(name) ?? '')}.`,
+      `${name} must be ${wanted}, got ${JSON.stringify(this.text(name) ?? '')}.`,
     )
   }
 
@@ -51,7 +54,7 @@ export class Variables {
     return chosen === undefined ? fallback : chosen === 'true'
   }
 
-  /** In any case of letters. */
+  /** Reads one of `choices`, ignoring letter case. */
   choice<Choice extends string>(name: string, choices: readonly Choice[]): Choice | undefined {
     const text = this.text(name)?.toLowerCase()
     if (text === undefined) return undefined
@@ -63,10 +66,10 @@ export class Variables {
     const text = this.text(name)
     if (text === undefined) return fallback
     if (/^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= TIME_MS_MAX) return Number(text)
-    return this.refuse(name, `milliseconds from 1 to ${TIME_MS_MAX}`)
+    return this.refuse(name, `a number of milliseconds from 1 to ${TIME_MS_MAX}`)
   }
 
-  /** Between commas, each once. */
+  /** Reads a comma-separated list, without duplicates. */
   list(name: string): string[] {
     const items = (this.text(name) ?? '').split(',').map((item) => item.trim())
     return [...new Set(items)].filter((item) => item !== '')
@@ -87,13 +90,13 @@ export class Variables {
     return this.refuse(name, 'a label selector such as team=data,stage!=test')
   }
 
-  /** Matches whole texts, as Java's `matches` does. */
+  /** Reads a regular expression that must match the whole string, like Java's `matches`. */
   pattern(name: string): RegExp | undefined {
     const text = this.text(name)
     try {
       return text === undefined ? undefined : new RegExp(`^(?:${new RegExp(text).source})$`)
     } catch {
-      return this.refuse(name, 'a regular expression as JavaScript reads it')
+      return this.refuse(name, 'a valid JavaScript regular expression')
     }
   }
 
@@ -107,7 +110,7 @@ export class Variables {
     return this.list(name).map((item) => {
       const [, host, port] = /^(?:\w+:\/\/)?\[?([^\s/]+?)\]?:(\d{1,5})$/.exec(item) ?? []
       if (host !== undefined && Number(port) <= 65_535) return { host, port: Number(port) }
-      return this.refuse(name, 'HOST:PORT, or several with commas')
+      return this.refuse(name, 'a comma-separated list of HOST:PORT')
     })
   }
 }
@@ -116,7 +119,7 @@ export function isNamespaceName(text: string): boolean {
   return /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/.test(text)
 }
 
-/** The time after which a resource is looked at again, though nothing has changed. */
+/** Reads the interval at which unchanged resources are reconciled again. */
 export function readResyncMs(variables: Variables): number {
   return variables.milliseconds('STRIMZI_FULL_RECONCILIATION_INTERVAL_MS', 120_000)
 }

@@ -2,9 +2,9 @@ import type { Clock, Logger, Random, Timer } from '@samsa/base'
 import { backoffMs } from './backoff.ts'
 import { messageOf } from './message-of.ts'
 
-/** What a pass says of the next one. A change that is watched brings it sooner. */
+/** The result of a pass: when to run the next one. A watch event can trigger it sooner. */
 export interface Pass {
-  /** Absent: only after a change. */
+  /** The requeue delay. If absent, the next pass runs only after a change. */
   readonly againMs?: number | undefined
 }
 
@@ -12,19 +12,19 @@ export interface WorkQueueOptions {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
-  /** Keys that are worked on at a time. */
+  /** Maximum number of keys processed concurrently. */
   readonly concurrency: number
-  /** A rejection is logged, and the key is tried again with back-off. */
+  /** Runs one pass. If it rejects, the error is logged and the key is retried with backoff. */
   readonly reconcile: (key: string) => Promise<Pass>
 }
 
 /**
- * One queue for each resource: a key is never worked on twice at a time, and however often it is added meanwhile,
- * one more pass follows.
+ * A work queue keyed by resource. A key is never processed concurrently, and adding it any number of times during a
+ * pass causes one more pass.
  */
 export class WorkQueue {
   readonly #options: WorkQueueOptions
-  /** In the order of their coming. */
+  /** Queued keys, in arrival order. */
   readonly #waiting = new Set<string>()
   readonly #running = new Map<string, Promise<void>>()
   readonly #timers = new Map<string, Timer>()
@@ -43,7 +43,7 @@ export class WorkQueue {
     this.#startWaiting()
   }
 
-  /** Resolves when the passes that are running have ended. */
+  /** Stops the queue. Resolves when the running passes have finished. */
   async stop(): Promise<void> {
     this.#isStopped = true
     this.#waiting.clear()
@@ -56,7 +56,8 @@ export class WorkQueue {
       if (this.#running.size >= this.#options.concurrency) return
       if (this.#running.has(key)) continue
       this.#waiting.delete(key)
-      // Begun after this turn's other events, which mostly name the same key.
+      // Start in a microtask, so that other events from the same read, which usually have the same key, are
+      // coalesced.
       this.#running.set(
         key,
         Promise.resolve(key).then((it) => this.#run(it)),

@@ -10,7 +10,7 @@ export interface Status {
   readonly observedGeneration?: number | undefined
 }
 
-/** Writes nothing where the status says the same already, and returns the resource as it is now. */
+/** Writes a resource's status unless it is unchanged, and returns the current resource. */
 export async function writeStatus<Of extends KubeObject & { readonly status?: Status }>(
   { api, clock }: Pick<OperatorContext, 'api' | 'clock'>,
   kind: Kind<Of>,

@@ -1,4 +1,4 @@
-/** Which resource a topic belongs to, and what that means for the others that name it. No I/O. */
+/** Decides which KafkaTopic owns a topic, and the role of the others that refer to it. No I/O. */
 import type { KafkaTopic } from '../resources/topic.ts'
 import { isPaused } from '../runtime/conditions.ts'
 
@@ -7,13 +7,13 @@ export const MANAGED = 'strimzi.io/managed'
 export const CONFLICT = 'ResourceConflict'
 
 export type Role =
-  /** The topic is made as it says. */
+  /** The resource whose spec is applied to the topic. */
   | { readonly is: 'owner' }
   | { readonly is: 'rival'; readonly owner: KafkaTopic }
   | { readonly is: 'paused' | 'unmanaged' }
-  /** Is being deleted, and takes the topic with it. */
+  /** The resource is being deleted, and its topic is deleted with it. */
   | { readonly is: 'deleter' }
-  /** Is being deleted, and leaves the topic. */
+  /** The resource is being deleted, and its topic is kept. */
   | { readonly is: 'leaver' }
 
 export interface Claim {
@@ -26,7 +26,7 @@ export function wantedName({ spec, metadata }: KafkaTopic): string {
   return spec?.topicName ?? metadata.name
 }
 
-/** A resource stays with the topic that it has had, whatever its spec says by now. */
+/** Returns the topic that a resource is bound to. Once set in the status, it does not follow changes to the spec. */
 export function claimedName(resource: KafkaTopic): string {
   return resource.status?.topicName ?? wantedName(resource)
 }
@@ -47,14 +47,14 @@ function hasLost({ status }: KafkaTopic): boolean {
   return status?.conditions?.some(({ reason }) => reason === CONFLICT) ?? false
 }
 
-/** The roles of all selected resources that claim `topic`. */
+/** Assigns a role to each selected resource that claims `topic`. */
 export function claimsOn(
   topic: string,
   resources: readonly KafkaTopic[],
   usesFinalizers: boolean,
 ): Claim[] {
   const ranked = resources.filter(isManaged).sort(byRank)
-  // One that is paused keeps its topic from the others.
+  // A paused resource still counts as the owner, so that others cannot take its topic.
   const owner = ranked.find((one) => !isDeleted(one))
   const firstHeld = usesFinalizers ? ranked.find(hasFinalizer) : undefined
   const roleOf = (resource: KafkaTopic): Role => {
@@ -70,13 +70,16 @@ export function claimsOn(
   return resources.map((resource) => ({ topic, resource, role: roleOf(resource) }))
 }
 
-/** Whether the topic goes with a deleted resource. Where another one wants it, that one gets it with its records. */
+/**
+ * Whether deleting a resource also deletes its topic. If another resource claims the topic, that one inherits it
+ * with its records.
+ */
 export function takesTopic(deleted: KafkaTopic, others: readonly KafkaTopic[]): boolean {
   const isWanted = others.some((one) => isManaged(one) && !isDeleted(one))
   return !isWanted && isManaged(deleted) && !isPaused(deleted) && !hasLost(deleted)
 }
 
-/** The oldest first. Kubernetes counts whole seconds: within one, whoever has the topic keeps it. */
+/** Sorts the oldest resource first. Timestamps have one-second resolution; in a tie, the current owner wins. */
 function byRank(one: KafkaTopic, other: KafkaTopic): number {
   const rankOf = (resource: KafkaTopic): string => {
     const { creationTimestamp = '', name } = resource.metadata

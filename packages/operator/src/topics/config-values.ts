@@ -1,6 +1,9 @@
 import { parseValue, topicKeys } from '@samsa/config'
 
-/** Kafka tells a value as it has parsed it: `1.0` for `1`, `compact,delete` for `compact, delete`. */
+/**
+ * Compares config values after parsing, because Kafka returns them normalized: `1.0` for `1`, `compact,delete` for
+ * `compact, delete`.
+ */
 export function isSameValue(key: string, one: string, other: string): boolean {
   return one === other || toldAs(key, one) === toldAs(key, other)
 }

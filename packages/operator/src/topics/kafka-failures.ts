@@ -3,25 +3,31 @@ import type { Verdict } from './topic-status.ts'
 
 export const UNKNOWN_TOPIC = 'UNKNOWN_TOPIC_OR_PARTITION'
 
-/** The controller and the broker that was asked differ on whether the topic is there, as they do for a moment. */
+/** Errors that occur while the controller and the queried broker briefly disagree on whether a topic exists. */
 const TOO_EARLY: readonly string[] = [UNKNOWN_TOPIC, 'TOPIC_ALREADY_EXISTS']
-/** Brokers may still be starting, or the one that was asked may not have known the newest partitions. */
+/**
+ * Errors that may be transient: brokers may still be starting, or the queried broker may not know the newest
+ * partitions.
+ */
 const PASSING: readonly string[] = ['INVALID_REPLICATION_FACTOR', 'INVALID_PARTITIONS']
 
-/** The same words each time, so that no status is written twice. The client's own vary, and go to the log. */
+/** A fixed status message, so that retries do not rewrite the status. The client's varying error goes to the log. */
 export const AWAY = 'Kafka cannot be reached. The operator keeps trying; its log has the cause.'
 
 export function isRefusal(error: ClientError, errorName: string): boolean {
   return error instanceof RefusedError && error.errorName === errorName
 }
 
-/** What a failed request means for its topic. Refusals that will be repeated wait for a change or the next resync. */
+/**
+ * Converts a failed request into the topic's result. Permanent errors are retried only after a change or at the
+ * next resync.
+ */
 export function verdictOn(error: ClientError): Verdict {
   const failed = (message: string, isOpen: boolean): Verdict => ({
     problems: [{ reason: 'KafkaError', message }],
     isOpen,
   })
-  // The operator is stopping: that says nothing of Kafka.
+  // The operator is stopping, which is not a Kafka problem.
   if (error.code === 'CLIENT_CLOSED') return { problems: [], isOpen: true }
   if (!(error instanceof RefusedError)) return failed(AWAY, true)
   const { errorName, reason } = error

@@ -16,12 +16,12 @@ export type TopicAdmin = AdminOf<
   | 'deleteTopics'
 >
 
-/** By the names of topics. */
+/** Reconciliation results by topic name. */
 export type Verdicts = ReadonlyMap<string, Verdict>
 
 const DONE: Verdict = { problems: [], isOpen: false }
 
-/** Carries a batch out in Kafka, with one request for all topics that need the same. */
+/** Applies a batch of topic changes to Kafka, with one request per kind of change. */
 export class KafkaTopics {
   readonly #admin: TopicAdmin
   readonly #alterable: AlterableConfigs
@@ -45,8 +45,8 @@ export class KafkaTopics {
   }
 
   /**
-   * Makes the topics as their owners say. A new resource begins with the creation, which the controller answers: a
-   * broker may still describe a topic that has just been deleted.
+   * Creates or alters topics to match their owners. For a new resource, CreateTopics is tried first, because the
+   * controller's response is authoritative and a broker may still describe a topic that was just deleted.
    */
   async converge(owners: readonly KafkaTopic[]): Promise<Verdicts> {
     const verdicts = new Map<string, Verdict>()
@@ -135,7 +135,7 @@ export class KafkaTopics {
     )
   }
 
-  /** No request for no topics. One that fails as a whole fails for each. */
+  /** Sends a request, unless there are no topics. If the whole request fails, every topic gets the error. */
   async #ask<Value>(
     names: readonly string[],
     request: () => Promise<Outcomes<Value>>,

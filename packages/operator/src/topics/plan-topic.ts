@@ -1,4 +1,4 @@
-/** From a resource and its topic as Kafka has it to what is to be done. No I/O. */
+/** Computes the changes needed to make a topic match its resource. No I/O. */
 import type { ConfigChange, MorePartitions, NewTopic } from '@samsa/client'
 import type { Warning } from '../runtime/conditions.ts'
 import { configText } from '../resources/config-text.ts'
@@ -9,7 +9,7 @@ import { isSameValue } from './config-values.ts'
 /** The keys of `spec.config` that the operator may set and remove. */
 export type AlterableConfigs = 'all' | readonly string[]
 
-/** Why a resource is not ready. */
+/** A reason that a KafkaTopic is not ready. */
 export interface Problem {
   readonly reason: 'NotSupported' | 'InvalidConfig' | 'KafkaError'
   readonly message: string
@@ -17,18 +17,18 @@ export interface Problem {
 
 export interface LiveTopic {
   readonly topicId: string
-  /** For each partition. */
+  /** The number of replicas of each partition. */
   readonly replicaCounts: readonly number[]
-  /** Each partition has a replica that is not in sync, as it has while it moves. */
+  /** True if every partition has a replica outside its ISR, as during a reassignment. */
   readonly mayAllBeMoving?: boolean
-  /** Those that are set on the topic itself. */
+  /** Topic-level config overrides. */
   readonly configs: ReadonlyMap<string, string>
 }
 
 export interface TopicChanges {
   readonly partitions: MorePartitions | undefined
   readonly configs: ConfigChange | undefined
-  /** What is asked for and cannot be done. It holds up nothing else. */
+  /** Requested changes that are not supported. They do not block the other changes. */
   readonly problems: readonly Problem[]
 }
 
@@ -39,20 +39,23 @@ function alterableEntries({ spec }: KafkaTopic, alterable: AlterableConfigs): [s
   return Object.entries(spec?.config ?? {}).filter(([key]) => isAlterable(alterable, key))
 }
 
-/** What is so wrong with a spec that nothing of it is applied. */
+/** Returns a problem that prevents applying any part of the spec. */
 export function specProblem(
   resource: KafkaTopic,
   alterable: AlterableConfigs,
 ): Problem | undefined {
   const [had, wanted] = [claimedName(resource), wantedName(resource)]
   if (had !== wanted) {
-    const message = `Changing spec.topicName is not supported: Kafka cannot rename ${had} to ${wanted}. Set it back, and make another KafkaTopic for ${wanted}; or let go of ${had} with the annotation ${MANAGED}: "false".`
+    const message =
+      `Changing spec.topicName is not supported: Kafka cannot rename ${had} to ${wanted}. Revert the change ` +
+      `and create another KafkaTopic for ${wanted}, or stop managing ${had} with the annotation ${MANAGED}: ` +
+      '"false".'
     return { reason: 'NotSupported', message }
   }
   const [key] =
     alterableEntries(resource, alterable).find(([, value]) => configText(value) === undefined) ?? []
   if (key === undefined) return undefined
-  const message = `spec.config has no value for ${key} that Kafka can take. Write a text, a number, true or false, or a list of those.`
+  const message = `spec.config has an invalid value for ${key}. Use a string, a number, a boolean, or a list of those.`
   return { reason: 'InvalidConfig', message }
 }
 
@@ -63,7 +66,7 @@ export function warningsOf({ spec }: KafkaTopic, alterable: AlterableConfigs): W
   return [{ reason: 'InvalidConfig', message }]
 }
 
-/** Of a resource without a `specProblem`. What it leaves open is the broker's default. */
+/** Builds the CreateTopics entry for a resource without a `specProblem`. Unset fields use the broker's defaults. */
 export function newTopicOf(
   resource: KafkaTopic,
   alterable: AlterableConfigs,
@@ -76,7 +79,10 @@ export function newTopicOf(
   return { name, partitions, replicationFactor: replicas, configs: Object.fromEntries(configs) }
 }
 
-/** Of a resource without a `specProblem`. Counts that it leaves open stay as they are. */
+/**
+ * Computes the changes for a resource without a `specProblem`. Unset partition and replica counts are left
+ * unchanged.
+ */
 export function changesOf(
   resource: KafkaTopic,
   live: LiveTopic,
@@ -104,17 +110,19 @@ function unsupportedOf({ spec = {} }: KafkaTopic, live: LiveTopic): string[] {
   const count = replicaCounts.length
   if (spec.partitions !== undefined && spec.partitions < count) {
     messages.push(
-      `Decreasing partitions is not supported: spec.partitions is ${spec.partitions}, and the topic has ${count}. Set it to ${count} or more.`,
+      `Decreasing partitions is not supported: spec.partitions is ${spec.partitions}, but the topic has ` +
+        `${count}. Set it to ${count} or more.`,
     )
   }
-  // A partition that is being moved has more replicas for a while, never fewer.
+  // Use the smallest replica count, because a partition temporarily has extra replicas during a reassignment.
   const factor = replicaCounts.reduce((least, one) => Math.min(least, one), Infinity)
   if (
     spec.replicas !== undefined &&
     (spec.replicas > factor || (spec.replicas < factor && !mayAllBeMoving))
   ) {
     messages.push(
-      `Changing the replication factor is not supported: spec.replicas is ${spec.replicas}, and the topic has ${factor}. Set it to ${factor}, or reassign the partitions.`,
+      `Changing the replication factor is not supported: spec.replicas is ${spec.replicas}, but the topic ` +
+        `has ${factor}. Set it to ${factor}, or reassign the partitions.`,
     )
   }
   return messages

@@ -7,7 +7,7 @@ import type { TopicResources } from './topic-resources.ts'
 import { bystanderStatus, ownerStatus, type Verdict } from './topic-status.ts'
 import { TopicWrites } from './topic-writes.ts'
 
-/** What the passes of one Topic Operator work with. */
+/** State shared by all passes of one Topic Operator. */
 export interface TopicWork {
   readonly context: OperatorContext
   readonly namespace: string
@@ -15,32 +15,36 @@ export interface TopicWork {
   readonly alterableConfigs: AlterableConfigs
   readonly kafka: KafkaTopics
   readonly resources: TopicResources
-  /** Without finalizers: topics whose owners the watch saw go. Nothing else remembers them. */
+  /**
+   * If finalizers are disabled: topics whose resources were deleted and that must still be deleted. Kept only in
+   * memory.
+   */
   readonly abandoned: Set<string>
 }
 
 export interface BatchResult {
-  /** Topics to try again with back-off. */
+  /** Topics to retry with backoff. */
   readonly open: ReadonlySet<string>
-  /** Topics that are not as their owners say. */
+  /** Topics that do not match their resources. */
   readonly failed: ReadonlySet<string>
 }
 
-/** One pass over some topics, and over all resources that claim them. */
+/** Reconciles a batch of topics and all resources that claim them. */
 export async function reconcileTopics(
   work: TopicWork,
   topics: readonly string[],
 ): Promise<BatchResult> {
   const { context, resources, usesFinalizers, alterableConfigs } = work
   const writes = new TopicWrites(context, (resource) => resources.written(resource))
-  // Taken together with the claims: an owner that comes later must find its topic deleted, not lose it afterwards.
+  // Read together with the claims, so that a later owner finds the topic already deleted instead of losing it
+  // afterwards.
   const abandoned = topics.filter((topic) => work.abandoned.delete(topic))
   const claims = topics.flatMap((topic) =>
     claimsOn(topic, resources.claiming(topic), usesFinalizers),
   )
   const verdicts = new Map(await deleteAbandoned(work, abandoned))
 
-  // Before Kafka is asked, so that no topic is made which could outlive its resource.
+  // Add finalizers before calling Kafka, so that no topic is created that could outlive its resource.
   await writes.forEach(claims, async ({ resource, role }) => {
     if (!usesFinalizers || role.is === 'leaver') await writes.setFinalizer(resource, false)
     else if (role.is === 'owner') await writes.setFinalizer(resource, true)
@@ -77,7 +81,10 @@ function isDone({ problems, isOpen }: Verdict): boolean {
   return problems.length === 0 && !isOpen
 }
 
-/** Returns those that are still to be deleted. A refusal ends the matter, since no resource is left to show it. */
+/**
+ * Deletes abandoned topics and returns those to retry. A permanent error is only logged, because no resource is
+ * left to report it.
+ */
 async function deleteAbandoned(work: TopicWork, topics: readonly string[]): Promise<Verdicts> {
   const pending = new Map<string, Verdict>()
   for (const [topic, verdict] of await work.kafka.delete(topics)) {
@@ -92,7 +99,10 @@ async function deleteAbandoned(work: TopicWork, topics: readonly string[]): Prom
   return pending
 }
 
-/** A deletion cannot be undone, so the API server has to confirm what the watch has told. */
+/**
+ * Deletes the topics of deleted resources. This is irreversible, so the cached state is first confirmed with the
+ * API server.
+ */
 async function deleteOwned(work: TopicWork, deleters: readonly Claim[]): Promise<Verdicts> {
   if (deleters.length === 0) return new Map()
   const { items } = await work.context.api.list(topicKind, { namespace: work.namespace })

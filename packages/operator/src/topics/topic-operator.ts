@@ -16,18 +16,18 @@ export type { TopicAdmin }
 
 export interface TopicOperatorOptions {
   readonly namespace: string
-  /** A label selector; all KafkaTopics of the namespace where absent. */
+  /** A label selector; undefined selects all KafkaTopics in the namespace. */
   readonly labels: string | undefined
-  /** The caller closes it, which also ends requests that `stop` would wait for. */
+  /** The admin client. The caller closes it, which also aborts requests that `stop` would wait for. */
   readonly admin: TopicAdmin
-  /** How often every topic is compared with its resource, which undoes what others have changed in Kafka. */
+  /** Interval at which every topic is compared with its resource, reverting changes made directly in Kafka. */
   readonly resyncMs: number
-  /** Without them a topic stays where its resource is deleted while the operator is not watching. */
+  /** Whether to use finalizers. Without them, a topic is kept if its resource is deleted while the operator is down. */
   readonly usesFinalizers: boolean
   readonly alterableConfigs: AlterableConfigs
 }
 
-/** Makes Kafka's topics as KafkaTopics say, and never the other way round. Its queue holds names of topics. */
+/** Starts the Topic Operator, which syncs one way from KafkaTopics to Kafka. Its queue is keyed by topic name. */
 export function startTopicOperator(
   context: OperatorContext,
   options: TopicOperatorOptions,
@@ -53,7 +53,7 @@ export function startTopicOperator(
 
   const informer = new Informer<KafkaTopic>(context, {
     kind: topicKind,
-    // Not by labels: to such a watch a resource that leaves the selection looks like one that is deleted.
+    // Watch without a label selector, because a resource that stops matching one would appear to be deleted.
     scope: { namespace },
     keep: (resource) => resource,
     onChange: (current, previous) => {
@@ -86,7 +86,7 @@ export function startTopicOperator(
   }
 }
 
-/** Each topic counts as one reconciliation, which takes as long as its batch. */
+/** Reconciles a batch and records metrics. Each topic counts as one reconciliation with the duration of the batch. */
 async function measuredBatch(
   work: TopicWork,
   topics: readonly string[],

@@ -3,24 +3,27 @@ import type { KafkaTopic } from '../resources/topic.ts'
 import { isPaused } from '../runtime/conditions.ts'
 import { claimedName, hasFinalizer, isDeleted, isManaged } from './claims.ts'
 
-/** The selected KafkaTopics of a namespace by the topics that they claim, as the watch and our own writes tell them. */
+/**
+ * Indexes the selected KafkaTopics of a namespace by topic name. Updated from watch events and the operator's own
+ * writes.
+ */
 export class TopicResources {
   readonly #selector: string
   readonly #usesFinalizers: boolean
   readonly #wake: (topic: string) => void
-  /** Also those that are not selected, for their versions. */
+  /** All resources by name, including unselected ones, to track their resource versions. */
   readonly #byName = new Map<string, KafkaTopic>()
   readonly #byTopic = new Map<string, Map<string, KafkaTopic>>()
   #count = 0
 
-  /** `wake` is called for a change that needs a pass, which those of the operator itself do not. */
+  /** `wake` is called for changes that need a pass. The operator's own writes do not trigger it. */
   constructor(selector: string, usesFinalizers: boolean, wake: (topic: string) => void) {
     this.#selector = selector
     this.#usesFinalizers = usesFinalizers
     this.#wake = wake
   }
 
-  /** Of those that are selected. */
+  /** The number of selected resources. */
   get count(): number {
     return this.#count
   }
@@ -37,13 +40,19 @@ export class TopicResources {
     return selects(this.#selector, metadata.labels)
   }
 
-  /** The answer to a write counts at once, so that the next pass does not depend on how late the watch is. */
+  /**
+   * Records the result of the operator's own write immediately, so that the next pass does not depend on watch
+   * latency.
+   */
   written(resource: KafkaTopic): void {
     const { name, uid } = resource.metadata
     if (this.#byName.get(name)?.metadata.uid === uid) this.#put(resource)
   }
 
-  /** `before`: what the watch told last. Its versions go back only where the API server was restored from a backup. */
+  /**
+   * Records a watch event. `before` is the previously watched version; versions go backwards only if the API server
+   * was restored from a backup.
+   */
   watched(current: KafkaTopic, before: KafkaTopic | undefined): void {
     if (before !== undefined && isOlder(current, before)) this.remove(current.metadata.name)
     this.#put(current)
@@ -67,7 +76,7 @@ export class TopicResources {
   remove(name: string): void {
     const previous = this.#byName.get(name)
     this.#byName.delete(name)
-    // One that was being deleted has given its topic up then.
+    // A resource that was already terminating has released its topic, so no pass is needed.
     if (previous !== undefined) this.#unlink(previous, !isDeleted(previous))
   }
 
@@ -96,7 +105,7 @@ export class TopicResources {
     )
   }
 
-  /** `kubectl replace` drops finalizers. */
+  /** Detects that the finalizer was removed, as `kubectl replace` does. */
   #isUnprotected(current: KafkaTopic, previous: KafkaTopic): boolean {
     return (
       this.#usesFinalizers &&

@@ -1,4 +1,4 @@
-/** What a KafkaTopic's status says. No I/O. */
+/** Builds the status of a KafkaTopic. No I/O. */
 import type { KafkaTopic } from '../resources/topic.ts'
 import { paused, ready, type Warning, warningCondition } from '../runtime/conditions.ts'
 import type { Condition } from '../kube/objects.ts'
@@ -7,12 +7,12 @@ import type { Problem } from './plan-topic.ts'
 
 export type TopicStatus = NonNullable<KafkaTopic['status']>
 
-/** What came of a pass over one topic. */
+/** The result of reconciling one topic. */
 export interface Verdict {
-  /** Where the topic is known to be there. */
+  /** The topic's ID, if the topic is known to exist. */
   readonly topicId?: string
   readonly problems: readonly Problem[]
-  /** Asking again soon may help. Without problems: it is too early to say anything. */
+  /** True if a retry may help. If there are also no problems, the outcome is not known yet. */
   readonly isOpen: boolean
 }
 
@@ -20,7 +20,10 @@ function unready(reason: string, message: string): Condition {
   return { type: 'Ready', status: 'False', reason, message }
 }
 
-/** Of a resource that asks nothing of Kafka. Only one that has the topic says its name, which binds it. */
+/**
+ * Builds the status of a resource that does not control its topic. Only a paused one keeps `topicName`, which binds
+ * it to the topic.
+ */
 export function bystanderStatus({ topic, resource, role }: Claim): TopicStatus | undefined {
   const observedGeneration = resource.metadata.generation
   if (role.is === 'paused') {
@@ -32,7 +35,9 @@ export function bystanderStatus({ topic, resource, role }: Claim): TopicStatus |
   }
   if (role.is !== 'rival') return undefined
   const { namespace, name } = role.owner.metadata
-  const message = `Managed by KafkaTopic ${namespace}/${name}, which names the topic ${topic} too and came first. Delete one of the two resources, or change spec.topicName of this one.`
+  const message =
+    `Managed by KafkaTopic ${namespace}/${name}, which claimed topic ${topic} first. Delete one of the two ` +
+    'resources, or change spec.topicName of this one.'
   return { observedGeneration, conditions: [unready(CONFLICT, message)] }
 }
 

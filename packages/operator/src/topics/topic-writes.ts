@@ -9,7 +9,7 @@ import { writeStatus } from '../runtime/write-status.ts'
 import { type Claim, FINALIZER, hasFinalizer } from './claims.ts'
 import type { TopicStatus } from './topic-status.ts'
 
-/** What one batch writes to Kubernetes. A write that fails holds up its own topic alone. */
+/** The Kubernetes writes of one batch. A failed write blocks only its own topic. */
 export class TopicWrites {
   readonly failedTopics: Set<string> = new Set()
   readonly #context: OperatorContext
@@ -20,7 +20,7 @@ export class TopicWrites {
     this.#onWritten = onWritten
   }
 
-  /** Passes over the topics that have failed. */
+  /** Runs `write` for each claim, skipping topics that have already failed. */
   async forEach(claims: readonly Claim[], write: (claim: Claim) => Promise<void>): Promise<void> {
     await forEachLimited(claims, async (claim) => {
       if (this.failedTopics.has(claim.topic)) return
@@ -28,7 +28,10 @@ export class TopicWrites {
     })
   }
 
-  /** A merge patch replaces the whole list: the version keeps it from undoing what somebody else has just done. */
+  /**
+   * Adds or removes the finalizer. A merge patch replaces the whole list, so the resource version guards against
+   * overwriting a concurrent change.
+   */
   async setFinalizer(resource: KafkaTopic, isWanted: boolean): Promise<void> {
     if (hasFinalizer(resource) === isWanted) return
     const { finalizers: present = [], resourceVersion } = resource.metadata
@@ -47,7 +50,7 @@ export class TopicWrites {
 
   #fail({ topic, resource }: Claim, error: unknown): void {
     this.failedTopics.add(topic)
-    // The watch is about to bring the news.
+    // Do not log a conflict or deletion: the watch will deliver the change.
     if (hasStatus(error, httpStatus.conflict) || hasStatus(error, httpStatus.notFound)) return
     const reason = messageOf(error)
     const fields = { resource: keyOf(resource.metadata), reason }

@@ -1,14 +1,14 @@
-/** The difference between what a name has in Kafka and what it is to have. No I/O. */
+/** Computes the difference between a user's current and desired state in Kafka. No I/O. */
 import type { Acl, QuotaChange } from '@samsa/client'
 import { canonicalJson } from '../runtime/digest.ts'
 import type { Access } from './access.ts'
 
-/** What Kafka has for `name` and `CN=name`. */
+/** The ACLs, quotas and credentials that Kafka has for `name` and `CN=name`. */
 export interface LiveAccess {
   readonly acls: Acl[]
-  /** By username. */
+  /** Quotas by username. */
   readonly quotas: Map<string, Readonly<Record<string, number>>>
-  /** The usernames with a credential of SCRAM-SHA-512. */
+  /** The usernames that have a SCRAM-SHA-512 credential. */
   readonly credentials: string[]
 }
 
@@ -23,7 +23,7 @@ export function nothingLive(): LiveAccess {
   return { acls: [], quotas: new Map(), credentials: [] }
 }
 
-/** `knownPassword`: the one that the credential is known to be made of. */
+/** Computes the changes for one user. `knownPassword`: the password that its current credential is known to match. */
 export function changesOf(
   wanted: Access,
   live: LiveAccess,

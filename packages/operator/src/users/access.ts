@@ -1,17 +1,17 @@
-/** What a KafkaUser asks of Kafka, and whose a user of Kafka is. No I/O. */
+/** Maps a KafkaUser to its desired state in Kafka, and Kafka usernames back to KafkaUsers. No I/O. */
 import type { Acl } from '@samsa/client'
 import { quotaKeys } from '../resources/quota-keys.ts'
 import type { AclRule, KafkaUser } from '../resources/user.ts'
 import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 
-/** Of one name, whether it logs in as `name` or as `CN=name`. */
+/** The desired ACLs, quotas and password of one user, who authenticates as `name` or `CN=name`. */
 export interface Access {
-  /** The one of the two that has it all. */
+  /** The username that gets the access: `name` or `CN=name`. */
   readonly username: string
   readonly acls: readonly Acl[]
-  /** By Kafka's keys. */
+  /** Quotas by Kafka quota key. */
   readonly quotas: Readonly<Record<string, number>>
-  /** Null: it has no SCRAM credential. Undefined: not known, and the credential stays as it is. */
+  /** The SCRAM password. Null removes the credential; undefined means unknown, and leaves it unchanged. */
   readonly password: string | null | undefined
 }
 
@@ -27,19 +27,26 @@ export function usernameOf({ metadata, spec }: KafkaUser): string {
   return spec?.authentication?.type.startsWith('tls') ? `CN=${metadata.name}` : metadata.name
 }
 
-/** The name of its KafkaUser. Undefined for those that stand for many, and for a subject with more than a common name. */
+/**
+ * Returns the KafkaUser name for a username. Undefined for default, wildcard and anonymous users, and for a subject
+ * with more than a common name.
+ */
 export function resourceNameOf(username: string): string | undefined {
   const name = username.replace(/^CN=(?=[^,]*$)/, '')
   return ['', '*', 'ANONYMOUS'].includes(name) || name.includes('CN=') ? undefined : name
 }
 
-/** Without the password, which is the Secret's. Throws `RefusedResourceError`. */
+/**
+ * Builds a KafkaUser's desired state, except for the password, which comes from its Secret. Throws
+ * `RefusedResourceError`.
+ */
 export function accessOf(user: KafkaUser): Access {
   const { authentication, authorization, quotas = {} } = user.spec ?? {}
   const { length } = user.metadata.name
   if (authentication?.type === 'tls' && length > COMMON_NAME_LENGTH_MAX) {
     throw new RefusedResourceError(
-      `metadata.name has ${length} characters, and a certificate has room for ${COMMON_NAME_LENGTH_MAX}. Give the KafkaUser a shorter name.`,
+      `metadata.name has ${length} characters, but a certificate's common name is limited to ` +
+        `${COMMON_NAME_LENGTH_MAX}. Give the KafkaUser a shorter name.`,
     )
   }
   const username = usernameOf(user)
@@ -60,16 +67,18 @@ export function accessOf(user: KafkaUser): Access {
 function aclsOf(rule: AclRule, username: string, path: string): Acl[] {
   const { resource, host = '*', type = 'allow', operation, operations = [] } = rule
   if (operation !== undefined && operations.length > 0) {
-    throw new RefusedResourceError(`${path} has both operation and operations: keep operations.`)
+    throw new RefusedResourceError(
+      `${path} sets both operation and operations. Use only operations.`,
+    )
   }
   const named = operation === undefined ? operations : [operation]
   if (named.length === 0) {
-    throw new RefusedResourceError(`${path} has no operations: name at least one, such as Read.`)
+    throw new RefusedResourceError(`${path} has no operations. Add at least one, such as Read.`)
   }
   const isCluster = resource.type === 'cluster'
   const resourceName = isCluster ? 'kafka-cluster' : resource.name
   if (!resourceName) {
-    throw new RefusedResourceError(`${path}.resource has no name: give it one, or "*" for all.`)
+    throw new RefusedResourceError(`${path}.resource has no name. Set one, or use "*" for all.`)
   }
   return named.map((name) => ({
     resourceType: resource.type,
@@ -77,7 +86,7 @@ function aclsOf(rule: AclRule, username: string, path: string): Acl[] {
     patternType: resource.patternType === 'prefix' && !isCluster ? 'prefixed' : 'literal',
     principal: PRINCIPAL_PREFIX + username,
     host,
-    // The CRD allows only Kafka's names, with a capital.
+    // The CRD allows only Kafka's operation names, capitalized.
     operation: name.replace(/^./, (first) => first.toLowerCase()) as Acl['operation'],
     permission: type,
   }))

@@ -12,20 +12,20 @@ import type { ClientsAuthoritySettings } from '../runtime/settings-users.ts'
 export interface ClientsAuthority {
   readonly identity: TlsIdentity
   readonly certificate: X509Certificate
-  /** False while the brokers are being restarted to learn of it. */
+  /** False while the brokers are being restarted to trust this CA. */
   readonly isTrusted: boolean
 }
 
 export const NO_AUTHORITY = 'ClientsCaNotReady'
 
-/** Rejects with `RefusedResourceError` where it can issue nothing. */
+/** Reads the clients CA. Rejects with `RefusedResourceError` if it cannot issue certificates. */
 export async function readClientsAuthority(
   api: KubeApi,
   { namespace, secrets, trustedGeneration }: ClientsAuthoritySettings,
 ): Promise<ClientsAuthority> {
   if (secrets === undefined) {
     throw new RefusedResourceError(
-      'The User Operator has no authority to issue certificates with. Set STRIMZI_CA_CERT_NAME and STRIMZI_CA_KEY_NAME for it, or use the type tls-external.',
+      'The User Operator has no CA to issue certificates with. Set its STRIMZI_CA_CERT_NAME and STRIMZI_CA_KEY_NAME, or use the type tls-external.',
     )
   }
   const [certSecret, keySecret] = await Promise.all(
@@ -35,7 +35,8 @@ export async function readClientsAuthority(
   const identity = identityOf(secretText(keySecret, 'ca.key'), certificates)
   if (identity === undefined) {
     throw new RefusedResourceError(
-      `The clients authority needs a certificate in ca.crt of the Secret ${namespace}/${secrets.certificate}, and its key in ca.key of ${secrets.key}. Put both there as PEM, or use the type tls-external.`,
+      `The clients CA needs a certificate in ca.crt of Secret ${namespace}/${secrets.certificate}, and its ` +
+        `key in ca.key of Secret ${secrets.key}. Add both as PEM, or use the type tls-external.`,
       NO_AUTHORITY,
     )
   }

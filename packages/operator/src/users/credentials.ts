@@ -1,4 +1,4 @@
-/** The data of a user's Secret. What it has stays while it serves. No I/O. */
+/** Builds the data of a user's Secret, keeping existing credentials while they are valid. No I/O. */
 import type { Random, TlsIdentity } from '@samsa/base'
 import { issueCertificate, keystoreOf } from '@samsa/security/issuing'
 import { isInWindow } from '../certificates/maintenance-window.ts'
@@ -28,7 +28,7 @@ export function scramData(username: string, password: string): Labels {
   return secretData({ password, 'sasl.jaas.config': jaas })
 }
 
-/** Throws `RefusedResourceError`. */
+/** Builds the Secret data of a TLS user, issuing a certificate if needed. Throws `RefusedResourceError`. */
 export function certificateData(input: CertificateInput): Labels {
   const { user, live, authority, settings, nowMs, random } = input
   const { validityDays = settings.validityDays, renewalDays = settings.renewalDays } =
@@ -41,7 +41,7 @@ export function certificateData(input: CertificateInput): Labels {
   if (!authority.isTrusted) {
     if (kept !== undefined) return live!.data!
     throw new RefusedResourceError(
-      'The clients authority has changed. The certificate is issued once all brokers have been restarted to trust it.',
+      'The clients CA has changed. The certificate will be issued once all brokers have been restarted to trust the new CA.',
       NO_AUTHORITY,
     )
   }
@@ -64,7 +64,7 @@ export function certificateData(input: CertificateInput): Labels {
   if (isKept && password && store) {
     return { ...data, 'user.p12': store, ...secretData({ 'user.password': password }) }
   }
-  // The password outlives a renewal: applications often have a copy of it.
+  // Keep the keystore password across renewals, because applications often store a copy of it.
   const next = password || createPassword(random)
   const identity = { key, chain: [chain[0]!, ...authority.identity.chain] }
   const made = keystoreOf(identity, user.metadata.name, next)
@@ -78,7 +78,7 @@ function issue({ user, authority, nowMs }: CertificateInput, days: number): TlsI
   } catch (error) {
     if (!(error instanceof RangeError)) throw error
     throw new RefusedResourceError(
-      `No certificate can be issued: ${error.message}. Check spec.authentication and the clients authority.`,
+      `Cannot issue a certificate: ${error.message}. Check spec.authentication and the clients CA.`,
     )
   }
 }

@@ -3,7 +3,7 @@ import type { Labels } from '../kube/objects.ts'
 
 const escapes: Labels = { '\n': 'n', '\r': 'r' }
 
-/** A value of `sasl.jaas.config`. */
+/** Builds a `sasl.jaas.config` value. */
 export function jaasOf(
   mechanism: keyof typeof loginModules,
   username: string,
@@ -12,7 +12,7 @@ export function jaasOf(
   return `${loginModules[mechanism]} required username=${quoted(username)} password=${quoted(password)};`
 }
 
-/** JAAS has no \u, which JSON would write. */
+/** Quotes a string for JAAS. `JSON.stringify` cannot be used, because JAAS has no \u escapes. */
 function quoted(text: string): string {
   return `"${text.replaceAll(/["\\\n\r]/g, (sign) => `\\${escapes[sign] ?? sign}`)}"`
 }

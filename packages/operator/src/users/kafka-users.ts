@@ -16,19 +16,22 @@ export type UserAdmin = AdminOf<
 >
 
 export interface LiveUsers {
-  /** By the names that their KafkaUsers would have. */
+  /** Each user's state in Kafka, by the name that its KafkaUser would have. */
   readonly byName: ReadonlyMap<string, LiveAccess>
   readonly hasAuthorizer: boolean
 }
 
 const mechanism = 'SCRAM-SHA-512'
 
-/** Reads and changes users in Kafka, with one request for all that need the same. */
+/** Reads and changes users in Kafka, with one request per kind of change. */
 export class KafkaUsers {
   readonly #admin: UserAdmin
   readonly #managesAcls: boolean
   readonly #logger: Logger
-  /** Kafka does not say which password a credential is of, so each is set once after a start. */
+  /**
+   * Passwords that this process has set. Kafka cannot report a credential's password, so each is set once after
+   * every start.
+   */
   readonly #knownPasswords = new Map<string, string>()
 
   constructor(admin: UserAdmin, managesAcls: boolean, logger: Logger) {
@@ -37,7 +40,7 @@ export class KafkaUsers {
     this.#logger = logger
   }
 
-  /** Rejects with `ClientError`. */
+  /** Reads all users' ACLs, quotas and credentials. Rejects with `ClientError`. */
   async describe(): Promise<LiveUsers> {
     const [acls, quotas, credentials] = await Promise.all([
       this.#describeAcls(),
@@ -64,7 +67,7 @@ export class KafkaUsers {
     return { byName, hasAuthorizer: acls !== undefined }
   }
 
-  /** Resolves with the first failure of each name that has one. */
+  /** Applies the desired state, and returns the first error for each user that failed. */
   async converge(
     wanted: ReadonlyMap<string, Access>,
     live: LiveUsers,
@@ -95,7 +98,7 @@ export class KafkaUsers {
       for (const user of done) this.#logger.log('info', what, { user })
     }
     const admin = this.#admin
-    // Creations first: a rule that is rewritten is never missing in between.
+    // Create ACLs before deleting old ones, so that a changed rule is never temporarily missing.
     await send('created ACLs', (one) => one.newAcls, admin.createAcls.bind(admin))
     await send(
       'deleted ACLs',
@@ -108,7 +111,7 @@ export class KafkaUsers {
   }
 
   async #setPasswords(changes: AccessChanges['passwords']): Promise<Outcome<void>[]> {
-    // A request without an answer may have been carried out.
+    // Forget the passwords first: a request that gets no response may still have been applied.
     for (const { user } of changes) this.#knownPasswords.delete(user)
     const outcomes = await this.#admin.alterScramCredentials(
       changes.map((change) => ({ ...change, mechanism })),
@@ -116,7 +119,7 @@ export class KafkaUsers {
     return changes.map(({ user, password }) => {
       const outcome = outcomes.get(user)!
       if (outcome.ok && password !== null) this.#knownPasswords.set(user, password)
-      // The broker that described it had not heard of its removal yet.
+      // The credential was already removed, and the broker that described it had stale metadata.
       const isGone = !outcome.ok && isRefusal(outcome.failure, 'RESOURCE_NOT_FOUND')
       return isGone ? success(undefined) : outcome
     })

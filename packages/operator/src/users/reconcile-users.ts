@@ -14,21 +14,21 @@ import type { KafkaUsers, LiveUsers } from './kafka-users.ts'
 import { settleSecret } from './settle-secret.ts'
 import { statusOf } from './user-status.ts'
 
-/** What the passes of one User Operator work with. */
+/** State shared by all passes of one User Operator. */
 export interface UserWork {
   readonly context: OperatorContext
   readonly settings: UserOperatorSettings
   readonly kafka: KafkaUsers
-  /** As the watch tells it; undefined for one that is being deleted. */
+  /** Returns the cached KafkaUser; undefined if it does not exist or is being deleted. */
   readonly resourceOf: (name: string) => KafkaUser | undefined
 }
 
 const NO_AUTHORIZER =
-  'spec.authorization has ACLs, and the cluster has no authorizer that would enforce them. Set spec.kafka.authorization.type: simple in the Kafka, or remove the ACLs. A User Operator that runs alone also needs STRIMZI_ACLS_ADMIN_API_SUPPORTED=true.'
+  'spec.authorization has ACLs, but the cluster has no authorizer to enforce them. Set spec.kafka.authorization.type: simple in the Kafka, or remove the ACLs. A standalone User Operator also needs STRIMZI_ACLS_ADMIN_API_SUPPORTED=true.'
 
 /**
- * One pass over some names, with or without a KafkaUser; resolves with the first failure of each that has one. The
- * Secret is written before Kafka, so that no credential is of a password that nobody has.
+ * Reconciles a batch of user names, with or without a KafkaUser, and returns the first error for each that failed.
+ * Secrets are written before Kafka is changed, so that a credential's password is always stored.
  */
 export async function reconcileUsers(
   work: UserWork,
@@ -58,7 +58,7 @@ export async function reconcileUsers(
   await forEachUser(async (user, name) => {
     if (isPaused(user)) return
     const access = accessOf(user)
-    // A right that is taken away goes also where the Secret cannot be written.
+    // Set the access first, so that permissions are revoked even if the Secret cannot be written.
     wanted.set(name, access)
     const secret = await settleSecret({ context, settings, authority }, user)
     if (secret !== undefined) secrets.set(name, secret.metadata.name)
@@ -94,7 +94,7 @@ async function converge(
   ])
 }
 
-/** Of names without a KafkaUser, those that have something in Kafka and may not keep it. */
+/** Filters names without a KafkaUser to those that have state in Kafka and are not exempt from removal. */
 export function removable(
   { ignoredUsers, ownUser }: UserOperatorSettings,
   live: LiveUsers,
@@ -105,7 +105,7 @@ export function removable(
   return names.filter((name) => live.byName.has(name) && !isIgnored(name))
 }
 
-/** A removal locks applications out, so the API server has to confirm what the watch has told. */
+/** Confirms with the API server that the KafkaUsers are gone, because removing a user locks out its applications. */
 async function confirmedGone(
   { context, settings: { namespace, labels } }: UserWork,
   names: readonly string[],

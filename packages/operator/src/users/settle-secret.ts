@@ -16,7 +16,10 @@ export interface SecretWork {
   readonly authority: () => Promise<ClientsAuthority>
 }
 
-/** Resolves with the user's Secret, where its type has one. Rejects with `RefusedResourceError` or `KubeError`. */
+/**
+ * Creates, updates or deletes a user's Secret, and returns it if the authentication type has one. Rejects with
+ * `RefusedResourceError` or `KubeError`.
+ */
 export async function settleSecret(work: SecretWork, user: KafkaUser): Promise<Secret | undefined> {
   const { context, settings } = work
   const name = secretNameOf(user, settings)
@@ -29,12 +32,13 @@ export async function settleSecret(work: SecretWork, user: KafkaUser): Promise<S
   }
   if (isForeign && !isAdoptable(user, live)) {
     throw new RefusedResourceError(
-      `The Secret ${name} exists, and its labels or its owner say that it is not this KafkaUser's. It is left as it is. Give the KafkaUser another name, or remove the Secret if nothing needs it.`,
+      `Secret ${name} already exists, and its labels or owner show that it does not belong to this ` +
+        'KafkaUser. It was not changed. Rename the KafkaUser, or delete the Secret if it is unused.',
       'ForeignSecret',
     )
   }
   const wanted = secretOf(user, settings, await dataOf(work, user, live))
-  // Not an apply: a Secret that somebody has made meanwhile must win.
+  // Use create instead of apply, so that a concurrently created Secret is not overwritten.
   if (live === undefined) return context.api.create(secretKind, wanted)
   const patch = secretPatch(wanted, live)
   return patch === undefined ? live : context.api.patch(secretKind, live.metadata, patch)
@@ -62,15 +66,15 @@ async function givenPassword(
   if (!name || !key) throw new RefusedResourceError(`${path} needs a name and a key.`)
   const secret = await context.api.get(secretKind, { name, namespace })
   const password = secretText(secret, key)
-  // It would be copied into the user's Secret, and the keys of a cluster make their holder a super user.
+  // Reject a private key: it would be copied into the user's Secret, and a cluster's keys grant super user access.
   if (password?.includes('PRIVATE KEY-----')) {
     throw new RefusedResourceError(
-      `The Secret ${name}, which ${path} names, has a private key in ${key}. Name one that holds a password.`,
+      `Secret ${name}, referenced by ${path}, has a private key in ${key}. Refer to a key that holds a password.`,
     )
   }
   if (password) return password
-  const lack = secret === undefined ? 'does not exist' : `has nothing in ${key}`
+  const lack = secret === undefined ? 'does not exist' : `has no value for ${key}`
   throw new RefusedResourceError(
-    `The Secret ${name}, which ${path} names, ${lack}. Put the password there.`,
+    `Secret ${name}, referenced by ${path}, ${lack}. Put the password there.`,
   )
 }

@@ -13,10 +13,13 @@ import type { UserOperatorSettings } from '../runtime/settings-users.ts'
 import { KafkaUsers, type UserAdmin } from './kafka-users.ts'
 import { reconcileUsers, removable, type UserWork } from './reconcile-users.ts'
 
-/** In the queue, among the names of users: look in Kafka for those that have no KafkaUser. */
+/** A special queue key that triggers a search for Kafka users without a KafkaUser. */
 const SWEEP = ''
 
-/** Makes Secrets, credentials, ACLs and quotas as KafkaUsers say. The caller closes `admin`. */
+/**
+ * Starts the User Operator, which syncs Secrets, credentials, ACLs and quotas from KafkaUsers. The caller closes
+ * `admin`.
+ */
 export function startUserOperator(
   context: OperatorContext,
   settings: UserOperatorSettings,
@@ -83,7 +86,10 @@ export function startUserOperator(
   }
 }
 
-/** Each name counts as one reconciliation, which takes as long as its batch. Resolves with those that failed. */
+/**
+ * Reconciles a batch and returns the names that failed. Each name counts as one reconciliation with the duration of
+ * the batch.
+ */
 async function measuredBatch(work: UserWork, names: readonly string[]): Promise<string[]> {
   const batch = reconcileUsers(work, names)
   await Promise.allSettled(
@@ -97,7 +103,7 @@ async function measuredBatch(work: UserWork, names: readonly string[]): Promise<
   return [...(await batch).keys()]
 }
 
-/** Resolves with whether Kafka has answered. */
+/** Queues the Kafka users that have no KafkaUser. Returns false if Kafka could not be queried. */
 async function sweep(work: UserWork, queue: BatchQueue): Promise<boolean> {
   try {
     const live = await work.kafka.describe()
@@ -106,7 +112,7 @@ async function sweep(work: UserWork, queue: BatchQueue): Promise<boolean> {
     return true
   } catch (error) {
     const reason = messageOf(error)
-    work.context.logger.log('warn', 'cannot list the users of Kafka', { reason })
+    work.context.logger.log('warn', 'cannot list Kafka users', { reason })
     return false
   }
 }

@@ -1,4 +1,4 @@
-/** A user's Secret as an object: whose it is, and what has to change in it. No I/O. */
+/** Builds a user's Secret, checks its ownership and computes patches for it. No I/O. */
 import { secretKind, typeOf } from '../kube/kinds.ts'
 import { type Fields, type Labels, ownerReferenceTo, type Secret } from '../kube/objects.ts'
 import { labelValue } from '../model/metadata.ts'
@@ -7,7 +7,10 @@ import { annotation, label } from '../resources/labels.ts'
 import type { KafkaUser } from '../resources/user.ts'
 import type { UserOperatorSettings } from '../runtime/settings-users.ts'
 
-/** The labels and annotations that came from the KafkaUser, with commas: those of others stay when these go. */
+/**
+ * Annotations that list the label and annotation keys copied from the KafkaUser, so that only those are removed
+ * later.
+ */
 const GIVEN_LABELS = 'samsa/given-labels'
 const GIVEN_ANNOTATIONS = 'samsa/given-annotations'
 
@@ -20,7 +23,10 @@ export function isSecretOf(user: KafkaUser, { metadata }: Secret): boolean {
   return isOwned && metadata.labels?.[label.managed] === 'true'
 }
 
-/** Whether a User Operator, ours or Strimzi's, has made the Secret for a KafkaUser of this name and cluster: a backup has no valid owner. */
+/**
+ * Whether a User Operator (Samsa's or Strimzi's) created the Secret for a KafkaUser with this name and cluster. A
+ * Secret restored from a backup has no valid owner reference.
+ */
 export function isAdoptable(user: KafkaUser, { metadata }: Secret): boolean {
   const { labels = {}, ownerReferences = [] } = metadata
   const hasOtherOwner = ownerReferences.some(({ kind, name, controller }) =>
@@ -42,7 +48,7 @@ export function secretOf(user: KafkaUser, settings: UserOperatorSettings, data: 
     ),
     ...template?.labels,
   }
-  // From a template it would ask for a new certificate in every pass.
+  // Drop `force-renew` from the template, or every pass would issue a new certificate.
   const { [annotation.forceRenew]: _, ...annotations } = template?.annotations ?? {}
   const keysOf = (given: Labels): string => Object.keys(given).sort().join()
   return {
@@ -71,12 +77,12 @@ export function secretOf(user: KafkaUser, settings: UserOperatorSettings, data: 
   }
 }
 
-/** A merge patch for this very version of `live`; undefined where nothing differs. */
+/** Builds a merge patch that is conditional on the resource version of `live`; undefined if nothing differs. */
 export function secretPatch(wanted: Secret, live: Secret): Fields | undefined {
   const { labels, annotations, resourceVersion, ownerReferences: owners = [] } = live.metadata
   const listed = (name: string): string[] => annotations?.[name]?.split(',') ?? []
   const data = difference(wanted.data, live.data, Object.keys(live.data ?? {}))
-  // Taken back in the write that fulfils it, so that it is fulfilled once.
+  // Remove `force-renew` in the same write as the new certificate, so that it takes effect only once.
   const fulfilled = 'user.crt' in data ? [annotation.forceRenew] : []
   const metadata = {
     labels: difference(wanted.metadata.labels, labels, listed(GIVEN_LABELS)),

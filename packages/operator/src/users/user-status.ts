@@ -1,4 +1,4 @@
-/** What a KafkaUser's status says. No I/O. */
+/** Builds the status of a KafkaUser. No I/O. */
 import { ClientError, RefusedError } from '@samsa/client'
 import { hasStatus, httpStatus } from '../kube/kube-error.ts'
 import type { Condition } from '../kube/objects.ts'
@@ -8,7 +8,7 @@ import { RefusedResourceError } from '../runtime/refused-resource-error.ts'
 import { AWAY } from '../topics/kafka-failures.ts'
 import { usernameOf } from './access.ts'
 
-/** Undefined where the failure says nothing of the user: another write came first, or the operator is stopping. */
+/** Returns undefined if the failure is unrelated to the user: a write conflict, or the operator stopping. */
 export function statusOf(
   user: KafkaUser,
   secret: string | undefined,

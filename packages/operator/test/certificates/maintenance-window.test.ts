@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { isInWindow } from '../../src/certificates/maintenance-window.ts'
 
-/** The last Friday of its month, and the fourth. */
+/** This date is both the fourth and the last Friday of its month. */
 const friday = Date.parse('2026-12-25T01:30:15Z')
 
 test.each([
@@ -20,7 +20,7 @@ test.each([
 })
 
 test.each(['0 2 * * *', '* * 24 * * ?', '* * * 15W * ?', '* * * ? * FUN', '*/0 * * * * ?', ''])(
-  'the window "%s" is refused, also behind one that is open',
+  'the invalid window "%s" is rejected, even after an open window',
   (window) => {
     expect(() => isInWindow(['* * * * * ?', window], friday)).toThrow(/maintenanceTimeWindows/)
   },

@@ -27,7 +27,7 @@ const pool: PoolPlan = {
   nodeIds: [0, 1],
 }
 
-/** What a pod read when it started. */
+/** The certificates and annotations that a pod loaded at startup. */
 interface Started {
   readonly annotations: Labels
   readonly identity: TlsIdentity
@@ -44,7 +44,7 @@ function ensureMutualTrust(
   }
 }
 
-/** Two nodes that are restarted, one at a time, when their annotations are behind. */
+/** Two simulated nodes that restart one at a time when their annotations are outdated. */
 class Cluster {
   readonly clock = new StillClock()
   readonly context = memoryContext(this.clock)
@@ -124,7 +124,10 @@ class Cluster {
     })
   }
 
-  /** With `isKilled`, each pass ends after its first write. All who dial each other must trust each other throughout. */
+  /**
+   * Runs passes until nothing changes, checking mutual trust throughout. With `isKilled`, each pass stops after its
+   * first write.
+   */
   async settle({ isKilled = false } = {}): Promise<void> {
     const { api } = this.context
     for (let pass = 0; pass < 50; pass++) {
@@ -193,7 +196,7 @@ test('a new cluster gets Strimzi’s Secrets, and certificates for all names of 
 })
 
 test.each([false, true])(
-  'a renewed authority keeps its key and takes one roll (killed after each write: %s)',
+  'a renewed CA keeps its key and needs one rolling restart (killed after each write: %s)',
   async (isKilled) => {
     const cluster = await running()
     const key = cluster.secret('c-cluster-ca')!.data
@@ -209,7 +212,7 @@ test.each([false, true])(
 )
 
 test.each([false, true])(
-  'a new key takes three rolls, and leaves no trust in the old one (killed: %s)',
+  'a new CA key needs three rolling restarts, and the old key is no longer trusted (killed: %s)',
   async (isKilled) => {
     const cluster = await running()
     const [old] = cluster.certificates('c-cluster-ca-cert', 'ca.crt')
@@ -228,7 +231,7 @@ test.each([
   ['c-cluster-ca', 'c-cluster-ca-cert'],
   ['c-p-0'],
   ['c-trustbundle'],
-])('nodes go on trusting each other when %s is deleted by hand (case %#)', async (...names) => {
+])('nodes keep trusting each other when %s is deleted manually (case %#)', async (...names) => {
   const cluster = await running()
   for (const name of names) await cluster.context.api.delete(secretKind, { name, namespace })
   await cluster.settle()
@@ -236,7 +239,7 @@ test.each([
   expect(cluster.certificates('c-trustbundle', 'cluster-ca.crt')).toHaveLength(1)
 })
 
-test('an old clients authority is trusted until it expires', async () => {
+test('an old clients CA is trusted until it expires', async () => {
   const cluster = await running({ clusterCa: { validityDays: 1000 } })
   cluster.clock.nowMs += 100 * DAY_MS
   await cluster.ask('c-clients-ca', annotation.forceReplace)
@@ -269,7 +272,7 @@ test.each([
   },
 )
 
-test('a user’s own intermediate is trusted without its root, never written, and replaced without a break', async () => {
+test('a user-provided intermediate CA is trusted without its root, never written, and replaced without downtime', async () => {
   const cluster = new Cluster({ clusterCa: { generateCertificateAuthority: false } })
   const { nowMs } = cluster.clock
   expect(() => cluster.decide()).toThrow(/c-cluster-ca-cert has no certificate/)
@@ -277,7 +280,7 @@ test('a user’s own intermediate is trusted without its root, never written, an
   for (const days of [365, 20]) {
     const { key, chain } = issueAuthority(root, { subject: { CN: 'ours' }, nowMs, days })
     await cluster.put('c-cluster-ca-cert', { 'ca.crt': chain.join('') })
-    expect(() => cluster.decide()).toThrow(/c-cluster-ca has no key that fits/)
+    expect(() => cluster.decide()).toThrow(/c-cluster-ca has no key that matches/)
     await cluster.put('c-cluster-ca', { 'ca.key': key })
     await cluster.settle()
     expect(cluster.certificates('c-trustbundle', 'cluster-ca.crt')).toEqual([chain[0]])
@@ -289,10 +292,12 @@ test('a user’s own intermediate is trusted without its root, never written, an
   expect(cluster.secret('c-cluster-ca-cert')!.metadata.labels).toBeUndefined()
 })
 
-test('a listener’s own certificate is copied to the brokers, which are rolled when it changes', async () => {
+test('a user-provided listener certificate is copied to the brokers, which restart when it changes', async () => {
   const brokerCertChainAndKey = { secretName: 'mine', certificate: 'tls.crt', key: 'tls.key' }
   const cluster = new Cluster({}, [{ ...tls, configuration: { brokerCertChainAndKey } }])
-  expect(() => cluster.decide()).toThrow(/Secret mine, which listener tls names .* does not exist/)
+  expect(() => cluster.decide()).toThrow(
+    /Secret mine, referenced in .* of listener tls, does not exist/,
+  )
   const { nowMs } = cluster.clock
   const root = createAuthority({ subject: { CN: 'root' }, nowMs })
   for (const restarts of [0, 2]) {
@@ -307,9 +312,9 @@ test('a listener’s own certificate is copied to the brokers, which are rolled 
   }
 })
 
-test('lifetimes and names that cannot work are refused', () => {
+test('invalid lifetimes and host names are rejected', () => {
   expect(() => new Cluster({ clientsCa: { validityDays: 30 } }).decide()).toThrow(
-    /spec.clientsCa: with renewalDays 30/,
+    /spec.clientsCa: renewalDays \(30\)/,
   )
   const listener = { ...tls, configuration: { bootstrap: { alternativeNames: ['two words'] } } }
   expect(() => new Cluster({}, [listener]).decide()).toThrow(/"two words" is neither a host name/)

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { DAY_MS, ownCertificateOf } from '../../src/certificates/pem.ts'
 import { isDue } from '../../src/certificates/renewal.ts'
 
-test('a certificate for one day is not due at once outside a maintenance window', () => {
+test('a new one-day certificate does not need immediate renewal outside a maintenance window', () => {
   const certificate = ownCertificateOf(
     createAuthority({ subject: { CN: 'a' }, nowMs: DAY_MS, days: 1 }),
   )

@@ -15,7 +15,7 @@ import { cluster, kafka, named, namespace, pool, readyStory, Story } from './fix
 
 const entityOperator = { topicOperator: {} }
 
-test('a Kafka and its pools become a ready cluster, and each status says what there is', async () => {
+test('a Kafka and its pools become a ready cluster with complete statuses', async () => {
   const story = new Story()
   await story.apply(
     pool('brokers', { replicas: 2, roles: ['broker'] }),
@@ -44,7 +44,7 @@ test('a Kafka and its pools become a ready cluster, and each status says what th
   expect(story.kafka.openClients).toBe(0)
 })
 
-test('a cluster is ready as soon as its pods are, with no timer between', async () => {
+test('a cluster is ready as soon as its pods are, without waiting for a timer', async () => {
   const story = new Story()
   await story.api.apply(nodePoolKind, pool('dual'))
   await story.api.apply(kafkaKind, kafka())
@@ -54,7 +54,7 @@ test('a cluster is ready as soon as its pods are, with no timer between', async 
   expect(story.condition()?.type).toBe('Ready')
 })
 
-test('the id is stored first, and pods come after their Secrets and ConfigMaps', async () => {
+test('the cluster ID is stored first, and pods are created after their Secrets and ConfigMaps', async () => {
   const story = new Story()
   await story.apply(pool('dual'), kafka())
   const at = (request: string): number => story.requests.indexOf(request)
@@ -63,7 +63,7 @@ test('the id is stored first, and pods come after their Secrets and ConfigMaps',
   expect(story.requests.lastIndexOf('apply ConfigMap')).toBeLessThan(at('apply StrimziPodSet'))
 })
 
-test('a cluster at rest gets one pass for each resync, and it only reads', async () => {
+test('an idle cluster gets one read-only pass per resync', async () => {
   const story = new Story()
   await story.apply(pool('dual'), kafka({ entityOperator }))
   story.requests.length = 0
@@ -72,7 +72,7 @@ test('a cluster at rest gets one pass for each resync, and it only reads', async
   expect(story.requests.filter((request) => !/^(get|list) /.test(request))).toEqual([])
 })
 
-test('what somebody deletes or changes is put right before any time passes', async () => {
+test('deleted or modified objects are restored immediately', async () => {
   const story = await readyStory()
   const [config] = story.api.all(configMapKind)
   await story.api.delete(serviceKind, named('my-kafka-bootstrap'))
@@ -91,7 +91,7 @@ test('a cluster that has lost every status gets its id back from the ConfigMaps'
   expect(story.status()?.clusterId).toBe(clusterId)
 })
 
-test('a Kafka that is deleted and made again has the id that its pools remember', async () => {
+test('a recreated Kafka gets the cluster ID from its pools', async () => {
   const story = await readyStory()
   const { clusterId } = story.status()!
   await story.remove(kafkaKind, cluster.name)
@@ -99,7 +99,7 @@ test('a Kafka that is deleted and made again has the id that its pools remember'
   expect([story.status()?.clusterId, story.condition()?.type]).toEqual([clusterId, 'Ready'])
 })
 
-test('a request to renew a certificate is done once, and its annotation removed', async () => {
+test('force-renew renews a certificate once, and the annotation is removed', async () => {
   const story = await readyStory()
   const name = 'my-clients-ca-cert'
   await story.change(secretKind, name, {
@@ -110,7 +110,7 @@ test('a request to renew a certificate is done once, and its annotation removed'
   expect(annotations).not.toHaveProperty([annotation.forceRenew])
 })
 
-test('an operator that dies halfway leaves a cluster that the next one finishes', async () => {
+test('if the operator dies while creating a cluster, the next one finishes it', async () => {
   const world = new ClusterWorld()
   await world.api.apply(nodePoolKind, pool('dual'))
   await world.api.apply(kafkaKind, kafka())

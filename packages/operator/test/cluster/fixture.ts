@@ -20,14 +20,14 @@ export function kafka(spec: KafkaOverrides = {}): Kafka {
   return kafkaOf(spec, cluster)
 }
 
-/** Of one node, since each costs a key. */
+/** Builds a pool with a single node, because each node needs a generated key. */
 export function pool(name: string, spec: Partial<NodePoolSpec> = {}): KafkaNodePool {
   return poolOf(name, { replicas: 1, ...spec }, { labels: { [label.cluster]: cluster.name } })
 }
 
-/** A world whose operator runs until the test ends. */
+/** A `ClusterWorld` whose operator runs until the test ends. */
 export class Story extends ClusterWorld {
-  /** Requests of the operator, as `apply Service`, and the status with which they fail. */
+  /** Operator requests to fail, such as `apply Service`, with the HTTP status to return. */
   readonly failing: Map<string, number> = new Map()
   readonly requests: string[] = []
 
@@ -70,12 +70,12 @@ export class Story extends ClusterWorld {
     return this.api.all(kafkaKind)[0]?.status
   }
 
-  /** The one that is no warning. */
+  /** Returns the first condition that is not a Warning. */
   condition(): Condition | undefined {
     return this.status()?.conditions?.find(({ type }) => type !== 'Warning')
   }
 
-  /** What anybody writes while `act` runs. */
+  /** Returns all API writes made while `act` runs. */
   async writesOf(act: () => Promise<void>): Promise<string[]> {
     const before = this.api.writes.length
     await act()

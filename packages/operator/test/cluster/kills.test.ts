@@ -1,4 +1,7 @@
-/** With SAMSA_KILL_EVERYWHERE=1 before every call in every state, which takes minutes; else at seeded calls. */
+/**
+ * By default the operator is killed at seeded random calls. SAMSA_KILL_EVERYWHERE=1 kills it before every call in
+ * every state, which takes minutes.
+ */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { diesBeforeEveryCall, diesByChance, neverDies } from '../stories/fates.ts'
 import { expectedRestarts, withoutEntityOperator } from '../stories/player.ts'
@@ -30,7 +33,7 @@ beforeAll(() => void ([calm, killed] = [inMemory(), inMemory()]))
 afterAll(() => Promise.all([calm.operator.stop(), killed.operator.stop()]))
 
 test.for(stories.map((story, at) => [story.name, story, SEED + at] as const))(
-  'however often the operator is killed, the end is the same when %s',
+  'however often the operator is killed, the final state is the same when %s',
   { timeout: TEST_MS_MAX },
   async ([, story, seed]) => {
     const { player, operator } = killed

@@ -8,7 +8,7 @@ const pause = (value: string | null) => ({
   metadata: { annotations: { [annotation.pauseReconciliation]: value } },
 })
 
-test('a paused cluster says so and is not touched until the annotation goes', async () => {
+test('a paused cluster reports the pause and is not changed until the annotation is removed', async () => {
   const story = await readyStory()
   const before = story.status()
   await story.change(kafkaKind, cluster.name, { ...pause('true'), spec: { cruiseControl: {} } })
@@ -23,7 +23,7 @@ test('a paused cluster says so and is not touched until the annotation goes', as
   expect(story.condition()?.type).toBe('Ready')
 })
 
-test('objects of the same names without our label stop all writes, and the status names them', async () => {
+test('foreign objects with conflicting names block all writes, and the status lists them', async () => {
   const story = new Story()
   const labels = { [label.cluster]: cluster.name, [label.kind]: 'Kafka' }
   const spec = { selector: { matchLabels: labels }, pods: [] }
@@ -42,7 +42,7 @@ test('objects of the same names without our label stop all writes, and the statu
   expect(story.condition()?.type).toBe('Ready')
 })
 
-test('a Kafka that is being deleted is left alone', async () => {
+test('a Kafka that is being deleted is not reconciled', async () => {
   const story = await readyStory()
   await story.change(kafkaKind, cluster.name, { metadata: { finalizers: ['slow'] } })
   await story.remove(kafkaKind, cluster.name)
@@ -50,7 +50,7 @@ test('a Kafka that is being deleted is left alone', async () => {
   expect(writes).toEqual(['delete Service kafka/my-kafka-bootstrap'])
 })
 
-test('a Kafka is left alone until it has the labels that the operator selects', async () => {
+test("a Kafka is ignored until it matches the operator's selector", async () => {
   const story = new Story({ resourceSelector: 'team=a' })
   await story.apply(kafka(), pool('dual'))
   expect(story.api.writes).toEqual(['apply Kafka kafka/my', 'apply KafkaNodePool kafka/dual'])
@@ -58,20 +58,20 @@ test('a Kafka is left alone until it has the labels that the operator selects', 
   expect(story.condition()?.type).toBe('Ready')
 })
 
-test('a Kafka in a namespace that is not watched is left alone', async () => {
+test('a Kafka in an unwatched namespace is ignored', async () => {
   const story = new Story({ namespaces: ['one', 'other'] })
   await story.apply(kafka(), pool('dual'))
   expect(story.status()).toBeUndefined()
 })
 
-test('a pool says that its Kafka is missing, or its label, until that is mended', async () => {
+test('a pool reports a missing Kafka or cluster label until that is fixed', async () => {
   const story = new Story()
   const conditions = () => story.api.all(nodePoolKind)[0]?.status?.conditions
   await story.apply({ ...pool('dual'), metadata: named('dual') })
   expect(conditions()?.[0]?.message).toMatch(/^The pool has no label strimzi.io\/cluster/)
   await story.apply(pool('dual'))
   expect(conditions()?.[0]?.reason).toBe('KafkaNotFound')
-  expect(conditions()?.[0]?.message).toMatch(/^There is no Kafka my in namespace kafka/)
+  expect(conditions()?.[0]?.message).toMatch(/^Kafka my does not exist in namespace kafka/)
   await story.apply(kafka())
   expect(conditions()).toEqual([])
 })

@@ -25,7 +25,7 @@ async function hostsOf({ api }: Story): Promise<string | undefined> {
   return new X509Certificate(secretText(secret, 'my-dual-0.crt')!).subjectAltName
 }
 
-test("node ports are listed at the brokers' machines, and all that they needed goes with them", async () => {
+test("a nodeport listener lists the brokers' Kubernetes nodes, and its objects are removed with it", async () => {
   const story = await storyWith('nodeport', { bootstrap: { nodePort: 30_000 } })
   await story.kubelet.network.schedule(named('my-dual-0'), 'one', 'fd00::1')
   await story.settle()
@@ -37,12 +37,12 @@ test("node ports are listed at the brokers' machines, and all that they needed g
   expect(story.names(serviceKind)).toEqual(['my-kafka-bootstrap', 'my-kafka-brokers'])
 })
 
-test('the status names the load balancer that has no address, which then gets into the certificate', async () => {
+test('the status names a load balancer without an address, and the address is later added to the certificate', async () => {
   const story = new Story()
   story.kubelet.network.withheld.add('my-dual-out-0')
   await story.apply(pool('dual'), withListener('loadbalancer'))
   expect(story.condition()?.message).toContain(
-    'out the address of the load balancer my-dual-out-0.',
+    'allocate the address of the load balancer my-dual-out-0.',
   )
   story.kubelet.network.withheld.clear()
   await story.settle()
@@ -61,7 +61,7 @@ test('a bootstrap service with a cluster IP is in the certificate under its shor
   expect(await hostsOf(story)).toContain('DNS:my-kafka-out-bootstrap,')
 })
 
-test('the binding goes with its Kafka, also where no operator ran at that time', async () => {
+test('the ClusterRoleBinding is deleted with its Kafka, even if no operator was running then', async () => {
   const story = await storyWith('nodeport')
   await story.stopOperator()
   await story.remove(kafkaKind, cluster.name)
@@ -71,7 +71,7 @@ test('the binding goes with its Kafka, also where no operator ran at that time',
   expect(story.names(clusterRoleBindingKind)).toEqual([])
 })
 
-test("another's binding stays, and a cluster without one needs no right to bindings", async () => {
+test('a foreign ClusterRoleBinding is kept, and a cluster without one needs no permission for bindings', async () => {
   const story = new Story()
   const binding = { ...typeOf(clusterRoleBindingKind), metadata: { name: BINDING } }
   await story.api.create(clusterRoleBindingKind, binding)

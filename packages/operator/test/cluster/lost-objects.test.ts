@@ -14,7 +14,7 @@ async function removeAll(story: Story): Promise<void> {
   for (const name of story.names(nodePoolKind)) await story.remove(nodePoolKind, name)
 }
 
-test('a cluster that is deleted and applied again over its claims has its id, its nodes and its voters', async () => {
+test('a cluster recreated over its claims keeps its ID, nodes and voters', async () => {
   const story = new Story()
   const brokers = pool('a', { roles: ['broker'] })
   await story.apply(pool('b'), kafka())
@@ -30,7 +30,7 @@ test('a cluster that is deleted and applied again over its claims has its id, it
   expect(story.names(podKind)).toEqual(['my-a-1', 'my-b-0'])
 })
 
-test("a cluster whose controllers' claims are gone gets a new id, so that brokers refuse their old volumes", async () => {
+test('a cluster whose controller claims were deleted gets a new ID, so brokers reject their old volumes', async () => {
   const story = new Story()
   const resources = [pool('a', { storage: deleted }), pool('b', { roles: ['broker'] }), kafka()]
   await story.apply(...resources)
@@ -40,7 +40,7 @@ test("a cluster whose controllers' claims are gone gets a new id, so that broker
   expect(story.status()?.clusterId).not.toBe(clusterId)
 })
 
-test('a broker that stays for its partitions outlives the deletion of its set, and one that has left stays away', async () => {
+test('after a pod set is deleted, a broker kept for its partitions is restored, and a removed one is not', async () => {
   const story = new Story()
   const kept = pool('c', { roles: ['broker'] })
   await story.apply(pool('a'), pool('b', { roles: ['broker'], storage: deleted }), kept, kafka())
@@ -55,7 +55,7 @@ test('a broker that stays for its partitions outlives the deletion of its set, a
   expect(story.api.writes.filter((write) => write === 'create Pod kafka/my-c-2')).toHaveLength(1)
 })
 
-test('a pod whose claim somebody has deleted is restarted only once its annotation gives the volume up', async () => {
+test('a pod whose claim was deleted restarts only once it has the delete-pod-and-pvc annotation', async () => {
   const story = await readyStory()
   await story.change(claimKind, 'data-my-dual-0', { metadata: { finalizers: ['protection'] } })
   await story.remove(claimKind, 'data-my-dual-0')
@@ -64,7 +64,9 @@ test('a pod whose claim somebody has deleted is restarted only once its annotati
       story.change(podKind, 'my-dual-0', { metadata: { annotations: { [name]: 'true' } } }),
     )
   expect(await restartsFor(annotation.manualRollingUpdate)).toEqual([])
-  expect(story.condition()?.message).toContain('its claim data-my-dual-0 has been deleted')
+  expect(story.condition()?.message).toContain(
+    'its PersistentVolumeClaim data-my-dual-0 was deleted',
+  )
   expect(await restartsFor(annotation.deletePodAndClaims)).toEqual(['my-dual-0'])
 })
 
@@ -87,5 +89,5 @@ test("a template cannot set the operator's own annotations", async () => {
   const story = new Story()
   const metadata = { annotations: { [annotation.liveSettings]: '{}' } }
   await story.apply(pool('a', { template: { podSet: { metadata } } }), kafka())
-  expect(story.condition()?.message).toContain('remove samsa/live-settings')
+  expect(story.condition()?.message).toContain('Remove samsa/live-settings')
 })

@@ -7,7 +7,7 @@ import { startPodSetController } from '../../src/pod-sets/pod-set-controller.ts'
 import { interceptedApi } from '../support/intercepted-api.ts'
 import { kafka, namespace, pool, Story } from './fixture.ts'
 
-/** Lists in the namespace `b` fail with `status`. */
+/** Wraps the API so that list calls in namespace `b` fail with `status`. */
 function failingInB(api: KubeApi, status: number): KubeApi {
   return {
     ...interceptedApi(api, () => {}),
@@ -25,7 +25,7 @@ async function restartWatchingB(story: Story, status: number): Promise<void> {
 }
 
 test.for([403, 500])(
-  'a cluster is ready and changes while another namespace fails with %d',
+  'a cluster stays ready and can be changed while another namespace fails with %d',
   async (status) => {
     const story = new Story()
     await story.apply(pool('dual'), kafka())
@@ -41,12 +41,15 @@ test.for([403, 500])(
 test.for([
   [403, 'Ready'],
   [500, 'NotReady'],
-] as const)('a new cluster beside a namespace that fails with %d is %s', async ([status, type]) => {
-  const story = new Story()
-  await restartWatchingB(story, status)
-  await story.apply(pool('dual'), kafka())
-  expect(story.condition()?.type).toBe(type)
-})
+] as const)(
+  'while another namespace fails with %d, a new cluster is %s',
+  async ([status, type]) => {
+    const story = new Story()
+    await restartWatchingB(story, status)
+    await story.apply(pool('dual'), kafka())
+    expect(story.condition()?.type).toBe(type)
+  },
+)
 
 test.for([
   [[namespace, 'b'], true],

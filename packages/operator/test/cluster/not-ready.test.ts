@@ -22,10 +22,7 @@ const unpulled = container({ state: { waiting: { reason: 'ErrImagePull', message
 test.each<[PodStatus, string]>([
   [{ phase: 'Pending' }, 'Pod p is not scheduled yet.'],
   [unschedulable, 'Pod p cannot be scheduled: 0/3 nodes are available.'],
-  [
-    { containerStatuses: crashed },
-    'Pod p: its container kafka ended with code 1: The disk is full.',
-  ],
+  [{ containerStatuses: crashed }, 'Pod p: container kafka exited with code 1: The disk is full.'],
   [
     { initContainerStatuses: unpulled },
     'Pod p cannot start its container kafka (ErrImagePull): not found.',
@@ -34,7 +31,7 @@ test.each<[PodStatus, string]>([
     { containerStatuses: container({ state: { waiting: { reason: 'ContainerCreating' } } }) },
     'Pod p is not ready yet.',
   ],
-])('the trouble of a pod is told in a sentence (%#)', (status, sentence) => {
+])("a pod's problem is described in one sentence (%#)", (status, sentence) => {
   const pod = { ...typeOf(podKind), metadata: named('p'), spec: { containers: [] }, status }
   expect(troubleOf(pod)).toBe(sentence)
 })
@@ -58,13 +55,15 @@ test('a cluster is not ready until it lists all its brokers', async () => {
   const story = new Story()
   story.kafka.fencedOf(cluster).add(1)
   await story.apply(pool('dual', { replicas: 2 }), kafka())
-  expect(story.condition()?.message).toBe('The cluster does not list these brokers yet: my-dual-1.')
+  expect(story.condition()?.message).toBe(
+    'Waiting for these brokers to join the cluster: my-dual-1.',
+  )
   story.kafka.fencedOf(cluster).clear()
   await story.clock.advance(500)
   expect(story.condition()?.type).toBe('Ready')
 })
 
-test('brokers that never answer are given up on, and the status says so', async () => {
+test('queries to unresponsive brokers time out, and the status reports it', async () => {
   const story = new Story({
     connect: () => {
       const { promise, reject } = Promise.withResolvers<never>()
@@ -77,9 +76,9 @@ test('brokers that never answer are given up on, and the status says so', async 
     },
   })
   await story.apply(pool('dual'), kafka())
-  // A pass asks for the voters, and then for the brokers.
+  // A pass makes two queries that time out: first the voters, then the brokers.
   await story.clock.advance(10_000)
-  expect(story.condition()?.message).toMatch(/no answer from the brokers on port 9091/)
+  expect(story.condition()?.message).toMatch(/cannot reach the brokers on port 9091/)
   await Promise.all([story.stopOperator(), story.clock.advance(10_000)])
 })
 
@@ -102,14 +101,14 @@ test("the Kafka repeats its pod set's error", async () => {
   const story = new Story()
   story.failing.set('create Pod', httpStatus.forbidden)
   await story.apply(pool('dual'), kafka())
-  expect(story.condition()?.message).toMatch(/^Pod my-dual-0 cannot be made or changed: no create/)
+  expect(story.condition()?.message).toMatch(/^Cannot create or update pod my-dual-0: no create/)
 })
 
 test.each([
   ['list Secret', 'observe'],
   ['apply Service', 'access, claims, services'],
   ['apply ConfigMap', 'config maps'],
-])('a failure of "%s" names the step "%s", which is tried again', async (request, step) => {
+])('a failure of "%s" names the step "%s" and is retried', async (request, step) => {
   const story = new Story()
   await story.settle()
   story.failing.set(request, httpStatus.forbidden)
@@ -121,7 +120,7 @@ test.each([
   expect(story.condition()?.type).toBe('Ready')
 })
 
-test('a spec that is refused changes nothing of the running cluster but its status', async () => {
+test('an invalid spec changes only the status of a running cluster', async () => {
   const story = await readyStory()
   const { clusterId, listeners } = story.status()!
   const twice = [0, 1].map(() => ({ name: 'plain', port: 9092, type: 'internal', tls: false }))
@@ -133,7 +132,7 @@ test('a spec that is refused changes nothing of the running cluster but its stat
   expect(story.status()).toMatchObject({ clusterId, listeners, observedGeneration: 2 })
 })
 
-test('a field without meaning is a Warning beside Ready', async () => {
+test('an ignored field gives a Warning, and the cluster is still Ready', async () => {
   const story = new Story()
   await story.apply(pool('dual'), kafka({ cruiseControl: {} }))
   const warning = { type: 'Warning', message: expect.stringContaining('cruiseControl') }

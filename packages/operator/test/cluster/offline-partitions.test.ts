@@ -12,7 +12,7 @@ const annotated = (name: string) => ({ metadata: { annotations: { [name]: 'true'
 const warningEventsOf = ({ api }: Story): unknown[] =>
   api.all(eventKind).flatMap((event) => (event['type'] === 'Warning' ? [event['note']] : []))
 
-/** Brokers 0 and 1 with the partition orders-0, of which neither is in sync. */
+/** Creates brokers 0 and 1 with partition orders-0, whose ISR is empty. */
 async function leaderlessStory(): Promise<Story> {
   const story = new Story()
   await story.apply(pool('a'), pool('b', { roles: ['broker'] }), kafka())
@@ -28,7 +28,7 @@ test('an offline partition is a Warning and one Event that name the broker and t
   await story.pass(60_000)
   const message = warningOf(story, 'OfflinePartitions')
   expect(message).toMatch(
-    /^Offline partitions \(1\): orders-0\. They wait for broker 1 \(pod my-b-1\)\./,
+    /^Offline partitions \(1\): orders-0\. They are waiting for broker 1 \(pod my-b-1\)\./,
   )
   expect(message).toContain('samsa partition elect TOPIC --partition N --unclean')
   expect(warningEventsOf(story)).toEqual([message])
@@ -102,7 +102,7 @@ test.for([
   [annotation.manualRollingUpdate, 'persistent-claim', false],
   [annotation.manualRollingUpdate, 'ephemeral', true],
 ] as const)(
-  '%s with %s storage gives up lost log directories for one start: %s',
+  '%s with %s storage discards lost log directories for one start: %s',
   async ([name, type, expected]) => {
     const story = new Story()
     await story.apply(
@@ -126,7 +126,7 @@ test.for([
   },
 )
 
-test('a claim that is deleted under a running pod is a Warning and an Event at once', async () => {
+test('deleting the claim of a running pod immediately gives a Warning and an Event', async () => {
   const story = await readyStory()
   await story.change(claimKind, 'data-my-dual-0', { metadata: { finalizers: ['protection'] } })
   await story.remove(claimKind, 'data-my-dual-0')

@@ -64,14 +64,14 @@ test.each([
     operatorPod({ STRIMZI_NAMESPACE: '*', STRIMZI_CUSTOM_RESOURCE_SELECTOR: 'by=strimzi' }),
   ],
   ['runs our image', operatorPod({ STRIMZI_NAMESPACE: '*' }, 'samsa:test')],
-])('an operator that %s is no obstacle', async (_, pod) => {
+])('an operator that %s does not block reconciliation', async (_, pod) => {
   const story = new Story()
   await story.api.create(podKind, pod)
   await story.apply(pool('dual'), kafka())
   expect(story.condition()?.type).toBe('Ready')
 })
 
-test('a cluster that Strimzi runs from out of sight keeps its Ready, and gets one warning', async () => {
+test('a cluster run by Strimzi from an unwatched namespace keeps its Ready condition and gets one warning', async () => {
   const story = new Story()
   await story.stopOperator()
   await madeByStrimzi(story, podSetKind, 'my-dual')
@@ -89,7 +89,7 @@ test('a cluster that Strimzi runs from out of sight keeps its Ready, and gets on
   })
 })
 
-test('volumes that Strimzi has left are refused by name, and no pod gets them', async () => {
+test('volumes left by Strimzi are rejected by name, and no pod mounts them', async () => {
   const story = new Story()
   await madeByStrimzi(story, claimKind, 'data-my-dual-0')
   await story.apply(kafka(), pool('dual'))

@@ -15,7 +15,7 @@ import { cluster, kafka, named, pool, readyStory, Story } from './fixture.ts'
 const brokers = (name: string, deleteClaim: boolean) =>
   pool(name, { roles: ['broker'], storage: { type: 'persistent-claim', size: '1Gi', deleteClaim } })
 
-test("a node's ConfigMap, Secret and claim go only after its pod, and the claim only with deleteClaim", async () => {
+test("a node's ConfigMap, Secret and claim are deleted only after its pod, and the claim only with deleteClaim", async () => {
   const story = new Story()
   await story.apply(pool('dual'), brokers('gone', true), brokers('kept', false), kafka())
   const ofLeavers = (): string[] =>
@@ -32,7 +32,7 @@ test("a node's ConfigMap, Secret and claim go only after its pod, and the claim 
   expect([story.names(podKind), story.condition()?.type]).toEqual([['my-dual-0'], 'Ready'])
 })
 
-test('an Entity Operator that is no longer wanted goes with all that it had', async () => {
+test('removing the Entity Operator deletes all its objects', async () => {
   const story = new Story()
   await story.apply(pool('dual'), kafka({ entityOperator: { topicOperator: {} } }))
   await story.apply(kafka())
@@ -42,7 +42,7 @@ test('an Entity Operator that is no longer wanted goes with all that it had', as
   expect(story.names(deploymentKind)).toEqual([])
 })
 
-test("an authority's Secrets stay when the user takes them over, and so do the Secrets of users", async () => {
+test("a CA's Secrets are kept when the user takes them over, and so are users' Secrets", async () => {
   const story = await readyStory()
   const labels = { ...ownLabels(cluster.name), [label.kind]: 'KafkaUser' }
   const metadata = { ...named('alice'), labels }

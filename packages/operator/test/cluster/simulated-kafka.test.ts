@@ -19,5 +19,5 @@ test('quorum and replicas of the simulated Kafka follow the pods that are ready'
 
   story.kubelet.hold('my-dual-1')
   await story.settle()
-  await expect(admin.describeCluster()).rejects.toThrow('No broker has answered.')
+  await expect(admin.describeCluster()).rejects.toThrow('No broker responded.')
 })

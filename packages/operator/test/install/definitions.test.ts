@@ -22,7 +22,7 @@ interface DefinitionSpec {
   }[]
 }
 
-/** Where `ours` refuses or drops what `theirs` keeps, but for rules in CEL. */
+/** Lists the places where `ours` rejects or drops something that `theirs` accepts. CEL rules are ignored. */
 function narrowings(ours: Schema | undefined, theirs: Schema | undefined, path: string): string[] {
   if (theirs === undefined) return []
   if (ours === undefined) return [`${path} is unknown`]
@@ -62,7 +62,7 @@ test('all kinds are served as v1 and v1beta2, topics and users in older versions
   ])
 })
 
-test("the table is fresh, and takes all that each generation of Strimzi's CRDs takes", async ({
+test("the table is up to date, and accepts everything that each generation of Strimzi's CRDs accepts", async ({
   skip,
 }) => {
   skip(reference === undefined, 'SAMSA_REFERENCE is not set')

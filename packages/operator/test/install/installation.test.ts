@@ -19,20 +19,23 @@ test.for([
   [undefined, 'ops', ['RoleBinding ops']],
   [['a', 'b'], 'a,b', ['RoleBinding a', 'RoleBinding b']],
   ['*', '*', ['ClusterRoleBinding all']],
-] as const)('the operator has its rights just where it watches: %s', ([watch, value, places]) => {
-  const objects = operatorObjectsOf({ ...settings, watch }).map(({ object }) => object)
-  const bindings = objects.filter(
-    ({ kind, metadata }) => kind.endsWith('Binding') && metadata.name.includes('namespaced'),
-  )
-  expect(bindings.map(({ kind, metadata }) => `${kind} ${metadata.namespace ?? 'all'}`)).toEqual(
-    places,
-  )
-  expect(JSON.stringify(objects.at(-1))).toContain(
-    JSON.stringify({ name: 'STRIMZI_NAMESPACE', value }),
-  )
-})
+] as const)(
+  'the operator has permissions only in the watched namespaces: %s',
+  ([watch, value, places]) => {
+    const objects = operatorObjectsOf({ ...settings, watch }).map(({ object }) => object)
+    const bindings = objects.filter(
+      ({ kind, metadata }) => kind.endsWith('Binding') && metadata.name.includes('namespaced'),
+    )
+    expect(bindings.map(({ kind, metadata }) => `${kind} ${metadata.namespace ?? 'all'}`)).toEqual(
+      places,
+    )
+    expect(JSON.stringify(objects.at(-1))).toContain(
+      JSON.stringify({ name: 'STRIMZI_NAMESPACE', value }),
+    )
+  },
+)
 
-test("no object has a name of Strimzi's, but the role for the nodes' pods", () => {
+test("no object uses a Strimzi name, except the ClusterRole for the nodes' pods", () => {
   const names = operatorObjectsOf(settings).map(({ object }) => object.metadata.name)
   expect(names.filter((name) => !name.startsWith('samsa-'))).toEqual([
     'ops',
@@ -40,7 +43,7 @@ test("no object has a name of Strimzi's, but the role for the nodes' pods", () =
   ])
 })
 
-test('the operator is applied once the CRDs are established, and a stored version stays', async () => {
+test('the operator is applied once the CRDs are established, and the storage version is kept', async () => {
   const doors = setUp()
   const { api, clock } = doors
   await api.create(definitionKind, definitionObjectOf(unpackDefinitions()[2]!, 'v1beta2'))
@@ -58,7 +61,7 @@ test('the operator is applied once the CRDs are established, and a stored versio
   expect(stored).toEqual(['v1', 'v1', 'v1beta2', 'v1', 'v1'])
 })
 
-test('a CRD that is never established ends the wait, by name', async () => {
+test('waiting for a CRD that is never established times out and names it', async () => {
   const doors = setUp()
   const failed = applyInstallation(doors, settings).catch(String)
   await doors.clock.advance(100)
@@ -67,7 +70,7 @@ test('a CRD that is never established ends the wait, by name', async () => {
   expect(await failed).toContain('kubectl describe crd kafkas.kafka.strimzi.io')
 })
 
-test('nothing is applied where a namespace to watch is missing', async () => {
+test('nothing is applied if a namespace to watch is missing', async () => {
   const doors = setUp()
   await expect(applyInstallation(doors, { ...settings, watch: ['ops', 'shop'] })).rejects.toThrow(
     'kubectl create namespace shop',

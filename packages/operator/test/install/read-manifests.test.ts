@@ -5,7 +5,7 @@ import { readManifests } from '../../src/install/read-manifests.ts'
 const head = (name: string): string => `apiVersion: v1\nkind: Thing\nmetadata: {name: ${name}}\n`
 const specOf = (text: string): unknown => readManifests(`${head('a')}${text}`, 'f')[0]!['spec']
 
-test('documents, lists and JSON are read in their order, behind a BOM and with CRLF', () => {
+test('documents, lists and JSON are read in order, also with a BOM and CRLF', () => {
   const item = '{"apiVersion": "v1", "kind": "Thing", "metadata": {"name": "c"}}'
   const list = `{"apiVersion": "v1", "kind": "List", "items": [${item}]}`
   const text = `\uFEFF${head('a')}---\n# nothing\n---\n${head('b')}---\n${list}\n---\n`
@@ -34,17 +34,17 @@ const scalars = [
   ['', null],
 ] as const
 
-test('plain scalars mean what they mean to kubectl', () => {
+test('plain scalars are parsed as kubectl parses them', () => {
   for (const [text, value] of scalars) expect(specOf(`spec: ${text}`), text).toBe(value)
 })
 
-test('a text stays that text when it is printed and read again', () => {
+test('strings survive printing and parsing unchanged', () => {
   const spec = [...scalars.map(([text]) => text), 'a\nb\n', '0o17', '0X1F', '1_0e3', '<<']
   const object = { apiVersion: 'v1', kind: 'Thing', metadata: { name: 'a' }, spec }
   expect(readManifests(manifestsText([object]), 'f')).toEqual([object])
 })
 
-test('anchors are merged, and the last of two equal keys counts', () => {
+test('anchors are merged, and the last of two duplicate keys wins', () => {
   expect(specOf('base: &b {a: 1, b: 1}\nspec: {<<: *b, b: 2, c: 1, c: 3}')).toEqual({
     a: 1,
     b: 2,
@@ -52,19 +52,21 @@ test('anchors are merged, and the last of two equal keys counts', () => {
   })
 })
 
-test('aliases that multiply are refused before they are followed', () => {
+test('exponentially expanding aliases are rejected before they are resolved', () => {
   const levels = Array.from({ length: 30 }, (_, at) => `l${at + 1}: &l${at + 1} [*l${at}, *l${at}]`)
-  expect(() => specOf(`l0: &l0 x\n${levels.join('\n')}`)).toThrow(/^f:\d+: aliases add more than/)
+  expect(() => specOf(`l0: &l0 x\n${levels.join('\n')}`)).toThrow(
+    /^f:\d+: aliases expand this document by more than/,
+  )
 })
 
 test.for([
-  [`${head('a')}spec: &s [*s]`, 'f:4: *s names no anchor'],
-  [`${head('a')}---\n${head('b')}spec: a: b`, 'f:8: this is not YAML'],
-  [`${head('a')}spec: {<<: 1}`, 'f:1: this is not YAML'],
-  ['\n- a', 'f:2: a manifest is a map'],
+  [`${head('a')}spec: &s [*s]`, 'f:4: alias *s does not refer to a complete anchor'],
+  [`${head('a')}---\n${head('b')}spec: a: b`, 'f:8: invalid YAML'],
+  [`${head('a')}spec: {<<: 1}`, 'f:1: invalid YAML'],
+  ['\n- a', 'f:2: a manifest must be a map'],
   ['apiVersion: v1', 'f:1: this manifest has no kind'],
   ['kind: List\nitems:\n- kind: Kafka', 'f:3: this Kafka has no apiVersion'],
-  [head('5'), 'f:1: this Thing needs a text in metadata.name'],
-] as const)('what cannot be read is told with file and line (%#)', ([text, message]) => {
+  [head('5'), 'f:1: metadata.name of this Thing must be a string'],
+] as const)('a parse error names the file and line (%#)', ([text, message]) => {
   expect(() => readManifests(text, 'f')).toThrow(message)
 })

@@ -54,13 +54,13 @@ test('a Kafka and its pool become the objects of a cluster, with Secrets that ar
   expect(objects.filter((one) => one.kind === 'Secret' && 'data' in one)).toEqual([])
 })
 
-test('what only a cluster knows has a placeholder', () => {
+test('values that only a live cluster knows are rendered as placeholders', () => {
   const text = manifestsText(rendered(kafka).objects)
   expect(text).toContain('uid: <uid>')
   expect(text).toContain('<cluster id>')
 })
 
-test('a field without effect is warned of, and the rest is made', () => {
+test('an ignored field gives a warning, and the rest is rendered', () => {
   const { objects, remarks } = rendered(
     kafka.replace('  entityO', '  cruiseControl: {}\n  entityO'),
   )
@@ -69,22 +69,29 @@ test('a field without effect is warned of, and the rest is made', () => {
 })
 
 test.for([
-  ['port: 9092', 'port: "9092"', 'f:9: Kafka shop: spec.kafka.listeners[0].port must be a whole'],
+  [
+    'port: 9092',
+    'port: "9092"',
+    'f:9: Kafka shop: spec.kafka.listeners[0].port must be an integer',
+  ],
   ['port: 9092', 'port: 80', 'port must be at least 9092, not 80.'],
-  ['name: plain', 'name: no', 'name must be a text, not false. Put it in quotes.'],
+  ['name: plain', 'name: no', 'name must be a string, not false. Put it in quotes.'],
   ['name: plain', 'name: Plain', 'name must match'],
   ['tls: false', 'tls:', 'f:11: Kafka shop: spec.kafka.listeners[0].tls is missing.'],
   ['type: internal', 'type: inner', 'type must be one of internal, '],
-  ['entityOperator', 'entityOperater', 'is not a field here. Did you mean entityOperator?'],
+  ['entityOperator', 'entityOperater', 'is not a known field. Did you mean entityOperator?'],
   ['topicOperator', 'constructor', 'f:13: Kafka shop: spec.entityOperator.constructor is not a'],
   ['io/v1\n', 'io/v2\n', 'f:1: Kafka shop: apiVersion must be one of'],
   ['cluster: shop', 'cluster: shop, a: 1', 'f:19: KafkaNodePool main: metadata.labels.a must be a'],
   ['[broker, controller]', '[broker]', 'f:1: Kafka shop: '],
-] as const)('%j as %j is refused, and nothing is made', ([right, wrong, message]) => {
-  const { objects, refusals } = rendered(kafka.replace(right, wrong))
-  expect(refusals).toEqual([expect.stringContaining(message)])
-  expect(objects).toEqual([])
-})
+] as const)(
+  'replacing %j with %j is rejected, and nothing is rendered',
+  ([right, wrong, message]) => {
+    const { objects, refusals } = rendered(kafka.replace(right, wrong))
+    expect(refusals).toEqual([expect.stringContaining(message)])
+    expect(objects).toEqual([])
+  },
+)
 
 test('other kinds, and a pool without its Kafka, are named and skipped', () => {
   const { remarks, refusals } = rendered(kafka.replace('kind: Kafka\n', 'kind: KafkaBridge\n'))
@@ -95,7 +102,7 @@ test('other kinds, and a pool without its Kafka, are named and skipped', () => {
   ])
 })
 
-test("Strimzi's examples are made, but for those with OAuth or Keycloak", ({ skip }) => {
+test("Strimzi's examples render, except those with OAuth or Keycloak", ({ skip }) => {
   skip(reference === undefined, 'SAMSA_REFERENCE is not set')
   for (const release of ['0.45.2', '0.48.0', '1.2.0']) {
     const folder = join(reference!, 'strimzi', release, 'examples')
@@ -107,9 +114,9 @@ test("Strimzi's examples are made, but for those with OAuth or Keycloak", ({ ski
   }
 })
 
-test("a mistyped kind is refused, and Strimzi's other kinds are skipped", () => {
+test("a mistyped kind is rejected, and Strimzi's other kinds are skipped", () => {
   const as = (kind: string) => rendered(kafka.replace('kind: KafkaNodePool', `kind: ${kind}`))
-  expect(as('KafkaNodepool').refusals[0]).toMatch(/no such kind. Did you mean KafkaNodePool\?$/)
+  expect(as('KafkaNodepool').refusals[0]).toMatch(/unknown kind. Did you mean KafkaNodePool\?$/)
   expect(as('KafkaConnect').remarks).toEqual([expect.stringContaining('main: skipped')])
 })
 
@@ -121,30 +128,30 @@ test.for([
   ['kafkanodepool', 'Did you mean KafkaNodePool?'],
   ['KafkaConect', 'Did you mean KafkaConnect?'],
   ['Topic', 'Use one of Kafka, '],
-])("the kind %s in Strimzi's group is refused", ([kind, advice]) => {
+])("the kind %s in Strimzi's group is rejected", ([kind, advice]) => {
   const { refusals } = rendered(kafka.replace('kind: Kafka\n', `kind: ${kind}\n`))
-  expect(refusals).toEqual([expect.stringContaining(`there is no such kind. ${advice}`)])
+  expect(refusals).toEqual([expect.stringContaining(`unknown kind. ${advice}`)])
 })
 
-test('a file without a manifest is refused alone, and warned of beside another', () => {
-  expect(rendered('# nothing\n---\n').refusals).toEqual(['f: there is no manifest in it.'])
+test('an empty file is an error on its own, and a warning next to another file', () => {
+  expect(rendered('# nothing\n---\n').refusals).toEqual(['f: no manifests found.'])
   const sources = [
     { name: 'a', text: '' },
     { name: 'b', text: kafka },
   ]
   expect(render(sources, { namespace: 'kafka', image: 'samsa:1' })).toMatchObject({
-    remarks: ['a: warning: there is no manifest in it.'],
+    remarks: ['a: warning: no manifests found.'],
     refusals: [],
   })
 })
 
-test('of two clusters whose objects have the same names, the second is refused', () => {
+test('if two clusters need the same object names, the second is rejected', () => {
   const first = kafka.replace('name: main', 'name: eu-main')
   const second = kafka.replaceAll(': shop', ': shop-eu')
   const { objects, refusals } = rendered(`${first}---\n${second}`)
   expect(refusals).toEqual([
     expect.stringMatching(
-      /Kafka shop-eu: .*data-shop-eu-main-0, and so does the Kafka kafka\/shop\./,
+      /Kafka shop-eu: .*data-shop-eu-main-0 is also used by Kafka kafka\/shop\./,
     ),
   ])
   expect(objects).toEqual(rendered(first).objects)
@@ -153,15 +160,18 @@ test('of two clusters whose objects have the same names, the second is refused',
 test.for([
   ['KafkaTopic', '', ['has no label strimzi.io/cluster']],
   ['KafkaUser', '', ['has no label strimzi.io/cluster']],
-  ['KafkaTopic', 'labels: {strimzi.io/cluster: shob}', ['names no Kafka']],
+  ['KafkaTopic', 'labels: {strimzi.io/cluster: shob}', ['does not match any Kafka']],
   ['KafkaUser', 'labels: {strimzi.io/cluster: shop}', ['no spec.entityOperator.userOperator']],
-  ['KafkaTopic', 'namespace: b, labels: {strimzi.io/cluster: shop}', ['the namespace b']],
+  ['KafkaTopic', 'namespace: b, labels: {strimzi.io/cluster: shop}', ['namespace b']],
   ['KafkaTopic', 'labels: {strimzi.io/cluster: shop}', []],
-] as const)('a %s with %j is warned of if no operator reconciles it', ([kind, more, warnings]) => {
-  const entity = `{apiVersion: kafka.strimzi.io/v1, kind: ${kind}, metadata: {name: a, ${more}}, spec: {}}`
-  const { remarks } = rendered(`${kafka}---\n${entity}`)
-  expect(remarks).toEqual(warnings.map((warning) => expect.stringContaining(warning)))
-})
+] as const)(
+  'a %s with %j gives a warning if no operator reconciles it',
+  ([kind, more, warnings]) => {
+    const entity = `{apiVersion: kafka.strimzi.io/v1, kind: ${kind}, metadata: {name: a, ${more}}, spec: {}}`
+    const { remarks } = rendered(`${kafka}---\n${entity}`)
+    expect(remarks).toEqual(warnings.map((warning) => expect.stringContaining(warning)))
+  },
+)
 
 test('a load balancer gets the node ports that its listener names', () => {
   const { objects, remarks } = withKafkaFields(
@@ -175,14 +185,14 @@ test('a load balancer gets the node ports that its listener names', () => {
 })
 
 test.for([
-  ['type: tlsroute', 'is left out'],
+  ['type: tlsroute', 'is ignored'],
   ['type: nodeport, configuration: {brokers: [{broker: 1}]}', 'has an entry for 1, which is not'],
-])('a listener with %j is warned of', ([fields, warning]) => {
+])('a listener with %j gives a warning', ([fields, warning]) => {
   const { remarks } = withKafkaFields(`  - {name: out, port: 9094, tls: false, ${fields}}`)
   expect(remarks).toEqual([expect.stringContaining(warning!)])
 })
 
-test('the largest long keeps its value, and other numbers above 2^53 are warned of', () => {
+test('Long.MAX_VALUE keeps its value, and other numbers above 2^53 give a warning', () => {
   const { objects, remarks } = withKafkaFields(
     'config: {log.flush.interval.messages: 9223372036854775807, log.retention.ms: 9223372036854775}',
   )

@@ -1,4 +1,4 @@
-/** `UPDATE_GOLDEN=1` writes manifests/outcomes.txt anew. */
+/** `UPDATE_GOLDEN=1` rewrites manifests/outcomes.txt. */
 import { writeFileSync } from 'node:fs'
 import { loadStaticConfig } from '@samsa/config'
 import { expect, test } from 'vitest'
@@ -22,7 +22,7 @@ import { planOf } from '../support/resources.ts'
 
 const reference = process.env['SAMSA_REFERENCE']
 const settings = defaultModelSettings('samsa:test')
-/** Of all warnings of a cluster together. */
+/** Maximum total length of a cluster's warnings. */
 const WARNINGS_LENGTH_MAX = 1200
 
 function outcomeOf(manifest: Kafka, { name, objects }: Example): string {
@@ -46,7 +46,10 @@ function outcomeOf(manifest: Kafka, { name, objects }: Example): string {
   }
 }
 
-/** What config providers give is known only in the pod. */
+/**
+ * Returns the errors from loading a node's config. Config provider placeholders are replaced, because only the pod
+ * can resolve them.
+ */
 function faultsOf({ data }: ConfigMap): string[] {
   const propertiesText = data![configFiles.server]!.replaceAll(/\$\{[^}]*\}/g, 'given')
   const loaded = loadStaticConfig({ propertiesText })
@@ -71,7 +74,7 @@ function tableOf(outcomes: ReadonlyMap<string, string>): string {
   return `${paragraphs.sort().join('\n\n')}\n`
 }
 
-test("Strimzi's examples end as the table says, with configs that load and few warnings", ({
+test("Strimzi's examples have the expected outcomes, valid configs and few warnings", ({
   skip,
 }) => {
   skip(reference === undefined, 'SAMSA_REFERENCE is not set')
@@ -80,7 +83,7 @@ test("Strimzi's examples end as the table says, with configs that load and few w
   expect(outcomes).toEqual(expectedOutcomes())
 })
 
-test("users' manifests of v1beta2 end as the table says", () => {
+test("users' v1beta2 manifests have the expected outcomes", () => {
   const expected = [...expectedOutcomes()].filter(([cluster]) => cluster.startsWith('users/'))
   expect(outcomesOf(usersExamples())).toEqual(new Map(expected))
 })

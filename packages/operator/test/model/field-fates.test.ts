@@ -11,13 +11,13 @@ import { RefusedResourceError } from '../../src/runtime/refused-resource-error.t
 import { kafkaOf, poolOf } from '../support/resources.ts'
 
 interface Field {
-  /** Begins with `Kafka` or `KafkaNodePool`, which stand for their `spec`. */
+  /** The field's path. It starts with `Kafka` or `KafkaNodePool`, meaning that resource's `spec`. */
   readonly path: FieldPath
   readonly schema: Schema | undefined
   readonly fate: Fate | undefined
 }
 
-/** Those of the schema and those of the table, as deep as the table goes. */
+/** Lists the fields of both the schema and the support table, down to the table's depth. */
 function fieldsOf(field: Field): Field[] {
   const { path, schema, fate } = field
   if (fate?.items !== undefined) {
@@ -42,13 +42,13 @@ const fields = unpackDefinitions()
 
 const textOf = ({ path }: Field): string => pathText(path)
 
-test('each field of the schemas has a fate, and each fate a field', () => {
+test('every schema field is in the support table, and every table entry is in the schema', () => {
   expect(fields.length).toBeGreaterThan(300)
   expect(fields.filter(({ fate }) => fate === undefined).map(textOf)).toEqual([])
   expect(fields.filter(({ schema }) => schema === undefined).map(textOf)).toEqual([])
 })
 
-test('only fields of OAuth, Keycloak and OPA are refused', () => {
+test('only OAuth, Keycloak and OPA fields are rejected', () => {
   const owners = fields
     .filter(({ fate }) => fate?.outcome === 'refused')
     .map(({ path }) => pathText(path.slice(0, -1)))
@@ -57,7 +57,7 @@ test('only fields of OAuth, Keycloak and OPA are refused', () => {
   )
 })
 
-/** Honoured, and not to be seen in the objects of the model. */
+/** Supported fields whose effect is not visible in the model's objects. */
 const ELSEWHERE: readonly (readonly [RegExp, where: string])[] = [
   [/^Kafka\.(clusterCa|clientsCa|maintenanceTimeWindows)/, 'certificates/'],
   [/\.(clusterCaCert|brokerCertChainAndKey|alternativeNames)\b/, 'certificates/'],
@@ -74,7 +74,10 @@ const jbod = { type: 'jbod', volumes: [1, 0].map((id) => ({ ...claim, id })) }
 const volumes = [{ name: 'mine', emptyDir: {} }]
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
-/** What has to stand beside a field for it to count, by paths with dots. `$` is the field's owner. */
+/**
+ * Other fields that must be set for a field to take effect, by dotted path. `$` is the object that contains the
+ * field.
+ */
 const BESIDE: readonly (readonly [RegExp, Readonly<Record<string, unknown>>])[] = [
   [/^Kafka\.kafka\.(replicas|storage)/, { KafkaNodePool: undefined, 'Kafka.kafka.storage': claim }],
   [/^Kafka\.kafka\.storage\.volumes/, { 'Kafka.kafka.storage': jbod }],
@@ -98,7 +101,7 @@ const BESIDE: readonly (readonly [RegExp, Readonly<Record<string, unknown>>])[] 
   [/\.volumeMounts$/, { 'Kafka.entityOperator.template.pod': { volumes } }],
 ]
 
-/** Where any value of the schema's type will not do. */
+/** Sample values for fields where an arbitrary value of the schema's type is not valid. */
 const SAMPLES: Readonly<Record<string, readonly unknown[]>> = {
   metadataVersion: ['4.1'],
   config: [{ 'num.partitions': 2 }],
@@ -134,10 +137,10 @@ function withValue(tree: unknown, [step, ...rest]: FieldPath, value: unknown): u
 }
 
 const settings = { ...defaultModelSettings('samsa:test'), allowsWatchedNamespace: true }
-/** These repeat a pool's spec, whether or not it has an effect. */
+/** Annotations that copy a pool's spec, whether or not it has an effect. */
 const ECHOES: readonly string[] = [annotation.storage, annotation.poolSpec]
 
-/** Undefined where it is refused. */
+/** Renders the specs as JSON; undefined if they are rejected. */
 function madeOf(specs: unknown): string | undefined {
   const { Kafka, ...pools } = JSON.parse(JSON.stringify(specs)) as Record<string, never>
   try {
@@ -174,7 +177,7 @@ function hasEffect(field: Field): boolean {
   )
 }
 
-test('each honoured field changes what the model makes', () => {
+test('every supported field changes the rendered objects', () => {
   const honoured = fields
     .filter(({ fate }) => fate?.outcome === 'honoured')
     .filter((field) => !ELSEWHERE.some(([pattern]) => pattern.test(textOf(field))))

@@ -16,23 +16,23 @@ function warningsOf(spec: KafkaOverrides, pool: object = {}): string[] {
   return warnings.map(({ reason, message }) => `${reason}: ${message}`)
 }
 
-test('fields without effect share one warning, in which each cause is told once', () => {
+test('ignored fields share one warning, which lists each cause once', () => {
   const spec = { kafka: { jvmOptions: { '-Xms': '1g', '-Xmx': '1g' } }, zookeeper: {} }
   expect(warningsOf(spec, { jvmOptions: { gcLoggingEnabled: true } })).toEqual([
     'IgnoredFields: These fields have no effect: spec.kafka.jvmOptions.-Xms, spec.jvmOptions.gcLoggingEnabled of ' +
-      'the pool mixed (Samsa runs no Java); spec.zookeeper (Samsa needs no ZooKeeper).',
+      'pool mixed (Samsa does not use a JVM); spec.zookeeper (Samsa does not use ZooKeeper).',
   ])
 })
 
 test('fields of a newer CRD are named, at any depth', () => {
   const spec = { ...ofKafka({ listeners: [{ ...listener, novel: 1 }] }), constructor: {} }
   expect(warningsOf(spec, { template: { pod: { novel: 1 } } })).toEqual([
-    'UnknownFields: This version of Samsa does not know these fields, so they have no effect: spec.constructor, ' +
-      'spec.kafka.listeners[one].novel, spec.template.pod.novel of the pool mixed.',
+    'UnknownFields: These fields are unknown to this version of Samsa and have no effect: spec.constructor, ' +
+      'spec.kafka.listeners[one].novel, spec.template.pod.novel of pool mixed.',
   ])
 })
 
-test('of very many fields with one cause the rest is counted', () => {
+test('a long list of fields with one cause is truncated with a count', () => {
   const loggers = Array.from({ length: 25 }, (_, at) => [`log4j.logger.x${at}`, 'INFO'] as const)
   const logging = inline(Object.fromEntries(loggers))
   expect(warningsOf({ kafka: { logging } })).toEqual([expect.stringContaining(' and 5 more (')])
@@ -42,29 +42,35 @@ const variable = (name: string) => ({ env: [{ name, value: 'x' }] })
 
 test.for<[string, KafkaOverrides]>([
   ['spec.kafka.replicas (the node pools', ofKafka({ replicas: 3 })],
-  ['spec.kafka.logging (files of log4j', ofKafka({ logging: { type: 'external' } })],
+  ['spec.kafka.logging (log4j files', ofKafka({ logging: { type: 'external' } })],
   [
-    'logger.io.x (the loggers are root, kafka,',
+    'logger.io.x (valid loggers are root, kafka,',
     ofKafka({ logging: inline({ 'log4j.logger.io.x': 'INFO' }) }),
   ],
   [
-    'rootLogger.level (the levels are',
+    'rootLogger.level (valid levels are',
     ofKafka({ logging: inline({ 'rootLogger.level': 'LOUD' }) }),
   ],
-  ['monitorInterval (only levels', ofKafka({ logging: inline({ monitorInterval: '30' }) })],
+  ['monitorInterval (only log levels', ofKafka({ logging: inline({ monitorInterval: '30' }) })],
   [
-    'metricsConfig (its rules are not read',
+    'metricsConfig (custom rules are not supported',
     ofKafka({ metricsConfig: { type: 'jmxPrometheusExporter' } }),
   ],
-  ['not as by its reporter', ofKafka({ metricsConfig: { type: 'strimziMetricsReporter' } })],
+  [
+    'not those of its metrics reporter',
+    ofKafka({ metricsConfig: { type: 'strimziMetricsReporter' } }),
+  ],
   ['spec.kafka.quotas (Strimzi', ofKafka({ quotas: { type: 'strimzi', producerByteRate: 1 } })],
   ['spec.kafka.tieredStorage (', ofKafka({ tieredStorage: { type: 'custom' } })],
-  ['rack.envVarName (only for', ofKafka({ rack: { topologyKey: 'zone', envVarName: 'RACK' } })],
+  [
+    'rack.envVarName (applies only to',
+    ofKafka({ rack: { topologyKey: 'zone', envVarName: 'RACK' } }),
+  ],
   [
     'env[NODE_NAME] (the operator sets',
     ofKafka({ rack: { topologyKey: 'zone' }, template: { initContainer: variable('NODE_NAME') } }),
   ],
-  ['url (not for the type simple)', ofKafka({ authorization: { type: 'simple', url: 'x' } })],
+  ['url (does not apply to type simple)', ofKafka({ authorization: { type: 'simple', url: 'x' } })],
   [
     'env[NODE_OPTIONS] (the operator sets',
     ofKafka({
@@ -85,7 +91,7 @@ test.for<[string, KafkaOverrides]>([
   expect(warningsOf(spec)).toEqual([expect.stringContaining(words)])
 })
 
-test('values that ask for what Samsa does anyway are not warned of', () => {
+test("values that match Samsa's behavior give no warning", () => {
   const authorizerClass = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
   const kafka = {
     jvmOptions: { gcLoggingEnabled: false },
@@ -96,11 +102,11 @@ test('values that ask for what Samsa does anyway are not warned of', () => {
   expect(warningsOf(ofKafka(kafka))).toEqual([])
 })
 
-test('keys of transactions may stay, and the warning says that there are none yet', () => {
+test('transaction keys may stay, and the warning says that transactions are not supported yet', () => {
   const config = { ...kafkaOf().spec?.kafka.config, 'transaction.state.log.min.isr': 2 }
   expect(warningsOf({ kafka: { config } })).toEqual([
     expect.stringMatching(
-      /^NoTransactions: Samsa has no transactions yet.*can stay.*log\.min\.isr\.$/,
+      /^NoTransactions: Samsa does not support transactions yet.*can stay.*log\.min\.isr\.$/,
     ),
   ])
 })
@@ -120,7 +126,7 @@ test.for<[Labels, string]>([
   expect(nodeLogArguments(inline(loggers)).join(' ')).toBe(line)
 })
 
-test('the Topic and User Operator have the root logger alone', () => {
+test('the Topic and User Operator support only the root logger', () => {
   const logging = inline({ 'rootLogger.level': 'DEBUG', 'logger.kafka.level': 'INFO' })
   expect(operatorLogArguments(logging)).toEqual(['--log-level', 'debug'])
 })
@@ -131,17 +137,17 @@ const mounting = (name: string, mountPath: string) => ({
 const reserved = { bootstrap: { labels: { 'strimzi.io/kind': 'x' } } }
 
 test.for<[string, object]>([
-  ['authorization.type asks for Keycloak', { authorization: { clientId: 'x', type: 'keycloak' } }],
+  ['authorization.type requires Keycloak', { authorization: { clientId: 'x', type: 'keycloak' } }],
   ['authorizerClass is a.B', { authorization: { type: 'custom', authorizerClass: 'a.B' } }],
   [
-    'remove strimzi.io/kind',
+    'Remove strimzi.io/kind',
     { listeners: [{ ...listener, type: 'nodeport', configuration: reserved }] },
   ],
   ['two volumes named data', { template: { pod: { volumes: [{ name: 'data' }] } } }],
-  ['the volume mine, which its pod lacks', mounting('mine', '/mnt')],
+  ['volume mine, which its pod does not have', mounting('mine', '/mnt')],
   ['two volumes at /tmp', mounting('data', '/tmp')],
-  ['successThreshold of its livenessProbe', { livenessProbe: { successThreshold: 2 } }],
-])('a refusal says "%s"', ([words, kafka]) => {
+  ['livenessProbe whose successThreshold', { livenessProbe: { successThreshold: 2 } }],
+])('the error says "%s"', ([words, kafka]) => {
   const settings = defaultModelSettings('samsa:test')
   expect(() => renderCluster(kafkaOf(ofKafka(kafka)), [poolOf('mixed')], settings)).toThrow(words)
 })
@@ -159,7 +165,7 @@ test.for([
   ['<--- Last few GCs --->\nFATAL ERROR: Reached heap limit\n 1: 0xe3', 'Reached heap limit'],
   ['exec format error', 'exec format error'],
   ['', ''],
-] as const)('of a log that ends with %j the status has %j', ([end, failure]) => {
+] as const)('for a log that ends with %j, the status shows %j', ([end, failure]) => {
   expect(failureIn(log + end)).toBe(failure)
 })
 
@@ -167,11 +173,11 @@ test.for<[string, () => unknown]>([
   ['InvalidConfigurationException', () => planOf({ pools: [] })],
   ['UnsupportedKafkaVersionException', () => warningsOf(ofKafka({ version: '9.0.0' }))],
   ['InvalidResourceException', () => warningsOf(ofKafka({ listeners: [] }))],
-])('a refusal has the reason %s, as under Strimzi', ([reason, plan]) => {
+])('an invalid resource has the reason %s, as in Strimzi', ([reason, plan]) => {
   expect(plan).toThrow(expect.objectContaining({ reason }))
 })
 
-test('a failure that is no refusal names its step', () => {
+test('an unexpected failure names its step', () => {
   expect(failureCondition('plan', new Error('a bug'))).toMatchObject({
     reason: 'ReconciliationException',
     message: 'The step "plan" failed: a bug',
@@ -191,8 +197,11 @@ test.for([
         'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="a";',
     },
   ],
-] as const)('custom authentication is warned of with the reason %s', ([reason, listenerConfig]) => {
-  const authentication = { type: 'custom', sasl: true, listenerConfig }
-  const warnings = warningsOf(ofKafka({ listeners: [{ ...listener, authentication }] }))
-  expect(warnings).toEqual([expect.stringContaining(`${reason}: `)])
-})
+] as const)(
+  'custom authentication gives a warning with the reason %s',
+  ([reason, listenerConfig]) => {
+    const authentication = { type: 'custom', sasl: true, listenerConfig }
+    const warnings = warningsOf(ofKafka({ listeners: [{ ...listener, authentication }] }))
+    expect(warnings).toEqual([expect.stringContaining(`${reason}: `)])
+  },
+)

@@ -18,7 +18,7 @@ function planWith(...listeners: readonly Partial<Listener>[]): ClusterPlan {
   return planOf({ kafka, pools: [poolOf('a')] })
 }
 
-/** As the first node reads it; a mounted file holds its own path. */
+/** Loads the first node's config. Each mounted file is simulated as containing its own path. */
 function givenOf(plan: ClusterPlan): Record<string, string> {
   const propertiesText = nodeConfigMapsOf(plan, factsOf(plan))[0]?.data?.['server.config']
   const readFile = (path: string) => new TextEncoder().encode(path)
@@ -42,7 +42,7 @@ test('brokers get a service for each listener, and external on 9094 keeps its ol
   expect(bootstrap?.metadata.annotations).toEqual({ 'strimzi.io/discovery': '[]' })
 })
 
-test("a load balancer's options reach its services, and a broker's own win over templates", () => {
+test("a load balancer's options reach its Services, and per-broker options override templates", () => {
   const passed = {
     externalTrafficPolicy: 'Local',
     loadBalancerSourceRanges: ['10.0.0.0/8'],
@@ -86,24 +86,24 @@ test.for<[string, number]>([
   ...['1 +', '(1', '1 2', '2 ** 3', '4 / 2', '1e3', 'process.pid', '('.repeat(9999)].map(
     (text): [string, number] => [text, NaN],
   ),
-])('port template %# is worked out, or is no number', ([template, port]) => {
+])('port template %# evaluates to the expected port or NaN', ([template, port]) => {
   expect(portOfTemplate(template, 3)).toBe(port)
 })
 
-test('rendering shows what only a cluster can give', () => {
+test('rendering uses placeholders for addresses that Kubernetes allocates', () => {
   const plan = planWith({ type: 'nodeport' }, { name: 'lb', port: 9096, type: 'loadbalancer' })
   expect(JSON.stringify(renderCluster(plan.kafka, [poolOf('a')], plan.settings).objects)).toMatch(
     /:<node port of my-cluster-a-out-0>,LB-9096:..<address of the load balancer my-cluster-a-lb-0>:/,
   )
 })
 
-test("a listener's port is open to its peers alone", () => {
+test("a listener's port is open only to its peers", () => {
   const networkPolicyPeers = [{ ipBlock: { cidr: '10.0.0.0/8' } }]
   const policy = accessOf(planWith({ networkPolicyPeers }))[1]?.object
   expect(policy).toHaveProperty('spec.ingress.2.from', networkPolicyPeers)
 })
 
-test("a listener shows its own certificate, and the inner ones the node's", () => {
+test("a listener presents its own certificate, and internal listeners present the node's", () => {
   const brokerCertChainAndKey = { secretName: 'own', certificate: 'tls.crt', key: 'tls.key' }
   expect(givenOf(planWith({ configuration: { brokerCertChainAndKey } }))).toMatchObject({
     'listener.name.out-9095.ssl.keystore.key': '/opt/kafka/broker-certs/out-9095.key',
@@ -123,7 +123,7 @@ const oauth = (config: Record<string, unknown>) =>
   custom({ 'sasl.enabled.mechanisms': 'OAUTHBEARER', ...config })
 
 describe('custom authentication', () => {
-  test('takes PLAIN with a password from a variable', () => {
+  test('accepts PLAIN with a password from an environment variable', () => {
     const plan = planWith(plain(`${KAFKA}.plain.PlainLoginModule`))
     expect(givenOf(plan)['listener.name.out-9095.plain.sasl.jaas.config']).toContain('"secret"')
     expect(givenOf(plan)['listener.security.protocol.map']).toContain('OUT-9095:SASL_SSL')
@@ -141,7 +141,7 @@ describe('custom authentication', () => {
     const config = { 'oauthbearer.sasl.jaas.config': jaas, 'ssl.keystore.type': 'JKS', odd: 1 }
     expect(planWith(oauth(config)).warnings.map(({ message }) => message)).toEqual([
       expect.stringContaining('ssl.keystore.type, odd'),
-      expect.stringContaining('any client can be any user'),
+      expect.stringContaining('any client can impersonate any user'),
     ])
   })
 })
@@ -149,18 +149,21 @@ describe('custom authentication', () => {
 const twice = { bootstrap: { nodePort: 30_000 }, brokers: [{ broker: 0, nodePort: 30_000 }] }
 
 test.for<[string, Partial<Listener>]>([
-  ['has class', { type: 'nodeport', configuration: { class: 'a' } }],
-  ['has createBootstrapService', { configuration: { createBootstrapService: false } }],
-  ['has labels', { type: 'internal', configuration: { bootstrap: { labels: { a: 'b' } } } }],
+  ['sets class', { type: 'nodeport', configuration: { class: 'a' } }],
+  ['sets createBootstrapService', { configuration: { createBootstrapService: false } }],
+  ['sets labels', { type: 'internal', configuration: { bootstrap: { labels: { a: 'b' } } } }],
   ['nodePort 30000', { type: 'nodeport', configuration: twice }],
-  ['cannot be read', { configuration: { advertisedPortTemplate: '1 / 2' } }],
+  ['invalid advertisedPortTemplate', { configuration: { advertisedPortTemplate: '1 / 2' } }],
   ['65536 for broker 1', { configuration: { advertisedPortTemplate: '65535 + {nodeId}' } }],
   ['jwks.endpoint.url', { authentication: { type: 'oauth' } }],
-  ["not Kafka's own", oauth({ 'oauthbearer.sasl.server.callback.handler.class': 'io.strimzi.A' })],
+  [
+    'not built into Kafka',
+    oauth({ 'oauthbearer.sasl.server.callback.handler.class': 'io.strimzi.A' }),
+  ],
   ['com.example.Own is not built in', plain('com.example.Own')],
   ['Kerberos', custom({})],
-  ['needs text', custom({ a: {} })],
-])('the refusal of a listener says "%s"', ([words, listener]) => {
+  ['needs a string', custom({ a: {} })],
+])('the error for an invalid listener says "%s"', ([words, listener]) => {
   expect(() => planWith(listener)).toThrow(RefusedResourceError)
   expect(() => planWith(listener)).toThrow(words)
 })

@@ -10,7 +10,7 @@ import type { Kafka, KafkaClusterSpec } from '../../src/resources/kafka.ts'
 import type { KafkaNodePool } from '../../src/resources/node-pool.ts'
 import { factsOf, kafkaOf, planOf, poolOf } from '../support/resources.ts'
 
-/** As the nodes read them; a mounted file holds its own path. */
+/** Loads each node's config. Each mounted file is simulated as containing its own path. */
 function configsOf(plan: ClusterPlan): StaticConfig[] {
   return nodeConfigMapsOf(plan, factsOf(plan)).map(({ data }) => {
     const secrets = { environment: {}, readFile: (path: string) => new TextEncoder().encode(path) }
@@ -23,7 +23,7 @@ function configsOf(plan: ClusterPlan): StaticConfig[] {
 const givenOf = (kafka: Partial<KafkaClusterSpec>) =>
   Object.fromEntries(configsOf(planOf({ kafka: kafkaOf({ kafka }) }))[0]!.given)
 
-test('nodes of every role start with their config, and have use for all of its keys', () => {
+test('the config of every node role loads and has no unused keys', () => {
   const pools = [
     poolOf('a', { roles: ['controller'], replicas: 2 }),
     poolOf('b', { roles: ['broker'], replicas: 1 }),
@@ -42,7 +42,7 @@ test('nodes of every role start with their config, and have use for all of its k
   }
 })
 
-test("nodes trust the cluster's authority among themselves, and the clients' on listeners", () => {
+test('nodes trust the cluster CA internally, and the clients CA on listeners', () => {
   const listener = { type: 'internal', tls: true } as const
   const scram = { type: 'scram-sha-512' } as const
   const given = givenOf({
@@ -67,7 +67,7 @@ test("nodes trust the cluster's authority among themselves, and the clients' on 
   expect(given['super.users']).toMatch(/^User:CN=my-cluster-kafka,O=io.strimzi;.*;User:CN=alice$/)
 })
 
-test("a user's text stays one key and one value, and forbidden keys are left out", () => {
+test('user text cannot inject config keys, and forbidden keys are dropped', () => {
   const text = ' a\\\nsuper.users=User:eve größe\\'
   const given = givenOf({
     config: { 'a b=c\nnode.id': text, 'node.id': 7, 'ssl.protocol': 'TLSv1.3' },
@@ -76,13 +76,13 @@ test("a user's text stays one key and one value, and forbidden keys are left out
   expect(given).not.toHaveProperty(['super.users'])
 })
 
-test("a user's config providers stand beside the operator's", () => {
+test("a user's config providers are combined with the operator's", () => {
   expect(givenOf({ config: { 'config.providers': 'env' } })['config.providers']).toBe(
     'env,strimzidir,strimzienv',
   )
 })
 
-test("each of Strimzi's examples of a cluster gives configs that start", ({ skip }) => {
+test('every Strimzi cluster example produces configs that load', ({ skip }) => {
   const folder = join(process.env['SAMSA_REFERENCE'] ?? '', 'strimzi')
   skip(!existsSync(folder), 'SAMSA_REFERENCE is not set')
   const files = globSync('*/examples/kafka/**/*.yaml', { cwd: folder })

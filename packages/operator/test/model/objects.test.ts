@@ -35,7 +35,7 @@ test('config, certificates and image change the revision, and metadataVersion do
   }
 })
 
-test('a pod has its name in DNS, no token, no root and no file to write but its volumes', () => {
+test('a pod has a DNS name, no token, a non-root user and a read-only root file system', () => {
   expect(podsOf()[0]?.spec).toMatchObject({
     hostname: 'my-cluster-mixed-0',
     subdomain: 'my-cluster-kafka-brokers',
@@ -64,7 +64,7 @@ test("a pool's section of the template wins as a whole, and -Xmx limits the heap
   ])
 })
 
-test('pods mount the claims that are made, and only those with deleteClaim go with the Kafka', () => {
+test('pods mount their claims, and only claims with deleteClaim are deleted with the Kafka', () => {
   const volume = { type: 'persistent-claim', size: '1Gi' } as const
   const volumes = [
     { ...volume, id: 0 },
@@ -83,7 +83,7 @@ test('pods mount the claims that are made, and only those with deleteClaim go wi
   })
 })
 
-test('clients begin at brokers, and nodes find each other before they are ready', () => {
+test('the bootstrap Service selects brokers, and nodes can resolve each other before they are ready', () => {
   const [bootstrap, brokers] = servicesOf(planOf())
   expect(bootstrap?.spec.ports.map(({ name }) => name)).toEqual([
     'tcp-replication',
@@ -112,7 +112,7 @@ test("a listener's addresses follow its configuration", () => {
   ])
 })
 
-test('the inner ports are open to the cluster and its operator alone, and one node may be evicted', () => {
+test('internal ports are open only to the cluster and its operator, and one node may be evicted', () => {
   const settings = { ...defaultModelSettings('samsa:test'), operatorNamespace: 'operators' }
   const [, policy, budget] = accessOf(planOf({ settings }))
   expect(policy?.object).toHaveProperty('spec.ingress.0.from.1', {
@@ -125,7 +125,7 @@ test('the inner ports are open to the cluster and its operator alone, and one no
   expect(accessOf(planOf({ settings: without }))).toHaveLength(1)
 })
 
-test('there is an Entity Operator where a Topic Operator is asked for, with rights where it watches', () => {
+test('enabling the Topic Operator creates an Entity Operator with permissions in the watched namespace', () => {
   expect(entityOperatorOf(planOf(), factsOf(planOf()))).toEqual([])
   const topicOperator = { watchedNamespace: 'apps', reconciliationIntervalSeconds: 60 }
   const plan = planOf({

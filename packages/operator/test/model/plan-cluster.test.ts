@@ -45,7 +45,7 @@ describe('node ids', () => {
     expect(plan.leavingBrokers).toEqual([4, 5])
   })
 
-  test('annotations choose the ids that come and go', () => {
+  test('annotations choose the IDs that are added and removed', () => {
     const pools = [controllers, brokers(4, { 'strimzi.io/next-node-ids': '[2, 10-12]' })]
     const before = planOf({ pools })
     expect(idsOf(before)['b']).toEqual([3, 10, 11, 12])
@@ -89,10 +89,10 @@ describe('brokers with partitions', () => {
 })
 
 describe('the quorum', () => {
-  test('neither grows nor shrinks with ephemeral storage, and takes no such controller in', () => {
+  test('cannot change with ephemeral storage, and accepts no ephemeral controller', () => {
     const storage = { type: 'ephemeral' } as const
     const before = planOf(withPool({ storage }))
-    const refusal = 'cannot change where one has ephemeral storage'
+    const refusal = 'cannot change if any of them has ephemeral storage'
     for (const replicas of [1, 5]) {
       expect(() => next(before, withPool({ storage, replicas }))).toThrow(refusal)
     }
@@ -101,7 +101,7 @@ describe('the quorum', () => {
     expect(() => next(planOf(), { pools })).toThrow(refusal)
   })
 
-  test('that is fixed leaves all pods as they are, whichever way controllers would come or go', () => {
+  test('keeps all pods unchanged while it is static, however the controllers would change', () => {
     const before = planOf({ pools: [controllers, brokers(2)] })
     const fixed = { isQuorumFixed: true, heldVoters: new Set([0, 1, 2]) }
     for (const pools of [
@@ -113,7 +113,7 @@ describe('the quorum', () => {
     }
   })
 
-  test('is the same when only some of its StrimziPodSets were made', () => {
+  test('is the same when only some of its StrimziPodSets exist', () => {
     const pools = [poolOf('a', { replicas: 2 }), poolOf('b', { replicas: 1 })]
     const whole = planOf({ pools })
     for (const podSet of setsOf(whole)) {
@@ -123,7 +123,7 @@ describe('the quorum', () => {
 
   const old = { kafka: { storage: claim() } }
 
-  test('is a pool kafka for a Kafka from before node pools, alone or beside brokers', () => {
+  test('is an implicit pool kafka for a Kafka that predates node pools, with or without broker pools', () => {
     expect(idsOf(planOf({ kafka: kafkaOf(old), pools: [] }))).toEqual({ kafka: [0, 1, 2] })
     const plan = planOf({ kafka: kafkaOf(old), pools: [brokers(1)] })
     expect(plan.pools[1]).toMatchObject({
@@ -133,15 +133,15 @@ describe('the quorum', () => {
     expect(warningOf(plan, 'KafkaNodePoolFilledIn')).toContain('pool kafka')
   })
 
-  test('is not made up while pools are announced', () => {
+  test('gets no implicit pool if the Kafka enables node pools', () => {
     const kafka = kafkaOf(old, { annotations: { 'strimzi.io/node-pools': 'enabled' } })
     expect(() => planOf({ kafka, pools: [] })).toThrow('strimzi.io/cluster=my-cluster')
-    expect(() => planOf({ kafka, pools: [brokers(1)] })).toThrow('no pool of controllers')
+    expect(() => planOf({ kafka, pools: [brokers(1)] })).toThrow('no controller pool')
     const running = planOf({ kafka: kafkaOf(old), pools: [] })
     expect(idsOf(next(running, { kafka, pools: [] }))).toEqual({ kafka: [0, 1, 2] })
   })
 
-  test("takes ZooKeeper's place beside pools of brokers", () => {
+  test('replaces ZooKeeper if there are only broker pools', () => {
     const annotations = { 'strimzi.io/node-pools': 'enabled' }
     const kafka = kafkaOf({ zookeeper: { replicas: 1, storage: claim() } }, { annotations })
     expect(idsOf(planOf({ kafka, pools: [brokers(2)] }))).toEqual({ b: [0, 1], controllers: [2] })
@@ -164,9 +164,9 @@ describe('storage', () => {
   test.for<[string, Storage, Storage]>([
     ['cannot shrink', claim(), claim({ size: '10G' })],
     ['type cannot change', claim(), { type: 'ephemeral' }],
-    ['class of the volume', claim(), claim({ class: 'fast', size: '1Ti' })],
+    ['class of volume', claim(), claim({ class: 'fast', size: '1Ti' })],
     ['holds the metadata log', jbod({ id: 0 }, { id: 1 }), jbod({ id: 1 })],
-  ])('stays as it is, with a warning that says "%s"', ([words, before, after]) => {
+  ])('is left unchanged, with a warning that says "%s"', ([words, before, after]) => {
     const plan = change(before, after)
     expect(plan.pools[0]?.spec.storage).toEqual(before)
     expect(warningOf(plan, 'KafkaStorage')).toContain(words)
@@ -212,7 +212,7 @@ test.for<[string, string, Partial<ClusterInput>]>([
   expect(warningOf(planOf(input), reason)).toContain(words)
 })
 
-test("Kafka's selector of replicas is passed on without a warning, and another class is warned of", () => {
+test("Kafka's rack-aware replica selector gives no warning, and another class does", () => {
   const withSelector = (name: string) => withKafka({ config: { 'replica.selector.class': name } })
   const plan = planOf(withSelector('org.apache.kafka.common.replica.RackAwareReplicaSelector'))
   expect(warningOf(plan, 'IgnoredConfiguration')).toBeUndefined()
@@ -228,36 +228,42 @@ test.for<[string, Partial<ClusterInput>]>([
   ['has no KafkaNodePool', { pools: [] }],
   ['has no broker', { pools: [controllers] }],
   ['has no controller', withPool({ replicas: 0 })],
-  ['add another pool', withPool({ replicas: 1e9 })],
+  ['Add another pool', withPool({ replicas: 1e9 })],
   ['spec.kafka.version is 4.4.0', withKafka({ version: '4.4.0' })],
   ['metadataVersion is 4.4-IV0', withKafka({ metadataVersion: '4.4-IV0' })],
   ['at most 42 characters', { kafka: kafkaOf({}, { name: 'x'.repeat(43) }) }],
-  ['rename the pool', { pools: [poolOf('x'.repeat(51))] }],
-  ['remove strimzi.io/name', { kafka: kafkaOf({}, { labels: { 'strimzi.io/name': 'x' } }) }],
-  ['no other listener has', withKafka({ listeners: [twin, { ...twin, name: 'two' }] })],
+  ['Rename pool', { pools: [poolOf('x'.repeat(51))] }],
+  ['Remove strimzi.io/name', { kafka: kafkaOf({}, { labels: { 'strimzi.io/name': 'x' } }) }],
+  ['a unique name and a unique port', withKafka({ listeners: [twin, { ...twin, name: 'two' }] })],
   ['port name tcp-replication', withListener({ name: 'replication' })],
   ['other than 9404', withListener({ port: 9404 })],
   ['needs tls: true', withListener({ authentication: { type: 'tls' } })],
   ['type oauth', withListener({ authentication: { type: 'oauth' } })],
-  ['has nodePort', withListener({ configuration: { bootstrap: { nodePort: 30_000 } } })],
-  ['write a host name', withListener({ configuration: { advertisedHostTemplate: 'a,b' } })],
+  ['sets nodePort', withListener({ configuration: { bootstrap: { nodePort: 30_000 } } })],
+  ['use a host name', withListener({ configuration: { advertisedHostTemplate: 'a,b' } })],
   ['Keycloak or OPA', withKafka({ authorization: { type: 'opa' } })],
-  ['one user an entry', withKafka({ authorization: { type: 'simple', superUsers: ['a;User:b'] } })],
+  [
+    'one user per entry',
+    withKafka({ authorization: { type: 'simple', superUsers: ['a;User:b'] } }),
+  ],
   ['number of brokers (3)', withKafka({ config: { 'default.replication.factor': 4 } })],
   ['num.partitions', withKafka({ config: { 'num.partitions': 'many' } })],
-  ['no Java classes', withKafka({ config: { 'principal.builder.class': 'com.example.Own' } })],
-  ['another id for each', withPool({ storage: jbod({ id: 0 }, { id: 0 }) })],
+  [
+    'does not load Java classes',
+    withKafka({ config: { 'principal.builder.class': 'com.example.Own' } }),
+  ],
+  ['a unique id for each', withPool({ storage: jbod({ id: 0 }, { id: 0 }) })],
   ['needs a size', withPool({ storage: { type: 'persistent-claim' } })],
   ['several volumes', withPool({ storage: jbod({ id: 0, ...shared }, { id: 1, ...shared }) })],
   [
-    'lose their metadata',
+    'but not their metadata',
     withPool({ storage: jbod({ id: 0 }, { id: 1, type: 'ephemeral', ...shared }) }),
   ],
   [
     'another namespace',
     { kafka: kafkaOf({ entityOperator: { topicOperator: { watchedNamespace: 'other' } } }) },
   ],
-])('a refusal says "%s"', ([words, input]) => {
+])('the error says "%s"', ([words, input]) => {
   expect(() => planOf(input)).toThrow(RefusedResourceError)
   expect(() => planOf(input)).toThrow(words)
 })

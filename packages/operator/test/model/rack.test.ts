@@ -27,7 +27,7 @@ function madeOf(kafka: Partial<KafkaClusterSpec>) {
   return { broker: broker!, controller: controller!, config, bindings: initBindingOf(plan) }
 }
 
-test("a broker's rack comes from an init container, which alone has a token", () => {
+test("a broker's rack comes from an init container, the only container with a token", () => {
   const template = { initContainer: { env: [{ name: 'OWN', value: '1' }] } }
   const made = madeOf({ rack: { topologyKey }, brokerRackInitImage: 'mine:1', template })
   const [init] = made.broker['initContainers'] as Container[]
@@ -42,7 +42,7 @@ test("a broker's rack comes from an init container, which alone has a token", ()
   expect(made.controller['initContainers']).toBeUndefined()
 })
 
-test("each of the template's choices of machines also demands a rack", () => {
+test('each node selector term of the template also requires the rack label', () => {
   const own = { key: 'disk', operator: 'Exists' }
   const nodeSelectorTerms = [{ matchExpressions: [own] }, { matchFields: [own] }]
   const template = { pod: { affinity: { nodeAffinity: { [REQUIRED]: { nodeSelectorTerms } } } } }
@@ -59,7 +59,7 @@ test('a rack from a variable needs neither an init container nor a binding', () 
   expect([made.broker['initContainers'], made.bindings]).toEqual([undefined, []])
 })
 
-test('a rack without the name of a label or a variable is refused', () => {
+test('a rack without a valid label or variable name is rejected', () => {
   expect(() => madeOf({ rack: {} })).toThrow('topologyKey')
   expect(() => madeOf({ rack: { type: 'environment-variable', envVarName: 'A}' } })).toThrow(
     'envVarName',
@@ -81,12 +81,14 @@ async function initOn(key: string): Promise<(file: string) => Promise<string>> {
   return (file) => readFile(join(directory, file), 'utf8')
 }
 
-test('the init container writes the rack, and for each preference an address that a port can follow', async () => {
+test('the init container writes the rack, and an address for each preferred type', async () => {
   const files = ['rack.id', 'address.default', 'address.Hostname', 'address.ExternalIP']
   const texts = await Promise.all(files.map(await initOn(topologyKey)))
   expect(texts).toEqual(['east', '[fd00::1]', 'one', '[fd00::1]'])
 })
 
-test('the init container names the label that its machine lacks', async () => {
-  await expect(initOn('row')).rejects.toThrow('Node one has no value for the label row: label it')
+test('the init container names the label that its Kubernetes node lacks', async () => {
+  await expect(initOn('row')).rejects.toThrow(
+    'Node one has no value for the label row. Add the label',
+  )
 })

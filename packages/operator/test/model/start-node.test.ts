@@ -17,7 +17,7 @@ import { prepareVolumes } from '../../src/node/start-node.ts'
 const MARKED = { 'a/written-by-samsa': '', 'b/written-by-samsa': '' }
 const segmentOn = (volume: string): string => `${volume}/kafka-log0/__cluster_metadata-0/0.log`
 
-/** The volumes `a` and `b` with these files; the metadata belongs on `b`. */
+/** Creates the volumes `a` and `b` with these files. The metadata log belongs on `b`. */
 function volumesWith(files: Readonly<Record<string, string>>) {
   const root = mkdtempSync(join(tmpdir(), 'samsa-volumes-'))
   onTestFinished(() => rmSync(root, { recursive: true }))
@@ -50,16 +50,16 @@ test('new volumes are marked, and then formatted once', async () => {
   expect(list('*/*/meta.properties')).toHaveLength(2)
 })
 
-test("where one volume is Apache Kafka's, none is written to", async () => {
+test('if one volume was written by Apache Kafka, no volume is modified', async () => {
   const { list, prepare } = volumesWith({ 'b/kafka-log0/meta.properties': 'cluster.id=ours' })
   const before = list()
   await expect(prepare()).rejects.toThrow('was written by Apache Kafka')
   expect(list()).toEqual(before)
 })
 
-test('a volume of another cluster is refused with its id', async () => {
+test('a volume of another cluster is rejected, and the error names its cluster ID', async () => {
   const { prepare } = volumesWith({ ...MARKED, 'a/kafka-log0/meta.properties': 'cluster.id=old' })
-  await expect(prepare()).rejects.toThrow('write old into status.clusterId')
+  await expect(prepare()).rejects.toThrow('set status.clusterId of the Kafka and its pools to old')
 })
 
 test.for([

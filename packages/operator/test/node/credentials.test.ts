@@ -24,7 +24,7 @@ async function setUp() {
   return { folder, server, write, open }
 }
 
-test("in a pod the service account's token is read anew for each request", async () => {
+test('in a pod, the service account token is reread for each request', async () => {
   const { folder, write } = await setUp()
   for (const name of ['ca.crt', 'namespace', 'token']) write(name, `${name}\n`)
   const environment = { KUBERNETES_SERVICE_HOST: '::1', KUBERNETES_SERVICE_PORT: '6443' }
@@ -49,7 +49,7 @@ test("a kubeconfig's certificate, key and token file reach the server", async ()
   ])
 })
 
-test('a server of another authority gets no token', async () => {
+test('a server with an untrusted certificate receives no token', async () => {
   const [{ server, open }, other] = [await setUp(), await setUp()]
   const get = await open(
     kubeconfigText({ ...server, trusted: other.server.trusted }, { token: 't' }),
@@ -58,7 +58,7 @@ test('a server of another authority gets no token', async () => {
   expect(server.heard).toEqual([])
 })
 
-test('of the files in KUBECONFIG the first that has a name counts, and missing ones are skipped', async () => {
+test('the first KUBECONFIG file that defines a name wins, and missing files are skipped', async () => {
   const { folder, server, write } = await setUp()
   const first = `users: [{name: me, user: {token: first}}]
 contexts: [{name: there, context: {cluster: one, user: me}}]`
@@ -68,10 +68,12 @@ contexts: [{name: there, context: {cluster: one, user: me}}]`
   expect(access.namespace).toBe('kafka')
   expect(await access.credentials.current()).toEqual({ token: 'first' })
   expect((await findAccess({ context: 'there' }, environment)).namespace).toBe('default')
-  await expect(findAccess({ context: 'x' }, environment)).rejects.toThrow('no context "x"')
+  await expect(findAccess({ context: 'x' }, environment)).rejects.toThrow(
+    'context "x" was not found',
+  )
 })
 
-test('a credential plugin runs once, and again when its token is refused', async () => {
+test('a credential plugin runs once, and again when its token is rejected', async () => {
   const { server, write, open } = await setUp()
   const runs = write('runs', '')
   const script = `printf x >> "$RUNS"; read -r all < "$RUNS"; printf '{"status":{"token":"%s"}}' "$all"`
@@ -82,10 +84,10 @@ test('a credential plugin runs once, and again when its token is refused', async
   expect(readFileSync(runs, 'utf8')).toBe('xx')
 })
 
-test('what cannot be used is told in a sentence that quotes no secret', async () => {
+test('kubeconfig errors are explained without quoting secrets', async () => {
   const { folder, server, open } = await setUp()
-  await expect(findAccess({}, { HOME: folder })).rejects.toThrow('Name one with --kubeconfig')
-  await expect(open('a: 1\ntoken: [secret')).rejects.toThrow(/is no valid YAML at line \d\.$/)
+  await expect(findAccess({}, { HOME: folder })).rejects.toThrow('Specify one with --kubeconfig')
+  await expect(open('a: 1\ntoken: [secret')).rejects.toThrow(/has invalid YAML at line \d\.$/)
   await expect(open(kubeconfigText(server, { as: 'other' }))).rejects.toThrow('has as, which')
   const exec = { command: './absent', installHint: 'Get it.' }
   await expect(open(kubeconfigText(server, { exec }))).rejects.toThrow('is not installed. Get it.')
@@ -106,7 +108,7 @@ test('a login code that a credential plugin prints is shown while the plugin wai
   await expect(open(kubeconfigText(server, { exec }))).resolves.toBeDefined()
 })
 
-test('a credential plugin that needs a terminal is refused without one', async () => {
+test('a credential plugin that needs a terminal is rejected without one', async () => {
   const { server, open } = await setUp()
   const exec = { command: './absent', interactiveMode: 'Always' }
   await expect(open(kubeconfigText(server, { exec }))).rejects.toThrow('in a terminal')

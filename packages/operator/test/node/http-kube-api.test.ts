@@ -35,7 +35,7 @@ async function watching() {
   return { ...all, ...all.heard[0]!, events, watch }
 }
 
-test('objects come without managed fields, missing ones as undefined, over one connection', async () => {
+test('get strips managed fields, returns undefined for missing objects, and reuses its connection', async () => {
   const { api, heard, connections } = await connected(inTurn([200, served], notFound))
   expect(await api.get(configMapKind, name)).toEqual(object)
   expect(await api.get(configMapKind, { ...name, name: 'a/b?c' })).toBeUndefined()
@@ -43,9 +43,11 @@ test('objects come without managed fields, missing ones as undefined, over one c
   expect(connections()).toBe(1)
 })
 
-test('an empty name never stands for the whole collection', async () => {
+test('an empty name never addresses the whole collection', async () => {
   const { api, heard } = await connected(() => [200, {}])
-  await expect(api.delete(configMapKind, { ...name, name: '' })).rejects.toThrow('is not a name')
+  await expect(api.delete(configMapKind, { ...name, name: '' })).rejects.toThrow(
+    'is not a valid Kubernetes name',
+  )
   expect(heard).toEqual([])
 })
 
@@ -60,7 +62,7 @@ test('a list follows its pages and gives each item its type', async () => {
   expect(heard[1]!.query).toMatchObject({ continue: 'more', labelSelector: 'a in (b)' })
 })
 
-test('the served version is asked for once, and again when it has gone', async () => {
+test('the served API version is discovered once, and again when it is removed', async () => {
   let version: string | undefined = 'v1beta2'
   const { api, heard } = await connected(({ line, body }) => {
     if (!line.includes(`/${version}`)) return [404, '404 page not found']
@@ -77,7 +79,7 @@ test('the served version is asked for once, and again when it has gone', async (
   await expect(api.get(topicKind, name)).rejects.toThrow('Run samsa operator install')
 })
 
-test('an apply is forced under our name, in JSON that YAML reads alike', async () => {
+test("an apply is forced with the operator's field manager, in JSON that is also valid YAML", async () => {
   const { api, heard } = await connected(() => [200, served])
   await api.apply(configMapKind, { ...object, data: { a: 'é\u0085' } })
   expect(heard[0]!.query).toEqual({ fieldManager: 'samsa-operator', force: 'true' })
@@ -85,7 +87,7 @@ test('an apply is forced under our name, in JSON that YAML reads alike', async (
   expect(heard[0]!.body).toContain('"é\\u0085"')
 })
 
-test('a status is refused with 404 for a replaced object, and with 422 for breaking the schema', async () => {
+test('setStatus fails with 404 for a recreated object, and with 422 for a schema violation', async () => {
   const invalid: Reply = [422, { message: 'rejected' }]
   const replaced: Reply = [200, { metadata: { ...name, uid: 'other' } }]
   const { api, heard } = await connected(inTurn(invalid, replaced, invalid, [200, served]))
@@ -94,7 +96,7 @@ test('a status is refused with 404 for a replaced object, and with 422 for break
   expect(heard[0]!.body).toContain('{"op":"test","path":"/metadata/uid","value":"u"}')
 })
 
-test("a delete spares a newer object, and a refusal has the server's message", async () => {
+test("delete keeps a newer object, and an error includes the server's message", async () => {
   const { api, heard } = await connected(inTurn([409, {}], notFound, [403, { message: 'no role' }]))
   await api.delete(configMapKind, object.metadata)
   await api.delete(configMapKind, name)
@@ -132,7 +134,7 @@ test.for([429, 500, 503])(
   },
 )
 
-test('a kept connection that the server has cut is replaced', async () => {
+test('a keep-alive connection that the server closed is replaced', async () => {
   const { api, heard } = await connected(inTurn([200, served], undefined, [200, served]))
   await api.get(configMapKind, name)
   const got = api.get(configMapKind, name)
@@ -141,17 +143,17 @@ test('a kept connection that the server has cut is replaced', async () => {
   expect(await got).toEqual(object)
 })
 
-test('a request without an answer fails in time, and none is sent after the close', async () => {
+test('a request without a response times out, and none is sent after close', async () => {
   const { api, heard, clock } = await connected(() => undefined)
   const got = api.get(configMapKind, name).catch((error: unknown) => error)
   await until(() => heard.length === 1, 'the request')
   await clock.advance(30_000)
-  expect(await got).toMatchObject({ status: 0, message: expect.stringContaining('no answer') })
+  expect(await got).toMatchObject({ status: 0, message: expect.stringContaining('no response') })
   api.close()
   await expect(api.get(configMapKind, name)).rejects.toThrow('closed')
 })
 
-test('a watch tells events that are cut within a character, and rejects with the code of an error', async () => {
+test('a watch delivers events split inside a character, and rejects with the code of an error event', async () => {
   const { response, query, events, watch } = await watching()
   expect(query).toMatchObject({ watch: 'true', allowWatchBookmarks: 'true', resourceVersion: '7' })
   const lines = [
@@ -171,7 +173,7 @@ test('a watch tells events that are cut within a character, and rejects with the
   ])
 })
 
-test('a watch may be silent for as long as the server keeps it, and no longer', async () => {
+test('a watch may be silent until its server-side timeout, but no longer', async () => {
   const { response, query, events, watch, clock } = await watching()
   let failure: unknown
   watch.ended.catch((error: unknown) => (failure = error))
@@ -192,7 +194,7 @@ test('a watch that either side ends resolves, and leaves no timer', async () => 
   expect(ours.clock.timerCount + theirs.clock.timerCount).toBe(0)
 })
 
-test('an event without an end is given up', () => {
+test('an event that exceeds the size limit fails the watch', () => {
   const take = watchLines('watch pods', () => {})
   expect(() => take('x'.repeat(LINE_CHARACTERS_MAX + 1))).toThrow('an event is longer')
 })

@@ -12,7 +12,7 @@ import { createAuthority, issueCertificate } from '@samsa/security/issuing'
 import { onTestFinished } from 'vitest'
 
 export interface Heard {
-  /** `GET /path`, without the query. */
+  /** The method and path, such as `GET /path`, without the query. */
   readonly line: string
   readonly query: Readonly<Record<string, string>>
   readonly headers: IncomingHttpHeaders
@@ -21,7 +21,7 @@ export interface Heard {
   readonly response: ServerResponse
 }
 
-/** Undefined: the test answers through `response`, or never. */
+/** A canned response. A handler returns undefined to respond manually through `response`, or never. */
 export type Reply = readonly [status: number, body: unknown, headers?: Record<string, string>]
 
 export interface HttpsServer {
@@ -32,7 +32,7 @@ export interface HttpsServer {
   readonly connections: () => number
 }
 
-/** On loopback, until the test ends. */
+/** Starts an HTTPS server on loopback that runs until the test ends. */
 export async function httpsServer(
   reply: (heard: Heard) => Reply | undefined,
 ): Promise<HttpsServer> {

@@ -58,7 +58,9 @@ test("an operator is healthy at once, ready when it has listed, and has Strimzi'
   const { get, logged } = await started({
     start: (given) => ((context = given), { synced, stop: async () => {} }),
   })
-  expect(logged.get('variables without effect')).toEqual({ variables: 'STRIMZI_KAFKA_IMAGES' })
+  expect(logged.get('ignoring unused environment variables')).toEqual({
+    variables: 'STRIMZI_KAFKA_IMAGES',
+  })
   expect([(await get('/healthy')).status, (await get('/ready')).status]).toEqual([200, 503])
   resolve()
   expect((await get('/ready')).status).toBe(200)
@@ -78,7 +80,7 @@ strimzi_reconciliations_failed_total{kind="Kafka",namespace="b"} 1
   )
 })
 
-test('a standby is ready, and a leader that loses the lease can send no more', async () => {
+test('a standby is ready, and a leader that loses the Lease cannot send more requests', async () => {
   let leader = 'other'
   let context: OperatorContext | undefined
   const controller = { synced: Promise.resolve(), stop: async () => {} }
@@ -108,7 +110,7 @@ test("the image is that of the operator's container, not of a sidecar", async ()
 const securityOf = (environment: Environment) =>
   readKafkaSecurity(new Variables(environment), createNodeDoors())
 
-test('PEM files mean mutual TLS, and a bad one is named by its variable', async () => {
+test('PEM files enable mutual TLS, and an error names the variable of the invalid file', async () => {
   const [folder, nowMs] = [temporaryFolder(), Date.now()]
   const authority = createAuthority({ subject: { CN: 'ca' }, nowMs })
   const { key, chain } = issueCertificate(authority, { subject: { CN: 'me' }, nowMs })
@@ -120,12 +122,12 @@ test('PEM files mean mutual TLS, and a bad one is named by its variable', async 
   const tls = (await securityOf(files)).tls!()
   expect(tls).toMatchObject({ identity: { key }, trusted: authority.chain, checksHostName: true })
   const plain = { ...files, STRIMZI_SECURITY_PROTOCOL: 'PLAINTEXT' }
-  await expect(securityOf(plain)).rejects.toThrow('STRIMZI_SECURITY_PROTOCOL wants SSL')
+  await expect(securityOf(plain)).rejects.toThrow('STRIMZI_SECURITY_PROTOCOL must be SSL')
   writeFileSync(join(folder, 'KEY'), 'nothing')
   await expect(securityOf(files)).rejects.toThrow('SAMSA_TLS_KEY_FILE')
 })
 
-test('a password for SASL is sent as it is', async () => {
+test('a SASL password is sent unchanged', async () => {
   const environment = {
     STRIMZI_SASL_ENABLED: 'true',
     STRIMZI_SASL_MECHANISM: 'plain',

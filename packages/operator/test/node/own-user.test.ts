@@ -19,7 +19,7 @@ test.each(['PLAIN', 'SCRAM-SHA-512'] as const)(
   },
 )
 
-test('without a login it is the name in its certificate', () => {
+test("without SASL, the operator's own user is the name in its certificate", () => {
   const identity = createAuthority({ subject: { CN: 'me' }, nowMs: Date.now() })
   const rest = { trusted: [], versions: [], cipherSuites: [], checksHostName: true }
   expect(userOf({ tls: () => ({ ...rest, identity, clientAuth: 'none' }) })).toBe('me')

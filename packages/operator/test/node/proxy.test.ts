@@ -102,7 +102,7 @@ test("the server's certificate is verified through a proxy", async () => {
   expect(server.heard).toEqual([])
 })
 
-test.for(['http', 'socks5'])('closing ends a request whose %s proxy hangs', async (protocol) => {
+test.for(['http', 'socks5'])('close aborts a request whose %s proxy hangs', async (protocol) => {
   const { received, close, get } = await behindProxy(protocol, [undefined])
   const got = get()
   await until(() => received.length === 1, 'the handshake')

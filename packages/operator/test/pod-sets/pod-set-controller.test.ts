@@ -49,7 +49,7 @@ function start(before: (request: string) => void = () => {}, namespaces = [names
   }
 }
 
-test('listed pods are made with the set as their controller, and counted', async () => {
+test('listed pods are created with the set as their controller, and counted', async () => {
   const { api, apply, pods, set } = start()
   await apply(setOf([podOf('p-0'), podOf('p-1')]))
   const owner = { kind: 'StrimziPodSet', uid: set().metadata.uid, controller: true }
@@ -60,7 +60,7 @@ test('listed pods are made with the set as their controller, and counted', async
   expect(set().status).toEqual({ ...counts, conditions: [], observedGeneration: 1 })
 })
 
-test('a pod that was deleted or has ended is made anew before any time passes', async () => {
+test('a deleted or terminated pod is recreated immediately', async () => {
   const { api, apply, pods, names } = start()
   await apply(setOf([podOf('p-0'), podOf('p-1'), podOf('p-2')]))
   const before = pods()
@@ -109,22 +109,24 @@ test('sets without our label, and sets in other namespaces, get no pods', async 
   expect([...unlabelled.names(), ...elsewhere.names()]).toEqual([])
 })
 
-test("somebody else's pod of a listed name stays as it is, and the other pods are made", async () => {
+test('a foreign pod with a listed name is not changed, and the other pods are created', async () => {
   const { api, apply, pods, set } = start()
   const foreign = await api.create(podKind, podOf('p-0', 'a', {}))
   await apply(setOf([podOf('p-0'), podOf('p-1')]))
   expect(pods()).toMatchObject([foreign, { metadata: { name: 'p-1' } }])
-  expect(set().status?.conditions?.[0]?.message).toMatch(/^Pod p-0 .* already exists/)
+  expect(set().status?.conditions?.[0]?.message).toMatch(
+    /^Cannot create or update pod p-0: .* already exists/,
+  )
 })
 
-test('a pod that the server refuses is an Error in the status until a later try makes it', async () => {
+test('a pod that the server rejects is an Error in the status until a retry creates it', async () => {
   let isFull = true
   const { clock, apply, names, set } = start((request) => {
     if (isFull && request === 'create Pod') throw new KubeError(httpStatus.forbidden, 'over quota')
   })
   await apply(setOf([podOf('p-0')]))
   expect(set().status?.conditions).toMatchObject([
-    { type: 'Error', status: 'True', message: 'Pod p-0 cannot be made or changed: over quota' },
+    { type: 'Error', status: 'True', message: 'Cannot create or update pod p-0: over quota' },
   ])
   isFull = false
   await clock.advance(1000)

@@ -12,7 +12,7 @@ const KEPT = 'ScaleDownPreventionCheck'
 const MOVING = 'PartitionsMoving'
 const REFUSED = 'ScaleDownRefused'
 
-/** Node 0 has both roles, 1 and 2 are the brokers of the pool `b`. No move ends until the test says so. */
+/** Node 0 has both roles; 1 and 2 are brokers in pool `b`. Reassignments stall until the test lets them finish. */
 async function withTopic(replicas: readonly (readonly number[])[]) {
   const story = new Story()
   await story.apply(pool('a'), pool('b', { roles: ['broker'], replicas: 2 }), kafka())
@@ -23,12 +23,12 @@ async function withTopic(replicas: readonly (readonly number[])[]) {
   return { story, memory, scale }
 }
 
-describe('a broker that leaves', () => {
-  test('is cordoned, emptied a few partitions at a time, removed and unregistered; its successor has no cordon', async () => {
+describe('a broker that is being removed', () => {
+  test('is cordoned, drained in small batches, deleted and unregistered; a new broker with its ID has no cordon', async () => {
     const { story, memory, scale } = await withTopic(Array.from({ length: 30 }, () => [2]))
     await scale(1)
     expect([memory.moves.size, [...memory.cordons]]).toEqual([MOVES_MAX, [[2, '*']]])
-    expect(warningOf(story, MOVING)).toContain('leave the brokers 2: 30.')
+    expect(warningOf(story, MOVING)).toContain('reassigned from brokers 2: 30.')
     expect(story.condition()?.type).toBe('Ready')
     memory.isCopyingStalled = false
     await until(story, () => !memory.registered.has(2))
@@ -39,7 +39,7 @@ describe('a broker that leaves', () => {
     expect([...memory.cordons]).toEqual([])
   })
 
-  test('and is wanted again keeps its partitions and loses its cordon, and moves of others go on', async () => {
+  test('keeps its partitions and is uncordoned if it is added back, while other reassignments continue', async () => {
     const { story, memory, scale } = await withTopic([[2], [0]])
     await scale(1)
     memory.moves.set('orders-1', { topic: 'orders', partition: 1, from: [0], to: [1], endMs: 0 })
@@ -48,33 +48,33 @@ describe('a broker that leaves', () => {
     expect(warningOf(story, MOVING)).toBeUndefined()
   })
 
-  test('is left as it is where too few brokers would remain, until an annotation gives it up', async () => {
+  test('is kept if too few brokers would remain, until an annotation skips the check', async () => {
     const { story, memory, scale } = await withTopic([[0, 1, 2], [2]])
     await scale(1)
-    expect(warningOf(story, REFUSED)).toContain('orders-0 has 3 replicas, more than')
+    expect(warningOf(story, REFUSED)).toContain('orders-0 has 3 replicas, but only 2')
     expect([memory.moves.size, memory.cordons.size]).toEqual([0, 0])
     const annotations = { [annotation.skipScaleDownCheck]: 'true' }
     await story.change(kafkaKind, cluster.name, { metadata: { annotations } })
     expect([memory.moves.size, [...memory.registered]]).toEqual([0, [0, 1]])
   })
 
-  test('stays while the cluster does not answer, and with the only replica until it is back', async () => {
+  test('is kept while the cluster is unreachable, and while it is down with the only replica', async () => {
     const { story, memory } = await withTopic([[1]])
     story.kubelet.hold('my-a-0')
     story.kubelet.hold('my-b-1')
     await story.settle()
     await story.remove(nodePoolKind, 'b')
-    expect(warningOf(story, KEPT)).toMatch(/may have partitions: 1, 2\. .*no answer/)
+    expect(warningOf(story, KEPT)).toMatch(/may still host partitions: 1, 2\. .*cannot reach/)
     story.kubelet.release('my-a-0')
     expect(await restartsOf(story, () => story.settle())).toEqual(['my-b-2'])
-    expect(warningOf(story, KEPT)).toContain('they have partitions: 1.')
+    expect(warningOf(story, KEPT)).toContain('they still host partitions: 1.')
     memory.isCopyingStalled = false
     story.kubelet.release('my-b-1')
     await until(story, () => memory.registered.size === 1)
     expect(story.names(podKind)).toEqual(['my-a-0'])
   })
 
-  test('and is down is emptied from other replicas; partitions without a leader stay, and hold up no others', async () => {
+  test('is drained from other replicas if it is down; leaderless partitions stay and block no others', async () => {
     const offline = Array.from({ length: MOVES_MAX }, () => [2])
     const { story, memory, scale } = await withTopic([...offline, [2, 0]])
     story.kubelet.hold('my-b-2')
@@ -84,7 +84,7 @@ describe('a broker that leaves', () => {
     expect(warningOf(story, MOVING)).toContain('orders-0 has no leader to copy from')
   })
 
-  test('is emptied although moves of partitions without a leader never end', async () => {
+  test('is drained even if reassignments of leaderless partitions never finish', async () => {
     const offline = Array.from({ length: MOVES_MAX }, () => [9])
     const { memory, scale } = await withTopic([...offline, [2]])
     for (const [partition, from] of offline.entries()) {
@@ -95,15 +95,15 @@ describe('a broker that leaves', () => {
     expect(memory.moves.has(`orders-${MOVES_MAX}`)).toBe(true)
   })
 
-  test('keeps its partitions until the brokers that stay serve', async () => {
+  test('keeps its partitions until the remaining brokers are unfenced', async () => {
     const { story, memory, scale } = await withTopic([[2]])
     memory.fenced.add(1)
     await scale(1)
-    expect(warningOf(story, MOVING)).toContain('once these brokers serve: 1.')
+    expect(warningOf(story, MOVING)).toContain('these brokers to come online: 1.')
     expect([memory.moves.size, memory.cordons.size]).toEqual([0, 0])
   })
 
-  test('and stays a controller loses the role once its partitions have moved', async () => {
+  test('but stays a controller loses the broker role once it is drained', async () => {
     const { story, memory } = await withTopic([[0]])
     const change = () => story.change(nodePoolKind, 'a', { spec: { roles: ['controller'] } })
     expect(await restartsOf(story, change)).toEqual([])
@@ -112,7 +112,7 @@ describe('a broker that leaves', () => {
     expect(await restartsOf(story, end)).toEqual(['my-a-0'])
   })
 
-  test('and gets a partition while it waits for its restart without the role is emptied once more', async () => {
+  test('is drained again if it gets a partition before its restart without the broker role', async () => {
     const { story, memory } = await withTopic([[1]])
     story.kubelet.hold('my-b-2')
     await story.settle()
@@ -125,7 +125,7 @@ describe('a broker that leaves', () => {
     expect(memory.topics.get('late')!.replicas).toEqual([[2]])
   })
 
-  test('is no target of a move that somebody else has begun', () => {
+  test('is removed from the target of a reassignment that the operator did not start', () => {
     const orders = { topic: 'orders', partition: 0 }
     const moving = [{ ...orders, replicas: [2, 0], addingReplicas: [2], removingReplicas: [0] }]
     const unfenced = [{ nodeId: 1 }]
@@ -137,7 +137,7 @@ describe('a broker that leaves', () => {
   })
 })
 
-describe('a volume that leaves', () => {
+describe('a volume that is being removed', () => {
   const volumes = [0, 1, 2].map((id) => ({ id, type: 'persistent-claim', size: '1Gi' }) as const)
   const pathOf = (id: number): string => `/var/lib/kafka/data-${id}/kafka-log0`
 
@@ -157,12 +157,12 @@ describe('a volume that leaves', () => {
     return { story, memory, keep }
   }
 
-  test('is cordoned and emptied, onto the one that replaces it too, and only then rolled away', async () => {
+  test('is cordoned and drained, also onto its replacement, before the restart removes it', async () => {
     const { story, memory, keep } = await withReplica()
     memory.stored.push({ brokerId: 0, topic: 'orders', partition: 1, path: pathOf(0) })
     expect(await keep(0, 2)).toEqual(['my-a-0'])
     expect(warningOf(story, 'KafkaStorage')).toContain('data-1 of broker 0 still holds replicas')
-    expect(warningOf(story, MOVING)).toContain('leave the volumes that go: 1.')
+    expect(warningOf(story, MOVING)).toContain('moved off the removed volumes: 1.')
     expect([...memory.cordons]).toEqual([[0, pathOf(1)]])
     memory.isCopyingStalled = false
     const end = () => until(story, () => memory.cordons.size === 0)
@@ -170,26 +170,26 @@ describe('a volume that leaves', () => {
     expect(memory.stored.map(({ path }) => path)).toEqual([pathOf(2), pathOf(0)])
   })
 
-  test('and is wanted again loses its cordon without a restart', async () => {
+  test('is uncordoned without a restart if it is added back', async () => {
     const { memory, keep } = await withReplica()
     expect([await keep(0), memory.cordons.size]).toEqual([[], 1])
     expect([await keep(0, 1), memory.cordons.size]).toEqual([[], 0])
   })
 
-  test('and has failed stays, since it does not say what it holds', async () => {
+  test('is kept if it has failed, because its contents are unknown', async () => {
     const { story, memory, keep } = await withReplica()
     memory.failedDirectories.add(pathOf(1))
     expect(await keep(0)).toEqual([])
     expect(warningOf(story, 'KafkaStorage')).toContain('data-1 of broker 0 has failed')
   })
 
-  test('stays on a broker that stops answering during the roll', async () => {
+  test('is kept on a broker that stops responding during the rolling restart', async () => {
     const story = new Story()
     const storage = { type: 'jbod', volumes: volumes.slice(0, 2) } as const
     await story.apply(pool('a'), pool('b', { roles: ['broker'], replicas: 2, storage }), kafka())
     const memory = story.kafka.memoryOf(cluster)
     const cordon = memory.cordons.set.bind(memory.cordons)
-    // The plan has let the volumes go by then.
+    // By the time the cordon is set, the plan has already dropped the volumes.
     memory.cordons.set = (id, paths) => {
       memory.silent.add(2)
       return cordon(id, paths)
@@ -202,7 +202,7 @@ describe('a volume that leaves', () => {
     expect((await restartsOf(story, end)).toSorted()).toEqual(['my-b-1', 'my-b-2'])
   })
 
-  test('stays on a broker that leaves with it, until that broker is empty', async () => {
+  test('is kept on a broker that is also being removed, until that broker is drained', async () => {
     const story = new Story()
     const storage = { type: 'jbod', volumes: volumes.slice(0, 2) } as const
     await story.apply(pool('a'), pool('b', { roles: ['broker'], replicas: 2, storage }), kafka())
@@ -224,7 +224,7 @@ describe('a volume that leaves', () => {
     }),
   })
 
-  test('gives a few replicas at a time to the volumes with the most room, and names one that fits nowhere', () => {
+  test('moves a few replicas at a time to the volumes with the most space, and names one that does not fit', () => {
     const sizes = [500, ...Array.from({ length: 20 }, () => 10)]
     const all = [directory('old', 900, sizes), directory('a', 100, []), directory('b', 160, [])]
     const { copies, left, homeless } = nextCopies(all, ['old'])

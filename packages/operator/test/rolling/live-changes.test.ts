@@ -6,7 +6,7 @@ import { cluster, kafka, pool, readyStory, Story } from '../cluster/fixture.ts'
 import { factsOf, kafkaOf, planOf, poolOf } from '../support/resources.ts'
 import { changeSpec, warningOf } from './fixture.ts'
 
-test('dynamic keys change live, leave with their defaults, and spare those of others', async () => {
+test('dynamic configs change without a restart, revert to defaults when removed, and leave other keys alone', async () => {
   const story = await readyStory()
   const { configs, refusedKeys, changes } = story.kafka.memoryOf(cluster)
   configs.set('compression.type', 'zstd')
@@ -36,7 +36,7 @@ test.each([
   ['log.retention.ms', { 'log.retention.hours': -1 }, '-1'],
   ['log.roll.ms', {}, '604800000'],
   ['log.flush.interval.ms', {}, '9223372036854775807'],
-])('without %s, and with %o, %s counts', (key, config, value) => {
+])('without %s, and with %o, the effective value is %s', (key, config, value) => {
   expect(valueWithout(key, kafkaOf({ kafka: { config } }).spec!.kafka)).toBe(value)
 })
 
@@ -57,7 +57,7 @@ test.each([
   expect(restarted.map(({ metadata }) => metadata.name)).toEqual(expected)
 })
 
-test("the default user's quotas follow the spec only once it has named some", async () => {
+test('the default user quotas are managed only once the spec has set some', async () => {
   const story = await readyStory()
   const memory = story.kafka.memoryOf(cluster)
   memory.defaultQuotas = { consumer_byte_rate: 1 }
@@ -69,7 +69,7 @@ test("the default user's quotas follow the spec only once it has named some", as
   expect(memory.defaultQuotas).toEqual({})
 })
 
-test('a quota that the cluster refuses is a warning', async () => {
+test('a quota that the cluster rejects gives a warning', async () => {
   const story = await readyStory()
   story.kafka.memoryOf(cluster).refusedKeys.add('producer_byte_rate')
   await changeSpec(story, { quotas: { type: 'kafka', producerByteRate: 7 } })
@@ -77,7 +77,7 @@ test('a quota that the cluster refuses is a warning', async () => {
   expect(story.condition()?.type).toBe('Ready')
 })
 
-test('metadata.version moves after the roll, and the status tells a move that is refused', async () => {
+test('metadata.version is updated after the rolling restart, and the status reports a rejected update', async () => {
   const story = new Story()
   await story.apply(pool('dual'), kafka({ kafka: { metadataVersion: '4.1' } }))
   story.kubelet.hold('my-dual-0')

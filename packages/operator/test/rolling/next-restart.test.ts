@@ -12,9 +12,9 @@ const current: Traits = { reasons: [] }
 const emptied: Traits = { reasons: ['DeletePodAndPvc'] }
 const broker: Traits = { isController: false }
 const controller: Traits = { isBroker: false }
-const silence = failure({ message: 'No answer.' })
+const silence = failure({ message: 'No response.' })
 
-/** Ready, due and with both roles, unless the traits say otherwise. */
+/** Builds nodes that are ready, need a restart and have both roles, unless `traits` override that. */
 function nodesOf(...traits: readonly Traits[]): RollNode[] {
   const usual = { isBroker: true, isController: true, state: 'ready', since: '0' } as const
   return traits.map((own, id) => ({
@@ -28,7 +28,7 @@ function nodesOf(...traits: readonly Traits[]): RollNode[] {
 
 interface Facts {
   readonly isDynamic?: boolean
-  /** Controllers without a vote. */
+  /** Controllers that are not voters. */
   readonly voteless?: readonly number[]
   readonly leaderId?: number
   readonly behind?: readonly number[]
@@ -65,7 +65,7 @@ function healthOf(nodes: readonly RollNode[], facts: Facts): Health {
   }
 }
 
-/** The pod that goes, the message, or `none`. */
+/** Returns the name of the pod to restart, the wait message, or `none`. */
 function decide(nodes: readonly RollNode[], health: RollView['health']): string {
   const view = { nodes, health: undefined, voterLagMsMax: 2000 }
   const first = nextRestart(view)
@@ -78,19 +78,29 @@ const tight: Facts = { partitions: [[[0, 1, 2], [0, 1], 2]] }
 const young: Traits = { ...current, since: '1' }
 
 test.each<[string, Traits[], Facts, string | RegExp]>([
-  ['followers go before the leader', [{}, {}, {}], {}, 'p1'],
-  ['the leader goes before brokers', [{}, current, current, broker], {}, 'p0'],
+  ['followers restart before the quorum leader', [{}, {}, {}], {}, 'p1'],
+  ['the quorum leader restarts before brokers', [{}, current, current, broker], {}, 'p0'],
   [
-    'nothing goes beside a pod that is being deleted',
+    'nothing restarts while a pod is being deleted',
     [{ state: 'down' }, { state: 'changing' }],
     {},
     'none',
   ],
-  ['a bad change costs one pod', [{}, { ...current, state: 'down' }, {}], {}, 'none'],
-  ['a stuck pod goes first', [{}, {}, {}, { ...broker, state: 'down' }], {}, 'p3'],
-  ['a node that recovers its logs stays', [{}, {}, { state: 'recovering' }], {}, /p2.*recovering/],
-  ['a partition at its minimum is named', [{}, {}, current], tight, /p1.*orders-0.*replicas=2/],
-  ['a broker out of sync passes one that is held up', [{}, {}, {}], tight, 'p2'],
+  ['a bad change breaks only one pod', [{}, { ...current, state: 'down' }, {}], {}, 'none'],
+  ['a stuck pod restarts first', [{}, {}, {}, { ...broker, state: 'down' }], {}, 'p3'],
+  [
+    'a node in log recovery is not restarted',
+    [{}, {}, { state: 'recovering' }],
+    {},
+    /p2.*recovering/,
+  ],
+  [
+    'a partition at min.insync.replicas is named',
+    [{}, {}, current],
+    tight,
+    /p1.*orders-0.*replicas=2/,
+  ],
+  ['an out-of-sync broker restarts before a blocked one', [{}, {}, {}], tight, 'p2'],
   [
     'an unready broker that is still in sync is needed',
     [{}, { state: 'unready' }, current],
@@ -98,22 +108,27 @@ test.each<[string, Traits[], Facts, string | RegExp]>([
     /p1.*orders-0/,
   ],
   [
-    'no more replicas than the minimum never block',
+    'a partition with no more replicas than min.insync.replicas never blocks',
     [{}, {}, {}],
     { partitions: [[[0, 1], [0, 1], 2]] },
     'p1',
   ],
-  ['a voter that is behind is named', [{}, {}, current], { behind: [2] }, /p1.*caught up: 2/],
-  ['of two voters the other is enough', [{}, {}], {}, 'p1'],
+  ['a lagging voter is named', [{}, {}, current], { behind: [2] }, /p1.*caught up: 2/],
+  ['with two voters, the other one is enough', [{}, {}], {}, 'p1'],
   [
-    'two voters stay while a third has no vote',
+    'two voters are not restarted until a third controller is a voter',
     [{}, {}, current],
     { voteless: [2] },
-    /2 has no vote/,
+    /2 becomes a voter/,
   ],
   ['one of two static voters may be emptied', [current, emptied], {}, 'p1'],
-  ['one of two dynamic voters may not', [current, emptied], { isDynamic: true }, /its vote back/],
-  ['the only voter may go', [{}], {}, 'p0'],
+  [
+    'one of two dynamic voters may not',
+    [current, emptied],
+    { isDynamic: true },
+    /cannot rejoin as a voter/,
+  ],
+  ['the only voter may restart', [{}], {}, 'p0'],
   [
     'the last broker has to be unfenced',
     [{}, young, {}],
@@ -124,14 +139,14 @@ test.each<[string, Traits[], Facts, string | RegExp]>([
     'the last broker has to be in sync',
     [{}, {}, young],
     { partitions: [[[0, 1, 2], [0, 1], 1]] },
-    /broker 2 is not in sync/,
+    /broker 2 is not in the ISR/,
   ],
   ['the only voter keeps its volumes', [emptied, { ...broker, ...current }], {}, /only copy/],
   [
     'the last replica in sync keeps its volumes',
     [current, emptied, current],
     { partitions: [[[0, 1], [1], 2]] },
-    /only replica/,
+    /only in-sync replica/,
   ],
 ])('%s', (_, traits, facts, expected) => {
   const nodes = nodesOf(...traits)
@@ -139,23 +154,27 @@ test.each<[string, Traits[], Facts, string | RegExp]>([
 })
 
 test.each<[string, Traits[], string | RegExp]>([
-  ['no ready node goes', [{}, {}, {}], /p0 waits.*No answer/],
+  ['no ready node restarts', [{}, {}, {}], /p0 cannot be restarted yet.*No response/],
   [
     'a cluster that has never been up is corrected',
     [{ ...current, state: 'unready' }, { state: 'unready' }],
     'p1',
   ],
   [
-    'controllers go while no broker is ready',
+    'controllers restart while no broker is ready',
     [controller, { ...broker, ...current, state: 'down' }],
     'p0',
   ],
-  ['no volume is deleted', [current, current, { ...emptied, state: 'down' }], /p2 waits/],
-])('without an answer %s', (_, traits, expected) => {
+  [
+    'no volume is deleted',
+    [current, current, { ...emptied, state: 'down' }],
+    /p2 cannot be restarted yet/,
+  ],
+])('without a response from the cluster, %s', (_, traits, expected) => {
   expect(decide(nodesOf(...traits), silence)).toMatch(expected)
 })
 
-test('nodes whose certificates lock the operator out go without an answer', () => {
+test('nodes whose old certificates block the operator restart without a response from the cluster', () => {
   const nodes = nodesOf({ ...current, state: 'unready' }, { reasons: ['KafkaCertificatesChanged'] })
   expect(decide(nodes, failure({ message: '', isLockedOut: true }))).toBe('p1')
   expect(decide(nodes, silence)).toBe('none')
@@ -190,7 +209,7 @@ function randomCluster(random: SeededRandom): {
   return { nodes, facts: { leaderId, behind, fenced: [], partitions } }
 }
 
-test('in 2,000 random clusters no restart costs a majority or a minimum', () => {
+test("in 2,000 random clusters, no restart breaks the quorum's majority or min.insync.replicas", () => {
   const faults: number[] = []
   let restarts = 0
   for (let seed = 1; seed <= 2000; seed++) {
@@ -219,7 +238,7 @@ test('in 2,000 random clusters no restart costs a majority or a minimum', () => 
   expect(restarts).toBeGreaterThan(500)
 })
 
-test('in 200 random clusters that heal, each due node goes once, and the leader last of the voters', () => {
+test('in 200 random clusters that recover, each node restarts once, and the leader is the last voter', () => {
   for (let seed = 1; seed <= 200; seed++) {
     const { nodes: drawn, facts } = randomCluster(new SeededRandom(seed))
     const partitions = facts.partitions.map(([all, , min]) => [all, all, min] as const)
@@ -243,12 +262,12 @@ const steady = { ...controller, ...current }
 
 test.for<[string, Traits, Facts, string]>([
   ['is restarted', {}, { lost: [2] }, 'p1'],
-  ['keeps its volumes', emptied, { lost: [2] }, 'the most complete log'],
+  ['keeps its volumes', emptied, { lost: [2] }, 'its most complete log'],
   [
     'keeps its volumes while down',
     { ...emptied, state: 'down' },
     { fenced: [1] },
-    'the most complete log',
+    'its most complete log',
   ],
   ['loses a volume that is lost already', emptied, { lost: [1] }, 'p1'],
   [

@@ -8,7 +8,7 @@ import { changeSpec, restartsOf } from './fixture.ts'
 
 const annotated = (name: string) => ({ metadata: { annotations: { [name]: 'true' } } })
 
-test('a roll waits for a partition, believes no broker that lags, and ends with preferred leaders', async () => {
+test('a rolling restart waits for the ISR, ignores lagging brokers, and ends with preferred leaders', async () => {
   const story = new Story()
   await story.apply(pool('a'), pool('b', { roles: ['broker'], replicas: 2 }), kafka())
   const memory = story.kafka.memoryOf(cluster)
@@ -25,7 +25,7 @@ test('a roll waits for a partition, believes no broker that lags, and ends with 
   memory.lagging.add(0)
   expect(await changeSpec(story, { config: { 'num.partitions': 3 } })).toEqual([])
   expect(story.condition()?.message).toBe(
-    'Pod my-a-0 waits for its restart: partition orders-0 would fall below min.insync.replicas=2 (replicas 0, 1, 2; in sync 0, 1).',
+    'Pod my-a-0 cannot be restarted yet: partition orders-0 would fall below min.insync.replicas=2 (replicas 0, 1, 2; ISR 0, 1).',
   )
   memory.outOfSync.clear()
   memory.lagging.clear()
@@ -36,7 +36,7 @@ test('a roll waits for a partition, believes no broker that lags, and ends with 
   expect(reasons).toEqual(Array.from({ length: 3 }, () => 'ConfigChangeRequiresRestart'))
 })
 
-test('a bad image costs one pod, and the right one brings it back', async () => {
+test('a bad image breaks only one pod, and the correct image restores it', async () => {
   const story = new Story()
   await story.apply(pool('a'), pool('b', { roles: ['broker'] }), kafka())
   story.kubelet.hold('my-a-0', { phase: 'Pending' })
@@ -57,7 +57,7 @@ test('a node is restarted only when it has recovered its logs', async () => {
   expect(await restartsOf(story, () => story.pass(500))).toEqual(['my-dual-0'])
 })
 
-test('annotations restart a pod once, also after a failure half way, and can empty its volumes', async () => {
+test('annotations restart a pod once, even after a partial failure, and can wipe its volumes', async () => {
   const story = await readyStory()
   const manual = annotated(annotation.manualRollingUpdate)
   story.failing.set('patch StrimziPodSet', httpStatus.none)

@@ -6,16 +6,14 @@ import { nodePoolKind } from '../../src/resources/kinds.ts'
 import { kafka, pool, Story } from '../cluster/fixture.ts'
 import { restartsOf, warningOf } from './fixture.ts'
 
-test('a claim grows where its class allows it, and keeps a size that was raised by hand', async () => {
+test('a claim is expanded if its storage class allows it, and keeps a manually raised size', async () => {
   const story = new Story()
   const storage = { type: 'persistent-claim', size: '1Gi', class: 'fast' } as const
   await story.apply(pool('a', { storage }), kafka())
   const claim = () => story.api.all(claimKind)[0]!
   const size = () => claim().spec.resources.requests.storage
   await story.change(nodePoolKind, 'a', { spec: { storage: { size: '2Gi' } } })
-  expect(warningOf(story, 'PvcResizingWarning')).toContain(
-    'data-my-a-0 at 1Gi (the storage class fast',
-  )
+  expect(warningOf(story, 'PvcResizingWarning')).toContain('data-my-a-0 at 1Gi (storage class fast')
 
   const metadata = { name: 'fast' }
   await story.api.create(storageClassKind, {
@@ -61,7 +59,7 @@ test("the volume of a controller's metadata log stays until the node has moved t
   expect(await restartsOf(story, () => story.settle())).toEqual(['my-a-0'])
 })
 
-test('a volume whose claims were never bound can be taken back while a pod waits for it', async () => {
+test('a volume whose claims were never bound can be removed while a pod waits for it', async () => {
   const story = new Story()
   const volumes = [0, 1].map((id) => ({ id, type: 'persistent-claim', size: '1Gi' }) as const)
   await story.apply(pool('a', { storage: { type: 'jbod', volumes } }), kafka())

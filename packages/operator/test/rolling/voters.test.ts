@@ -7,17 +7,29 @@ import { annotation } from '../../src/resources/labels.ts'
 import { cluster, kafka, pool, Story } from '../cluster/fixture.ts'
 import { changeSpec, restartsOf, until, warningOf } from './fixture.ts'
 
-/** Ids with a mark: `1-` is behind, `1+` has another directory and has just fetched. Node 0 leads. */
+/** Node IDs with a marker: `1-` is lagging; `1+` has a new directory ID and has just fetched. Node 0 is the leader. */
 test.for<[string, string, string, number[], string | RegExp]>([
   ['a controller that has caught up is added', '0', '1- 2', [0, 1, 2], 'add 2'],
-  ['one that has not is waited for', '0', '1-', [0, 1], /caught up: 1\./],
-  ['successors come before voters go', '0 1 2', '3', [1, 2, 3], 'add 3'],
-  ['no voter goes for a successor that does not come', '0 1 2', '', [1, 2, 3], /caught up: 3\./],
-  ['one that is behind goes first', '0 1- 2 3', '', [3], 'remove 1'],
-  ['the leader goes last', '0 1 2', '', [2], 'remove 1'],
-  ['none goes that the majority needs', '0 1- 2', '', [0, 1], /2 keeps its vote.*: 1\./],
-  ['a voter with a new directory goes first', '0 1- 2', '1+ 3', [0, 1, 2, 3], 'remove 1'],
-  ['a former directory takes no vote away', '0 1+ 2', '1-', [0, 1, 2], 'none'],
+  ['a lagging controller is not added yet', '0', '1-', [0, 1], /caught up: 1\./],
+  ['replacements are added before voters are removed', '0 1 2', '3', [1, 2, 3], 'add 3'],
+  [
+    'no voter is removed while its replacement is missing',
+    '0 1 2',
+    '',
+    [1, 2, 3],
+    /caught up: 3\./,
+  ],
+  ['a lagging voter is removed first', '0 1- 2 3', '', [3], 'remove 1'],
+  ['the leader is removed last', '0 1 2', '', [2], 'remove 1'],
+  [
+    'a voter that the majority needs is not removed',
+    '0 1- 2',
+    '',
+    [0, 1],
+    /2 remains a voter.*: 1\./,
+  ],
+  ['a voter with a new directory ID is removed first', '0 1- 2', '1+ 3', [0, 1, 2, 3], 'remove 1'],
+  ['a stale directory ID does not remove a voter', '0 1+ 2', '1-', [0, 1, 2], 'none'],
 ])('%s', ([, voters, observers, wanted, expected]) => {
   const replicasOf = (text: string) =>
     [...text.matchAll(/(\d)([+-]?)/g)].map(([, id, mark]) => ({
@@ -43,7 +55,7 @@ function watched() {
   return { story, memory, votes, scale }
 }
 
-test('a static quorum gets no controller until the cluster has let it become dynamic', async () => {
+test('a static quorum gets no new controller until it has been upgraded to dynamic', async () => {
   const { story, memory, votes, scale } = watched()
   memory.refusedKeys.add('kraft.version')
   await story.apply(pool('a'), kafka())
@@ -57,7 +69,7 @@ test('a static quorum gets no controller until the cluster has let it become dyn
   expect(votes()).toEqual(['add voter 1', 'add voter 2'])
 })
 
-test("a pool of controllers is replaced by another, which takes the operator's notes over", async () => {
+test("a controller pool is replaced by another, which takes over the operator's stored state", async () => {
   const { story, votes } = watched()
   await story.apply(pool('a', { roles: ['controller'] }), pool('b', { roles: ['broker'] }), kafka())
   await changeSpec(story, { config: { 'message.max.bytes': 5000 } })
@@ -69,7 +81,7 @@ test("a pool of controllers is replaced by another, which takes the operator's n
   expect(story.kafka.memoryOf(cluster).configs.get('message.max.bytes')).not.toBe('5000')
 })
 
-test('a voter with a new volume gets its vote back, and one with partitions keeps it', async () => {
+test('a voter with a new volume is added back, and one with partitions remains a voter', async () => {
   const { story, memory, votes, scale } = watched()
   await story.apply(pool('a', { replicas: 3 }), kafka())
   const annotations = { [annotation.deletePodAndClaims]: 'true' }
@@ -81,7 +93,7 @@ test('a voter with a new volume gets its vote back, and one with partitions keep
   expect([votes(), memory.voters?.size]).toEqual([['remove voter 1', 'add voter 1'], 3])
 })
 
-test('controllers on ephemeral storage stay static, and two until they are to change', async () => {
+test('controllers on ephemeral storage stay static, and a quorum of two does until its voters must change', async () => {
   const ephemeral = watched()
   await ephemeral.story.apply(pool('a', { storage: { type: 'ephemeral' } }), kafka())
   expect(ephemeral.memory.voters).toBeUndefined()
@@ -94,8 +106,8 @@ test('controllers on ephemeral storage stay static, and two until they are to ch
 
 test.for([
   ['', 2, {}],
-  [', also where partitions are given up', 2, { [annotation.skipScaleDownCheck]: 'true' }],
-  [', also while the other is about to go', 1, {}],
+  [', even if the scale-down check is skipped', 2, { [annotation.skipScaleDownCheck]: 'true' }],
+  [', even while the other is being removed', 1, {}],
 ] as const)(
   'the metadata log of one of two dynamic voters stays on its volume%s',
   async ([, replicas, annotations]) => {
@@ -110,7 +122,7 @@ test.for([
     const change = () => story.change(nodePoolKind, 'a', { spec: { replicas, storage } })
     expect(await restartsOf(story, change)).toEqual([])
     expect(warningOf(story, 'KafkaStorage')).toContain(
-      'one of two voters may not get its vote back',
+      'a controller may be unable to rejoin as a voter',
     )
   },
 )

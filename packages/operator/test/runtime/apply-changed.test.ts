@@ -4,7 +4,7 @@ import { roleKind, typeOf } from '../../src/kube/kinds.ts'
 import { applyChanged } from '../../src/runtime/apply-changed.ts'
 import { MemoryApi } from '../support/index.ts'
 
-/** Whether `wanted` is applied over an object that was made of `before`, and is `live` now. */
+/** Whether applying `wanted` writes to an object that was created from `before` and is now `live`. */
 async function isWritten(before: object, live: object, wanted: object): Promise<boolean> {
   const api = new MemoryApi(new ManualClock())
   const head = { ...typeOf(roleKind), metadata: { namespace: 'n', name: 'a' } }
@@ -14,12 +14,12 @@ async function isWritten(before: object, live: object, wanted: object): Promise<
   return apply.mock.calls.length > 0
 }
 
-test('what the server adds or leaves out causes no write', async () => {
+test('fields that the server adds or omits cause no write', async () => {
   const spec = { ports: [{ port: 1 }], none: [], isOn: false }
   expect(await isWritten(spec, { ports: [{ port: 1, protocol: 'TCP' }] }, spec)).toBe(false)
 })
 
-test('a field that is no longer wanted, or that another has changed, is written', async () => {
+test('a field that was removed from the spec, or changed by another writer, causes a write', async () => {
   expect(await isWritten({ a: 1, b: 2 }, { a: 1, b: 2 }, { a: 1 })).toBe(true)
   expect(await isWritten({ a: 1 }, { a: 2 }, { a: 1 })).toBe(true)
   expect(await isWritten({ a: [1] }, { a: [1, 2] }, { a: [1] })).toBe(true)
@@ -32,7 +32,7 @@ test('a finalizer or an IP family that the server adds causes no write, and one 
   expect(await isWritten(spec, { ...live, finalizers: ['cleanup'] }, spec)).toBe(true)
 })
 
-test('quantities are compared by their amounts, and other texts as they are', async () => {
+test('quantities are compared by value, and other strings literally', async () => {
   const spec = { limits: { cpu: 0.1, memory: '1024Mi' }, requests: { cpu: '1000m' } }
   const live = { limits: { cpu: '100m', memory: '1Gi' }, requests: { cpu: '1' } }
   expect(await isWritten(spec, live, spec)).toBe(false)

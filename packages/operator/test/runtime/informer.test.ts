@@ -29,7 +29,7 @@ async function setUp() {
   return { clock, api, put, list, watch, told, informer }
 }
 
-test('a watch that ends goes on from its last event, without a list', async () => {
+test('an ended watch resumes from its last event without a new list', async () => {
   const { clock, api, put, list, told } = await setUp()
   await put('a', 'new')
   await clock.advance(5000)
@@ -41,7 +41,7 @@ test('a watch that ends goes on from its last event, without a list', async () =
   expect(list).toHaveBeenCalledOnce()
 })
 
-test('after a version is forgotten only the difference is told', async () => {
+test('after the resource version expires, only the differences are reported', async () => {
   const { clock, api, put, told, informer } = await setUp()
   api.endWatches({ forgets: true })
   await put('a', 'new')
@@ -67,7 +67,7 @@ test.each([
   expect(list).toHaveBeenCalledTimes(lists)
 })
 
-test('watches that are cut at once are spaced out, and none follows the stop', async () => {
+test('watches that end immediately are retried with backoff, and none starts after stop', async () => {
   const { clock, api, watch, informer } = await setUp()
   watch.mockImplementation(() => ({ ended: Promise.resolve(), close() {} }))
   api.endWatches()

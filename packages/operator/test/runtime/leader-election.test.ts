@@ -27,7 +27,7 @@ function setUp() {
   return { clock, api: context.api, events, cutOff, candidate }
 }
 
-test('of two that start together one leads, for as long as it renews', async () => {
+test('of two candidates that start together, one leads for as long as it renews', async () => {
   const { clock, api, events, candidate } = setUp()
   const both = [candidate('a'), candidate('b')]
   await turn()
@@ -37,7 +37,7 @@ test('of two that start together one leads, for as long as it renews', async () 
   expect(api.all(leaseKind)[0]!.spec.renewTime).toMatch(/\.\d{6}Z$/)
 })
 
-test('a leader without answers gives up before another takes over', async () => {
+test('a leader that gets no responses steps down before another takes over', async () => {
   const { clock, api, events, cutOff, candidate } = setUp()
   candidate('a')
   candidate('b')
@@ -50,7 +50,7 @@ test('a leader without answers gives up before another takes over', async () => 
   expect(api.all(leaseKind)[0]!.spec).toMatchObject({ holderIdentity: 'b', leaseTransitions: 1 })
 })
 
-test("the times in another's lease do not make it expire", async () => {
+test("the timestamps in another candidate's Lease do not make it expire", async () => {
   const { clock, api, events, candidate } = setUp()
   const spec = { holderIdentity: 'a', leaseDurationSeconds: 15, renewTime: '2001-01-01T00:00:00Z' }
   await api.create(leaseKind, { apiVersion: 'v1', kind: 'Lease', metadata: lease, spec })
@@ -62,7 +62,7 @@ test("the times in another's lease do not make it expire", async () => {
   expect(events).toEqual(['b leads'])
 })
 
-test('a lease that is deleted does not make two leaders', async () => {
+test('deleting the Lease does not produce two leaders', async () => {
   const { clock, api, events, candidate } = setUp()
   candidate('a')
   await turn()

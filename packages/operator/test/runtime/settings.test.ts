@@ -22,7 +22,7 @@ test("without variables an operator watches its own namespace, with Strimzi's de
   })
 })
 
-test("Strimzi's variables are read as Strimzi writes them", () => {
+test("Strimzi's variables are parsed in Strimzi's formats", () => {
   const read = cluster({
     STRIMZI_NAMESPACE: 'a, b,a',
     STRIMZI_CUSTOM_RESOURCE_SELECTOR: 'a.io/b=c, d notin (e,f),!g',
@@ -54,6 +54,6 @@ test.each([
   ['STRIMZI_OPERATOR_NAMESPACE_LABELS', 'a'],
   ['STRIMZI_LABELS_EXCLUSION_PATTERN', '('],
   ['STRIMZI_LEADER_ELECTION_RENEW_DEADLINE_MS', '15000'],
-])('%s=%s is refused by its name', (name, value) => {
+])('%s=%s is rejected, and the error names the variable', (name, value) => {
   expect(() => cluster({ STRIMZI_LEADER_ELECTION_ENABLED: 'true', [name]: value })).toThrow(name)
 })

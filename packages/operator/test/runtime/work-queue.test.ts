@@ -18,7 +18,7 @@ function setUp() {
   return { clock, keys, passes, queue, add, end }
 }
 
-test('a key is worked on once at a time, and once more for all that came meanwhile', async () => {
+test('a key is never processed concurrently, and adds during a pass cause one more pass', async () => {
   const { keys, add, end } = setUp()
   await add('a', 'a')
   await add('a', 'a')
@@ -28,7 +28,7 @@ test('a key is worked on once at a time, and once more for all that came meanwhi
   expect(keys).toEqual(['a', 'a'])
 })
 
-test('keys beyond the limit wait in the order of their coming', async () => {
+test('keys beyond the concurrency limit wait in FIFO order', async () => {
   const { keys, add, end } = setUp()
   await add('a', 'b', 'c')
   await add('a')
@@ -37,7 +37,7 @@ test('keys beyond the limit wait in the order of their coming', async () => {
   expect(keys).toEqual(['a', 'b', 'c'])
 })
 
-test('a pass comes again when it asked to, and after a failure with growing pauses', async () => {
+test('a key is requeued after the requested delay, and with backoff after a failure', async () => {
   const { clock, keys, passes, add, end } = setUp()
   await add('a')
   await end(0, { againMs: 500 })
@@ -54,7 +54,7 @@ test('a pass comes again when it asked to, and after a failure with growing paus
   expect(keys).toHaveLength(4)
 })
 
-test('a stop waits for the passes that run, and starts no other', async () => {
+test('stop waits for running passes and starts no others', async () => {
   const { clock, keys, queue, add, end } = setUp()
   await add('a', 'b', 'c')
   let isStopped = false

@@ -35,15 +35,15 @@ const madeKinds: readonly Kind[] = [
   disruptionBudgetKind,
 ]
 
-/** Times, counters, and what Kubernetes chooses. */
+/** Fields that differ between runs: times, counters and values chosen by Kubernetes. */
 const CHANCE =
   /^(resourceVersion|creationTimestamp|lastTransitionTime|generation|observedGeneration|generateName|clusterIPs?|volumeName|pod-template-hash|topology\.kubernetes\.io\/.*|.*\.kubernetes\.io\/(revision|bound-by-controller))$/
 const DIGEST = /(hash|revision)$/
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
 
 /**
- * The cluster's objects by kind and name, without what differs by chance. Ids and digests are numbered as they first
- * appear, so that it still shows which of them are the same.
+ * Returns the cluster's objects by kind and name, without nondeterministic fields. IDs and digests are replaced by
+ * numbers in order of first appearance, so equal values remain recognizable.
  */
 export async function endStateOf(stage: Stage): Promise<Record<string, unknown>> {
   const { api, namespace } = stage
@@ -69,7 +69,7 @@ export async function endStateOf(stage: Stage): Promise<Record<string, unknown>>
   }) as Record<string, unknown>
 }
 
-/** The pods of a Deployment have names by chance. */
+/** Returns a deterministic name for a pod. A Deployment's pods have random names. */
 export function stableNameOf({ metadata }: Pod): string {
   return metadata.labels?.[label.podName] ?? metadata.labels![label.name]!
 }
@@ -77,7 +77,7 @@ export function stableNameOf({ metadata }: Pod): string {
 function essenceOf(object: KubeObject): KubeObject {
   const { apiVersion, kind, metadata } = object
   if (kind === podKind.name) {
-    // Its revision stands for its spec, to which Kubernetes has added.
+    // Compare the revision annotation instead of the spec, to which Kubernetes adds defaults.
     const { labels, annotations } = metadata
     return {
       apiVersion,

@@ -1,20 +1,21 @@
 import { SeededRandom } from '@samsa/testkit/seeded-random'
 
-/** What an operator asks of the API server or of Kafka. */
+/** A call from the operator to the API server or to Kafka. */
 export interface Call {
-  /** Such as `apply Service my-cluster-kafka-brokers`. */
+  /** A description of the call, such as `apply Service my-cluster-kafka-brokers`. */
   readonly text: string
   readonly isWrite: boolean
 }
 
-/** Asked before each call of all lives of an operator: whether it dies instead. */
+/** Decides before each call, across all restarts of the operator, whether to kill it instead. */
 export type Fate = (call: Call) => boolean
 
 export const neverDies: Fate = () => false
 
 /**
- * A life dies before the first call before which none has died yet. Each repetition of a write is a new call. A read is
- * one `'once'`, since a kill before it leaves what the last write left, or anew `'after each write'`.
+ * Kills the operator before each call that it has not yet been killed before. Each repetition of a write counts as
+ * a new call. Reads count `'once'`, since a kill before a read leaves the same state as the last write, or again
+ * `'after each write'`.
  */
 export function diesBeforeEveryCall(reads: 'once' | 'after each write'): Fate {
   const writesDue = new Set<string>()
@@ -32,7 +33,7 @@ export function diesBeforeEveryCall(reads: 'once' | 'after each write'): Fate {
   }
 }
 
-/** Before every fourth write and every 200th read, on average. */
+/** Kills the operator at random: on average before every fourth write and every 200th read. */
 export function diesByChance(seed: number): Fate {
   const random = new SeededRandom(seed)
   return ({ isWrite }) => random.integer(isWrite ? 4 : 200) === 0

@@ -14,14 +14,14 @@ import { type Call, type Fate, neverDies } from './fates.ts'
 type Connect = ClusterOperatorOptions['connect']
 
 /**
- * The Cluster Operator with its pod set controller. Where its fate says so, a call is not sent, those under way lose
- * their answers, all later ones fail, and a new operator starts.
+ * Runs the Cluster Operator and its pod set controller, and kills them as `killPolicy` decides: the current call is
+ * not sent, calls in flight lose their responses, later calls fail, and a new operator starts.
  */
 export class MortalOperator {
   fate: Fate = neverDies
-  /** The calls before which it has died. */
+  /** The calls before which the operator was killed. */
   readonly deaths: Call[] = []
-  /** By the monotonic clock. */
+  /** The monotonic time of the operator's last call. */
   lastCallMs = 0
   readonly #context: OperatorContext
   readonly #options: ClusterOperatorOptions
@@ -59,7 +59,7 @@ export class MortalOperator {
       this.lastCallMs = this.#context.clock.monotonicMs()
       if (!this.fate(call)) return false
       this.deaths.push(call)
-      // Not at once: the first calls come while the controllers are being made.
+      // Restart asynchronously, because the first calls are made while the controllers are being created.
       this.#restart = Promise.resolve()
         .then(() => this.#end())
         .then(() => this.#start())
@@ -82,7 +82,7 @@ class Life {
     this.#fate = fate
   }
 
-  /** Throws where the life is over, or ends here. */
+  /** Throws if this incarnation is dead or is killed at this call. */
   before(call: Call): void {
     this.#isOver ||= this.#fate(call)
     this.#check()
@@ -104,7 +104,7 @@ function mortalApi(api: KubeApi, life: Life): KubeApi {
     isWrite: false,
   })
   const write = <Answer>(verb: string, kind: Kind, of: ObjectName, ask: () => Promise<Answer>) => {
-    // An event has a new name each time.
+    // Omit an Event's name, which differs each time.
     const name = kind.name === 'Event' ? '' : of.name
     return life.send({ text: `${verb} ${kind.name} ${name}`, isWrite: true }, ask)
   }

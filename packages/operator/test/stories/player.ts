@@ -7,11 +7,11 @@ import { FIRST_POOL, type Story } from './stories.ts'
 
 export interface End {
   readonly objects: Record<string, unknown>
-  /** By pod; those that were not restarted are left out. */
+  /** Restart counts by pod name. Pods that were not restarted are omitted. */
   readonly restarts: Record<string, number>
 }
 
-/** Plays stories on one stage. */
+/** Runs test scenarios (`Story`) in one environment (`Stage`). */
 export class Player {
   readonly stage: Stage
   readonly #played = new Set<Story>()
@@ -20,7 +20,7 @@ export class Player {
     this.stage = stage
   }
 
-  /** Plays what `story` needs and has not been played, so that a test can run alone. */
+  /** Runs any prerequisites of `story` that have not run yet, so that a test can run alone. */
   async prepare({ after }: Story): Promise<void> {
     if (after === undefined || this.#played.has(after)) return
     await this.prepare(after)
@@ -38,7 +38,10 @@ export class Player {
   }
 }
 
-/** Rejects with the conditions of the `Kafka`. */
+/**
+ * Waits until the cluster is ready and `holds` is true. On timeout, the error includes the conditions of the
+ * `Kafka`.
+ */
 export async function awaitOrder(
   stage: Stage,
   what: string,
@@ -52,7 +55,7 @@ export async function awaitOrder(
   }
 }
 
-/** How often a pod took the place of another while `act` ran. */
+/** Counts how often each pod was replaced while `act` ran. */
 export async function restartsDuring(
   { api, namespace }: Stage,
   act: () => Promise<unknown>,
@@ -72,7 +75,7 @@ export async function restartsDuring(
   )
 }
 
-/** What a story says of the restarts of nodes. */
+/** Returns the node restarts that a story expects. */
 export function expectedRestarts({
   restarts,
   otherRestarts,

@@ -7,7 +7,7 @@ import { Player } from './player.ts'
 import { CLUSTER, type Stage } from './stage.ts'
 import { DISK_BROKER } from './stories.ts'
 
-/** A player whose operator runs in this process, and talks to `kafka`. */
+/** Creates a `Player` whose operator runs in this process against the simulated `kafka`. */
 export function simulatedPlayer(
   context: OperatorContext,
   kafka: SimulatedKafka,
@@ -15,7 +15,7 @@ export function simulatedPlayer(
 ): { readonly player: Player; readonly operator: MortalOperator } {
   const { api } = context
   const cluster = { name: CLUSTER, namespace }
-  // With a topic, each step of a roll has replicas to wait for.
+  // Create a topic, so that each step of a rolling restart has replicas to wait for.
   kafka.setTopic(cluster, 'orders', [[0, 1, 2]], 2)
   kafka.setTopic(cluster, 'events', [[DISK_BROKER]])
   const path = `/var/lib/kafka/data-1/kafka-log${DISK_BROKER}`

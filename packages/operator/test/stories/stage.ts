@@ -10,14 +10,17 @@ export const CLUSTER = 'my-cluster'
 
 export type ConfigKind = 'dynamic' | 'static'
 
-/** A namespace with an operator and at most one cluster: in memory, on simulated nodes or on real ones. */
+/**
+ * A test environment: a namespace with an operator and at most one cluster, in memory or on simulated or real
+ * Kubernetes nodes.
+ */
 export interface Stage {
-  /** Not the operator's: its calls are neither counted nor cut off. */
+  /** The test's own API client. Unlike the operator's, its calls are not counted or interrupted. */
   readonly api: KubeApi
   readonly namespace: string
-  /** Resolves when `holds` does and the operator has nothing more to do. */
+  /** Resolves when `holds` is true and the operator is idle. */
   readonly until: (what: string, holds: () => Promise<boolean>) => Promise<void>
-  /** What each of these brokers runs with. */
+  /** Returns the value of a config key on each of these brokers. */
   valuesOf(brokers: readonly Pod[], key: string, kind: ConfigKind): Promise<(string | undefined)[]>
 }
 
@@ -29,7 +32,7 @@ export function readKafka(stage: Stage): Promise<Kafka | undefined> {
   return stage.api.get(kafkaKind, named(stage, CLUSTER))
 }
 
-/** Of nodes and of the Entity Operator. */
+/** Lists the pods of the nodes and of the Entity Operator. */
 export async function clusterPods({ api, namespace }: Stage): Promise<readonly Pod[]> {
   const labels = `${label.cluster}=${CLUSTER},${label.managed}=true`
   return (await api.list(podKind, { namespace, labels })).items
@@ -40,7 +43,7 @@ export async function brokerPods(stage: Stage): Promise<Pod[]> {
   return pods.filter(({ metadata }) => metadata.labels?.[label.brokerRole] === 'true')
 }
 
-/** The `Kafka` as it is now is `Ready`, and its pods are those that are wanted, all ready. */
+/** Whether the current generation of the `Kafka` is `Ready`, and exactly the desired pods exist and are ready. */
 export async function isInOrder(stage: Stage): Promise<boolean> {
   const { api, namespace } = stage
   const kafka = await readKafka(stage)

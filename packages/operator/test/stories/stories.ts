@@ -1,4 +1,4 @@
-/** What users do to a cluster of three nodes with both roles. */
+/** A test scenario: a change that a user makes to a cluster of three combined nodes. */
 import { claimKind, secretKind } from '../../src/kube/kinds.ts'
 import { authorityCertSecretName, authorityKeySecretName } from '../../src/model/names.ts'
 import { kafkaKind, nodePoolKind, podSetKind } from '../../src/resources/kinds.ts'
@@ -9,14 +9,17 @@ import { brokerPods, CLUSTER, clusterPods, type ConfigKind, named, type Stage } 
 
 export interface Story {
   readonly name: string
-  /** The one that has to be played before. */
+  /** The story that must run before this one. */
   readonly after?: Story
   /** How often each of the first three nodes is restarted. */
   readonly restarts: number
-  /** By the names of other nodes' pods. */
+  /** Expected restart counts of other nodes, by pod name. */
   readonly otherRestarts?: Readonly<Record<string, number>>
   begin(stage: Stage): Promise<unknown>
-  /** Asked while the cluster is in order, which it also is before the operator has seen the beginning. */
+  /**
+   * Whether the change is complete. Called only while the cluster is ready, which it also is before the operator
+   * notices the change.
+   */
   isOver(stage: Stage): Promise<boolean>
 }
 
@@ -27,7 +30,7 @@ const hasBrokers = async (stage: Stage, count: number): Promise<boolean> =>
   (await brokerPods(stage)).length === count
 
 export const creation: Story = {
-  name: 'a cluster is made',
+  name: 'a cluster is created',
   restarts: 0,
   async begin({ api, namespace }) {
     await api.create(nodePoolKind, poolOf(FIRST_POOL, { storage }, { namespace }))
@@ -60,7 +63,7 @@ export const staticConfig: Story = configChange('static', 'auto.create.topics.en
 const firstSet = `${CLUSTER}-${FIRST_POOL}`
 
 const manualRoll: Story = {
-  name: 'a roll is asked for',
+  name: 'a manual rolling update is requested',
   after: creation,
   restarts: 1,
   begin: (stage) =>
@@ -95,7 +98,7 @@ export const scaleDown: Story = {
 }
 
 export const keyReplacement: Story = {
-  name: 'the key of the cluster authority is replaced',
+  name: 'the cluster CA key is replaced',
   after: creation,
   restarts: 3,
   begin(stage) {
@@ -114,7 +117,7 @@ export const keyReplacement: Story = {
   },
 }
 
-/** The broker of `diskPool`. A stage may put a partition on its second volume. */
+/** The ID of the broker in `diskPool`. A stage may put a partition on its second volume. */
 export const DISK_BROKER = 10
 const DISK_POOL = 'disks'
 
@@ -166,7 +169,7 @@ export const moreControllers: Story = {
   isOver: (stage) => hasBrokers(stage, 5),
 }
 
-/** The first two go, with their partitions: no story that restarts them can follow. */
+/** Removes the first two nodes, so no story that restarts them can follow. */
 export const fewerControllers: Story = {
   name: 'five controllers become three',
   after: moreControllers,
@@ -179,7 +182,7 @@ export const fewerControllers: Story = {
   isOver: (stage) => hasBrokers(stage, 3),
 }
 
-/** They can be played in this order on one stage. */
+/** All stories, in an order in which they can run on one stage. */
 export const stories: readonly Story[] = [
   creation,
   dynamicConfig,

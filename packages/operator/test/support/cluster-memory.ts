@@ -1,4 +1,4 @@
-/** What a simulated cluster is and remembers. */
+/** The state of a simulated Kafka cluster. */
 import type { TopicPartition, Uuid } from '@samsa/base'
 
 export interface SimulatedNode {
@@ -9,12 +9,12 @@ export interface SimulatedNode {
   readonly isController: boolean
   readonly isUp: boolean
   readonly logDirs: readonly string[]
-  /** Of its metadata log: another one with each new volume. */
+  /** The directory ID of the node's metadata log, which changes with each new volume. */
   readonly directoryId: Uuid
 }
 
 export interface SimulatedTopic {
-  /** For each partition its brokers. */
+  /** The replica assignment: broker IDs for each partition. */
   readonly replicas: readonly (readonly number[])[]
   readonly inSyncMin: number | undefined
 }
@@ -32,54 +32,54 @@ export interface StoredReplica extends TopicPartition {
   copy?: { readonly path: string; readonly endMs: number } | undefined
 }
 
-/** What pods do not tell of a cluster. Tests read and change it. */
+/** The simulated cluster state that is not derived from pods. Tests read and modify it. */
 export class ClusterMemory {
   leaderId = -1
   leaderEpoch = 0
-  /** Of `metadata.version`; undefined until the cluster has been up. */
+  /** The feature level of `metadata.version`; undefined until the cluster has started. */
   featureLevel: number | undefined
   defaultQuotas: Readonly<Record<string, number>> = {}
   readonly topics: Map<string, SimulatedTopic> = new Map()
   readonly registered: Set<number> = new Set()
-  /** Brokers that the cluster leaves out although their pods are ready. */
+  /** Brokers that are fenced although their pods are ready. */
   readonly fenced: Set<number> = new Set()
   /** Brokers whose replicas are out of sync. */
   readonly outOfSync: Set<number> = new Set()
   /** Paths of log directories that have failed. */
   readonly failedDirectories: Set<string> = new Set()
-  /** Brokers that do not describe their log directories. */
+  /** Brokers that do not respond to DescribeLogDirs. */
   readonly silent: Set<number> = new Set()
-  /** Nodes that are behind in the metadata log: to them all replicas are in sync. */
+  /** Nodes that lag in the metadata log. They report all replicas as in sync. */
   readonly lagging: Set<number> = new Set()
-  /** Brokers that lead nothing which another can lead, until there is an election. */
+  /** Brokers that lead only partitions with no other possible leader, until a preferred leader election. */
   readonly displaced: Set<number> = new Set()
-  /** The dynamic defaults of all brokers. */
+  /** The cluster-wide dynamic broker configs. */
   readonly configs: Map<string, string> = new Map()
   readonly refusedKeys: Set<string> = new Set()
-  /** By the partitions' names. `topics` has the replicas from before. */
+  /** Reassignments in progress, by partition name. `topics` still has the original replicas. */
   readonly moves: Map<string, SimulatedMove> = new Map()
-  /** Log directories hold these alone, whatever `topics` says. */
+  /** The replicas that DescribeLogDirs reports, independent of `topics`. */
   readonly stored: StoredReplica[] = []
-  /** No move and no copy ends. */
+  /** If true, reassignments and moves between log directories never finish. */
   isCopyingStalled = false
-  /** `cordoned.log.dirs`, by the brokers' ids. */
+  /** `cordoned.log.dirs`, by broker ID. */
   readonly cordons: Map<number, string> = new Map()
-  /** Their directories by their ids; undefined while `kraft.version` is 0. */
+  /** The voters' directory IDs, by node ID; undefined while `kraft.version` is 0. */
   voters: Map<number, Uuid> | undefined
-  /** Requests that were to change something. */
+  /** A log of the mutating requests received. */
   readonly changes: string[] = []
 }
 
 export interface View {
   readonly nodes: readonly SimulatedNode[]
-  /** The broker that answers. */
+  /** The broker that handles the request. */
   readonly asked: SimulatedNode
   readonly memory: ClusterMemory
   readonly clusterId: string
   readonly nowMs: number
 }
 
-/** The ids of all voters, and the nodes that can cast those votes. */
+/** Returns the IDs of all voters, and the voter nodes that are up. */
 export function electorateOf({ nodes, memory: { voters } }: Pick<View, 'nodes' | 'memory'>): {
   readonly ids: readonly number[]
   readonly up: readonly SimulatedNode[]

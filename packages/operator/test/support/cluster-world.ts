@@ -15,7 +15,10 @@ import { SimulatedKubelet } from './simulated-kubelet.ts'
 const ROUND_MS = 1000
 const ROUNDS_MAX = 300
 
-/** An API server, kubelets and Kafka in memory, and the Cluster Operator with its pod set controller among them. */
+/**
+ * An in-memory API server, kubelet and Kafka, with the Cluster Operator and its pod set controller running against
+ * them.
+ */
 export class ClusterWorld {
   readonly clock: ManualClock = new ManualClock()
   readonly context: ReturnType<typeof memoryContext> = memoryContext(this.clock)
@@ -24,7 +27,7 @@ export class ClusterWorld {
   readonly kafka: SimulatedKafka = new SimulatedKafka(this.api, this.clock)
   #controllers: readonly Controller[] = []
 
-  /** `api` stands between the operator and the server, for a test that makes calls fail. */
+  /** Starts the operator. A test can pass a wrapped `api` to make calls fail. */
   startOperator(options: Partial<ClusterOperatorOptions> = {}, api: KubeApi = this.api): void {
     const context = { ...this.context, api: this.kafka.guarded(api) }
     const all: ClusterOperatorOptions = {
@@ -46,7 +49,7 @@ export class ClusterWorld {
     await Promise.all(this.#controllers.map((controller) => controller.stop()))
   }
 
-  /** In rounds, each a step of the kubelet and one second, until a round in which nobody writes. */
+  /** Runs rounds of one kubelet step and one second each, until a round has no writes. */
   async settle(): Promise<void> {
     for (let round = 0; round < ROUNDS_MAX; round++) {
       const before = this.api.writes.length
@@ -57,10 +60,10 @@ export class ClusterWorld {
       if (this.kafka.harms.length > 0) throw new Error(this.kafka.harms.join(' '))
       if (this.api.writes.length === before) return
     }
-    throw new Error(`the world does not come to rest: ${this.api.writes.slice(-5).join(', ')}`)
+    throw new Error(`the cluster never became idle: ${this.api.writes.slice(-5).join(', ')}`)
   }
 
-  /** Lets the time pass, and then settles. */
+  /** Advances the clock, then runs until idle. */
   async pass(ms: number): Promise<void> {
     await this.clock.advance(ms)
     await this.settle()

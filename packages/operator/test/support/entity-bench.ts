@@ -8,17 +8,17 @@ import type { MemoryApi } from './memory-api.ts'
 
 export const RESYNC_MS = 120_000
 
-/** Stands between the operator and each of its calls: it may carry the call out, fail it, or answer by itself. */
+/** Intercepts each call of the operator, and may perform it, fail it, or return its own result. */
 export type Interception = (method: string, call: () => Promise<unknown>) => Promise<unknown>
 
-/** A Topic or User Operator between a real Kafka and an API server in memory, on a clock that the test moves. */
+/** Runs a Topic or User Operator against a real Kafka and an in-memory API server, with a manual clock. */
 export class EntityBench {
-  /** The methods that the operator has called of Kafka. */
+  /** The Kafka admin methods that the operator has called. */
   readonly requests: string[] = []
   readonly clock: ManualClock = new ManualClock()
   readonly api: MemoryApi
   intercept: Interception = (_, call) => call()
-  /** Events of the watch wait here where it is a list. */
+  /** Buffered watch events; undefined while events are delivered normally. */
   #held: (() => void)[] | undefined
   readonly #context = memoryContext(this.clock)
   readonly #admin: Admin
@@ -48,13 +48,13 @@ export class EntityBench {
     await this.settle()
   }
 
-  /** From now on none of its calls is carried out. */
+  /** Kills the operator: none of its later calls is performed. */
   async kill(): Promise<void> {
     this.#life.isOver = true
     await this.#operator?.stop()
   }
 
-  /** Until the operator waits for nothing but time. */
+  /** Waits until the operator is idle except for timers. */
   async settle(): Promise<void> {
     for (let quietTurns = 0; quietTurns < 3;) {
       await turn()
@@ -71,7 +71,7 @@ export class EntityBench {
     return this.pass(RESYNC_MS)
   }
 
-  /** The watch is late until the returned function is called; or loses what happened meanwhile. */
+  /** Buffers watch events until the returned function is called, which delivers or drops them. */
   holdEvents(): (fate: 'delivered' | 'lost') => Promise<void> {
     const held: (() => void)[] = (this.#held = [])
     return async (fate) => {

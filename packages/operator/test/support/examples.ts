@@ -1,4 +1,4 @@
-/** Manifests that others have written: Strimzi's examples, and some as users keep them. */
+/** Third-party manifests: Strimzi's examples and typical user manifests. */
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -8,9 +8,9 @@ import type { Condition, KubeObject } from '../../src/kube/objects.ts'
 import { kafkaKind } from '../../src/resources/kinds.ts'
 
 export interface Example {
-  /** `1.2.0/kafka/kafka-jbod.yaml`. */
+  /** The example's path, such as `1.2.0/kafka/kafka-jbod.yaml`. */
   readonly name: string
-  /** Only those of the kinds that Samsa runs. */
+  /** The example's objects, limited to the kinds that Samsa supports. */
   readonly objects: readonly KubeObject[]
 }
 
@@ -20,7 +20,7 @@ const manifests = fileURLToPath(new URL('../model/manifests/', import.meta.url))
 
 export const outcomesPath: string = join(manifests, 'outcomes.txt')
 
-/** `reference` is the folder in SAMSA_REFERENCE. */
+/** Loads Strimzi's examples. `reference` is the directory in SAMSA_REFERENCE. */
 export function strimziExamples(reference: string): Example[] {
   return RELEASES.flatMap((release) => {
     const folder = join(reference, 'strimzi', release, 'examples')
@@ -45,18 +45,18 @@ function objectsIn(path: string): KubeObject[] {
   return readManifests(text, path).filter(({ kind }) => KINDS.test(kind))
 }
 
-/** `made: KafkaVersion NoTransactions`. */
+/** Formats the outcome of an accepted cluster, such as `made: KafkaVersion NoTransactions`. */
 export function madeOutcome(warnings: readonly { readonly reason?: string | undefined }[]): string {
   const reasons = [...new Set(warnings.map(({ reason }) => reason ?? ''))].sort()
   return reasons.length === 0 ? 'made' : `made: ${reasons.join(' ')}`
 }
 
-/** With the message up to its first comma, after which comes advice. */
+/** Formats the outcome of a rejected cluster, with the message up to its first comma. */
 export function refusedOutcome(reason: string, message: string): string {
   return `refused: ${reason}: ${message.split(', ')[0]}`
 }
 
-/** As the statuses tell them, by the names of the `Kafka`s. One that is still to come begins with `waits`. */
+/** Reads each `Kafka`'s outcome from its status, by name. A pending outcome starts with `waits`. */
 export async function reportedOutcomes(
   api: KubeApi,
   namespace: string,
@@ -74,7 +74,7 @@ function outcomeOf(conditions: readonly Condition[]): string {
   return isRefused ? refusedOutcome(reason, message) : `waits: ${reason}: ${message}`
 }
 
-/** By the name of an example, a space and the name of a `Kafka` in it. */
+/** Reads the expected outcomes, keyed by example name and `Kafka` name, separated by a space. */
 export function expectedOutcomes(): Map<string, string> {
   const paragraphs = readFileSync(outcomesPath, 'utf8').trim().split('\n\n')
   return new Map(

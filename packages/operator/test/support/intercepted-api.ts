@@ -1,7 +1,10 @@
 import type { KubeApi } from '../../src/kube/api.ts'
 import type { Kind } from '../../src/kube/kinds.ts'
 
-/** `before` sees each request but watches, as `apply Service`. What it throws is the answer, and the server sees nothing. */
+/**
+ * Calls `before` for each request except watches, with a description such as `apply Service`. If it throws, the
+ * request fails without reaching the server.
+ */
 export function interceptedApi(api: KubeApi, before: (request: string) => void): KubeApi {
   const send = async <Answer>(verb: string, kind: Kind, call: () => Promise<Answer>) => {
     before(`${verb} ${kind.name}`)

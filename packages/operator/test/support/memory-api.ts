@@ -8,7 +8,7 @@ import { canonicalJson } from '../../src/runtime/digest.ts'
 interface Stored {
   readonly kind: Kind
   readonly object: KubeObject
-  /** What the last apply named. */
+  /** The fields set by the last apply. */
   readonly applied: Fields | undefined
 }
 
@@ -20,11 +20,11 @@ interface Change {
 }
 
 /**
- * An API server in memory: versions and watches, generations, the status subresource, finalizers, owner references,
- * and apply for one manager with lists as wholes. It knows no schemas and no defaults.
+ * An in-memory API server with resource versions, watches, generations, the status subresource, finalizers, owner
+ * references, and single-manager apply with atomic lists. It has no schemas or defaults.
  */
 export class MemoryApi implements KubeApi {
-  /** `apply Service kafka/name` for each request that changed something. */
+  /** One entry per request that changed something, such as `apply Service kafka/name`. */
   readonly writes: string[] = []
   readonly #clock: Clock
   readonly #stored = new Map<string, Stored>()
@@ -37,7 +37,7 @@ export class MemoryApi implements KubeApi {
     this.#clock = clock
   }
 
-  /** Without a request, for a test's eyes. */
+  /** Returns stored objects directly, without a request, for assertions. */
   all<Of extends KubeObject>(kind: Kind<Of>, scope: Scope = {}): Of[] {
     return [...this.#stored.values()]
       .filter((one) => one.kind.name === kind.name && isIn(one.object, scope))
@@ -45,7 +45,7 @@ export class MemoryApi implements KubeApi {
       .sort((one, other) => (keyOf(one.metadata) < keyOf(other.metadata) ? -1 : 1))
   }
 
-  /** Ends all watches. With `forgets`, going on from an older version is refused with 410. */
+  /** Ends all watches. With `forgets`, resuming from an older resource version fails with 410. */
   endWatches({ forgets = false }: { readonly forgets?: boolean } = {}): void {
     if (forgets) [this.#history, this.#forgottenVersion] = [[], ++this.#version]
     for (const end of [...this.#watchers.values()]) end()
@@ -171,7 +171,7 @@ export class MemoryApi implements KubeApi {
     return copyOf(object)
   }
 
-  /** Deletes what had no other owner. */
+  /** Garbage-collects the objects whose only remaining owner was `uid`. */
   #collect(uid: string): void {
     const living = new Set([...this.#stored.values()].map(({ object }) => object.metadata.uid))
     for (const [place, stored] of this.#stored) {
@@ -189,7 +189,7 @@ function isFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** RFC 7386. */
+/** Applies a JSON merge patch (RFC 7386). */
 function merged(target: unknown, patch: unknown): unknown {
   if (!isFields(patch)) return patch
   const result: Record<string, unknown> = isFields(target) ? { ...target } : {}
@@ -200,7 +200,7 @@ function merged(target: unknown, patch: unknown): unknown {
   return result
 }
 
-/** `live` without the fields that `before` named and `now` does not. */
+/** Returns `live` without the fields that are in `before` but not in `now`. */
 function without(live: Fields, before: unknown, now: unknown): Fields {
   if (!isFields(before)) return live
   const entries = Object.entries(live).flatMap(([key, value]): [string, unknown][] => {
@@ -223,7 +223,7 @@ function isIn({ metadata }: KubeObject, { namespace, labels = '' }: Scope): bool
   })
 }
 
-/** An object that leaves a selection is deleted to its watchers. */
+/** Converts a change to a watch event. An object that stops matching the selector is reported as DELETED. */
 function eventOf(
   { current, previous, version }: Change,
   scope: Scope,

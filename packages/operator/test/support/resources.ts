@@ -1,4 +1,4 @@
-/** A cluster `my-cluster` in the namespace `kafka`, of which a test changes what it is about. */
+/** Builders for a test cluster `my-cluster` in namespace `kafka`. Tests override the fields that they need. */
 import { assert } from '@samsa/base'
 import type { ObjectMeta } from '../../src/kube/objects.ts'
 import { addressesOf } from '../../src/model/addresses.ts'
@@ -17,7 +17,10 @@ export interface KafkaOverrides extends Partial<
   readonly [field: string]: unknown
 }
 
-/** With the internal listeners `plain` (9092) and `tls` (9093). Fields of `spec.kafka` replace those of the same name. */
+/**
+ * Builds a `Kafka` with the internal listeners `plain` (9092) and `tls` (9093). Fields in `spec.kafka` replace the
+ * defaults.
+ */
 export function kafkaOf(spec: KafkaOverrides = {}, metadata: Partial<ObjectMeta> = {}): Kafka {
   return {
     apiVersion: 'kafka.strimzi.io/v1',
@@ -37,7 +40,7 @@ export function kafkaOf(spec: KafkaOverrides = {}, metadata: Partial<ObjectMeta>
   }
 }
 
-/** Three nodes with both roles and a persistent volume each. */
+/** Builds a pool, by default of three combined nodes with one persistent volume each. */
 export function poolOf(
   name: string,
   spec: Partial<NodePoolSpec> = {},
@@ -56,7 +59,7 @@ export function poolOf(
   }
 }
 
-/** By default of a new `kafkaOf()` with `poolOf('mixed')`. */
+/** Plans a cluster, by default a new `kafkaOf()` with `poolOf('mixed')`. */
 export function planOf(input: Partial<ClusterInput> = {}): ClusterPlan {
   return planCluster({
     kafka: kafkaOf(),

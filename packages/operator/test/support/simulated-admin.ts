@@ -1,4 +1,4 @@
-/** How a broker of a simulated cluster answers. */
+/** The admin API of a simulated cluster's broker. */
 import { failure, partitionName, success, type Uuid, ZERO_UUID } from '@samsa/base'
 import {
   type ConfigEntry,

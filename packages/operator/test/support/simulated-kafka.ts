@@ -27,20 +27,20 @@ import { endMoves } from './simulated-moves.ts'
 export type SimulatedAdmin = ClusterAdmin
 
 /**
- * Every cluster whose pod sets `api` has. A node is up while its pod is ready, and in sync while it is up. Nobody
- * answers unless a majority of the voters is up; their leader stays until it is seen to be down.
+ * Simulates every cluster whose pod sets exist in `api`. A node is up and in sync while its pod is ready. Requests
+ * fail unless a majority of the voters is up. The quorum leader changes only when a request finds it down.
  */
 export class SimulatedKafka {
-  /** Clients that were made and not closed. */
+  /** The number of admin clients created and not yet closed. */
   openClients = 0
-  /** A sentence for each restart that has broken a quorum or `min.insync.replicas`. */
+  /** One message for each restart that broke the quorum or `min.insync.replicas`. */
   readonly harms: string[] = []
-  /** Names of pods whose nodes say that they are recovering their logs. */
+  /** Names of the pods whose nodes report that they are recovering their logs. */
   readonly recovering: Set<string> = new Set()
   readonly #api: KubeApi
   readonly #clock: Clock
   readonly #memories = new Map<string, ClusterMemory>()
-  /** By the uids of claims and pods. */
+  /** Directory IDs, by UID of the claim or pod. */
   readonly #directories = new Map<string | undefined, Uuid>()
 
   constructor(api: KubeApi, clock: Clock) {
@@ -57,7 +57,7 @@ export class SimulatedKafka {
     this.memoryOf(cluster).topics.set(topic, { replicas, inSyncMin })
   }
 
-  /** The brokers that the cluster leaves out although their pods are ready: add and delete. */
+  /** Returns the mutable set of brokers that are fenced although their pods are ready. */
   fencedOf(cluster: ObjectName): Set<number> {
     return this.memoryOf(cluster).fenced
   }
@@ -83,7 +83,7 @@ export class SimulatedKafka {
   readonly isRecovering = async ({ host }: Address): Promise<boolean> =>
     this.recovering.has(host.split('.')[0]!)
 
-  /** `api`, with an eye on the pods that are deleted through it. */
+  /** Wraps `api` to record unsafe pod deletions in `harms`. */
   guarded(api: KubeApi): KubeApi {
     return {
       ...interceptedApi(api, () => {}),
@@ -95,7 +95,7 @@ export class SimulatedKafka {
     }
   }
 
-  /** A pod that its set no longer lists is given up, not restarted. */
+  /** Lists the harm of deleting a pod. A pod that its set no longer lists is being removed, not restarted. */
   async #harmsOf({ name, namespace = '' }: ObjectName): Promise<string[]> {
     const pod = await this.#api.get(podKind, { name, namespace })
     const { [label.cluster]: cluster = '', [label.controllerName]: set = '' } =
@@ -134,13 +134,13 @@ export class SimulatedKafka {
       brokers.filter((broker) => broker.host === host && port === ports.replication),
     )
     const memory = this.memoryOf({ name, namespace })
-    // Controllers that all have new volumes begin anew, with the voters of their files.
+    // If all controllers have new volumes, the quorum restarts with the static voters from their config files.
     const isNew = ({ id, directoryId, isUp }: SimulatedNode): boolean =>
       isUp && memory.voters?.get(id) !== directoryId
     if (nodes.filter(({ isController }) => isController).every(isNew)) memory.voters = undefined
     const { ids, up } = electorateOf({ nodes, memory })
     if (asked === undefined || up.length * 2 <= ids.length) {
-      throw new ClientError('CLIENT_TIMED_OUT', 'No broker has answered.')
+      throw new ClientError('CLIENT_TIMED_OUT', 'No broker responded.')
     }
     endMoves(memory, this.#clock.wallMs())
     if (!up.some(({ id }) => id === memory.leaderId)) {
@@ -160,7 +160,7 @@ export class SimulatedKafka {
     return this.#directories.get(uid)!
   }
 
-  /** A node has the roles with which its pod was made. */
+  /** Lists the cluster's nodes, each with the roles that its pod was created with. */
   async #nodesOf(cluster: string, namespace: string): Promise<SimulatedNode[]> {
     const scope = { namespace, labels: selectorOf({ [label.cluster]: cluster }) }
     const sets = (await this.#api.list(podSetKind, scope)).items

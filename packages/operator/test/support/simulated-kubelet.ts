@@ -35,7 +35,10 @@ interface Volume {
   readonly projected?: { readonly sources: readonly Volume[] }
 }
 
-/** Kubelets and Kubernetes' own controllers, as far as the operator sees them. Nothing happens between two steps. */
+/**
+ * Simulates the kubelets and built-in controllers, as far as the operator can observe them. State changes only in
+ * `step`.
+ */
 export class SimulatedKubelet {
   readonly network: SimulatedNetwork
   readonly #api: KubeApi
@@ -46,7 +49,7 @@ export class SimulatedKubelet {
     this.network = new SimulatedNetwork(api)
   }
 
-  /** Pods of this name have this status from the next step on, until `release`. */
+  /** Forces this status on pods with this name, from the next step until `release`. */
   hold(pod: string, status: PodStatus = { phase: 'Running' }): void {
     this.#held.set(pod, status)
   }
@@ -55,7 +58,7 @@ export class SimulatedKubelet {
     this.#held.delete(pod)
   }
 
-  /** Binds claims, makes pods ready whose volumes exist, and takes each Deployment one step on. */
+  /** Binds claims, marks pods ready once their volumes exist, and advances each Deployment by one step. */
   async step(): Promise<void> {
     await this.network.step()
     for (const claim of await this.#all(claimKind)) {
@@ -87,7 +90,7 @@ export class SimulatedKubelet {
     const has = async (kind: Kind, source: Source | undefined): Promise<boolean> => {
       if (source === undefined || source.optional === true) return true
       const name = source.name ?? source.secretName ?? source.claimName ?? ''
-      // Kubernetes puts it into each namespace.
+      // Kubernetes creates this ConfigMap in every namespace.
       if (name === 'kube-root-ca.crt') return true
       const found = await this.#api.get(kind, { name, namespace })
       return found !== undefined && found.metadata.deletionTimestamp === undefined
@@ -102,7 +105,7 @@ export class SimulatedKubelet {
     return (await Promise.all(checks)).every(Boolean)
   }
 
-  /** One replica, and the old pod ends before the new one is made. */
+  /** Rolls out a single-replica Deployment with the Recreate strategy. */
   async #rollOut(deployment: Deployment): Promise<void> {
     const { metadata, spec } = deployment
     const name = `${metadata.name}-${digestOf(spec.template).slice(0, 8)}`

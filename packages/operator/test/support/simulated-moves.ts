@@ -1,4 +1,4 @@
-/** Moves between brokers and between log directories in a simulated cluster. */
+/** Simulated partition reassignments and moves between log directories. */
 import { failure, partitionName, success, type TopicPartition } from '@samsa/base'
 import { ClientError, type LogDirectory } from '@samsa/client'
 import type { ClusterAdmin } from '../../src/cluster/cluster-pass.ts'
@@ -54,7 +54,7 @@ export function movesAdminOf(reach: () => Promise<View>): MovesAdmin {
         brokerIds.map((id) => [
           id,
           memory.silent.has(id)
-            ? failure(new ClientError('CLIENT_TIMED_OUT', 'DescribeLogDirs: no answer.'))
+            ? failure(new ClientError('CLIENT_TIMED_OUT', 'DescribeLogDirs timed out.'))
             : success(pathsOf(id).map((path) => directoryOf(memory, path))),
         ]),
       )

@@ -5,12 +5,12 @@ import type { Service } from '../../src/kube/objects.ts'
 
 const NODE_PORT_FIRST = 31_000
 
-/** What gives node ports and the addresses of load balancers to services. */
+/** Allocates node ports and load balancer addresses to Services. */
 export class SimulatedNetwork {
   /** Services of these names get no load balancer. */
   readonly withheld: Set<string> = new Set()
   readonly #api: KubeApi
-  /** By uid: a service keeps what it was given. */
+  /** Allocated numbers by Service UID, so that each Service keeps its port and address. */
   readonly #numbers = new Map<string | undefined, number>()
 
   constructor(api: KubeApi) {
@@ -25,7 +25,7 @@ export class SimulatedNetwork {
     }
   }
 
-  /** Puts a pod on a Kubernetes Node, which is made where there is none of that name. */
+  /** Schedules a pod on a Kubernetes Node, creating the Node if needed. */
   async schedule(
     pod: { readonly name: string; readonly namespace: string },
     name: string,

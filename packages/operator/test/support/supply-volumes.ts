@@ -3,7 +3,7 @@ import { claimKind, defineKind, typeOf } from '../../src/kube/kinds.ts'
 
 const volumeKind = defineKind('', 'PersistentVolume', 'persistentvolumes', { isNamespaced: false })
 
-/** Simulated nodes have no provisioner: each claim of the namespace that is not bound gets a volume. */
+/** Creates a PersistentVolume for each unbound claim in the namespace, because simulated nodes have no provisioner. */
 export async function supplyVolumes(api: KubeApi, namespace: string): Promise<void> {
   for (const { metadata, spec, status } of (await api.list(claimKind, { namespace })).items) {
     if (status?.phase === 'Bound') continue

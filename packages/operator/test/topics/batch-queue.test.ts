@@ -25,7 +25,7 @@ function start() {
   return { clock, queue, batches, answers, add, end }
 }
 
-test('a lone key is begun at once, and those that come meanwhile wait a moment for each other', async () => {
+test('a single key starts immediately, and keys that arrive meanwhile linger to form a batch', async () => {
   const { clock, batches, add } = start()
   for (const key of 'abc') await add(key)
   expect(batches).toEqual(['a'])
@@ -41,7 +41,7 @@ test('batches are limited in size and in number', async () => {
   expect(batches).toEqual(['abc', 'def', 'ghi'])
 })
 
-test('a key that is added while it is worked on gets one more pass, afterwards', async () => {
+test('a key added while it is being processed gets one more pass afterwards', async () => {
   const { clock, batches, add, end } = start()
   await add('a')
   await add('aa')
@@ -52,7 +52,7 @@ test('a key that is added while it is worked on gets one more pass, afterwards',
   expect(batches).toEqual(['a', 'a'])
 })
 
-test('keys that fail are tried again together, later each time', async () => {
+test('failed keys are retried together, with growing backoff', async () => {
   const { clock, batches, answers, add, end } = start()
   await add('abc')
   await end(0, 'ac')
@@ -65,7 +65,7 @@ test('keys that fail are tried again together, later each time', async () => {
   expect(batches).toEqual(['abc', 'ac', 'ac'])
 })
 
-test('a stop waits for what runs, and leaves no timer', async () => {
+test('stop waits for running batches and leaves no timer', async () => {
   const { clock, queue, batches, add, end } = start()
   await add('abcdefg')
   await end(0, 'a')

@@ -28,7 +28,7 @@ const lost = {
 test.each<[string, KafkaTopic[], string[]]>([
   ['the oldest owns the topic', [resource('a'), resource('b', older)], ['rival', 'owner']],
   [
-    'within one second, whoever has the topic keeps it',
+    'within the same second, the current owner keeps the topic',
     [resource('a'), resource('b', {}, { status: { topicName: 't' } })],
     ['rival', 'owner'],
   ],
@@ -48,7 +48,7 @@ test.each<[string, KafkaTopic[], string[]]>([
     ['owner', 'leaver'],
   ],
   [
-    'of two that are deleted the older deletes the topic',
+    'if both resources are deleted, the older one deletes the topic',
     [resource('a', deleted), resource('b', { ...older, ...deleted })],
     ['leaver', 'deleter'],
   ],
@@ -81,19 +81,19 @@ test('longs that differ in their last digit are different values', () => {
   expect(isSameValue('retention.ms', '9223372036854775807', '9223372036854775806')).toBe(false)
 })
 
-test('a config that is a map is refused by its name', () => {
+test('a config value that is a map is rejected, and the error names its key', () => {
   const spec = { config: { retention: { ms: 5 } } }
-  expect(specProblem(resource('a', {}, { spec }), 'all')?.message).toContain('for retention ')
+  expect(specProblem(resource('a', {}, { spec }), 'all')?.message).toContain('for retention.')
 })
 
-test('a partition that is being moved is no change of the replication factor', () => {
+test('a partition being reassigned does not count as a replication factor change', () => {
   const live = { topicId: 'id', replicaCounts: [4, 3], configs: new Map() }
   expect(changesOf(resource('a', {}, { spec: { replicas: 3 } }), live, 'all')).toEqual({
     problems: [],
   })
 })
 
-test('nor are moves of all partitions at once, which a topic that is in sync cannot have', () => {
+test('reassigning all partitions at once does not count as a replication factor change, unless all replicas are in sync', () => {
   const problemsOf = (mayAllBeMoving: boolean) => {
     const live = { topicId: 'id', replicaCounts: [4], mayAllBeMoving, configs: new Map() }
     return changesOf(resource('a', {}, { spec: { replicas: 3 } }), live, 'all').problems.length
@@ -112,11 +112,11 @@ test.each([
   ['team in (b, a),tier notin (x,y)', true],
   ['team notin (a)', false],
   ['team in a', false],
-])('the selector "%s" is answered with %s', (selector, isSelected) => {
+])('the selector "%s" matches: %s', (selector, isSelected) => {
   expect(selects(selector, { 'strimzi.io/cluster': 'c', team: 'a' })).toBe(isSelected)
 })
 
-test('a watch that is late undoes no write, and one of a restored API server is followed', () => {
+test('a late watch event does not undo a write, and events from a restored API server are accepted', () => {
   const at = (version: number) => resource('a', { resourceVersion: String(version) })
   const woken: string[] = []
   const resources = new TopicResources('', true, (topic) => woken.push(topic))

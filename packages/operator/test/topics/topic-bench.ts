@@ -21,7 +21,7 @@ export class TopicBench extends EntityBench {
     )
   }
 
-  /** Does not wait for the operator. */
+  /** Creates a KafkaTopic without waiting for the operator. */
   async add(
     name: string,
     spec: NonNullable<KafkaTopic['spec']> = {},

@@ -32,7 +32,7 @@ function objectsOf(entityOperator: EntityOperatorSpec, allowsWatchedNamespace = 
 const containersOf = (spec: EntityOperatorSpec) =>
   (objectsOf(spec).at(-1) as Deployment | undefined)?.spec.template.spec.containers ?? []
 
-test('the Entity Operator has the containers that are asked for, and is not made without one', () => {
+test('the Entity Operator has the enabled containers, and is not created without any', () => {
   const names = (spec: EntityOperatorSpec) => containersOf(spec).map(({ name }) => name)
   expect(objectsOf({})).toEqual([])
   expect(names({ userOperator: {} })).toEqual(['user-operator'])
@@ -42,7 +42,7 @@ test('the Entity Operator has the containers that are asked for, and is not made
   ])
 })
 
-test('the User Operator reads from its container what the Kafka says', () => {
+test("the User Operator reads the Kafka's settings from its container's environment", () => {
   const [container] = containersOf({ userOperator: { secretPrefix: 'p-', watchedNamespace: 'a' } })
   const env = container!['env'] as { name: string; value: string }[]
   const variables = new Variables(Object.fromEntries(env.map(({ name, value }) => [name, value])))
@@ -56,7 +56,7 @@ test('the User Operator reads from its container what the Kafka says', () => {
   })
 })
 
-test('a User Operator that watches another namespace needs leave, and at home may read its authority alone', () => {
+test('watching another namespace must be enabled, and the User Operator can then read only its CA in its own namespace', () => {
   const spec = { userOperator: { watchedNamespace: 'apps' } }
   expect(() => objectsOf(spec, false)).toThrow(/userOperator.*WATCHED_NAMESPACE_ENABLED/)
   const rights = objectsOf(spec).filter(({ kind }) => kind.startsWith('Role'))
@@ -76,11 +76,11 @@ test.each([
   ['STRIMZI_CA_RENEWAL', 'soon'],
   ['STRIMZI_MAINTENANCE_TIME_WINDOWS', 'at night'],
   ['STRIMZI_IGNORED_USERS_PATTERN', '('],
-])('a bad %s is refused by its name', (name, value) => {
+])('an invalid %s is rejected, and the error names the variable', (name, value) => {
   expect(() => readUserSettings(new Variables({ [name]: value }), 'home')).toThrow(name)
 })
 
-test('TLS towards Kafka may come from Secrets, and what is missing is named with its variable', async () => {
+test('TLS settings for Kafka can come from Secrets, and errors name the variable', async () => {
   const [api, nowMs] = [new MemoryApi(new ManualClock()), Date.now()]
   const authority = createAuthority({ subject: { CN: 'ca' }, nowMs })
   const { key, chain } = issueCertificate(authority, { subject: { CN: 'me' }, nowMs })
@@ -109,13 +109,15 @@ test('TLS towards Kafka may come from Secrets, and what is missing is named with
   }
   const { tls } = await securityOf({ CA: 'ca', OWN: 'me', KEY: 'user.key', CERT: 'user.crt' })
   expect(tls!()).toMatchObject({ identity: { key }, trusted: authority.chain })
-  await expect(securityOf({ OWN: 'me' })).rejects.toThrow('has no entity-operator.key; KEY')
-  await expect(securityOf({ CA: 'ca', NS: 'b' })).rejects.toThrow('b/ca, which CA names, does not')
+  await expect(securityOf({ OWN: 'me' })).rejects.toThrow('has no entity-operator.key; set KEY')
+  await expect(securityOf({ CA: 'ca', NS: 'b' })).rejects.toThrow(
+    'b/ca, referenced by CA, does not',
+  )
   const java = { STRIMZI_KAFKA_ADMIN_CLIENT_CONFIGURATION: 'security.protocol=SSL' }
   await expect(securityOf(java)).rejects.toThrow('--command-config')
 })
 
-test("a cluster's KafkaTopics lose the operator's finalizer when its Kafka is gone, and no others do", async () => {
+test("deleting a Kafka removes the operator's finalizer only from that cluster's KafkaTopics", async () => {
   const story = await readyStory()
   const finalizers = ['strimzi.io/topic-operator', 'example.com/other']
   for (const name of ['another', 'my']) {
@@ -129,7 +131,7 @@ test("a cluster's KafkaTopics lose the operator's finalizer when its Kafka is go
   expect(held()).toEqual([finalizers, ['example.com/other']])
 })
 
-test('rights in another namespace end when it is watched no longer, or the Kafka is gone', async () => {
+test('permissions in another namespace are removed when it is no longer watched or the Kafka is deleted', async () => {
   const settings = { ...defaultModelSettings('samsa:test'), allowsWatchedNamespace: true }
   const story = new Story({ settings })
   const watching = (topics: string, users: string) =>

@@ -11,7 +11,7 @@ import { readClientsAuthority } from '../../src/users/clients-authority.ts'
 import { settleSecret } from '../../src/users/settle-secret.ts'
 import { memoryContext } from '../support/context.ts'
 
-test("a KafkaUser cannot have an authority's key copied into its Secret as a password", async () => {
+test('a KafkaUser cannot copy a CA key into its Secret as a password', async () => {
   const [context, namespace] = [memoryContext(new ManualClock()), 'kafka']
   const { api } = context
   await api.create(secretKind, {
@@ -39,7 +39,7 @@ const ownedBy = (kind: string, name: string) => ({
   ownerReferences: [{ apiVersion: 'v1', kind, name, uid: 'old', controller: true }],
 })
 
-/** The Secret exists before its KafkaUser. */
+/** Creates the Secret before its KafkaUser, as a restore from backup does. */
 async function restore(metadata: Partial<ObjectMeta>) {
   const [context, name] = [memoryContext(new ManualClock()), { name: 'a', namespace: 'kafka' }]
   const { api } = context

@@ -30,7 +30,7 @@ export class UserBench extends EntityBench {
     await this.putSecret('c-clients-ca-cert', { 'ca.crt': chain[0]! }, { annotations })
   }
 
-  /** Does not wait for the operator. */
+  /** Creates a KafkaUser without waiting for the operator. */
   async add(name: string, spec: NonNullable<KafkaUser['spec']>): Promise<void> {
     const metadata = { name, namespace, labels: { 'strimzi.io/cluster': 'c' } }
     await this.api.apply(userKind, { ...typeOf(userKind), metadata, spec })
@@ -72,7 +72,7 @@ export class UserBench extends EntityBench {
     return this.api.all(userKind).find(({ metadata }) => metadata.name === name)?.status
   }
 
-  /** The conditions of a user, in one line. */
+  /** Returns a user's conditions as one line. */
   said(name: string): string {
     const conditions = this.status(name)?.conditions ?? []
     return conditions

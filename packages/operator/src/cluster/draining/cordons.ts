@@ -1,4 +1,4 @@
-/** Keeps new partitions off brokers and volumes that leave (KIP-1066). */
+/** The broker config that keeps new partitions off brokers and volumes that are being removed (KIP-1066). */
 import { RefusedError, valueOf } from '@samsa/client'
 import type { ClusterAdmin } from '../cluster-pass.ts'
 import type { DrainRecord } from './drain-record.ts'
@@ -6,7 +6,10 @@ import type { DrainRecord } from './drain-record.ts'
 const KEY = 'cordoned.log.dirs'
 export const WHOLE_BROKER = '*'
 
-/** By the ids of brokers that run. Below `metadata.version` 4.3 it is refused: what then lands there is moved too. */
+/**
+ * Cordons log directories, by ID of a running broker. Below `metadata.version` 4.3 the broker rejects this;
+ * partitions created there are then drained like the others.
+ */
 export async function setCordons(
   admin: ClusterAdmin,
   record: DrainRecord,
@@ -20,14 +23,14 @@ export async function setCordons(
   }
 }
 
-/** Of brokers that run. */
+/** Removes the cordons of the given brokers, which must be running. */
 export async function liftCordons(
   admin: ClusterAdmin,
   record: DrainRecord,
   ids: readonly number[],
 ): Promise<void> {
   for (const id of ids) {
-    // Not asked whether there is one: the broker may not have heard yet of a cordon that was set a moment ago.
+    // Remove without checking first: the broker may not have seen a cordon that was set a moment ago.
     const outcome = (await admin.alterConfigs([{ ...brokerOf(id), remove: [KEY] }]))[0]!
     if (!outcome.ok && (await cordonOf(admin, id)) !== undefined) throw outcome.failure
   }

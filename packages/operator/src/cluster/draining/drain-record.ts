@@ -1,10 +1,16 @@
-/** Kafka does not say who has begun a move or set a cordon, so the operator records its own before. */
+/**
+ * The reassignments and cordons that the operator started. Kafka does not track who started one, so the operator
+ * records its own beforehand.
+ */
 import type { Note } from '../cluster-note.ts'
 
 export interface Drains {
-  /** Brokers off which it moves partitions: should one stay after all, those moves are cancelled. */
+  /** Brokers being drained. If one is no longer to be removed, its reassignments are cancelled. */
   readonly emptied: readonly number[]
-  /** Brokers with a cordon of its own. That outlives its broker, and is lifted for the next one with that id. */
+  /**
+   * Brokers that the operator has cordoned. A cordon outlives its broker, so it is lifted when a new broker reuses
+   * the ID.
+   */
   readonly cordoned: readonly number[]
 }
 

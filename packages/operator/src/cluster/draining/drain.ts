@@ -1,4 +1,4 @@
-/** Moves partitions off the brokers and volumes that leave. The plan lets those go once they are empty (`guarded-plan.ts`). */
+/** Drains brokers and volumes that are being removed. The plan drops them once they are empty (`guarded-plan.ts`). */
 import type { ClusterPlan } from '../../model/plan.ts'
 import { logDirectoriesOf } from '../../model/volumes.ts'
 import { annotation } from '../../resources/labels.ts'
@@ -13,7 +13,10 @@ import { type Draining, MOVING } from './draining.ts'
 import { cancelMoves, emptyBrokers } from './empty-brokers.ts'
 import { emptyVolumes, type Shedding, sheddingsOf } from './empty-volumes.ts'
 
-/** The cluster is ready meanwhile. It waits only where a restart would take replicas away with a volume or a role. */
+/**
+ * Advances draining by one step. The cluster stays ready meanwhile; this returns a wait only if a restart would
+ * remove a volume or broker role that still holds replicas.
+ */
 export async function drain(
   pass: ClusterPass,
   { plan, wanted, occupiedBrokers, givesUp }: Plans,
@@ -24,7 +27,7 @@ export async function drain(
   const record = new DrainRecord(await openNote(pass, plan, sets, annotation.drains, noDrains))
   const brokers = readyNodesOf(pass, 'brokerRole')
   const running = new Set(brokers.map(({ id }) => id))
-  // Each part by itself, so that one broker that does not answer holds up no other part.
+  // Run each part as a separate query, so that one unresponsive broker does not block the other parts.
   const attempt = async <Value>(part: (draining: Draining) => Promise<Value>) => {
     const answer = await ask(brokers, (admin) => part({ admin, record, findings, running }))
     if (answer.ok) return answer.value
@@ -35,7 +38,7 @@ export async function drain(
 
   const staying = brokersOf(wanted).map(({ id }) => id)
   const sheddings = givesUp ? [] : sheddingsOf(pass, wanted)
-  // Empty, but brokers until their turn in the roll has come.
+  // Drained nodes that still run as brokers until the rolling restart reaches them.
   const retiring = plan.nodes.filter(({ id, isBroker }) => !isBroker && running.has(id))
   const present = [...brokersOf(plan), ...retiring].map(({ id }) => id)
   const gone = record.of('emptied').filter((id) => !present.includes(id))
@@ -58,15 +61,18 @@ export async function drain(
     await attempt((draining) => emptyBrokers(draining, staying, leaving))
   }
   if (refilled.length > 0)
-    return waitOf(refilled[0]!, 'it is to be no broker, and has got replicas')
+    return waitOf(refilled[0]!, 'it is losing the broker role, and has received replicas')
   if (sheddings.length === 0) return undefined
   const busy = await attempt((draining) => emptyVolumes(draining, sheddings))
   const doubtful = busy ?? sheddings.filter(({ id }) => running.has(id))
   const late = doubtful.find((shedding) => !isKept(shedding, plan))
-  return late && waitOf(late, 'a volume that goes may have got replicas')
+  return late && waitOf(late, 'a volume that is being removed may have received replicas')
 }
 
-/** Without an answer none: then no ready node is restarted either. */
+/**
+ * Finds retiring brokers that host replicas again. Returns none if the cluster is unreachable, since no ready node
+ * is restarted then.
+ */
 async function refilledOf(
   retiring: readonly Broker[],
   ask: Ask,
@@ -79,7 +85,7 @@ async function refilledOf(
 }
 
 function waitOf({ podName }: Broker, reason: string): Wait {
-  const message = `Pod ${podName} waits for its restart: ${reason} since it was empty.`
+  const message = `Pod ${podName} cannot be restarted yet: ${reason} since it was drained.`
   return { message, isPolled: true }
 }
 

@@ -2,7 +2,7 @@ import type { Outcome } from '@samsa/client'
 import type { ClusterAdmin, Findings } from '../cluster-pass.ts'
 import type { DrainRecord } from './drain-record.ts'
 
-/** What the parts of one pass's draining share. */
+/** State shared by the draining steps of one pass. */
 export interface Draining {
   readonly admin: ClusterAdmin
   readonly record: DrainRecord
@@ -11,11 +11,11 @@ export interface Draining {
   readonly running: ReadonlySet<number>
 }
 
-/** The reasons of warnings. */
+/** Reasons of the Warning conditions about draining. */
 export const MOVING = 'PartitionsMoving'
 export const REFUSED = 'ScaleDownRefused'
 
-/** Tells how far it has got, and the first move that the cluster did not take. The next pass asks for that again. */
+/** Reports draining progress and the first rejected reassignment, which the next pass retries. */
 export function reportProgress(
   findings: Findings,
   progress: string,

@@ -3,13 +3,17 @@ import { setCordons, WHOLE_BROKER } from './cordons.ts'
 import { type Draining, MOVING, REFUSED, reportProgress } from './draining.ts'
 import { nextMoves } from './next-moves.ts'
 
-/** Begins the next moves off `leaving`. Nothing is cordoned or moved unless all of their partitions have a place. */
+/**
+ * Starts the next reassignments off the `leaving` brokers. Nothing is cordoned or reassigned unless every partition
+ * has a target.
+ */
 export async function emptyBrokers(
   { admin, record, findings, running }: Draining,
   staying: readonly number[],
   leaving: readonly number[],
 ): Promise<void> {
-  // First: a move that ends between the two questions then counts as under way, and not as a partition of more replicas.
+  // List reassignments first. One that finishes between the two requests then counts as in progress, not as a
+  // partition with extra replicas.
   const moving = await admin.listPartitionReassignments()
   const assignments = (await admin.listTopics()).flatMap(({ name: topic, partitions }) =>
     partitions.map(({ partition, replicas, leaderId }) => ({
@@ -34,17 +38,20 @@ export async function emptyBrokers(
   await record.add('emptied', leaving)
   const reached = leaving.filter((id) => running.has(id) && unfenced.some((it) => it.nodeId === id))
   await setCordons(admin, record, new Map(reached.map((id) => [id, WHOLE_BROKER])))
-  // The broker that has told the replicas may be behind, and show those of a move that has ended.
+  // The broker's metadata may be stale and still list the extra replicas of a finished reassignment.
   const options = { allowsReplicationFactorChange: false }
   const outcomes =
     next.moves.length === 0 ? [] : await admin.alterPartitionReassignments(next.moves, options)
   const progress =
-    `Partitions that have yet to leave the brokers ${leaving.join(', ')}: ${next.left}.` +
+    `Partitions still to be reassigned from brokers ${leaving.join(', ')}: ${next.left}.` +
     (next.offline === undefined ? '' : ` Partition ${next.offline} has no leader to copy from.`)
   reportProgress(findings, progress, outcomes)
 }
 
-/** Takes back the moves off brokers that stay after all. One that the cluster cannot take back goes on to its end. */
+/**
+ * Cancels the reassignments off brokers that are no longer being removed. One that cannot be cancelled runs to
+ * completion.
+ */
 export async function cancelMoves(
   { admin, record }: Draining,
   returned: readonly number[],

@@ -6,17 +6,20 @@ import { setCordons } from './cordons.ts'
 import { type Draining, REFUSED, reportProgress } from './draining.ts'
 import { nextCopies } from './next-copies.ts'
 
-/** A broker whose pod has volumes that its pool no longer names. */
+/** A broker whose pod has volumes that were removed from its pool's spec. */
 export interface Shedding {
   readonly id: number
   readonly podName: string
-  /** The log directories on those volumes. */
+  /** The log directories on the removed volumes. */
   readonly paths: readonly string[]
-  /** Its pod also has all volumes that the pool does name. */
+  /** True if the pod already mounts all volumes in the pool's spec. */
   readonly hasTargets: boolean
 }
 
-/** By the pods, not their sets: a volume can get a partition until its node has been restarted without it. */
+/**
+ * Finds brokers with volumes to drain. Checks pods, not pod sets: a volume can receive partitions until its node
+ * restarts without it.
+ */
 export function sheddingsOf({ inventory }: ClusterPass, wanted: ClusterPlan): Shedding[] {
   const pods = new Map(inventory.observed(podKind).map((pod) => [pod.metadata.name, pod]))
   return wanted.nodes.flatMap(({ id, isBroker, podName, pool }) => {
@@ -30,7 +33,10 @@ export function sheddingsOf({ inventory }: ClusterPass, wanted: ClusterPlan): Sh
   })
 }
 
-/** Begins the next copies, and resolves to the brokers that still have replicas to shed, or do not say. */
+/**
+ * Starts the next moves between log directories. Returns the brokers that still have replicas to move or did not
+ * respond.
+ */
 export async function emptyVolumes(
   { admin, record, findings, running }: Draining,
   all: readonly Shedding[],
@@ -49,7 +55,7 @@ export async function emptyVolumes(
   if (busy.length === 0) return silent
   const full = busy.find(({ homeless }) => homeless !== undefined)
   if (full !== undefined) {
-    const message = `No volume that stays on broker ${full.id} has room for partition ${full.homeless}: add one, or make one larger.`
+    const message = `No remaining volume on broker ${full.id} has enough space for partition ${full.homeless}. Add a volume, or enlarge one.`
     findings.warnings.push({ reason: REFUSED, message })
   }
   const moves = busy.flatMap(({ id, copies }) => copies.map((copy) => ({ ...copy, brokerId: id })))
@@ -57,7 +63,7 @@ export async function emptyVolumes(
   const count = busy.reduce((sum, { left }) => sum + left, 0)
   reportProgress(
     findings,
-    `Replicas that have yet to leave the volumes that go: ${count}.`,
+    `Replicas still to be moved off the removed volumes: ${count}.`,
     outcomes,
   )
   return [...busy, ...silent]

@@ -1,19 +1,19 @@
-/** Which replicas of one broker are copied next off the volumes that leave. */
+/** Chooses the replicas of one broker to move next off the volumes that are being removed. */
 import { partitionNameOf, type TopicPartition } from '@samsa/base'
 import type { LogDirectory } from '@samsa/client'
 
-/** On one broker. */
+/** Maximum concurrent moves between log directories on one broker. */
 export const COPIES_MAX = 10
 
 export interface NextCopies {
   readonly copies: readonly (TopicPartition & { readonly path: string })[]
-  /** The replicas that the leaving directories still have, among them those that are being copied. */
+  /** The number of replicas still in the removed directories, including those being copied. */
   readonly left: number
-  /** The name of a partition for which no directory that stays has room. */
+  /** The name of a partition that does not fit in any remaining directory. */
   readonly homeless: string | undefined
 }
 
-/** Each goes to the directory with the most room, or among equals with the fewest replicas. */
+/** Assigns each replica to the directory with the most free space; ties go to the one with the fewest replicas. */
 export function nextCopies(
   directories: readonly LogDirectory[],
   leavingPaths: readonly string[],

@@ -1,8 +1,14 @@
-/** Which partitions move next off the brokers that leave. It is decided anew in every pass, from what the cluster says. */
+/**
+ * Chooses the partitions to reassign next off the brokers that are being removed. Recomputed from the cluster's
+ * state in every pass.
+ */
 import { partitionNameOf } from '@samsa/base'
 import { type Assignment, type PlacedBroker, planMoves, type Reassignment } from '@samsa/client'
 
-/** In the whole cluster, with those of others. Few, so that partitions arrive early and a cancel wastes little. */
+/**
+ * Maximum concurrent reassignments in the cluster, including those that others started. Kept low so that partitions
+ * finish early and cancelling wastes little.
+ */
 export const MOVES_MAX = 20
 
 export interface MovesView {
@@ -11,7 +17,7 @@ export interface MovesView {
   /** Names of the partitions that have no leader. */
   readonly leaderless: ReadonlySet<string>
   readonly unfenced: readonly PlacedBroker[]
-  /** The ids of the brokers that the cluster is to have, and of those that are to go. */
+  /** IDs of the brokers that remain in the cluster. `leaving` has those being removed. */
   readonly staying: readonly number[]
   readonly leaving: readonly number[]
 }
@@ -20,9 +26,9 @@ export type NextMoves =
   | {
       readonly kind: 'move'
       readonly moves: readonly Assignment[]
-      /** The partitions that leaving brokers still have, among them those that are moving. */
+      /** The number of partitions still on the removed brokers, including those being reassigned. */
       readonly left: number
-      /** The name of one of them that has no leader. */
+      /** The name of one such partition that has no leader. */
       readonly offline: string | undefined
     }
   | { readonly kind: 'refuse' | 'wait'; readonly message: string }
@@ -46,20 +52,21 @@ export function nextMoves(view: MovesView): NextMoves {
   const [first] = stranded
   if (first !== undefined) {
     const message =
-      `Partition ${partitionNameOf(first)} has ${first.replicas.length} replicas, more than the brokers that would be left ` +
-      `(${staying.length}): keep more brokers, or lower its replication factor.`
+      `Partition ${partitionNameOf(first)} has ${first.replicas.length} replicas, but only ` +
+      `${staying.length} broker(s) would remain. Keep more brokers, or lower its replication factor.`
     return { kind: 'refuse', message }
   }
-  // The others would get their share, and their racks are not known.
+  // Wait for fenced target brokers: the others would get their share of the replicas, and their racks are unknown.
   const away = staying.filter((id) => unfenced.every(({ nodeId }) => nodeId !== id))
   if (away.length > 0) {
     return {
       kind: 'wait',
-      message: `Partitions move once these brokers serve: ${away.join(', ')}.`,
+      message: `Partition reassignment is waiting for these brokers to come online: ${away.join(', ')}.`,
     }
   }
   const redirected = moves.filter((move) => targets.has(partitionNameOf(move)))
-  // Without a leader a move never ends, or by an unclean election of a new replica, which is empty.
+  // Skip partitions without a leader: their reassignment never finishes, or finishes by an unclean election of an
+  // empty new replica.
   const hasLeader = (one: Assignment): boolean => !leaderless.has(partitionNameOf(one))
   const fresh = moves.filter((move) => !targets.has(partitionNameOf(move)) && hasLeader(move))
   const room = Math.max(MOVES_MAX - moving.filter(hasLeader).length, 0)

@@ -4,13 +4,19 @@ import { userConfigOf } from '../../model/user-config.ts'
 
 const FETCH_TIMEOUT_MS_DEFAULT = 2000
 
-/** A replica of the metadata log that has not had the leader's whole log for so long is behind. */
+/**
+ * Returns the maximum lag of a metadata log replica. One that has not been caught up with the leader for this long
+ * is lagging.
+ */
 export function voterLagMsMaxOf({ spec }: ClusterPlan): number {
   const timeout = userConfigOf(spec.kafka).get('controller.quorum.fetch.timeout.ms')
   return Number(timeout) || FETCH_TIMEOUT_MS_DEFAULT
 }
 
-/** By the leader's clock, which is in what it says of itself. */
+/**
+ * Returns a test for whether a replica is caught up. Uses the leader's own timestamp as the current time, to avoid
+ * clock skew.
+ */
 export function caughtUpOf(
   { voters }: QuorumDescription,
   lagMsMax: number,

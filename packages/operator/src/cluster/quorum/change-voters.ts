@@ -8,11 +8,14 @@ import { controllersOf, isQuorumDynamic } from './dynamic-quorum.ts'
 import { nextVoterChange, type VoterStep } from './next-voter-change.ts'
 
 export interface VotersWait extends Wait {
-  /** The voters have changed, which is this pass's one step that disturbs a node. */
+  /** True if a voter was added or removed, which is the pass's one disruptive action. */
   readonly hasActed?: boolean
 }
 
-/** Adds or removes at most one voter. Undefined where they are the wanted ones, or static. */
+/**
+ * Adds or removes at most one voter. Returns undefined if the voters already match the plan or the quorum is
+ * static.
+ */
 export async function changeVoters(
   pass: ClusterPass,
   { wanted, occupiedBrokers }: Plans,
@@ -43,7 +46,7 @@ export async function changeVoters(
     if (refusal !== undefined) return { message: `Voter ${nodeId} cannot be ${done}: ${refusal}.` }
     const resource = `${wanted.namespace}/${wanted.name}`
     pass.context.logger.log('info', `${done} a voter`, { resource, nodeId })
-    return { message: `The voters are changing: ${nodeId} has been ${done}.`, hasActed: true }
+    return { message: `Changing the quorum: voter ${nodeId} was ${done}.`, hasActed: true }
   })
   if (!answer.ok) return { message: answer.failure.message, isPolled: true }
   return answer.value && { ...answer.value, isPolled: true }

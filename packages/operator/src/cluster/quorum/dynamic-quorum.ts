@@ -1,4 +1,4 @@
-/** Every cluster begins with static voters, and is given `kraft.version` 1 once it runs (ADR 0022). */
+/** Every cluster starts with a static quorum and is upgraded to `kraft.version` 1 once it is running (ADR 0022). */
 import type { ClusterPlan, NodePlan } from '../../model/plan.ts'
 import { keepsMetadata } from '../../model/volumes.ts'
 import { type Ask, brokersOf } from '../ask-cluster.ts'
@@ -16,8 +16,9 @@ export function controllersOf({ nodes }: ClusterPlan): NodePlan[] {
 }
 
 /**
- * Only once all nodes run the new image. Static voters get over the loss of any disks but the last, dynamic ones only
- * over that of a minority: so controllers on ephemeral storage stay static, and two until they are to change.
+ * Upgrades the quorum to dynamic, once all nodes use the new image. A static quorum survives losing all disks but
+ * one; a dynamic one survives losing only a minority. So controllers on ephemeral storage stay static, and a quorum
+ * of two stays static until its voters must change.
  */
 export async function makeQuorumDynamic(
   { context, findings }: ClusterPass,
@@ -39,7 +40,7 @@ export async function makeQuorumDynamic(
       return `The controllers cannot change until ${FEATURE} is 1: ${refusal}.`
     }
     const resource = `${plan.namespace}/${plan.name}`
-    context.logger.log('info', 'made the quorum dynamic', { resource })
+    context.logger.log('info', 'upgraded the quorum to dynamic', { resource })
     return 'The controllers are about to change.'
   })
   if (!answer.ok) return { message: answer.failure.message, isPolled: true }

@@ -1,22 +1,23 @@
 /**
- * Which voter comes or goes next. It is decided anew in every pass, from what the quorum's leader says.
+ * Chooses the next voter to add or remove. Recomputed in every pass from the quorum leader's state.
  *
- * 1. A voter whose node has come back with another directory goes first. The node is then added like a new one.
+ * 1. A voter whose node restarted with a new directory ID is removed first. The node is then added like a new one.
  * 2. A controller is added once its pod is ready and it has caught up.
- * 3. A voter goes only while there are more voters than wanted controllers, so its successor has come before.
- * 4. Of those that go, the ones that are behind go first, and the leader last.
- * 5. After each change, a majority of the voters has caught up.
+ * 3. A voter is removed only while there are more voters than planned controllers, so its replacement is added
+ * first.
+ * 4. Lagging voters are removed first, and the leader last.
+ * 5. After each change, a majority of the voters must be caught up.
  */
 import type { QuorumDescription, QuorumReplica } from '@samsa/client'
 import { caughtUpOf } from './caught-up.ts'
 
 export interface VotersView {
   readonly quorum: QuorumDescription
-  /** The ids of the controllers that the cluster is to have. */
+  /** The IDs of the planned controllers. */
   readonly wanted: readonly number[]
-  /** Nodes that are ready, and run as controllers. */
+  /** The IDs of the nodes that are ready and running as controllers. */
   readonly running: ReadonlySet<number>
-  /** Brokers that stay for their partitions. They keep their votes meanwhile, since they may never get empty. */
+  /** Brokers kept because they host replicas. They remain voters meanwhile, because draining may never finish. */
   readonly occupied: ReadonlySet<number>
   readonly lagMsMax: number
 }
@@ -35,7 +36,8 @@ export function nextVoterChange(view: VotersView): VoterChange {
   const { quorum, wanted, running, occupied, lagMsMax } = view
   const { voters, observers, leaderId } = quorum
   const hasCaughtUp = caughtUpOf(quorum, lagMsMax)
-  // The leader also lists a node's former directories for a while: the one that has fetched last is the present one.
+  // The leader keeps listing a node's previous directory IDs for a while. The entry that fetched last is the
+  // current one.
   const presentOf = (id: number): QuorumReplica | undefined =>
     [...voters, ...observers]
       .filter(({ replicaId }) => replicaId === id)
@@ -57,7 +59,7 @@ export function nextVoterChange(view: VotersView): VoterChange {
     .toSorted((one, other) => rankOf(one) - rankOf(other) || other.replicaId - one.replicaId)
   if (leaving !== undefined && voters.length > wanted.length) return removalOf(leaving, view)
   if (missing.length === 0) return { kind: 'none' }
-  const message = `These controllers get their votes once they have caught up: ${missing.join(', ')}.`
+  const message = `These controllers become voters once they have caught up: ${missing.join(', ')}.`
   return { kind: 'wait', message }
 }
 
@@ -67,7 +69,7 @@ function removalOf(replica: QuorumReplica, { quorum, lagMsMax }: VotersView): Vo
   const behind = others.filter((voter) => !hasCaughtUp(voter)).map(({ replicaId }) => replicaId)
   if (behind.length * 2 < others.length) return { kind: 'remove', replica }
   const message =
-    `Controller ${replica.replicaId} keeps its vote: without it the quorum would have no majority, ` +
-    `since these voters have not caught up: ${behind.join(', ')}.`
+    `Controller ${replica.replicaId} remains a voter: removing it would leave the quorum without a ` +
+    `majority, because these voters have not caught up: ${behind.join(', ')}.`
   return { kind: 'wait', message }
 }

@@ -1,4 +1,4 @@
-/** What a plan has to leave as it is for the sake of the quorum. */
+/** Changes that the plan must hold back to keep the KRaft quorum safe. */
 import type { QuorumDescription } from '@samsa/client'
 import type { ClusterInput, ClusterPlan } from '../../model/plan.ts'
 import { nodeIdIn, rememberedPools, rememberedVoters } from '../../model/remembered-pools.ts'
@@ -7,7 +7,10 @@ import { type Ask, readyNodesOf } from '../ask-cluster.ts'
 import type { ClusterPass } from '../cluster-pass.ts'
 import { controllersOf, isQuorumDynamic } from './dynamic-quorum.ts'
 
-/** Controllers stay while they vote, and come only to a quorum that is known to be dynamic. Empty where nothing is held. */
+/**
+ * Keeps controllers that are still voters, and blocks new ones until the quorum is known to be dynamic. Returns an
+ * empty object if nothing is held back.
+ */
 export async function quorumHoldOf(
   pass: ClusterPass,
   { podSets, records }: ClusterInput,
@@ -29,13 +32,19 @@ export async function quorumHoldOf(
   return held.length === 0 ? {} : { heldVoters: new Set(held) }
 }
 
-/** The leader tells the voters of its newest record. Until that is committed, one that it has removed may be needed. */
+/**
+ * Whether the leader's whole log is committed. DescribeQuorum reports the latest voter set even if it is
+ * uncommitted, and a removed voter may be needed until it commits.
+ */
 function isCommitted({ voters, leaderId, highWatermark }: QuorumDescription): boolean {
   const leader = voters.find(({ replicaId }) => replicaId === leaderId)
   return leader !== undefined && highWatermark >= leader.logEndOffset
 }
 
-/** By the pools' names, why a metadata log cannot go to another volume: there it would be that of another voter. */
+/**
+ * Returns, by pool name, why the metadata log cannot move to another volume. Moving it changes the directory ID,
+ * which makes the node a different voter.
+ */
 export async function metadataObstaclesOf(
   pass: ClusterPass,
   { podSets, records }: ClusterInput,
@@ -48,12 +57,12 @@ export async function metadataObstaclesOf(
     if (before === undefined || !spec.roles.includes('controller')) return false
     return metadataVolumeOf(before).name !== metadataVolumeOf(spec.storage).name
   })
-  // Voters change one at a time, so the quorum has each size between these two for a while.
+  // Voters change one at a time, so the quorum passes through every size between these two.
   const sizes = [rememberedVoters(podSets, records).size, controllersOf(wanted).length]
   if (moved.length === 0 || Math.min(...sizes) > 2 || Math.max(...sizes) < 2) return new Map()
   const answer = await ask(readyNodesOf(pass, 'brokerRole'), isQuorumDynamic)
   if (answer.ok && !answer.value) return new Map()
   const obstacle =
-    'one of two voters may not get its vote back once its metadata log has moved (it moves when there is one controller, or at least three)'
+    'in a quorum of two, a controller may be unable to rejoin as a voter after its metadata log moves (the log moves once there is one controller, or at least three)'
   return new Map(moved.map(({ name }) => [name, obstacle]))
 }

@@ -7,8 +7,9 @@ import { boundedList, warnWithEvent } from '../events.ts'
 import { claimsOfPod, isAnnotated, type RestartReason } from './roll-nodes.ts'
 
 /**
- * Rule 11, as a sentence for the status. Kubernetes keeps a deleted claim while its pod is there, so after a prune by
- * mistake the next roll would empty one node after the other.
+ * Blocks the restart of a pod whose claim was deleted (rule 11 in `next-restart.ts`), and returns the status
+ * message. Kubernetes keeps a deleted claim while its pod exists, so after an accidental prune a rolling restart
+ * would wipe one node after another.
  */
 export function claimLossOf(
   pod: Pod,
@@ -19,12 +20,16 @@ export function claimLossOf(
   const deleted = claimsOfPod(pod, claims).find(({ metadata }) => metadata.deletionTimestamp)
   if (deleted === undefined) return undefined
   return (
-    `Pod ${pod.metadata.name} waits for its restart: its claim ${deleted.metadata.name} has been deleted, and would ` +
-    `go with it. Save its data, then give it up with the annotation ${annotation.deletePodAndClaims}=true on the pod.`
+    `Pod ${pod.metadata.name} cannot be restarted yet: its PersistentVolumeClaim ${deleted.metadata.name} ` +
+    'was deleted, and a restart would remove the volume. Save its data, then annotate the pod with ' +
+    `${annotation.deletePodAndClaims}=true.`
   )
 }
 
-/** Does not wait for a roll: an eviction or a failed machine ends the pod too, and the data with it. */
+/**
+ * Warns about deleted claims even if no restart is pending, because an eviction or a machine failure also ends the
+ * pod and loses the data.
+ */
 export async function warnOfDeletedClaims(pass: ClusterPass): Promise<void> {
   const { inventory } = pass
   const deleted: string[] = []
@@ -47,14 +52,20 @@ export async function warnOfDeletedClaims(pass: ClusterPass): Promise<void> {
   })
 }
 
-/** A pod that is created after its claim's deletion cannot start, and has no data to lose. */
+/**
+ * Whether a pod is running on its volumes. A pod created after its claim was deleted cannot start and has no data
+ * to lose.
+ */
 function isUsingVolumes({ metadata, status }: Pod): boolean {
   const isLeaving =
     metadata.deletionTimestamp !== undefined || isAnnotated(metadata, annotation.deletePodAndClaims)
   return status?.phase === 'Running' && !isLeaving
 }
 
-/** A claim whose finalizer was removed is gone at once, and the operator creates another that the pod does not use. */
+/**
+ * Whether a pod's claim was deleted while in use. If its finalizer was removed, the claim disappears immediately
+ * and the operator creates a new one that the pod does not use.
+ */
 function isDeletedUnder({ status }: Pod, claim: PersistentVolumeClaim | undefined): boolean {
   if (claim === undefined || claim.metadata.deletionTimestamp !== undefined) return true
   const scheduled = status?.conditions?.find(

@@ -5,8 +5,8 @@ import type { Health } from '../health.ts'
 import type { RollNode } from './roll-nodes.ts'
 
 /**
- * Lets `brokers` lead again where they are the preferred replica. Where that fails the roll goes on: the controller
- * does the same within `leader.imbalance.check.interval.seconds`.
+ * Runs a preferred leader election for the partitions of `brokers`. A failure does not stop the rolling restart,
+ * because the controller does the same within `leader.imbalance.check.interval.seconds`.
  */
 export async function handLeadershipBack(
   plan: ClusterPlan,

@@ -1,4 +1,7 @@
-/** A broker keeps the partitions of a missing log directory offline until it is started with that directory given up. */
+/**
+ * A broker keeps the partitions of a missing log directory offline until it is restarted with that directory
+ * declared lost.
+ */
 import { configMapKind } from '../../kube/kinds.ts'
 import type { ClusterPlan } from '../../model/plan.ts'
 import { dataVolumesOf, isPersistent } from '../../model/volumes.ts'
@@ -8,9 +11,9 @@ import type { ClusterPass } from '../cluster-pass.ts'
 import { isAnnotated, observedNodesOf } from './roll-nodes.ts'
 
 /**
- * The ids of the brokers whose next start gives up lost log directories: from the pass that sees the annotation, which
- * comes before the restart, until the new pod is ready. A later loss is so not given up unasked. Ephemeral storage is
- * lost with each pod, and needs no annotation.
+ * Returns the IDs of the brokers whose next start discards lost log directories. This applies from the pass that
+ * sees the annotation until the new pod is ready, so a later loss is never discarded without consent. Ephemeral
+ * storage is lost with every pod and needs no annotation.
  */
 export function brokersGivingUp(
   { inventory, kafka }: ClusterPass,

@@ -9,15 +9,15 @@ import { isAnnotated } from './roll-nodes.ts'
 const MANUAL = annotation.manualRollingUpdate
 
 /**
- * Moves the annotation of a set to its pods, with which it ends. No pod is restarted while the set still has it, so
- * each goes once wherever the operator is killed.
+ * Moves the manual-rolling-update annotation from a pod set to its pods, where it disappears with each pod. No pod
+ * restarts while the set still has it, so each restarts exactly once even if the operator crashes.
  */
 export async function handDownManualRoll(
   { context: { api }, inventory }: ClusterPass,
   plan: ClusterPlan,
   sets: readonly StrimziPodSet[],
 ): Promise<Wait | undefined> {
-  // One that comes from a template would be back in the next pass.
+  // Ignore an annotation from a template, because the next pass would add it again.
   const isTemplated = ({ metadata }: StrimziPodSet): boolean => {
     const pool = plan.pools.find(({ name }) => name === metadata.labels?.[label.poolName])
     return isAnnotated(pool?.spec.template?.['podSet']?.metadata, MANUAL)

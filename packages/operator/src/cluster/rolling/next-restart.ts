@@ -1,25 +1,28 @@
 /**
- * The rolling restart: which pod goes next. It is decided anew in every pass, from what is there.
+ * Chooses the next pod in a rolling restart. Recomputed from the current state in every pass.
  *
- * 1. A node is due where its pod differs from its set, has an annotation that asks for it, or has a claim that waits.
- * 2. While a pod is being made or deleted, no other goes.
- * 3. A due node in which no process runs goes at once: it serves nobody, and the change may be its cure.
- * 4. A due node that runs and is not ready goes next, but never while it recovers its logs. Where the cluster answers,
- *    7 and 8 hold for it too; where it does not, there is nothing to keep.
- * 5. Ready nodes go only while all nodes are ready, so that a bad change costs one pod. Controllers go first, the
- *    quorum's leader last of them, then brokers. Among equals one that is held up lets the next one pass.
- * 6. The broker that was restarted last is unfenced, and in sync wherever it has a replica.
- * 7. Without the node, a majority of the voters has caught up. Of two voters the other one is enough,
- *    unless a third controller is yet to get its vote.
- * 8. Without the node, no partition falls below `min.insync.replicas`, unless it has no more replicas than that.
- * 9. Without an answer no ready node goes, except where no answer can come before it has: a controller while no broker
- *    is ready, and a node with old certificates where the brokers and the operator refuse each other's.
- * 10. Volumes are deleted only with an answer, never those of the last replica in sync, and never those of the only
- *    voter: it would lead at once with empty metadata. A cluster of one node has nobody to mislead, and may.
- *    Nor those of one of two voters in a dynamic quorum: the other alone could not give it its vote back.
- * 11. A pod that alone keeps a deleted claim goes only where its annotation asks for empty volumes (`claim-loss.ts`).
- * 12. A partition without a leader holds up no restart, with two exceptions. If all its replicas are back, the
- *    controller is about to elect one, and gets a minute for that. And no replica that may still be elected is deleted.
+ * 1. A node needs a restart if its pod differs from its pod set, an annotation requests one, or a claim awaits a
+ * resize.
+ * 2. No pod restarts while another is being created or deleted.
+ * 3. A node with no running process restarts immediately: it serves no clients, and the change may fix it.
+ * 4. A running but unready node is next, though never during log recovery. Rules 7 and 8 apply if the cluster
+ * responds.
+ * 5. Ready nodes restart only while all nodes are ready, so a bad change breaks only one pod. The order is
+ * controllers,
+ *    the quorum leader, then brokers. Within a group, a blocked node is skipped.
+ * 6. The most recently restarted broker must be unfenced and in the ISR of all its partitions.
+ * 7. A majority of the voters, not counting the node, must be caught up. With two voters the other one is enough,
+ *    unless a third controller is waiting to become a voter.
+ * 8. No partition may fall below `min.insync.replicas`, unless it has no more replicas than that.
+ * 9. If the cluster does not respond, no ready node restarts, unless a response depends on that restart: a
+ * controller
+ *    while no broker is ready, or a node with old certificates while TLS between brokers and operator fails.
+ * 10. Volumes are deleted only if the cluster responds. Never those of the last in-sync replica, of the only voter
+ *    (it would lead with empty metadata), or of one of two voters in a dynamic quorum (it could not be added back).
+ *    A single-node cluster is exempt.
+ * 11. A pod whose claim was deleted restarts only if its annotation requests empty volumes (`claim-loss.ts`).
+ * 12. A partition without a leader blocks no restart, with two exceptions. If all its replicas are back, the
+ *    controller gets a minute to elect a leader. And a replica that may still be elected is never deleted.
  */
 import type { Result } from '@samsa/base'
 import type { Silence } from '../ask-cluster.ts'
@@ -36,7 +39,7 @@ import type { RollNode } from './roll-nodes.ts'
 
 export interface RollView {
   readonly nodes: readonly RollNode[]
-  /** Undefined until the cluster has been asked. */
+  /** The cluster's health; undefined until it has been queried. */
   readonly health: Result<Health, Silence> | undefined
   /** `controller.quorum.fetch.timeout.ms`. */
   readonly voterLagMsMax: number
@@ -45,9 +48,9 @@ export interface RollView {
 }
 
 export type RollStep =
-  /** Nothing is due, or the pods themselves show what is waited for. */
+  /** No restart is needed, or the pods' own status explains the wait. */
   | { readonly kind: 'none' }
-  /** Decide again with `health`. */
+  /** The caller must fetch the cluster's health and call again. */
   | { readonly kind: 'ask' }
   | { readonly kind: 'restart'; readonly node: RollNode }
   | { readonly kind: 'wait'; readonly message: string }
@@ -75,7 +78,7 @@ export function nextRestart(view: RollView): RollStep {
   return free ? { kind: 'restart', node: free } : waitOf(candidates[0]!, obstacles[0]!)
 }
 
-/** Where rule 5 decides alone, the cluster is spared the questions. */
+/** Whether the decision needs the cluster's health. If rule 5 alone decides, the query is skipped. */
 function mayNeedAnswer(nodes: readonly RollNode[], due: readonly RollNode[]): boolean {
   return nodes.every(isReady) || hasOnlyControllers(nodes) || due.some(hasOldCertificates)
 }
@@ -105,7 +108,7 @@ function withoutAnswer(
   if (!nodes.every(isReady) && candidates.every(isReady)) return { kind: 'none' }
   return {
     kind: 'wait',
-    message: `Pod ${candidates[0]!.podName} waits for its restart. ${message}`,
+    message: `Pod ${candidates[0]!.podName} cannot be restarted yet. ${message}`,
   }
 }
 
@@ -129,5 +132,5 @@ function obstacleOf(node: RollNode, view: RollView, health: Health): string | un
 }
 
 function waitOf({ podName }: RollNode, obstacle: string): RollStep {
-  return { kind: 'wait', message: `Pod ${podName} waits for its restart: ${obstacle}.` }
+  return { kind: 'wait', message: `Pod ${podName} cannot be restarted yet: ${obstacle}.` }
 }

@@ -1,11 +1,14 @@
-/** What speaks against a restart of a node, in the cluster's own words. Each is a clause for the status. */
+/**
+ * Safety checks before restarting a node. Each returns a clause for the status message, or undefined if the restart
+ * is safe.
+ */
 import { partitionNameOf, ZERO_UUID } from '@samsa/base'
 import { annotation } from '../../resources/labels.ts'
 import type { Health } from '../health.ts'
 import { caughtUpOf } from '../quorum/caught-up.ts'
 import type { RollNode } from './roll-nodes.ts'
 
-/** `lagMsMax`: a voter that has not had the leader's whole log for so long is behind. */
+/** Checks that the quorum keeps a majority. A voter that has not been caught up for `lagMsMax` is lagging. */
 export function quorumObstacle(
   node: RollNode,
   { quorum }: Health,
@@ -16,14 +19,14 @@ export function quorumObstacle(
   const hasCaughtUp = caughtUpOf(quorum, lagMsMax)
   const others = voters.filter(({ replicaId }) => replicaId !== node.id)
   const behind = others.filter((voter) => !hasCaughtUp(voter))
-  // One voter, or two, have no majority to keep: all others will do.
+  // A quorum of one or two loses its majority in any restart, so only require all other voters to be caught up.
   const needed = Math.min(Math.floor(voters.length / 2) + 1, others.length)
   if (others.length - behind.length >= needed) return undefined
   const ids = behind.map(({ replicaId }) => replicaId).join(', ')
-  return `the quorum would lose its majority, since these voters have not caught up: ${ids}`
+  return `the quorum would lose its majority, because these voters have not caught up: ${ids}`
 }
 
-/** One voter, or two, are all needed: for a leader, and for any change of the voters. */
+/** Checks a quorum of one or two, in which every voter is needed to elect a leader or change the voters. */
 export function smallQuorumObstacle(
   node: RollNode,
   nodes: readonly RollNode[],
@@ -36,11 +39,11 @@ export function smallQuorumObstacle(
     if (voters.length === 1)
       return `its volumes hold the only copy of the cluster's metadata. ${remedy}`
     if (voters.every(({ directoryId }) => directoryId !== ZERO_UUID)) {
-      return `one of two voters cannot get its vote back with empty volumes. ${remedy}, or add a controller`
+      return `in a quorum of two, a controller with empty volumes cannot rejoin as a voter. ${remedy}, or add a controller`
     }
   }
   const voteless = nodes.find((other) => other.isController && !votes(other))
-  return voteless && `the quorum needs it while controller ${voteless.id} has no vote`
+  return voteless && `the quorum needs it until controller ${voteless.id} becomes a voter`
 }
 
 export function partitionObstacle(node: RollNode, health: Health): string | undefined {
@@ -53,13 +56,13 @@ export function partitionObstacle(node: RollNode, health: Health): string | unde
   if (tight !== undefined) {
     return (
       `partition ${partitionNameOf(tight)} would fall below min.insync.replicas=${tight.inSyncMin} ` +
-      `(replicas ${tight.replicas.join(', ')}; in sync ${tight.inSyncReplicas.join(', ')})`
+      `(replicas ${tight.replicas.join(', ')}; ISR ${tight.inSyncReplicas.join(', ')})`
     )
   }
   if (!node.reasons.includes('DeletePodAndPvc')) return undefined
   const last = held.find((one) => one.replicas.length > 1 && one.inSyncReplicas.length === 1)
   if (last === undefined) return candidateObstacle(node, health)
-  return `its volumes hold the only replica of partition ${partitionNameOf(last)} that is in sync`
+  return `its volumes hold the only in-sync replica of partition ${partitionNameOf(last)}`
 }
 
 /** The ISR of a partition without a leader may be empty, so any of its replicas may have the most complete log. */
@@ -67,13 +70,13 @@ function candidateObstacle({ id }: RollNode, { partitions, unfenced }: Health): 
   const offline = partitions.find(({ leaderId, replicas, offlineReplicas }) => {
     if (leaderId >= 0 || replicas.length === 1 || !replicas.includes(id)) return false
     const isLost = unfenced.has(id) && offlineReplicas.includes(id)
-    // Without any replica online no election could end this wait.
+    // If no replica is online, no election could end this wait.
     return !isLost && replicas.some((one) => unfenced.has(one) && !offlineReplicas.includes(one))
   })
   return (
     offline &&
-    `partition ${partitionNameOf(offline)} has no leader, and its volumes may hold the most complete log. ` +
-      'The Warning OfflinePartitions says how to get a leader'
+    `partition ${partitionNameOf(offline)} has no leader, and the pod's volumes may hold its most complete ` +
+      'log. See the OfflinePartitions warning for how to elect a leader'
   )
 }
 
@@ -94,13 +97,19 @@ export function electionObstacle(
   )
 }
 
-/** The brokers whose pods were made last: several where that was within one second. */
+/**
+ * Returns the brokers whose pods were created last. There can be several, because timestamps have one-second
+ * resolution.
+ */
 export function youngestBrokers(nodes: readonly RollNode[]): RollNode[] {
   const brokers = nodes.filter(({ isBroker }) => isBroker)
   return brokers.filter(({ since }) => brokers.every((other) => other.since <= since))
 }
 
-/** What a broker still lacks after its restart. A replica without a leader or a disk cannot catch up. */
+/**
+ * Checks that a restarted broker is unfenced and back in its ISRs. Replicas without a leader or disk cannot catch
+ * up and are ignored.
+ */
 export function returnObstacle({ id }: RollNode, health: Health): string | undefined {
   if (!health.unfenced.has(id)) return `broker ${id} is still fenced`
   const behind = health.partitions.find(
@@ -110,5 +119,5 @@ export function returnObstacle({ id }: RollNode, health: Health): string | undef
       !inSyncReplicas.includes(id) &&
       !offlineReplicas.includes(id),
   )
-  return behind && `broker ${id} is not in sync for partition ${partitionNameOf(behind)} yet`
+  return behind && `broker ${id} is not in the ISR of partition ${partitionNameOf(behind)} yet`
 }

@@ -6,16 +6,16 @@ import { recordEvent } from '../events.ts'
 import { claimsOfPod, type RestartReason } from './roll-nodes.ts'
 
 const NOTES: Readonly<Record<RestartReason, string>> = {
-  DeletePodAndPvc: 'an annotation asks for empty volumes',
-  GiveUpLostVolumes: 'an annotation gives up its lost volumes',
-  ManualRollingUpdate: 'an annotation asks for it',
+  DeletePodAndPvc: 'an annotation requests empty volumes',
+  GiveUpLostVolumes: 'an annotation discards its lost volumes',
+  ManualRollingUpdate: 'an annotation requests a manual rolling update',
   KafkaCertificatesChanged: 'its certificates have changed',
   ConfigChangeRequiresRestart: 'its configuration has changed',
   PodHasOldRevision: 'its definition has changed',
-  FileSystemResizeNeeded: 'a file system has to grow',
+  FileSystemResizeNeeded: 'a file system needs to be resized',
 }
 
-/** Resolves to a sentence for the status. The pod's set makes it anew. */
+/** Deletes a pod so that its pod set recreates it. Returns a sentence for the status. */
 export async function restartPod(
   pass: ClusterPass,
   pod: Pod,
@@ -32,7 +32,8 @@ export async function restartPod(
     note,
   })
   if (reason === 'DeletePodAndPvc') {
-    // The claims first: the wish ends with the pod. Kubernetes keeps them until then, and starts no pod on them.
+    // Delete the claims first, because the annotation disappears with the pod. Kubernetes keeps them until then and
+    // starts no new pod on them.
     for (const claim of claimsOfPod(pod, pass.inventory.observed(claimKind))) {
       await api.delete(claimKind, claim.metadata)
     }

@@ -1,4 +1,4 @@
-/** What pods, their sets and their claims say of the nodes. */
+/** Derives each node's rolling restart state from its pod, pod set and claims. */
 import { claimKind, podKind } from '../../kube/kinds.ts'
 import { isPodReady, type PersistentVolumeClaim, type Pod } from '../../kube/objects.ts'
 import { nodeIdOf } from '../../model/remembered-pools.ts'
@@ -7,7 +7,7 @@ import { annotation, label } from '../../resources/labels.ts'
 import type { StrimziPodSet } from '../../resources/pod-set.ts'
 import type { Inventory } from '../inventory.ts'
 
-/** The reasons of Events; Strimzi's, except for the first two. */
+/** The reasons of restart Events. All but the first two are Strimzi's. */
 export type RestartReason =
   | 'DeletePodAndPvc'
   | 'GiveUpLostVolumes'
@@ -17,24 +17,27 @@ export type RestartReason =
   | 'PodHasOldRevision'
   | 'FileSystemResizeNeeded'
 
-/** `changing`: its pod is being made or deleted. `down`: no process runs. `unready`: one runs, and does not serve. */
+/**
+ * A node's state. `changing`: its pod is being created or deleted. `down`: no process is running. `unready`: the
+ * process is running but not ready.
+ */
 export type NodeState = 'changing' | 'down' | 'recovering' | 'unready' | 'ready'
 
 export interface RollNode {
   readonly id: number
   readonly podName: string
-  /** The roles with which it runs now. */
+  /** The roles that the node is currently running with. */
   readonly isBroker: boolean
   readonly isController: boolean
   readonly state: NodeState
-  /** When its pod was made, as text that sorts. */
+  /** The pod's `creationTimestamp`, which sorts as text. */
   readonly since: string
-  /** Why it is due for a restart; none where it is not. */
+  /** Why the node needs a restart; empty if it does not. */
   readonly reasons: readonly RestartReason[]
 }
 
 export interface RollObjects {
-  /** As the sets want them. */
+  /** The desired pods, as listed in the pod sets. */
   readonly listed: readonly Pod[]
   readonly pods: readonly Pod[]
   readonly claims: readonly PersistentVolumeClaim[]
@@ -46,7 +49,7 @@ export function observedNodesOf(inventory: Inventory, sets: readonly StrimziPodS
   return rollNodesOf({ listed, pods, claims })
 }
 
-/** In the order of their ids. None is `recovering`: only the node itself can tell. */
+/** Returns the nodes sorted by ID. The state is never `recovering`, which requires querying the node. */
 export function rollNodesOf({ listed, pods, claims }: RollObjects): RollNode[] {
   const byName = (all: readonly Pod[]) => new Map(all.map((pod) => [pod.metadata.name, pod]))
   const live = byName(pods.filter(({ metadata }) => metadata.labels?.[label.controllerName]))
@@ -96,7 +99,7 @@ function reasonsOf(
   listed: Pod,
   claims: readonly PersistentVolumeClaim[],
 ): RestartReason[] {
-  // One that comes from a template would be on the next pod too, and so on for ever.
+  // Ignore an annotation from a template: every new pod would have it and restart forever.
   const asks = (name: string): boolean =>
     isAnnotated(pod.metadata, name) && !isAnnotated(listed.metadata, name)
   const differs = (name: string): boolean =>
@@ -115,7 +118,10 @@ function reasonsOf(
   return reasons.filter((reason) => reason !== false)
 }
 
-/** The condition may outlast the restart that it asks for. */
+/**
+ * Whether a claim needs a pod restart to finish resizing. The condition can outlast the restart, so compare
+ * timestamps.
+ */
 function awaitsRestart({ status }: PersistentVolumeClaim, { metadata }: Pod): boolean {
   const pending = status?.conditions?.find(({ type }) => type === 'FileSystemResizePending')
   const since = pending?.status === 'True' ? pending.lastTransitionTime : undefined

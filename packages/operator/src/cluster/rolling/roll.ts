@@ -21,15 +21,18 @@ import { returnObstacle, youngestBrokers } from './obstacles.ts'
 import { restartPod } from './restart-pod.ts'
 import { observedNodesOf, type RollNode } from './roll-nodes.ts'
 
-/** Rule 12. An election that has not happened by then is not waited for. */
+/** How long a restart waits for a pending leader election (rule 12 in `next-restart.ts`). */
 const RECOVERY_WAIT_MS = 60_000
 
 export interface RollWait extends Wait {
-  /** The cluster answers, and what it says holds the roll up. */
+  /** True if the cluster responded and a safety check blocks the rolling restart. */
   readonly isHeldUp?: boolean
 }
 
-/** Restarts at most one pod. Undefined where none is due, or where the pods show what is waited for. */
+/**
+ * Restarts at most one pod. Returns undefined if no restart is needed, or if the pods' own status explains the
+ * wait.
+ */
 export async function rollOn(
   pass: ClusterPass,
   plan: ClusterPlan,
@@ -67,7 +70,10 @@ export async function rollOn(
   return { message: await restartPod(pass, pod, reasons[0]!) }
 }
 
-/** Rule 6 for the last pod of a roll. A cluster that is ready, or has waited too long, is not held up by it. */
+/**
+ * Waits for the last restarted broker to rejoin its ISRs (rule 6 in `next-restart.ts`). Skipped if the cluster is
+ * already ready or has timed out.
+ */
 export async function finishRoll(
   pass: ClusterPass,
   plan: ClusterPlan,
@@ -98,7 +104,10 @@ function hasRecentStart({ context, inventory }: ClusterPass): boolean {
   })
 }
 
-/** By the pod's address where it has one: a name may still stand for the pod before. */
+/**
+ * Marks unready nodes that are recovering their logs. Prefers the pod IP, because the DNS name may still resolve to
+ * the previous pod.
+ */
 function withRecovery(
   { options, inventory }: ClusterPass,
   { name, namespace }: ClusterPlan,
@@ -115,7 +124,10 @@ function withRecovery(
   )
 }
 
-/** Ready ones first, and of those the youngest: it cannot have missed its own restart. */
+/**
+ * Orders the brokers to query: ready ones first, most recently restarted first, because its metadata must include
+ * its own restart.
+ */
 function witnessesOf(nodes: readonly RollNode[]): RollNode[] {
   const brokers = nodes.filter(({ isBroker }) => isBroker)
   const ready = brokers.filter(({ state }) => state === 'ready')
@@ -127,7 +139,10 @@ function witnessesOf(nodes: readonly RollNode[]): RollNode[] {
   ]
 }
 
-/** Asking the cluster may take seconds, in which an eviction or a crash can have taken another pod. */
+/**
+ * Whether any pod changed during the health query. That can take seconds, in which another pod may have been
+ * evicted or crashed.
+ */
 async function havePodsChanged(
   { context }: ClusterPass,
   { name, namespace }: ClusterPlan,
