@@ -3,8 +3,7 @@
  *
  * 1. A voter whose node restarted with a new directory ID is removed first. The node is then added like a new one.
  * 2. A controller is added once its pod is ready and it has caught up.
- * 3. A voter is removed only while there are more voters than planned controllers, so its replacement is added
- * first.
+ * 3. A voter is removed only while there are more voters than planned controllers, so its replacement is added first.
  * 4. Lagging voters are removed first, and the leader last.
  * 5. After each change, a majority of the voters must be caught up.
  */

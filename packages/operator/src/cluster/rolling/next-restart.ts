@@ -2,24 +2,22 @@
  * Chooses the next pod in a rolling restart. Recomputed from the current state in every pass.
  *
  * 1. A node needs a restart if its pod differs from its pod set, an annotation requests one, or a claim awaits a
- * resize.
+ *    resize.
  * 2. No pod restarts while another is being created or deleted.
  * 3. A node with no running process restarts immediately: it serves no clients, and the change may fix it.
  * 4. A running but unready node is next, though never during log recovery. Rules 7 and 8 apply if the cluster
- * responds.
+ *    responds.
  * 5. Ready nodes restart only while all nodes are ready, so a bad change breaks only one pod. The order is
- * controllers,
- *    the quorum leader, then brokers. Within a group, a blocked node is skipped.
+ *    controllers, the quorum leader, then brokers. Within a group, a blocked node is skipped.
  * 6. The most recently restarted broker must be unfenced and in the ISR of all its partitions.
  * 7. A majority of the voters, not counting the node, must be caught up. With two voters the other one is enough,
  *    unless a third controller is waiting to become a voter.
  * 8. No partition may fall below `min.insync.replicas`, unless it has no more replicas than that.
- * 9. If the cluster does not respond, no ready node restarts, unless a response depends on that restart: a
- * controller
+ * 9. If the cluster does not respond, no ready node restarts, unless a response depends on that restart: a controller
  *    while no broker is ready, or a node with old certificates while TLS between brokers and operator fails.
  * 10. Volumes are deleted only if the cluster responds. Never those of the last in-sync replica, of the only voter
- *    (it would lead with empty metadata), or of one of two voters in a dynamic quorum (it could not be added back).
- *    A single-node cluster is exempt.
+ *    (it would lead with empty metadata), or of one of two voters in a dynamic quorum (it could not be added back). A
+ *    single-node cluster is exempt.
  * 11. A pod whose claim was deleted restarts only if its annotation requests empty volumes (`claim-loss.ts`).
  * 12. A partition without a leader blocks no restart, with two exceptions. If all its replicas are back, the
  *    controller gets a minute to elect a leader. And a replica that may still be elected is never deleted.
