@@ -29,10 +29,8 @@ interface Handle {
  *
  * | rename | needed for | done here by |
  * | --- | --- | --- |
- * | of a directory with open files | deleting or moving a partition | closing the files and reopening them under
- * the new name |
- * | onto an open file | compacting a segment again within `file.delete.delay.ms` | unlinking the target first, so
- * it is not atomic |
+ * | of a directory with open files | deleting or moving a partition | closing the files and reopening them under the new name |
+ * | onto an open file | compacting a segment again within `file.delete.delay.ms` | unlinking the target first, so it is not atomic |
  *
  * Renames are synchronous, so that no other call sees a file while it is closed.
  */
