@@ -15,21 +15,23 @@ import { starts } from './starts/command.ts'
 import { threads } from './threads/command.ts'
 
 const USAGE = `usage: pnpm bench COMMAND [--help]
-  micro                what the hot paths cost, one after another
-  saturate             replays encoded requests at the highest rate that a broker takes
-  commands             how long commands take as whole processes
-  records              a million short records through samsa produce and consume
-  compare-saturation   the same on Samsa and Apache Kafka, interleaved   (SAMSA_PEERS_KIT)
-  compare-tools        Apache Kafka's own tools on both, interleaved     (SAMSA_PEERS_KIT)
-  compare-cluster      three nodes of both: load, fail-over, many topics (SAMSA_PEERS_KIT)
-  compare-operations   moves, restarts and many partitions on both       (SAMSA_PEERS_KIT)
-  compare-security     TLS traffic, handshake storms and logins on both  (SAMSA_PEERS_KIT)
-  threads              several nodes in one process: start, memory, CPU, independence
-  embed                how long a node for a test takes until its first record
-  starts               how long both take to start on the same data      (SAMSA_PEERS_KIT)
-  compaction           what the log cleaners of both read in a second    (SAMSA_PEERS_KIT)
-  cleaning-latency     how long records take while the log cleaners work (SAMSA_PEERS_KIT)
-  cold                 one consumer of data that is on the disk, on both (SAMSA_PEERS_KIT)`
+  micro                microbenchmarks of the hot paths
+  saturate             maximum throughput of a broker, with pre-encoded requests
+  commands             run time of CLI commands, including process start
+  records              throughput of samsa produce and samsa consume
+  threads              several nodes in one process: startup, memory, CPU, isolation
+  embed                time from startKafka to the first acknowledged record
+
+Comparisons with Apache Kafka (set SAMSA_PEERS_KIT):
+  compare-saturation   maximum throughput of one broker
+  compare-tools        results of Apache Kafka's own performance tools
+  compare-cluster      three nodes: load, failover, creating many topics
+  compare-operations   reassignments, rolling restarts, many partitions
+  compare-security     TLS throughput, handshake storms, SASL logins
+  starts               startup time on the same data
+  compaction           log cleaner throughput
+  cleaning-latency     end-to-end latency while the log cleaner runs
+  cold                 consumer throughput with a cold page cache`
 
 const commands: ReadonlyMap<string, (args: readonly string[]) => Promise<void>> = new Map([
   ['micro', micro],

@@ -26,7 +26,7 @@ function optionsFor(bootstrap: string): ClusterOptions {
   }
 }
 
-/** Samsa's own, set as Java's is by default: acks=all, idempotent, batches of 16 KiB that linger for 5 ms. */
+/** Creates a Samsa producer with the Java client's defaults: acks=all, idempotence, 16 KiB batches and 5 ms linger. */
 export function newProducer(bootstrap: string, own: Partial<ProducerOptions> = {}): Producer {
   return new Producer({
     ...optionsFor(bootstrap),
@@ -52,7 +52,7 @@ export async function withAdmin<Result>(
   }
 }
 
-/** The nodes lead the partitions in turn. */
+/** Builds a replica assignment that spreads leaders and followers round-robin over the nodes. */
 export function spreadOver(
   ids: readonly number[],
   partitions: number,
@@ -63,7 +63,7 @@ export function spreadOver(
   )
 }
 
-/** A topic whose leaders serve and whose replicas are in sync; it is deleted afterwards. */
+/** Creates a topic, waits until all partitions have leaders and full ISRs, runs `use`, and deletes the topic. */
 export function withTopic<Result>(
   bootstrap: string,
   assignment: ReplicaAssignment,

@@ -11,27 +11,30 @@ const STOP_MS_MAX = 600_000
 
 export const NODE_IDS: readonly number[] = [1, 2, 3]
 
-/** Samsa always leaves receive buffers to the system; Apache Kafka's defaults would fix them at a small size. */
+/** Samsa always lets the OS size receive buffers. Apache Kafka's defaults would fix them at a small size. */
 const SETTINGS = [
   DELETE_AT_ONCE,
   'socket.receive.buffer.bytes=-1',
   'replica.socket.receive.buffer.bytes=-1',
 ]
 
-/** Three nodes under measurement, each broker and controller in a process of its own. */
+/** A benchmarked cluster of three nodes. Each node is a combined broker and controller in its own process. */
 export interface Cluster {
   readonly name: string
   readonly bootstrap: string
-  /** In the order of `NODE_IDS`, while all of them run. */
+  /** Returns the process IDs in the order of `NODE_IDS`. Valid only while all nodes are running. */
   pids(): readonly number[]
-  /** Of a node whose process was ended; resolves once it serves. */
+  /** Restarts a node whose process has exited. Resolves once the node is ready. */
   startAgain(id: number): Promise<void>
   kill(): Promise<void>
   /** Kills the nodes and deletes their data. */
   remove(): Promise<void>
 }
 
-/** With `profileFolder`, each process writes CPU profiles there when it stops, and `remove` lets it. */
+/**
+ * Starts a Samsa cluster. With `profileDirectory`, each process writes CPU profiles there on shutdown, and `remove`
+ * stops the nodes gracefully so that they can.
+ */
 export async function startSamsaCluster(profileFolder?: string): Promise<Cluster> {
   const nodeFlags =
     profileFolder === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${profileFolder}`]
@@ -72,7 +75,7 @@ export async function startApacheCluster(): Promise<Cluster> {
   }
 }
 
-/** Removes the clusters that `use` adds, also when it fails or the process is interrupted. */
+/** Runs `use`, then removes the clusters that it added to the list, even if it fails or the process is interrupted. */
 export async function withCleanUp(use: (clusters: Cluster[]) => Promise<void>): Promise<void> {
   const clusters: Cluster[] = []
   let removed: Promise<unknown> | undefined
@@ -88,7 +91,7 @@ export async function withCleanUp(use: (clusters: Cluster[]) => Promise<void>): 
   }
 }
 
-/** Sends the signal at once, and resolves when the node's process has ended. All nodes must be running. */
+/** Sends the signal immediately and resolves when the node's process has exited. All nodes must be running. */
 export async function endNode(
   cluster: Cluster,
   id: number,
@@ -96,10 +99,10 @@ export async function endNode(
 ): Promise<void> {
   const pid = cluster.pids()[id - 1]!
   process.kill(pid, signal)
-  await eventually(`node ${id} ends`, () => (isRunning(pid) ? undefined : true), STOP_MS_MAX)
+  await eventually(`node ${id} exits`, () => (isRunning(pid) ? undefined : true), STOP_MS_MAX)
 }
 
-/** CPU seconds that each node uses until `work` is done. */
+/** Returns the CPU seconds that each node uses while `work` runs. */
 export async function cpuSecondsDuring(
   cluster: Cluster,
   work: () => Promise<unknown>,

@@ -18,13 +18,13 @@ import { type LeaderLoadResult, loadLeaders } from './leader-load.ts'
 import { makeManyTopics } from './many-topics.ts'
 
 const USAGE = `usage: pnpm bench compare-cluster [load] [fail-over] [topics]   (needs SAMSA_PEERS_KIT)
-Three nodes of Samsa and of Apache Kafka, three replicas, acks=all; all parts take about 25 minutes.
-  --rounds N         (3)
-  --kills N          of Samsa's leaders, for each kind; of Apache Kafka's one a round (20)
-  --seconds N        of each load in each round (10)
-  --warm-seconds N   load on each side before the first round (60)
-  --alone            without Apache Kafka
-  --markdown FILE    where the tables go: between their markers`
+Compares three-node clusters of Samsa and Apache Kafka (three replicas, acks=all). All parts take about 25 minutes.
+  --rounds N         number of rounds (3)
+  --kills N          leader kills per case for Samsa; Apache Kafka gets one per round (20)
+  --seconds N        duration of each load in each round (10)
+  --warm-seconds N   warm-up load on each cluster before the first round (60)
+  --alone            measure only Samsa
+  --markdown FILE    write the tables between their markers in FILE`
 
 interface Plan {
   readonly starts: readonly (() => Promise<Cluster>)[]
@@ -41,7 +41,7 @@ const parts = new Map([
   ['topics', compareTopics],
 ])
 
-/** `pnpm bench compare-cluster`: a table for each part. */
+/** `pnpm bench compare-cluster`: prints one table for each selected part. */
 export async function compareCluster(args: readonly string[]): Promise<void> {
   const { positionals, values } = parseArgs({
     args: [...args],
@@ -99,17 +99,17 @@ function compareLoad(
         const { name } = cluster
         const saturated = await saturate(cluster)
         figures.add(name, 'saturated: MB/s', saturated.megabytesPerSecond)
-        figures.add(name, 'saturated: CPU s/GB of all nodes', saturated.cpuSecondsPerGigabyte)
+        figures.add(name, 'saturated: CPU s/GB, all nodes', saturated.cpuSecondsPerGigabyte)
         figures.add(name, 'saturated: p99 ms', saturated.latencyP99Ms)
         figures.add(
           name,
-          'largest node afterwards, resident MB',
+          'resident MB of the largest node after the load',
           Math.max(...cluster.pids().map(residentMegabytesOf)),
         )
         const latencies = await atFixedRate(cluster)
         figures.add(name, '5,000 records/s: p50 ms', latencies.quantile(0.5))
         figures.add(name, '5,000 records/s: p99 ms', latencies.quantile(0.99))
-        figures.add(name, '5,000 records/s: longest ms', latencies.quantile(1))
+        figures.add(name, '5,000 records/s: max ms', latencies.quantile(1))
       }
     }
   })
@@ -142,8 +142,8 @@ async function compareFailOver({ kills, rounds, starts }: Plan, figures: Figures
 }
 
 /**
- * Each round on new clusters. Their data stays until the end: ext4 makes files slowly for a while after many
- * were deleted.
+ * Measures topic creation on new clusters in each round. Their data is kept until the end, because ext4 creates
+ * files slowly for a while after many were deleted.
  */
 async function compareTopics({ rounds, starts }: Plan, figures: Figures): Promise<void> {
   const turns = Array.from({ length: rounds }, () => starts).flat()
@@ -152,9 +152,9 @@ async function compareTopics({ rounds, starts }: Plan, figures: Figures): Promis
       const cluster = await start()
       clusters.push(cluster)
       const { answeredMs, ledMs, writtenMs } = await makeManyTopics(cluster.bootstrap)
-      figures.add(cluster.name, 'CreateTopics answered, s', answeredMs / 1000)
-      figures.add(cluster.name, 'all leaders serve, s', ledMs / 1000)
-      figures.add(cluster.name, 'a record committed in each partition, s', writtenMs / 1000)
+      figures.add(cluster.name, 'CreateTopics completed, s', answeredMs / 1000)
+      figures.add(cluster.name, 'all leaders ready, s', ledMs / 1000)
+      figures.add(cluster.name, 'one record committed in each partition, s', writtenMs / 1000)
       await cluster.kill()
       await runTool('sync', [])
     }

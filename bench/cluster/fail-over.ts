@@ -6,10 +6,10 @@ import { metadataApi, metadataRequest, metadataRequestTopic } from '@samsa/proto
 import { newProducer, whenInSync, withAdmin, withTopic } from './clients.ts'
 import { type Cluster, NODE_IDS } from './clusters.ts'
 
-/** Which node leads the partition. */
+/** The kind of node that leads the partition in a failover measurement. */
 export type Leader = 'active controller' | 'other node'
 
-/** The default of `broker.heartbeat.interval.ms`: a fault may come at any moment of it. */
+/** The default `broker.heartbeat.interval.ms`. Faults are injected at a random point of this interval. */
 const HEARTBEAT_MS = 2000
 const METADATA_VERSION = 9
 const REPLACED_MS_MAX = 120_000
@@ -30,8 +30,8 @@ export function killLeader(cluster: Cluster, leader: Leader): Promise<number> {
 }
 
 /**
- * Milliseconds from the SIGSTOP of a partition's leader until another node names a new one. A producer
- * would add its own request timeout to that.
+ * Milliseconds from the SIGSTOP of a partition's leader until another node's metadata shows a new leader. A
+ * producer would also wait for its own request timeout.
  */
 export function freezeLeader(cluster: Cluster, leader: Leader): Promise<number> {
   return withLedPartition(cluster, leader, async (name, id, pid) => {
@@ -55,7 +55,10 @@ export function freezeLeader(cluster: Cluster, leader: Leader): Promise<number> 
   })
 }
 
-/** Resolves once the cluster is whole again. */
+/**
+ * Runs `measure` on a new partition that is led by the given kind of node. Resolves once all replicas are back in
+ * the ISR.
+ */
 async function withLedPartition(
   cluster: Cluster,
   leader: Leader,
@@ -67,8 +70,8 @@ async function withLedPartition(
   return withTopic(cluster.bootstrap, [replicas], async ({ name }, admin) => {
     await delay(Math.random() * HEARTBEAT_MS)
     const tookMs = await measure(name, id, cluster.pids()[id - 1]!)
-    // A node that has just thawed still believes that it leads.
-    await eventually('the old leader follows', async () => {
+    // A node that was just resumed still believes that it is the leader.
+    await eventually('the old leader becomes a follower', async () => {
       const { partitions } = await whenInSync(admin, name)
       return partitions[0]!.leaderEpoch > 0 || undefined
     })

@@ -2,14 +2,14 @@ import { markdownTable } from '../compare/markdown.ts'
 import { median } from '../median.ts'
 import { progress } from '../progress.ts'
 
-/** Bounds for Samsa's median, or for its ratio to the other side's. */
+/** Target range for Samsa's median, or for its ratio to the other broker's median. */
 export interface Goal {
   readonly of: 'value' | 'ratio'
   readonly min?: number
   readonly max: number
 }
 
-/** What was measured of each side, round by round. */
+/** Collects the measurements of each compared broker over all rounds. */
 export class Figures {
   readonly #values = new Map<string, Map<string, number[]>>()
   readonly #sides = new Set<string>()
@@ -23,7 +23,7 @@ export class Figures {
     this.#sides.add(side)
   }
 
-  /** Medians with the range of their rounds; of two sides also the second by the first. */
+  /** Formats the medians and ranges as a table. With two brokers, adds the ratio of the second to the first. */
   table(): string {
     const sides = [...this.#sides]
     const hasRatio = sides.length === 2

@@ -4,10 +4,10 @@ import { paced } from './paced.ts'
 
 const RECORDS_PER_SECOND = 5000
 const RECORD_BYTES = 1024
-/** For connections and the producer's id. */
+/** Time to open connections and get a producer ID before measuring. */
 const WARM_UP_SECONDS = 1
 
-/** How long each of 5,000 records a second takes from `send` to its acknowledgement. */
+/** Produces 5,000 records per second and measures the latency from `send` to the acknowledgement. */
 export async function produceAtFixedRate(
   bootstrap: string,
   topic: string,

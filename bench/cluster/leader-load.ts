@@ -12,14 +12,14 @@ const CONNECTIONS = 4
 const IN_FLIGHT = 4
 
 export interface LeaderLoadOptions {
-  /** Of all nodes. */
+  /** Process IDs of all nodes. */
   readonly pids: readonly number[]
   readonly seconds: number
-  /** As much as the nodes take where absent. */
+  /** Target rate. If absent, the load runs as fast as the nodes accept it. */
   readonly megabytesPerSecond?: number
 }
 
-/** Bytes count once, however many replicas get them. */
+/** Result of a produce load. Bytes are counted once, regardless of the replication factor. */
 export interface LeaderLoadResult {
   readonly megabytesPerSecond: number
   readonly cpuSecondsPerGigabyte: number
@@ -27,8 +27,8 @@ export interface LeaderLoadResult {
 }
 
 /**
- * Replays Produce requests with acks=all at every leader of an empty topic, each with one full batch for
- * every partition that it leads. Rejects if one fails, or the logs do not hold what was acknowledged.
+ * Replays Produce requests with acks=all to every leader of an empty topic. Each request has one full batch per
+ * partition of that leader. Rejects if a request fails or the logs do not contain exactly the acknowledged records.
  */
 export async function loadLeaders(
   topic: KnownTopic,

@@ -3,20 +3,20 @@ import { newProducer, PATIENCE_MS, withAdmin } from './clients.ts'
 
 const TOPICS = 100
 const PARTITIONS = 100
-/** Apache Kafka takes no request that makes more than 10,000 records. */
+/** Apache Kafka rejects a request that generates more than 10,000 metadata records. */
 const TOPICS_A_REQUEST = 10
 
-/** Milliseconds since the first request. */
+/** Milestones of topic creation, in milliseconds since the first request. */
 export interface TopicsMade {
-  /** The controller has answered all requests. */
+  /** Time until the controller has responded to all CreateTopics requests. */
   readonly answeredMs: number
-  /** The leader of every partition answers ListOffsets. */
+  /** Time until the leader of every partition responds to ListOffsets. */
   readonly ledMs: number
-  /** Every partition has taken a record with acks=all. */
+  /** Time until every partition has acknowledged a record with acks=all. */
   readonly writtenMs: number
 }
 
-/** Makes 100 topics of 100 partitions with three replicas, and leaves them there. */
+/** Creates 100 topics with 100 partitions and three replicas each. Does not delete them. */
 export function makeManyTopics(bootstrap: string): Promise<TopicsMade> {
   const names = Array.from({ length: TOPICS }, (_, index) => `many-${index}`)
   const partitions = names.flatMap((topic) =>

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 
-/** Calls `send` so many times a second, whatever becomes of earlier calls; what is late is made up for. */
+/** Calls `send` at a fixed rate without waiting for earlier calls to complete. Catches up after a delay. */
 export async function paced(
   perSecond: number,
   seconds: number,

@@ -7,13 +7,13 @@ import {
 } from '@samsa/protocol'
 import { connectTo } from '../starts/served-topic.ts'
 
-/** Version of Fetch that both know and that names topics. */
+/** A Fetch version that both brokers support and that identifies topics by name. */
 const FETCH_VERSION = 12
-/** A consumer's defaults. */
+/** Default fetch sizes of the Java consumer. */
 const PARTITION_BYTES_MAX = 1_048_576
 const RESPONSE_BYTES_MAX = 52_428_800
 
-/** Reads a topic from its beginning to its end as one consumer does; the bytes of its records. */
+/** Reads a topic from beginning to end like a single consumer. Returns the number of record bytes read. */
 export async function readAll(
   port: number,
   name: string,
@@ -39,7 +39,7 @@ export async function readAll(
       const request = fetchRequest({ maxBytes: RESPONSE_BYTES_MAX, minBytes: 1, topics })
       const { responses } = await connection.send(fetchApi, FETCH_VERSION, request)
       for (const { partitionIndex, errorCode, records } of responses[0]!.partitions) {
-        if (errorCode !== 0) throw new Error(`a read was answered ${errorCode}`)
+        if (errorCode !== 0) throw new Error(`Fetch failed with error code ${errorCode}`)
         for (const piece of records?.pieces ?? []) {
           const walker = new BatchWalker(piece)
           while (walker.next()) offsets[partitionIndex] = walker.batch.nextOffset

@@ -12,23 +12,23 @@ import { type BrokerName, type DataDirectory, StartedBroker } from '../starts/st
 import { readAll } from './cold-reader.ts'
 
 const USAGE = `usage: pnpm bench cold   (needs SAMSA_PEERS_KIT)
-One consumer reads a topic from its beginning to its end, on both brokers in turns and from the same
-directory: first with none of its files in the page cache, then once more.
-  --rounds N          (3)
-  --gigabytes N       (2)
-  --partitions N      (4)
-  --folder DIR        where the data goes meanwhile (the system's temporary folder)
-  --markdown FILE     where the table goes: between its markers, or as a new file`
+One consumer reads a whole topic, first with a cold page cache and then with a warm one. Samsa and
+Apache Kafka run alternately on the same data directory.
+  --rounds N          number of rounds (3)
+  --gigabytes N       size of the topic (2)
+  --partitions N      number of partitions (4)
+  --folder DIR        directory for temporary data (the system's temporary directory)
+  --markdown FILE     write the table between its markers in FILE, or create FILE`
 
 const TOPIC = 'cold'
 const BATCH_RECORDS = 16
 const RECORD_BYTES = 1000
 const SIDES: readonly BrokerName[] = ['apache', 'samsa']
 
-/** MB a second, by round. */
+/** Throughput of each broker in MB/s, one value per round. */
 type Figures = Record<BrokerName, number[]>
 
-/** `pnpm bench cold`. */
+/** `pnpm bench cold`: compares read throughput with a cold and a warm page cache. */
 export async function cold(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({
     args: [...args],
@@ -66,14 +66,14 @@ export async function cold(args: readonly string[]): Promise<void> {
         await broker.stop()
       }
       const [cold, warm] = [first, again].map((it) => Math.round(it[side].at(-1)!))
-      process.stderr.write(`${round + 1}/${rounds}: ${side} ${cold} MB/s, again ${warm} MB/s\n`)
+      process.stderr.write(`${round + 1}/${rounds}: ${side} cold ${cold} MB/s, warm ${warm} MB/s\n`)
     }
   }
   remove()
   const rows = [
     ['one consumer, MB/s', 'Apache Kafka', 'Samsa', 'ratio'],
-    row('from the disk', first),
-    row('again, from the page cache', again),
+    row('cold, from disk', first),
+    row('warm, from the page cache', again),
   ]
   const what = `${values.gigabytes} GB in ${partitions} partitions`
   const text = `${what}, medians of ${rounds} rounds. ${machineText()}.\n\n${markdownTable(rows)}`
@@ -81,7 +81,7 @@ export async function cold(args: readonly string[]): Promise<void> {
   if (values.markdown !== undefined) writeSection(values.markdown, 'cold', text)
 }
 
-/** A directory with the topic, left cleanly by Samsa. */
+/** Creates a data directory with the filled topic, using a Samsa broker that is then shut down cleanly. */
 async function write(
   folder: string,
   partitions: number,
@@ -98,7 +98,7 @@ async function write(
   return directory
 }
 
-/** The topic's segments; what is not synced would stay. */
+/** Evicts the topic's segments from the page cache. Syncs them first, because dirty pages cannot be evicted. */
 function dropFromCache(path: string): void {
   for (const partition of readdirSync(path).filter((name) => name.startsWith(`${TOPIC}-`))) {
     for (const name of readdirSync(join(path, partition)).filter((it) => it.endsWith('.log'))) {

@@ -9,8 +9,9 @@ import { loneNodeConfig } from '@samsa/broker'
 import { formatStorage, startRealNode } from '@samsa/broker/server'
 
 const USAGE = `usage: pnpm bench commands
-How long commands of the published package take as whole processes, beside a Node that does nothing.
-  --runs N   of each, of which the lowest and the middle one are told (30)`
+Measures the run time of CLI commands of the published package, including process start, with an empty Node.js
+process as the baseline.
+  --runs N   runs per command; the minimum and the median are reported (30)`
 
 const run = promisify(execFile)
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -24,7 +25,7 @@ const lines: readonly (readonly string[])[] = [
   [program, 'status'],
 ]
 
-/** `pnpm bench commands`. */
+/** `pnpm bench commands`: measures the run time of CLI commands. */
 export async function commands(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({
     args: [...args],
@@ -46,7 +47,7 @@ export async function commands(args: readonly string[]): Promise<void> {
       const [lowest = 0, middle = 0] = [times[0], times[times.length >> 1]]
       const name = ['samsa', ...line.slice(1)].join(' ').replace('samsa 0', 'node')
       process.stdout.write(
-        `${name.padEnd(18)} ${lowest.toFixed(0).padStart(5)} ms, middle ${middle.toFixed(0)} ms\n`,
+        `${name.padEnd(18)} ${lowest.toFixed(0).padStart(5)} ms, median ${middle.toFixed(0)} ms\n`,
       )
     }
   } finally {
@@ -55,7 +56,7 @@ export async function commands(args: readonly string[]): Promise<void> {
   }
 }
 
-/** In order. The first run, which leaves its compiled code behind, does not count. */
+/** Returns the run times in ms, sorted. The first run fills the code cache and is not counted. */
 async function measured(
   line: readonly string[],
   bootstrap: string,
@@ -65,7 +66,7 @@ async function measured(
   const times: number[] = []
   for (let round = 0; round <= runs; round++) {
     const begun = performance.now()
-    // Not synchronous: the node that it asks is in this process.
+    // The command must run asynchronously, because the broker that it connects to runs in this process.
     await run(process.execPath, [...line], { env })
     if (round > 0) times.push(performance.now() - begun)
   }

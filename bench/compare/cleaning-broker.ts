@@ -11,14 +11,14 @@ const samsaEntry = fileURLToPath(new URL('../../packages/cli/bin/start.mjs', imp
 
 export type BrokerName = 'Samsa' | 'Apache Kafka'
 
-/** What a broker said of one cleaning in its log. */
+/** Statistics of one log cleaner run, parsed from the broker's log output. */
 export interface Cleaning {
   readonly partition: string
   readonly megabytes: number
   readonly seconds: number
 }
 
-/** A node of either kind on a formatted directory, with the same properties. */
+/** A Samsa or Apache Kafka node on a formatted directory. Both get the same properties. */
 export interface CleaningNode {
   readonly name: BrokerName
   readonly directory: string
@@ -40,10 +40,7 @@ function propertiesOf({ directory, port, overrides }: CleaningNode): string {
   return `${properties.join('\n')}\n`
 }
 
-/**
- * Runs a node for as long as `use` takes; `use` gets the lines of its log, one after the other. Fails
- * when the node ends before.
- */
+/** Runs a node until `use` completes, and passes its log lines to `use`. Fails if the node exits first. */
 export async function withNode<Result>(
   node: CleaningNode,
   use: (lines: AsyncIterable<string>) => Promise<Result>,
@@ -60,7 +57,7 @@ export async function withNode<Result>(
   })
   const endWithUs = (): void => void child.kill('SIGKILL')
   process.once('exit', endWithUs)
-  // Samsa's log is on stderr, that of the kit's server on stdout.
+  // Samsa logs to stderr; the kit's Apache Kafka logs to stdout.
   const [log, rest] =
     node.name === 'Samsa' ? [child.stderr, child.stdout] : [child.stdout, child.stderr]
   rest.resume()
@@ -84,7 +81,7 @@ async function* linesOf(log: NodeJS.ReadableStream, onFirst: () => void): AsyncG
     onFirst()
     yield line
   }
-  throw new Error('the broker has ended')
+  throw new Error('the broker exited unexpectedly')
 }
 
 function ownCleaning(line: string): Cleaning {
@@ -96,12 +93,12 @@ function ownCleaning(line: string): Cleaning {
   return { partition, megabytes: bytesRead / 1_048_576, seconds: tookMs / 1000 }
 }
 
-/** All cleanings that a broker tells of, as it does. */
+/** Yields each log cleaner run as the broker logs it. */
 export async function* cleanings(lines: AsyncIterable<string>): AsyncGenerator<Cleaning, never> {
   let partition = ''
   for await (const line of lines) {
     if (line.includes('"log cleaned"')) yield ownCleaning(line)
-    // Apache Kafka says it in several lines.
+    // Apache Kafka logs the partition and the statistics on separate lines.
     partition = /cleaned log (\S+) \(dirty section/.exec(line)?.[1] ?? partition
     const theirs = /([\d.,]+) MB of log processed in ([\d.,]+) seconds/.exec(line)
     if (theirs !== null) {
@@ -109,10 +106,10 @@ export async function* cleanings(lines: AsyncIterable<string>): AsyncGenerator<C
       yield { partition, megabytes: megabytes!, seconds: seconds! }
     }
   }
-  throw new Error('the log has ended')
+  throw new Error("the broker's log output ended unexpectedly")
 }
 
-/** The next cleanings of a topic's partitions. */
+/** Waits for the next `count` log cleaner runs on partitions of `topic`. */
 export async function cleaningsIn(
   lines: AsyncIterable<string>,
   topic: string,

@@ -13,28 +13,28 @@ import { copyDirectory, fillDirectory } from './compacted-directory.ts'
 import { machineText, markdownTable, writeSection } from './markdown.ts'
 import { type Arrival, SteadyFlow } from './steady-flow.ts'
 
-const USAGE = `usage: pnpm bench cleaning-latency   (Apache Kafka beside it: SAMSA_PEERS_KIT)
-How long records take from a producer to a consumer while the log cleaner works, and while it does not.
-  --rounds N         quiet and cleaning, brokers in turns, after one to warm up (3)
-  --megabytes N      cleaned in each round (512)
-  --quiet-seconds N  in each round (5)
-  --port N           and the next three have to be free (19492)
-  --folder DIR       where the data goes meanwhile (the system's temporary folder)
-  --markdown FILE    where the table goes: between its markers, or as a new file`
+const USAGE = `usage: pnpm bench cleaning-latency   (also measures Apache Kafka if SAMSA_PEERS_KIT is set)
+Measures end-to-end latency from producer to consumer while the log cleaner is running and while it is idle.
+  --rounds N         rounds after one warm-up round, alternating between the brokers (3)
+  --megabytes N      data cleaned in each round (512)
+  --quiet-seconds N  measured time without cleaning in each round (5)
+  --port N           first of four consecutive free ports (19492)
+  --folder DIR       directory for temporary data (the system's temporary directory)
+  --markdown FILE    write the table between its markers in FILE, or create FILE`
 
 const FLOW = 'flow'
 const KEYS = 500_000
 const VALUE_BYTES = 100
 const RATIO = 'min.cleanable.dirty.ratio'
 
-/** One round on one broker. */
+/** Results of one round on one broker. */
 interface Round {
   readonly quiet: readonly Arrival[]
   readonly cleaning: readonly Arrival[]
   readonly megabytesPerSecond: number
 }
 
-/** A broker that runs, with a topic for each round that it does not clean until it is told to. */
+/** A running broker with one compacted topic per round. A topic is not cleaned until its dirty ratio is lowered. */
 interface Side {
   readonly name: BrokerName
   readonly topics: BenchTopics
@@ -43,7 +43,7 @@ interface Side {
   readonly rounds: Round[]
 }
 
-/** `pnpm bench cleaning-latency`. */
+/** `pnpm bench cleaning-latency`: measures the effect of the log cleaner on end-to-end latency. */
 export async function compareCleaningLatency(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({
     args: [...args],
@@ -104,7 +104,7 @@ async function fill(directory: string, port: number, count: number, bytes: numbe
   for (const topic of names) await fillDirectory(directory, { topic, ...records })
 }
 
-/** Starts them one inside the other, and has them all end after `use`. */
+/** Starts the brokers one after another, runs `use`, then stops them all. */
 async function withSides<Result>(
   folder: string,
   [name, ...others]: readonly BrokerName[],
@@ -129,11 +129,11 @@ async function withSides<Result>(
   })
 }
 
-/** A broker whose log nobody reads stands still once the pipe is full. */
+/** Keeps reading the broker's log output in the background, because a broker blocks once the pipe is full. */
 function readAhead(told: AsyncIterator<Cleaning, never>): () => Promise<Cleaning> {
   const read = (): Promise<Cleaning> => {
     const next = told.next().then(({ value }) => value)
-    // At the end it ends; whoever waits for one is told.
+    // Avoid an unhandled rejection when the broker exits. A caller that awaits `next` still gets the error.
     next.catch(() => undefined)
     return next
   }
@@ -145,10 +145,13 @@ function readAhead(told: AsyncIterator<Cleaning, never>): () => Promise<Cleaning
   }
 }
 
-/** The same flow goes on from before the cleaning until after it; what was sent during it counts. */
+/**
+ * Measures latency without and with cleaning. The second flow starts before the cleaner run and ends after it; only
+ * records sent during the run count.
+ */
 async function runRound(side: Side, round: number, quietMs: number): Promise<Round> {
   const { topics, flow, nextCleaning } = side
-  // What the round before has written would else be written back now.
+  // Flush the previous round's dirty pages, so that their writeback does not disturb this round.
   execFileSync('sync')
   const { arrivals: quiet } = await flow.while(() => after(quietMs))
   const { result, arrivals } = await flow.while(async () => {
@@ -156,13 +159,16 @@ async function runRound(side: Side, round: number, quietMs: number): Promise<Rou
     const cleaning = await nextCleaning()
     return { ...cleaning, endedMs: performance.now() }
   })
-  if (result.partition !== `${topicOf(round)}-0`) throw new Error(`${result.partition} was cleaned`)
+  if (result.partition !== `${topicOf(round)}-0`)
+    throw new Error(`the cleaner cleaned an unexpected partition: ${result.partition}`)
   const startedMs = result.endedMs - result.seconds * 1000
   const cleaning = arrivals.filter(({ sentMs }) => sentMs >= startedMs && sentMs < result.endedMs)
   const megabytesPerSecond = result.megabytes / result.seconds
   const [before, during] = [quiet, cleaning].map((all) => quantile(all, 0.99).toFixed(2))
   const rate = `${megabytesPerSecond.toFixed(0)} MB/s cleaned`
-  progress(`${round}  ${side.name}: p99 ${before} ms, ${during} ms of ${cleaning.length}, ${rate}`)
+  progress(
+    `${round}  ${side.name}: p99 ${before} ms quiet, ${during} ms while cleaning (${cleaning.length} records), ${rate}`,
+  )
   return { quiet, cleaning, megabytesPerSecond }
 }
 
@@ -172,7 +178,7 @@ function quantile(arrivals: readonly Arrival[], fraction: number): number {
 }
 
 function tableOf(sides: readonly Side[]): string {
-  const head = ['from producer to consumer, ms', 'quiet', 'while cleaning', 'ratio']
+  const head = ['end-to-end latency, ms', 'quiet', 'while cleaning', 'ratio']
   const rows = sides.flatMap(({ name, rounds }) => {
     const warm = rounds.slice(1)
     return [0.5, 0.99, 0.999].map((fraction) => {

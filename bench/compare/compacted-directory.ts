@@ -8,12 +8,12 @@ import { newBatchTools } from '../micro/batch-tools.ts'
 import { numbers } from '../saturate/payload.ts'
 
 const SEGMENT_BYTES = 104_857_600
-/** What Java producers send by default. */
+/** The Java producer's default `batch.size`. */
 const BATCH_BYTES = 16_384
-/** Batches that are appended in one piece. */
+/** Total size of the batches in one append. */
 const PIECE_BYTES = 1_000_000
 
-/** Each partition of a topic is filled alike. */
+/** Describes the records to write to each partition of a topic. */
 export interface Filling {
   readonly topic: string
   readonly partitions: number
@@ -23,7 +23,7 @@ export interface Filling {
   readonly codec: number
 }
 
-/** Writes records with keys drawn at random into the partitions of a node that has stopped. */
+/** Writes records with random keys directly into the partition logs of a stopped node. */
 export async function fillDirectory(directory: string, filling: Filling): Promise<void> {
   const doors = createNodeDoors()
   const tools = newBatchTools()
@@ -69,7 +69,7 @@ async function fill(log: PartitionLog, filling: Filling, tools: BatchTools): Pro
     }
     await append(log, Buffer.concat(batches))
   }
-  // What is in the active segment is never cleaned.
+  // Roll the log, because the active segment is never cleaned.
   await log.roll()
 }
 
@@ -77,12 +77,12 @@ function append(log: PartitionLog, bytes: Uint8Array): Promise<void> {
   const entry = { origin: 'client', leaderEpoch: leaderEpoch(0), bytes } as const
   return new Promise((resolve, reject) => {
     log.append(entry, ({ errorCode }) =>
-      errorCode === 0 ? resolve() : reject(new Error(`an append answered ${errorCode}`)),
+      errorCode === 0 ? resolve() : reject(new Error(`append failed with error code ${errorCode}`)),
     )
   })
 }
 
-/** A copy for one broker; where the file system can, without copying the bytes. */
+/** Copies a data directory for one broker, using copy-on-write if the file system supports it. */
 export function copyDirectory(from: string, to: string): Promise<void> {
   return cp(from, to, { recursive: true, mode: constants.COPYFILE_FICLONE })
 }

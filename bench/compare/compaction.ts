@@ -8,18 +8,18 @@ import { copyDirectory, fillDirectory } from './compacted-directory.ts'
 import { BenchTopics } from '../saturate/bench-topics.ts'
 import { machineText, markdownTable, writeSection } from './markdown.ts'
 
-const USAGE = `usage: pnpm bench compaction   (Apache Kafka beside it: SAMSA_PEERS_KIT)
-  --partitions N     cleaned one after the other; the first only warms up (3)
-  --megabytes N      in each of them (1024)
-  --keys N           in each of them, drawn at random (1000000)
-  --value-bytes N    of each record (100)
+const USAGE = `usage: pnpm bench compaction   (also measures Apache Kafka if SAMSA_PEERS_KIT is set)
+  --partitions N     partitions, cleaned one at a time; the first is a warm-up (3)
+  --megabytes N      size of each partition (1024)
+  --keys N           distinct keys per partition, chosen at random (1000000)
+  --value-bytes N    size of each record's value (100)
   --codec NAME       none, gzip, snappy, lz4 or zstd (none)
-  --port N           and the next one have to be free (19392)
-  --markdown FILE    where the table goes: between its markers, or as a new file`
+  --port N           first of two consecutive free ports (19392)
+  --markdown FILE    write the table between its markers in FILE, or create FILE`
 
 const TOPIC = 'compacted'
 
-/** `pnpm bench compaction`: what the log cleaners of both read in a second, on the same files. */
+/** `pnpm bench compaction`: compares the log cleaners' read throughput on identical files. */
 export async function compareCompaction(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({
     args: [...args],
@@ -36,7 +36,7 @@ export async function compareCompaction(args: readonly string[]): Promise<void> 
   })
   if (values.help) return void process.stdout.write(`${USAGE}\n`)
   const codec = codecOfName(values.codec)
-  if (codec === undefined) throw new Error(`no codec is called ${values.codec}`)
+  if (codec === undefined) throw new Error(`unknown compression codec: ${values.codec}`)
   const partitions = Number(values.partitions)
   const port = Number(values.port)
   const folder = mkdtempSync(join(tmpdir(), 'samsa-compaction-'))
@@ -100,7 +100,10 @@ function cleanAll(
   })
 }
 
-/** The first cleaning finds code that was never run. */
+/**
+ * Returns the cleaner's throughput in MB/s. Skips the first run if there are others, because it runs before JIT
+ * warm-up.
+ */
 function rateOf(cleanings: readonly Cleaning[]): number {
   const warm = cleanings.length > 1 ? cleanings.slice(1) : cleanings
   const sum = (of: (cleaning: Cleaning) => number): number =>

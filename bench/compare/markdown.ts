@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { cpus, release, totalmem } from 'node:os'
 
-/** One line about where figures come from. */
+/** Describes the benchmark machine and today's date in one line. */
 export function machineText(): string {
   const [first] = cpus()
   const gigabytes = Math.round(totalmem() / 2 ** 30)
@@ -18,8 +18,8 @@ export function markdownTable(rows: readonly (readonly string[])[]): string {
 }
 
 /**
- * Puts the text between the markers `<!-- NAME -->` and `<!-- /NAME -->` of the file where it has them,
- * and makes it the whole file where there is none yet. Throws when the file has no such markers.
+ * Replaces the text between the markers `<!-- NAME -->` and `<!-- /NAME -->` in a file. If the file does not exist,
+ * creates it with only the text. Throws if an existing file lacks the markers.
  */
 export function writeSection(path: string, name: string, text: string): void {
   if (!existsSync(path)) return writeFileSync(path, `${text}\n`)

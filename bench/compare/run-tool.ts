@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 
-/** Runs a program to its end and gives what it printed; what it says on stderr goes to ours. */
+/** Runs a program to completion and returns its stdout. Its stderr is passed through. */
 export async function runTool(program: string, args: readonly string[]): Promise<string> {
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] })
   const endWithUs = (): void => void child.kill()
@@ -10,6 +10,7 @@ export async function runTool(program: string, args: readonly string[]): Promise
   child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text))
   const [code] = (await once(child, 'close')) as [number | null]
   process.removeListener('exit', endWithUs)
-  if (code !== 0) throw new Error(`${program} ${args.join(' ')} ended with ${code}:\n${output}`)
+  if (code !== 0)
+    throw new Error(`${program} ${args.join(' ')} exited with code ${code}:\n${output}`)
   return output
 }

@@ -10,23 +10,26 @@ import { runTool } from './run-tool.ts'
 import { startSides, type Side } from './sides.ts'
 
 const USAGE = `usage: pnpm bench compare-saturation   (needs SAMSA_PEERS_KIT)
-  --rounds N         rounds, sides and shapes interleaved (3)
-  --seconds N        measured time of each shape in each round (5)
-  --warm-seconds N   load on each side before the first round (60)
-  --shape REGEX      only shapes whose name matches
-  --markdown FILE    where the table goes: between its markers, or as a new file
-  --out FILE         every result as JSON`
+  --rounds N         number of rounds; brokers and workload shapes are interleaved (3)
+  --seconds N        measured time per shape in each round (5)
+  --warm-seconds N   warm-up load on each broker before the first round (60)
+  --shape REGEX      run only the shapes whose name matches
+  --markdown FILE    write the table between its markers in FILE, or create FILE
+  --out FILE         write all results to FILE as JSON`
 
 const main = fileURLToPath(new URL('../main.ts', import.meta.url))
 
-/** Every result of one shape: a list for each side, round by round. */
+/** All results of one workload shape: for each broker, one result per round. */
 interface ShapeRounds {
   readonly shape: string
   readonly samsa: ShapeResult[]
   readonly apache: ShapeResult[]
 }
 
-/** `pnpm bench compare-saturation`: both brokers in one run; only the ratios are worth quoting. */
+/**
+ * `pnpm bench compare-saturation`: measures both brokers in one run. Quote only the ratios, not the absolute
+ * numbers.
+ */
 export async function compareSaturation(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({
     args: [...args],
@@ -89,7 +92,7 @@ async function runRounds(
   return results
 }
 
-/** In a process of its own, so that each measurement begins alike. */
+/** Runs `pnpm bench saturate` in a new process, so that every measurement starts from the same client state. */
 export async function runSaturate(
   side: Pick<Side, 'bootstrap' | 'pid'>,
   shape: string,

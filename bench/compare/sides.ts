@@ -9,10 +9,10 @@ import { runTool } from './run-tool.ts'
 
 const stallWatch = new URL('stall-watch.ts', import.meta.url).href
 const START_MS_MAX = 60_000
-/** What is deleted between rounds is gone before the next one, on both sides. */
+/** Makes both brokers delete files immediately, so that one round's data is gone before the next round. */
 export const DELETE_AT_ONCE = 'log.segment.delete.delay.ms=0'
 
-/** One broker under measurement, alone in its cluster. */
+/** One side of a comparison: a single-node Samsa or Apache Kafka cluster. */
 export interface Side {
   readonly name: string
   readonly bootstrap: string
@@ -20,9 +20,9 @@ export interface Side {
   stop(): Promise<void>
 }
 
-/** Samsa, which can tell how long its event loop stood still. */
+/** The Samsa side of a comparison, which also reports event loop stalls. */
 export interface SamsaSide extends Side {
-  /** One sentence; once it has stopped. */
+  /** Summarizes the event loop stalls in one sentence. Call it after `stop`. */
   stallsText(): string
 }
 
@@ -32,18 +32,18 @@ export interface Sides {
   stop(): Promise<void>
 }
 
-/** Folder of the kit that runs Apache Kafka; throws where the environment names none. */
+/** Returns the directory of the kit that runs Apache Kafka. Throws if SAMSA_PEERS_KIT does not point to it. */
 export function peersKit(): string {
   const kit = process.env['SAMSA_PEERS_KIT']
   if (kit === undefined || !existsSync(join(kit, 'kafka'))) {
     throw new Error(
-      'SAMSA_PEERS_KIT does not name the kit that runs Apache Kafka: nothing to compare with',
+      'cannot compare with Apache Kafka: set SAMSA_PEERS_KIT to the directory of the kit that runs it',
     )
   }
   return kit
 }
 
-/** Starts both; none is left behind when one does not come up, or when the process is interrupted. */
+/** Starts both brokers. Stops them again if one fails to start or this process is interrupted. */
 export async function startSides(): Promise<Sides> {
   const kit = peersKit()
   const folder = mkdtempSync(join(tmpdir(), 'samsa-compare-'))
@@ -67,7 +67,7 @@ export async function startSides(): Promise<Sides> {
   }
 }
 
-/** Runs a command of the bundle that `pnpm start` runs, until its node is ready. */
+/** Starts a node with the same bundle as `pnpm start`, and resolves when it is ready. */
 export async function startSamsa(
   command: readonly string[],
   readyFile: string,
@@ -85,10 +85,11 @@ export async function startSamsa(
   )
   const deadline = performance.now() + START_MS_MAX
   while (!existsSync(readyFile)) {
-    if (child.exitCode !== null) throw new Error(`Samsa ended with ${child.exitCode}`)
+    if (child.exitCode !== null)
+      throw new Error(`Samsa exited with code ${child.exitCode} before it was ready`)
     if (performance.now() > deadline) {
       child.kill('SIGKILL')
-      throw new Error('Samsa does not become ready')
+      throw new Error('timed out waiting for Samsa to become ready')
     }
     await new Promise((resolve) => setTimeout(resolve, 20))
   }
@@ -114,7 +115,7 @@ async function startWatchedSamsa(folder: string): Promise<SamsaSide> {
     [`--import=${stallWatch}`],
     { ...process.env, SAMSA_STALLS_FILE: stallsFile },
   )
-  let stalls = 'Samsa has not stopped by itself, so it has not reported on its event loop.'
+  let stalls = 'Samsa did not shut down cleanly, so it did not report event loop stalls.'
   const stop = async (): Promise<void> => {
     await side.stop()
     if (existsSync(stallsFile)) stalls = stallsTextOf(readFileSync(stallsFile, 'utf8'))
@@ -125,10 +126,10 @@ async function startWatchedSamsa(folder: string): Promise<SamsaSide> {
 function stallsTextOf(json: string): string {
   const { stallCount, longestMs } = JSON.parse(json) as Stalls
   const longest = `longest about ${Math.round(longestMs)} ms`
-  return `Samsa's event loop stood still for more than 50 ms ${stallCount} times in all, warm-up included (${longest}).`
+  return `Samsa's event loop stalled for more than 50 ms ${stallCount} times, including the warm-up (${longest}).`
 }
 
-/** `more` are further arguments of the kit's `server start`. */
+/** Starts Apache Kafka. `more` holds additional arguments for the kit's `server start`. */
 export async function startApache(
   kit: string,
   folder: string,

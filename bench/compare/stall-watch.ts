@@ -1,7 +1,7 @@
 /**
- * Loaded into the node under measurement (`node --import`): how long its event loop stood still, written
- * as JSON to the file that `SAMSA_STALLS_FILE` names when the process ends. A node by itself does not
- * look: that would wake it fifty times a second.
+ * Preloaded into the measured node with `node --import`. Records event loop stalls and, on exit, writes them as
+ * JSON to the file named by `SAMSA_STALLS_FILE`. A normal node does not run this monitor, which would wake it 50
+ * times per second.
  */
 import { writeFileSync } from 'node:fs'
 import { isMainThread } from 'node:worker_threads'

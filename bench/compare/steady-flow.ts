@@ -15,32 +15,32 @@ import {
 import { newBatchTools } from '../micro/batch-tools.ts'
 import { connectTo } from '../starts/served-topic.ts'
 
-/** Versions that both know and that name topics. */
+/** API versions that both brokers support and that identify topics by name. */
 const PRODUCE_VERSION = 9
 const FETCH_VERSION = 12
 const INTERVAL_MS = 4
 const RECORD_BYTES = 100
-/** A consumer's defaults. */
+/** Default fetch settings of the Java consumer. */
 const FETCH_WAIT_MS = 500
 const FETCH_BYTES_MAX = 1_048_576
 
-/** One record, from its producer to its consumer. */
+/** The end-to-end latency of one record, from producer to consumer. */
 export interface Arrival {
-  /** By `performance.now()`. */
+  /** Send time, from `performance.now()`. */
   readonly sentMs: number
   readonly tookMs: number
 }
 
 /**
- * A producer that sends a record every few milliseconds, without waiting for answers, and a consumer
- * that waits for them; each with a connection of its own, on an empty topic of one partition.
+ * Measures end-to-end latency on an empty single-partition topic. A producer sends a record every few milliseconds
+ * without waiting for responses, and a consumer long-polls for the records on a second connection.
  */
 export class SteadyFlow {
   readonly #topic: string
   readonly #producer: ClientConnection
   readonly #consumer: ClientConnection
   readonly #batch: Uint8Array
-  /** By offset: one producer on one connection keeps the order. */
+  /** Send times indexed by offset. One producer on one connection preserves the order. */
   readonly #sentMs: number[]
   #arrivals: Arrival[]
   #offset: number
@@ -60,7 +60,7 @@ export class SteadyFlow {
     return new SteadyFlow(topic, await connectTo(port), await connectTo(port))
   }
 
-  /** Flows for as long as `during` takes; resolves when the last record has arrived. */
+  /** Sends records until `during` completes. Resolves when the consumer has received the last one. */
   async while<Result>(
     during: () => Promise<Result>,
   ): Promise<{ readonly result: Result; readonly arrivals: readonly Arrival[] }> {
@@ -69,7 +69,7 @@ export class SteadyFlow {
     let isSending = true
     const timer = setInterval(() => {
       const answer = this.#send()
-      // Whoever waits for all of them is told.
+      // Avoid an unhandled rejection. The `Promise.all` below reports the error.
       answer.catch(() => undefined)
       answers.push(answer)
     }, INTERVAL_MS)
@@ -99,7 +99,7 @@ export class SteadyFlow {
     const request = produceRequest({ acks: 1, timeoutMs: 60_000, topicData })
     const { responses } = await this.#producer.send(produceApi, PRODUCE_VERSION, request)
     const errorCode = responses[0]?.partitionResponses[0]?.errorCode
-    if (errorCode !== 0) throw new Error(`a record was answered ${errorCode}`)
+    if (errorCode !== 0) throw new Error(`Produce failed with error code ${errorCode}`)
   }
 
   async #consumeWhile(isWanted: () => boolean): Promise<void> {
@@ -119,7 +119,8 @@ export class SteadyFlow {
       const response = await this.#consumer.send(fetchApi, FETCH_VERSION, request)
       const nowMs = performance.now()
       const found = response.responses[0]?.partitions[0]
-      if (found?.errorCode !== 0) throw new Error(`a read was answered ${found?.errorCode}`)
+      if (found?.errorCode !== 0)
+        throw new Error(`Fetch failed with error code ${found?.errorCode}`)
       for (const piece of found.records?.pieces ?? []) {
         const walker = new BatchWalker(piece)
         while (walker.next()) this.#arrive(walker.batch.nextOffset, nowMs)

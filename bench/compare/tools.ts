@@ -7,15 +7,15 @@ import { runTool } from './run-tool.ts'
 import { peersKit, startSides } from './sides.ts'
 
 const USAGE = `usage: pnpm bench compare-tools   (needs SAMSA_PEERS_KIT)
-Apache Kafka's own Java performance tools against both brokers, by the kit; about 25 minutes.
-  --suite quick|full  (quick)
-  --rounds N          (3)
-  --cells REGEX       only some cells
-  --wait-quiet S      wait up to S seconds for a quiet machine before each cell (10)
-  --markdown FILE     where the table goes: between its markers, or as a new file
-  --out FILE          every result as JSON`
+Runs Apache Kafka's Java performance tools against both brokers, using the kit. Takes about 25 minutes.
+  --suite quick|full  the kit's benchmark suite (quick)
+  --rounds N          number of rounds (3)
+  --cells REGEX       run only the suite's cases (cells) whose name matches
+  --wait-quiet S      wait up to S seconds for an idle machine before each case (10)
+  --markdown FILE     write the table between its markers in FILE, or create FILE
+  --out FILE          write all results to FILE as JSON`
 
-/** `pnpm bench compare-tools`: the kit's `bench compare` on two brokers that are started for it. */
+/** `pnpm bench compare-tools`: starts both brokers and runs the kit's `bench compare` against them. */
 export async function compareTools(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({
     args: [...args],

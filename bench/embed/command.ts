@@ -7,20 +7,20 @@ import { parseArgs } from 'node:util'
 import { machineText, markdownTable, writeSection } from '../compare/markdown.ts'
 
 const USAGE = `usage: pnpm bench embed
-How long startKafka of the published package takes until a first record is acknowledged: in processes that
-have just imported it, and again in the same ones.
-  --starts N          (50)
-  --markdown FILE     where the table goes: between its markers, or as a new file`
+Measures the time from calling startKafka of the published package until the first record is acknowledged,
+both in a new process and for later starts in the same process.
+  --starts N          number of processes (50)
+  --markdown FILE     write the table between its markers in FILE, or create FILE`
 
 const root = fileURLToPath(new URL('../../', import.meta.url))
 
-/** What one process measures, in ms: its import, and its nodes one after another. */
+/** Times measured by one process, in ms: importing the package, then starting three nodes one after another. */
 interface Measured {
   readonly import: number
   readonly nodes: readonly [first: number, second: number, third: number]
 }
 
-/** `pnpm bench embed`. */
+/** `pnpm bench embed`: measures the startup time of `startKafka`. */
 export function embed(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({
     args: [...args],
@@ -49,11 +49,11 @@ function measure(starts: number, markdown: string | undefined): void {
   }
 }
 
-/** `entry` is the URL of `samsa/testing`. */
+/** Runs all measurements and returns the report. `entry` is the URL of `samsa/testing`. */
 function measureAll(starts: number, entry: string): string {
   const rows = [['files', 'ms until', 'lowest', 'median', '90 %']]
   for (const storage of ['disk', 'memory']) {
-    // The first process leaves the compiled code to the others, as the first test file of a project does.
+    // An unmeasured first process fills the code cache, as the first test file of a project would.
     measureOnce(entry, storage)
     const measured = Array.from({ length: starts }, () => measureOnce(entry, storage))
     rows.push(

@@ -1,4 +1,7 @@
-/** `node bench/micro/acl.ts`: one decision among 10,000 ACLs of several shapes, and one change to them. */
+/**
+ * `node bench/micro/acl.ts`: the cost of one authorization and of one ACL change, with 10,000 ACLs of several
+ * shapes.
+ */
 import { silentLogger, type Uuid } from '@samsa/base'
 import { StandardAuthorizer } from '@samsa/broker'
 import {
@@ -17,7 +20,7 @@ const COUNT = 10_000
 const HOST = '10.0.0.1'
 const { literal, prefixed } = aclPatternTypes
 const topicOf = (index: number): string => `company.department.orders-${index}`
-/** Spreads ACLs over all four ways to name one client. */
+/** Cycles through the four ways to match a client: exact or wildcard principal, and exact or wildcard host. */
 const spread = (index: number) => ({
   principal: index & 1 ? 'User:*' : 'User:u0',
   host: index & 2 ? '*' : HOST,
@@ -41,10 +44,10 @@ const shapes: Record<string, (index: number) => Partial<AccessControlEntryRecord
   }),
 }
 
-/** Flat, as a string from the wire is. */
+/** Returns a flat V8 string, like one decoded from a request, instead of a concatenated one. */
 const decoded = (text: string): string => Buffer.from(text).toString()
 
-const rows = [['10,000 ACLs', 'allowed ns', 'denied ns', 'change of one ms']]
+const rows = [['10,000 ACLs', 'allowed ns', 'denied ns', 'one ACL change ms']]
 for (const [name, shape] of Object.entries(shapes)) {
   const plain = {
     resourceType: aclResourceTypes.topic,
@@ -60,7 +63,7 @@ for (const [name, shape] of Object.entries(shapes)) {
     return accessControlEntryRecord({ ...acl, resourceName: decoded(acl.resourceName) })
   })
   const images = [acls, acls.slice(1)].map((some) => new Map(some.map((acl) => [acl.id, acl])))
-  // The dearer setting: a denial also looks at the ACLs of all other clients.
+  // `allowsWithoutAcl` is the more expensive setting: a denial must also check the ACLs of all other clients.
   const authorizer = new StandardAuthorizer(
     { superUsers: [], allowsWithoutAcl: true, earlyListeners: [] },
     silentLogger,
@@ -79,7 +82,7 @@ for (const [name, shape] of Object.entries(shapes)) {
     at = (at + 7919) % COUNT
     return authorizer.allows(request, operation, resources[at]!, 'always')
   }
-  // The first decisions build the tables.
+  // Warm up: the first authorizations build the lookup tables.
   for (let round = 0; round < 10 * COUNT; round++) decide(round & 1 ? 'read' : 'twoPhaseCommit')
   const times = nanosecondsOf([
     { name: 'allowed', run: () => decide('read') },

@@ -7,14 +7,14 @@ import {
   type NativeCrc32c,
 } from '@samsa/protocol'
 
-/** As the package itself would find its dependencies. */
+/** Resolves dependencies as @samsa/protocol itself would. */
 const load = createRequire(import.meta.resolve('@samsa/protocol'))
 
 export function nativeCrc32c(): NativeCrc32c {
   return (load('@node-rs/crc32') as { crc32c: NativeCrc32c }).crc32c
 }
 
-/** What a node works with. */
+/** Creates the same checksum and compression implementations that a node uses. */
 export function newBatchTools(): BatchTools {
   const lz4WasmBytes = readFileSync(load.resolve('lz4-wasm/lz4_wasm_bg.wasm'))
   return {
@@ -23,7 +23,7 @@ export function newBatchTools(): BatchTools {
   }
 }
 
-/** Text that compresses about as JSON logs do, to a fourth or fifth. */
+/** Generates text that compresses like JSON logs, to 20–25% of its size. */
 export function textOf(length: number, seed: number = 1): Buffer {
   const words = [
     '"user":',

@@ -1,7 +1,7 @@
 /**
- * `node bench/micro/batch.ts`: what a leader does with a batch (validate: header, CRC, every record),
- * what a consumer does (cursor), what a producer does (build), and the bare walk, per batch and per
- * record.
+ * `node bench/micro/batch.ts`: the cost per batch and per record of validating a batch (header, CRC and every
+ * record, as a leader does), reading it with a cursor (consumer), building it (producer), and only iterating over
+ * its records.
  */
 import {
   BatchBuilder,
@@ -83,13 +83,13 @@ function subjectsOf({ records }: Shape, codec: number): Subject[] {
       walk.begin()
       walk.position = RECORDS_OFFSET
       walkRecords(batch, batch.length, count, walk)
-      if (walk.index !== count) throw new Error('the walk stopped')
+      if (walk.index !== count) throw new Error('iteration stopped before the last record')
     },
   }
   return [...subjects, bare]
 }
 
-const rows = [['', 'codec', 'bytes', 'what', 'µs a batch', 'ns a record', 'MB/s']]
+const rows = [['', 'codec', 'bytes', 'what', 'µs/batch', 'ns/record', 'MB/s']]
 for (const codec of [0, 1, 2, 3, 4]) {
   for (const one of shapes) {
     const plainBytes = buildBatch(tools, {}, one.records).length

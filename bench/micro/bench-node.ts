@@ -22,7 +22,10 @@ import { LoopbackNet, type LoopbackSocket } from './loopback-net.ts'
 
 const PORT = 9092
 
-/** Ends of turns that a measurement may bring about itself; else they come as they do in any node. */
+/**
+ * Lets a benchmark run the end-of-turn callbacks early. Otherwise they run at the end of the event loop turn, as
+ * usual.
+ */
 class BenchTurns {
   readonly #waiting: (() => void)[] = []
 
@@ -44,8 +47,8 @@ class BenchTurns {
 }
 
 /**
- * A whole node in this process, with real files in a temporary directory and no network: what it
- * costs from the bytes of a request to the bytes of its answer.
+ * A complete in-process node with real files in a temporary directory and no network. Used to measure the cost from
+ * request bytes to response bytes.
  */
 export class BenchNode {
   readonly #net: LoopbackNet
@@ -64,7 +67,7 @@ export class BenchNode {
         'controller.listener.names=CONTROLLER',
         `controller.quorum.bootstrap.servers=localhost:${PORT + 1}`,
         `log.dirs=${directory}`,
-        // What requests cost is watched, as on most nodes.
+        // Enable request metrics, as most production nodes do.
         'samsa.http.address=9404',
       ].join('\n'),
       overrides,
@@ -93,7 +96,7 @@ export class BenchNode {
     this.#lastId = 0
   }
 
-  /** What waits for the end of this turn runs now. */
+  /** Runs the callbacks that are waiting for the end of this event loop turn. */
   endTurn(): void {
     this.#turns.end()
   }
@@ -114,7 +117,7 @@ export class BenchNode {
     return writer.finishBytes()
   }
 
-  /** One request on a connection that has no other, answered at once or later. */
+  /** Sends a request and waits for its response. The connection must have no other request in flight. */
   async call<Request, Response>(
     socket: LoopbackSocket,
     api: Api<Request, Response>,
@@ -130,7 +133,7 @@ export class BenchNode {
     return api.response.decode(reader, version)
   }
 
-  /** Makes a topic and waits until all of its partitions are served. */
+  /** Creates a topic and waits until all its partitions are online. */
   async createTopic(name: string, numPartitions: number): Promise<void> {
     const socket = this.dial()
     const topic = createTopicsRequestTopic({ name, numPartitions, replicationFactor: 1 })

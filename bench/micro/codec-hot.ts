@@ -114,7 +114,7 @@ function fetchCall(partitions: number) {
   })
 }
 
-/** What a broker reads and writes all day. */
+/** Returns benchmark cases for the messages that a broker encodes and decodes most often. */
 export function hotCases(): readonly HotCase[] {
   const answer = fetchApi.response
   const call = produceApi.request

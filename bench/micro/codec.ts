@@ -1,9 +1,12 @@
 /**
- * `node bench/micro/codec.ts`: the codecs of hot requests in microseconds, then every version that
- * kafkajs and @platformatic/kafka share with us, on the same content: clients encode requests and
- * decode responses. A peer's request counts only when its bytes are ours. Of each peer the mean and
- * the extremes are printed. `--all` lists every version, `--own` leaves the peers out, `--only REGEX`
- * keeps what matches, as `--only 'ListOffsets response'`.
+ * `node bench/micro/codec.ts`: times the codecs of the most frequent requests in microseconds, then compares every
+ * API version that kafkajs or @platformatic/kafka (the peers) also implement.
+ *
+ * The comparison encodes requests and decodes responses with the same content. A peer's request counts only if its
+ * bytes equal Samsa's. For each peer, the mean and the extreme ratios are printed.
+ *
+ * `--all` lists every version, `--own` skips the peers, and `--only REGEX` selects cases, as in `--only
+ * 'ListOffsets response'`.
  */
 import { ZERO_UUID } from '@samsa/base'
 import { apis, Reader, Writer, type AnyApi } from '@samsa/protocol'
@@ -20,14 +23,14 @@ import {
 const WARM_MS = 40
 const SAMPLES = 9
 const SAMPLE_MS = 3
-/** Versions printed at either end, from the smallest ratio and from the largest, without `--all`. */
+/** Number of lowest and of highest ratios that are printed without `--all`. */
 const EXTREMES = 5
 
 interface Subject {
   readonly run: () => unknown
   readonly isAsync: boolean
   batch: number
-  /** Least microseconds of one run over all samples. */
+  /** Minimum microseconds per run over all samples. */
   best: number
 }
 
@@ -42,8 +45,8 @@ async function spend(subject: Subject): Promise<number> {
 }
 
 /**
- * Microseconds of one run of each. Samples alternate and the least counts, so that neither another
- * process nor the collector of the other side's garbage falls on one of them alone.
+ * Returns the microseconds per call of each function. Samples are interleaved and the minimum counts, so that other
+ * processes and garbage collection do not penalize just one function.
  */
 async function measure(runs: readonly (() => unknown)[]): Promise<readonly number[]> {
   const subjects = runs.map((run) => ({
@@ -69,7 +72,7 @@ async function measure(runs: readonly (() => unknown)[]): Promise<readonly numbe
 
 function schemaOf(api: AnyApi, side: 'request' | 'response'): MessageSchema {
   const schema = apiSchemas.find(({ key }) => key === api.key)
-  if (schema === undefined) throw new Error(`no schema of ${api.name}`)
+  if (schema === undefined) throw new Error(`no schema found for ${api.name}`)
   return schema[side]
 }
 
@@ -79,7 +82,7 @@ function encoded(api: AnyApi, side: 'request' | 'response', message: object, ver
   return writer.finishBytes()
 }
 
-/** The sample as plain values, bytes as Buffers; int64 as bigint or as decimal text. */
+/** Converts the sample request to plain values: bytes as Buffers, and int64 as bigint or as a decimal string. */
 function plainRequest(api: AnyApi, version: number, int64: 'bigint' | 'text') {
   const schema = schemaOf(api, 'request')
   const json = messageToJson(schema, sampleMessage(schema, version), version)
@@ -119,7 +122,10 @@ interface Ratio {
   readonly theirs: number
 }
 
-/** Whether every text of the message is somewhere in what a peer decoded, so that it read it all. */
+/**
+ * Whether a peer's decoded result contains every string of the message, which shows that the peer decoded all of
+ * it.
+ */
 function holdsTexts(decoded: unknown, message: object): boolean {
   const found = textsIn(decoded)
   return [...textsIn(message)].every((text) => found.has(text.toLowerCase()))
@@ -136,10 +142,13 @@ function textsIn(value: unknown, found: Set<string> = new Set()): Set<string> {
   return found
 }
 
-/** Peers print uuids in another form. */
+/** Topic IDs are left out of the comparison, because the peers format UUIDs differently. */
 const isTopicId = (text: string): boolean => text === SAMPLE_UUID
 
-/** Null when the peer cannot do it or makes other bytes. */
+/**
+ * Times Samsa's codec against a peer's. Returns null if the peer cannot handle the message or encodes different
+ * bytes.
+ */
 async function compare(peer: PeerCodec): Promise<Ratio | null> {
   const { api, version, side } = peer
   const message = sampleMessage(schemaOf(api, side), version)
@@ -183,7 +192,7 @@ async function comparePeer(codecs: readonly PeerCodec[]): Promise<void> {
   if (left.length > 0) console.log(`not comparable: ${listsAll ? left.join(', ') : left.length}`)
 }
 
-/** Smallest ratio first. */
+/** Prints the ratios in ascending order. */
 function printRatios(ratios: readonly Ratio[]): void {
   const lines = ratios
     .toSorted((one, other) => one.theirs / one.ours - other.theirs / other.ours)
@@ -193,7 +202,7 @@ function printRatios(ratios: readonly Ratio[]): void {
     })
   const leftOut = lines.length - 2 * EXTREMES
   if (!listsAll && leftOut > 0)
-    lines.splice(EXTREMES, leftOut, `     …   ${leftOut} between (--all)`)
+    lines.splice(EXTREMES, leftOut, `     …   ${leftOut} more (--all lists them)`)
   for (const line of lines) console.log(line)
 }
 

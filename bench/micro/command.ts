@@ -9,8 +9,11 @@ interface Micro {
 }
 
 const MICROS: readonly Micro[] = [
-  { file: 'codec', title: 'Codecs: hot requests, then every version beside other clients' },
-  { file: 'batch', title: 'Record batches: build, walk, validate' },
+  {
+    file: 'codec',
+    title: 'Codecs: frequent requests, then every version compared with other clients',
+  },
+  { file: 'batch', title: 'Record batches: build, iterate, validate' },
   { file: 'crc', title: 'CRC-32C' },
   { file: 'compression', title: 'Compression' },
   { file: 'log', title: 'Log: start, append, read' },
@@ -19,16 +22,16 @@ const MICROS: readonly Micro[] = [
   { file: 'acl', title: 'Authorizer: one decision among 10,000 ACLs' },
   { file: 'scrape', title: 'Metrics: a scrape of a node with many partitions' },
   { file: 'raft', title: 'Metadata quorum: heartbeats at the leader' },
-  { file: 'raft-call', title: 'Metadata quorum: a heartbeat on its way there and back' },
+  { file: 'raft-call', title: 'Metadata quorum: round trip of a heartbeat' },
   { file: 'disk', title: 'Disk door' },
   { file: 'net', title: 'Net door: round trips over loopback' },
 ]
 
 const USAGE = `usage: pnpm bench micro [NAME…] [--all] [--markdown FILE]
   NAME   ${MICROS.map(({ file }) => file).join(', ')}; all of them by default
-  --all  codec lists every version, not the extremes alone`
+  --all  make the codec benchmark list every version, not only the extremes`
 
-/** `pnpm bench micro`: each in a process of its own, one after another. */
+/** `pnpm bench micro`: runs the microbenchmarks one at a time, each in its own process. */
 export async function micro(args: readonly string[]): Promise<void> {
   const { values, positionals } = parseArgs({
     args: [...args],

@@ -1,6 +1,6 @@
 /**
- * `node bench/micro/compression.ts`: each codec by size, decompressed piece by piece as validation
- * does it and into one array, with native contexts kept and anew each time, and compressed.
+ * `node bench/micro/compression.ts`: times each codec by input size. Measures streaming decompression as in
+ * validation (with reused and with new native contexts), decompression into one array, and compression.
  */
 import { codecName, createCompression, type Compression } from '@samsa/protocol'
 import { newBatchTools, textOf } from './batch-tools.ts'
@@ -17,7 +17,17 @@ function drain(compression: Compression, codec: number, packed: Uint8Array): voi
 }
 
 const rows = [
-  ['', 'bytes', 'packed', 'pieces µs', 'anew µs', 'array µs', 'MB/s', 'compress µs', 'MB/s'],
+  [
+    '',
+    'bytes',
+    'packed',
+    'streaming µs',
+    'new context µs',
+    'array µs',
+    'MB/s',
+    'compress µs',
+    'MB/s',
+  ],
 ]
 for (const codec of [1, 2, 3, 4]) {
   for (const length of [1024, 16_384, 65_536, 1_048_576]) {
@@ -25,7 +35,7 @@ for (const codec of [1, 2, 3, 4]) {
     const packed = kept.compress(codec, text)
     const [pieces, fresh, array, compress] = nanosecondsOf([
       { name: 'pieces', run: () => drain(kept, codec, packed) },
-      { name: 'anew', run: () => drain(anew, codec, packed) },
+      { name: 'new context', run: () => drain(anew, codec, packed) },
       { name: 'array', run: () => kept.decompress(codec, packed, OUTPUT_BYTES_MAX) },
       { name: 'compress', run: () => kept.compress(codec, text) },
     ])

@@ -1,6 +1,6 @@
 /**
- * `node bench/micro/crc.ts`: CRC-32C in JavaScript and natively by length, with what the crossover
- * chosen in `createChecksum` makes of it.
+ * `node bench/micro/crc.ts`: times CRC-32C by input length in JavaScript, in native code, and with
+ * `createChecksum`, which switches between the two at a fixed length.
  */
 import { createChecksum, NATIVE_CRC_BYTES_MIN } from '@samsa/protocol'
 import { nativeCrc32c } from './batch-tools.ts'
@@ -23,4 +23,4 @@ for (const length of lengths) {
   rows.push([String(length), ...times.map((time) => time.toFixed(0)), rate])
 }
 printTable(rows)
-process.stdout.write(`native from ${NATIVE_CRC_BYTES_MIN} bytes on\n`)
+process.stdout.write(`native code is used for ${NATIVE_CRC_BYTES_MIN} bytes or more\n`)

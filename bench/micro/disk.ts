@@ -1,8 +1,9 @@
 /**
- * `node bench/micro/disk.ts [--pressure]`: what an append costs, written at once (`writevNow`) or on the
- * pool (`writev`), by size; and how long the loop stands still meanwhile. With `--pressure` once more
- * while another process fills the page cache with dirty pages for at most 20 s, and also as the log
- * chooses between the two (`paced`); what all of them write is deleted.
+ * `node bench/micro/disk.ts [--pressure]`: measures the cost of an append by size, written synchronously
+ * (`writevNow`) or on the thread pool (`writev`), and the event loop stalls that it causes.
+ *
+ * `--pressure` repeats the measurement while another process fills the page cache with dirty pages for up to 20 s,
+ * and adds the log's adaptive choice between the two modes (`paced`). All written files are deleted.
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
@@ -29,19 +30,22 @@ const COLUMNS = [
 ]
 const ROUND_MS = 250
 const ROUNDS = 5
-/** A file is begun anew at this size, so that the benchmark leaves no gigabytes behind. */
+/** A file is rewritten from the start at this size, so that the benchmark does not use gigabytes of disk. */
 const FILE_BYTES_MAX = 256 * KIB * KIB
 const PRESSURE_MS_MAX = 20_000
 const sizes = [1, 4, 16, 64, 128, 256, 512, 1024].map((kib) => kib * KIB)
 const sizesUnderPressure = [1, 16, 64, 256, 1024].map((kib) => kib * KIB)
-const ways = ['at once', 'pool'] as const
+const ways = ['sync', 'pool'] as const
 type Way = (typeof ways)[number] | 'paced'
 
-/** What `packages/log` takes for a slow write, and the most that one turn of the loop spends on them. */
+/**
+ * Limits from `packages/log`: when a write counts as slow, and the maximum time for synchronous writes per event
+ * loop turn.
+ */
 const SLOW_MS = 5
 const TURN_MS_MAX = 10
 
-/** Times of single appends in µs, stalls of the loop among them, and what the processor spent on all. */
+/** Latencies of single appends in µs, the event loop stalls that they caused, and their total CPU time. */
 interface Figures {
   readonly wallUs: number[]
   readonly stallsMs: number[]
@@ -71,7 +75,7 @@ async function appendFor(
       position = 0
     }
     const startMs = performance.now()
-    const isAtOnce = wanted === 'at once' || (wanted === 'paced' && figures.pace.begin())
+    const isAtOnce = wanted === 'sync' || (wanted === 'paced' && figures.pace.begin())
     if (isAtOnce) {
       disk.writevNow(file, pieces, position)
     } else {
@@ -81,20 +85,20 @@ async function appendFor(
     }
     const endMs = performance.now()
     figures.wallUs.push((endMs - startMs) * 1000)
-    // What the loop stood still for: on the pool it goes on meanwhile.
+    // Only synchronous writes stall the event loop.
     if (isAtOnce) {
       if (wanted === 'paced') figures.pace.end()
       if (endMs - startMs > 5) figures.stallsMs.push(endMs - startMs)
     }
     position += bytes
-    // A turn of the loop between two appends, as a broker has them.
+    // Yield to the event loop between appends, as a broker does.
     if (figures.wallUs.length % 8 === 0) await new Promise(setImmediate)
   }
   const { user, system } = process.cpuUsage(before)
   figures.cpuUs += user + system
 }
 
-/** A group of batches of up to 64 KiB each, as an append has them. */
+/** Splits `bytes` into buffers of up to 64 KiB, like the batches of one append. */
 function piecesOf(bytes: number): readonly Uint8Array[] {
   const pieces: Uint8Array[] = []
   for (let left = bytes; left > 0; left -= 64 * KIB) {
@@ -146,7 +150,7 @@ function rowOf(way: Way, bytes: number, { wallUs, stallsMs, cpuUs }: Figures): s
   ]
 }
 
-/** Another process that dirties pages as fast as it can, until 20 s are over. */
+/** Runs in a child process: dirties pages as fast as possible for up to 20 s. */
 function press(path: string): void {
   const bytes = Buffer.alloc(4 * KIB * KIB, 3)
   const untilMs = performance.now() + PRESSURE_MS_MAX
@@ -160,7 +164,7 @@ function press(path: string): void {
     closeSync(file)
     unlinkSync(path)
   }
-  process.stdout.write(`\n${(position / 1e9).toFixed(1)} GB were written beside it\n`)
+  process.stdout.write(`\nthe background process wrote ${(position / 1e9).toFixed(1)} GB\n`)
 }
 
 async function pressed(directory: string): Promise<void> {
@@ -172,7 +176,7 @@ async function pressed(directory: string): Promise<void> {
   await exited
 }
 
-/** Takes turns at all ways and sizes while the other process writes. */
+/** Cycles through all write modes and sizes while the background process writes. */
 async function stallsUnder(directory: string, exited: Promise<unknown>): Promise<void> {
   const disk = new NodeDisk()
   const subjects = sizesUnderPressure.flatMap((bytes) =>

@@ -1,7 +1,7 @@
 /**
- * `node bench/micro/fetch.ts`: Fetch through a whole node without a network. Time and heap of a poll
- * that finds nothing (incremental, with 1, 50 and 1,000 partitions in the session; without a session),
- * of one that reads at the log's end, and the time from a Produce to the answer of the poll it wakes.
+ * `node bench/micro/fetch.ts`: measures Fetch through a complete node without a network. Reports the time and heap
+ * allocation of an empty fetch (incremental with 1, 50 and 1,000 partitions, and sessionless) and of a fetch at the
+ * log end, and the time from a Produce to the response of the parked fetch that it wakes.
  */
 import {
   buildBatch,
@@ -25,7 +25,7 @@ import { costOf } from './request-cost.ts'
 
 const VERSION = 12
 const PARTITIONS = 1000
-/** Stands in a frame where the offset will be. */
+/** Placeholder that marks the position of the fetch offset in an encoded request. */
 const MARKER = 0x5a_5a5a_5a5a
 const MARKER_BYTES = Buffer.from([0, 0, 0, 0x5a, 0x5a, 0x5a, 0x5a, 0x5a])
 const batch = buildBatch(newBatchTools(), { codec: CODEC_NONE }, [
@@ -48,7 +48,7 @@ function requestOf(partitions: number, more: Partial<FetchRequest>): FetchReques
   })
 }
 
-/** Polls of one session: each frame is the one before with the next epoch in it. */
+/** Opens a fetch session. Each call of `poll` resends the same frame with the next session epoch. */
 async function sessionPoll(
   node: BenchNode,
   partitions: number,
@@ -82,7 +82,7 @@ function produceFrameTo(name: string): Uint8Array {
   return node.frame(produceApi, VERSION, produceRequest({ acks: 1, timeoutMs: 1000, topicData }))
 }
 
-/** A poll without a session, for partition 0 from `fetchOffset` on, that waits for a minute. */
+/** Builds a sessionless Fetch request for partition 0 at `fetchOffset` that waits for up to a minute. */
 function pollAt(topic: string, fetchOffset: number): FetchRequest {
   const asked = { partition: 0, fetchOffset, partitionMaxBytes: 1_048_576 }
   const partitions = [fetchRequestTopicPartition(asked)]
@@ -98,17 +98,15 @@ async function measure(name: string, socket: LoopbackSocket, send: () => void): 
 
 for (const partitions of [1, 50, PARTITIONS]) {
   const { socket, poll } = await sessionPoll(node, partitions)
-  await measure(`incremental, ${partitions} partitions, nothing new`, socket, poll)
+  await measure(`incremental, ${partitions} partitions, no data`, socket, poll)
 }
 for (const partitions of [1, 50]) {
   const socket = node.dial()
   const frame = node.frame(fetchApi, VERSION, requestOf(partitions, {}))
-  await measure(`without a session, ${partitions} partitions, nothing there`, socket, () =>
-    socket.send(frame),
-  )
+  await measure(`sessionless, ${partitions} partitions, no data`, socket, () => socket.send(frame))
 }
 
-/** From a Produce to the answer of the poll that waited for it; the quicker half of all rounds. */
+/** Measures the time from a Produce to the response of the parked fetch, over the faster half of the rounds. */
 async function wakeMicroseconds(): Promise<number> {
   await node.createTopic('w', 1)
   const [socket, writer] = [node.dial(), node.dial()]
@@ -122,7 +120,7 @@ async function wakeMicroseconds(): Promise<number> {
     const answers = socket.answerCount
     const start = performance.now()
     writer.send(produceToIt)
-    // What is written at the end of a turn may wake the poll at the end of the next.
+    // An append at the end of one event loop turn may wake the parked fetch only at the end of the next.
     for (let turn = 0; turn < 3 && socket.answerCount === answers; turn++) {
       node.endTurn()
       await Promise.resolve()
@@ -142,7 +140,7 @@ const single = node.dial()
 const before = node.dial()
 before.send(produceFrame)
 const readFrame = node.frame(fetchApi, VERSION, requestOf(1, {}))
-await measure('without a session, one batch of 1 KiB', single, () => single.send(readFrame))
-rows.push(['a Produce and the poll it wakes', (await wakeMicroseconds()).toFixed(1), ''])
+await measure('sessionless, one batch of 1 KiB', single, () => single.send(readFrame))
+rows.push(['Produce that wakes a parked fetch', (await wakeMicroseconds()).toFixed(1), ''])
 printTable(rows)
 await node.stop()

@@ -4,8 +4,8 @@ const SAMPLES = 41
 const RUNS = 200
 
 /**
- * Bytes of heap that one run of `run` allocates: the median of samples in which no collection ran.
- * Memory outside of the heap (buffers' contents) is not in it.
+ * Returns the heap bytes that one call of `run` allocates: the median of the samples without a garbage collection.
+ * Off-heap memory, such as buffer contents, is not counted.
  */
 export async function heapBytesOf(run: () => unknown): Promise<number> {
   let collections = 0
@@ -14,7 +14,7 @@ export async function heapBytesOf(run: () => unknown): Promise<number> {
   for (let warm = 0; warm < 20 * RUNS; warm++) run()
   const samples: number[] = []
   while (samples.length < SAMPLES) {
-    // Entries are delivered between turns.
+    // GC performance entries are delivered between event loop turns.
     await new Promise((resolve) => setImmediate(resolve))
     const collectionsBefore = collections
     const before = process.memoryUsage().heapUsed

@@ -1,8 +1,8 @@
 /**
- * `node bench/micro/log.ts [append] [read] [tail] [start]`: what a partition's log costs: appends on a disk
- * that does nothing (our own code, and heap per append) and on the real one, at once against on the
- * pool; reads in order, from memory and from files; a clean start with 4,000 partitions. CPU is that of
- * the whole process, pool threads included.
+ * `node bench/micro/log.ts [append] [read] [tail] [start]`: benchmarks a partition log. Measures appends on a no-op
+ * disk (Samsa's own time and heap per append), synchronous and thread pool appends on the real disk, sequential
+ * reads from memory and from files, and a clean start with 4,000 partitions. CPU time is for the whole process,
+ * including pool threads.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -47,7 +47,7 @@ function batchOf(count: number, valueBytes: number, baseSequence: number = -1): 
   return buildBatch(tools, producer, records)
 }
 
-/** Takes writes and forgets them. */
+/** Wraps a disk so that it discards synchronous writes. */
 function forgetfulDisk(below: Disk): Disk {
   return {
     ...methodsOf(below),
@@ -98,12 +98,12 @@ function appendOnce(log: OwnedPartitionLog, bytes: Uint8Array): Promise<void> {
   return new Promise((resolve, reject) => {
     log.append({ origin: 'client', leaderEpoch: leaderEpoch(0), bytes }, (outcome) => {
       if (outcome.errorCode === 0) resolve()
-      else reject(new Error(`append answered ${outcome.errorCode}`))
+      else reject(new Error(`append failed with error code ${outcome.errorCode}`))
     })
   })
 }
 
-/** Our own code: planning, stamping, index, outcome; the disk takes all and does nothing. */
+/** Measures Samsa's own cost of an append (planning, assigning offsets, indexing, completion) on a no-op disk. */
 async function benchOwnCost(doors: Doors): Promise<void> {
   const { clock } = doors
   const still = {
@@ -116,7 +116,7 @@ async function benchOwnCost(doors: Doors): Promise<void> {
   const disk = forgetfulDisk(doors.disk)
   const opened = await openLog({ ...doors, clock: still }, disk, {}, 2_000_000_000)
   const { log } = opened
-  const rows = [['append, disk that does nothing', 'ns', 'heap bytes']]
+  const rows = [['append, no-op disk', 'ns', 'heap bytes']]
   for (const [name, bytes] of [
     ['1 record of 100 B', batchOf(1, 100)],
     ['16 records of 100 B', batchOf(16, 100)],
@@ -131,7 +131,7 @@ async function benchOwnCost(doors: Doors): Promise<void> {
   await dispose(opened)
 }
 
-/** Seconds of wall time and CPU that `work` takes. */
+/** Returns the wall time and CPU time of `work`, in seconds. */
 async function costOf(work: () => Promise<void>): Promise<{ wallS: number; cpuS: number }> {
   const cpu = process.cpuUsage()
   const start = performance.now()
@@ -140,7 +140,7 @@ async function costOf(work: () => Promise<void>): Promise<{ wallS: number; cpuS:
   return { wallS: (performance.now() - start) / 1000, cpuS: (user + system) / 1e6 }
 }
 
-/** Keeps `inFlight` appends going until `totalBytes` are in. */
+/** Keeps one append per entry of `batches` in flight until `totalBytes` are written. */
 function appendMany(
   log: OwnedPartitionLog,
   batches: readonly Uint8Array[],
@@ -158,8 +158,9 @@ function appendMany(
       inFlight += 1
       log.append({ origin: 'client', leaderEpoch: leaderEpoch(0), bytes }, (outcome) => {
         inFlight -= 1
-        if (outcome.errorCode !== 0) reject(new Error(`append answered ${outcome.errorCode}`))
-        // As a connection would: the next request comes with the next turn of the loop.
+        if (outcome.errorCode !== 0)
+          reject(new Error(`append failed with error code ${outcome.errorCode}`))
+        // Append again in the next event loop turn, like the next request on a connection.
         else setImmediate(next, bytes)
       })
     }
@@ -178,8 +179,8 @@ async function benchAppend(doors: Doors): Promise<void> {
     ['1 MiB', 1000, 950],
   ] as const) {
     for (const [how, writeNowBytesMax] of [
-      ['at once', 16 * MEBIBYTE],
-      ['on the pool', 0],
+      ['sync', 16 * MEBIBYTE],
+      ['thread pool', 0],
     ] as const) {
       const opened = await openLog(doors, doors.disk, { writeNowBytesMax }, 2_000_000_000)
       const batches = Array.from({ length: 4 }, () => batchOf(count, valueBytes))
@@ -197,7 +198,7 @@ async function benchAppend(doors: Doors): Promise<void> {
   printTable(rows)
 }
 
-/** Reads in order from the beginning to the end, releasing each at once. */
+/** Reads the whole log sequentially, releasing each result immediately. */
 async function readThrough(log: OwnedPartitionLog, maxBytes: number): Promise<number> {
   let at = 0
   let bytes = 0
@@ -216,7 +217,7 @@ async function readThrough(log: OwnedPartitionLog, maxBytes: number): Promise<nu
 }
 
 async function benchRead(doors: Doors): Promise<void> {
-  const rows = [['read in order, from the page cache', 'MB/s', 'CPU s/GB']]
+  const rows = [['sequential read from the page cache', 'MB/s', 'CPU s/GB']]
   const totalBytes = 256 * MEBIBYTE
   for (const [size, maxBytes] of [
     ['16 KiB', 16_384],
@@ -225,8 +226,8 @@ async function benchRead(doors: Doors): Promise<void> {
     ['1 MiB', MEBIBYTE],
   ] as const) {
     for (const [how, readNowBytesMax] of [
-      ['at once', 16 * MEBIBYTE],
-      ['on the pool', 0],
+      ['sync', 16 * MEBIBYTE],
+      ['thread pool', 0],
     ] as const) {
       const limits = {
         readNowBytesMax,
@@ -251,7 +252,7 @@ async function benchRead(doors: Doors): Promise<void> {
   printTable(rows)
 }
 
-/** CPU of appending 16 KiB and reading it `readers` times at once, per GB appended. */
+/** Returns the CPU seconds per GB appended, if each 16 KiB append is immediately read `readers` times. */
 async function tailCost(doors: Doors, tailCacheBytesMax: number, readers: number): Promise<number> {
   const opened = await openLog(doors, doors.disk, { tailCacheBytesMax }, 2_000_000_000)
   const { log } = opened
@@ -288,7 +289,7 @@ async function benchTail(doors: Doors): Promise<void> {
 
 async function benchStart(): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'samsa-bench-log-'))
-  const rows = [['4,000 partitions, a batch in each', 'ms', 'CPU ms']]
+  const rows = [['4,000 partitions, one batch each', 'ms', 'CPU ms']]
   const bytes = batchOf(2, 100)
   const timed = async <Value>(name: string, work: () => Promise<Value>): Promise<Value> => {
     let value: Value | undefined

@@ -8,16 +8,16 @@ import type {
   SocketHandlers,
 } from '@samsa/base'
 
-/** A connection without a network: what the client sends is there at once, in one piece. */
+/** An in-memory connection that delivers each client write immediately and in one piece. */
 export class LoopbackSocket implements Socket {
   readonly local: Address
   readonly remote: Address = { host: '127.0.0.1', port: 50_000 }
   unsentBytes = 0
-  /** Writes of the node; while one request at a time is asked each is an answer. */
+  /** Number of writes by the node. With one request in flight at a time, each write is one response. */
   answerCount = 0
-  /** The latest answers, in the pieces they were written in. */
+  /** The buffers of the node's most recent responses. */
   answer: readonly Uint8Array[] = []
-  /** The node sends no more. */
+  /** Whether the node has closed the connection. */
   hasEnded = false
   #handlers: SocketHandlers | undefined
   #done: ((error: NetError | null) => void)[] = []
@@ -52,13 +52,13 @@ export class LoopbackSocket implements Socket {
     this.hasEnded = true
   }
 
-  /** Sends a request; what the node answers at once has been taken when this returns. */
+  /** Sends a request and completes the writes of any synchronous response. */
   send(frame: Uint8Array): void {
     this.#handlers?.onData(frame)
     this.drain()
   }
 
-  /** Takes what the node has written. */
+  /** Completes the node's pending writes. */
   drain(): void {
     const { length } = this.#done
     for (let index = 0; index < length; index++) this.#done[index]!(null)
@@ -66,7 +66,7 @@ export class LoopbackSocket implements Socket {
   }
 }
 
-/** Listeners that only this process reaches. */
+/** An in-memory Net door whose listeners are reachable only from this process. */
 export class LoopbackNet implements Net {
   readonly #listening: Map<number, (socket: Socket) => void> = new Map()
 
@@ -77,14 +77,14 @@ export class LoopbackNet implements Net {
   }
 
   connect(): Socket {
-    throw new Error('a node under measurement connects to nobody')
+    throw new Error('outgoing connections are not supported in this benchmark')
   }
 
-  /** A client of the listener on `port`. */
+  /** Opens a client connection to the listener on `port`. */
   dial(port: number): LoopbackSocket {
     const socket = new LoopbackSocket({ host: '127.0.0.1', port })
     const accept = this.#listening.get(port)
-    if (accept === undefined) throw new Error(`nobody listens on port ${port}`)
+    if (accept === undefined) throw new Error(`no listener on port ${port}`)
     accept(socket)
     return socket
   }

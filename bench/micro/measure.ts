@@ -14,8 +14,8 @@ function spend(run: () => unknown, times: number): number {
 }
 
 /**
- * Nanoseconds of one run of each. Samples of the subjects alternate and the least counts, so that
- * neither another process nor the collector falls on one of them alone.
+ * Returns the nanoseconds per call of each subject. Samples are interleaved and the minimum counts, so that other
+ * processes and garbage collection do not penalize just one subject.
  */
 export function nanosecondsOf(subjects: readonly Subject[]): readonly number[] {
   const timed = subjects.map(({ run }) => ({ run, times: 1, best: Number.POSITIVE_INFINITY }))
@@ -33,7 +33,7 @@ export function nanosecondsOf(subjects: readonly Subject[]): readonly number[] {
   return timed.map(({ best }) => best)
 }
 
-/** Columns of equal width, the first one to the left. */
+/** Prints an aligned table. The first column is left-aligned and the others are right-aligned. */
 export function printTable(rows: readonly (readonly string[])[]): void {
   const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)))
   for (const row of rows) {

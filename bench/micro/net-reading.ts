@@ -1,7 +1,7 @@
 /**
- * `node bench/micro/net-reading.ts`: what a connection costs the server, by the way it reads and
- * writes: the Net door with its own buffer, the door through Node's streams, and Node's streams alone
- * (`data` events, `cork` and `uncork`). The server is a process of its own; rounds are interleaved.
+ * `node bench/micro/net-reading.ts`: compares the server's cost of three ways to read and write a socket: the Net
+ * door with its own buffer, the Net door on Node's streams, and plain streams (`data` events, `cork` and `uncork`).
+ * The server runs in its own process, and the rounds are interleaved.
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
@@ -14,7 +14,7 @@ import { printTable } from './measure.ts'
 interface Shape {
   readonly name: string
   readonly requestBytes: number
-  /** Sizes of the pieces of the answer to each request. */
+  /** Sizes of the buffers that make up each response. */
   readonly replyBytes: readonly number[]
   readonly connections: number
   readonly inFlight: number
@@ -43,7 +43,7 @@ interface Spent {
   readonly seconds: number
 }
 
-/** The server: counts what comes and answers each full request. */
+/** Runs the server, which counts incoming bytes and responds to each complete request. */
 async function serve(mode: Mode, shape: Shape): Promise<void> {
   const pieces = shape.replyBytes.map((bytes) => Buffer.alloc(bytes, 1))
   const port =
@@ -94,7 +94,7 @@ async function serveStreams(shape: Shape, pieces: readonly Buffer[]): Promise<nu
   return typeof address === 'object' && address !== null ? address.port : 0
 }
 
-/** Copies into the frame, as a broker does, and calls `answer` for each full one. */
+/** Copies bytes into the frame, as a broker does, and calls `respond` for each complete frame. */
 function take(bytes: Uint8Array, frame: Uint8Array, pending: number, answer: () => void): number {
   let filled = pending
   let at = 0
@@ -138,7 +138,7 @@ async function spent(child: ChildProcess): Promise<number> {
   return seconds
 }
 
-/** Keeps the connections busy for `ms`; answers how many requests were answered. */
+/** Keeps the connections busy for `ms` and returns the number of completed requests. */
 async function drive(port: number, shape: Shape, ms: number): Promise<number> {
   const net = new NodeNet()
   const counts = await Promise.all(

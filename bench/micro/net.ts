@@ -1,6 +1,6 @@
 /**
- * `node bench/micro/net.ts`: the real Net door over loopback, both ends in this process: round trips of
- * one message at a time, and of sixteen under way.
+ * `node bench/micro/net.ts`: measures round trips through the real Net door over loopback, with both ends in this
+ * process and with up to 16 messages in flight.
  */
 import type { Socket } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
@@ -11,7 +11,7 @@ const MEASURE_MS = 700
 const { net, compute } = createNodeDoors()
 const nothing = (): void => {}
 
-/** Answers every byte with the same. */
+/** An echo server. */
 const listener = await net.listen({ host: '127.0.0.1', port: 0, backlog: 16 }, (socket) => {
   socket.start({
     onData: (bytes) => socket.write([Uint8Array.from(bytes)], nothing),
@@ -46,7 +46,7 @@ async function roundTrips(bytes: number, inFlight: number): Promise<number> {
   return received / bytes
 }
 
-const rows = [['round trips', 'bytes', 'under way', 'µs each', 'MB/s each way']]
+const rows = [['round trips', 'bytes', 'in flight', 'µs each', 'MB/s each way']]
 for (const [bytes, inFlight] of [
   [64, 1],
   [64, 16],

@@ -1,6 +1,6 @@
 /**
- * `node bench/micro/produce.ts`: one Produce request of one batch, from the bytes that arrive to the
- * bytes of the answer, through a whole node without a network: time, and heap allocated.
+ * `node bench/micro/produce.ts`: measures the time and heap allocation of one Produce request through a complete
+ * node without a network, from request bytes to response bytes.
  */
 import {
   buildBatch,

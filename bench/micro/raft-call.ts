@@ -1,7 +1,7 @@
 /**
- * `node bench/micro/raft-call.ts`: CPU time of a heartbeat between replicas of the metadata quorum, both
- * sides and the doors between them: a fetch that finds nothing new, and its answer. The replica itself is
- * not there; `raft.ts` measures it.
+ * `node bench/micro/raft-call.ts`: measures the CPU time to transport a metadata quorum heartbeat (an empty fetch
+ * and its response), including both ends and their doors. The Raft state machine is not included; `raft.ts`
+ * measures that.
  */
 import { cpuUsage } from 'node:process'
 import {
@@ -62,7 +62,7 @@ function transportOf({ clock, net }: NetDoors): RaftTransport {
   return new NetRaftTransport({ clock, net, wheel, ...options })
 }
 
-/** One after the other, as a follower fetches. */
+/** Sends the requests sequentially, as a follower does. */
 function calls(transport: RaftTransport, to: Peer): Promise<void> {
   return new Promise((resolve, reject) => {
     let left = CALLS
@@ -77,7 +77,10 @@ function calls(transport: RaftTransport, to: Peer): Promise<void> {
   })
 }
 
-/** The least of several rounds: others use the machine as well. */
+/**
+ * Returns the CPU microseconds per call. Takes the minimum of several rounds to filter out other load on the
+ * machine.
+ */
 async function microsecondsOf(round: () => Promise<void>): Promise<string> {
   let least = Number.POSITIVE_INFINITY
   for (let count = 0; count < ROUNDS; count++) {
@@ -89,7 +92,7 @@ async function microsecondsOf(round: () => Promise<void>): Promise<string> {
   return least.toFixed(1)
 }
 
-const rows = [['doors', 'µs of CPU each']]
+const rows = [['doors', 'CPU µs per call']]
 
 const simulation = new Simulation({ seed: 1 })
 const [leader, follower] = [simulation.host('leader').doors, simulation.host('follower').doors]

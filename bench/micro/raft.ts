@@ -1,7 +1,7 @@
 /**
- * `node bench/micro/raft.ts`: what a heartbeat costs the leader of the metadata quorum. Every replica
- * fetches, waits half a second for news, is answered and fetches again; one step takes a fetch in and
- * answers another one.
+ * `node bench/micro/raft.ts`: measures the cost of a heartbeat for the metadata quorum's leader. Each replica's
+ * fetch is parked for 500 ms, gets an empty response and is sent again. One step receives one fetch and responds to
+ * another.
  */
 import { leaderEpoch, nodeId, offset, uuid, ZERO_UUID } from '@samsa/base'
 import {
@@ -36,7 +36,7 @@ const config: RaftConfig = {
   ...defaultTimeouts,
 }
 
-/** A leader that has committed its first record; the other voters have it too. */
+/** Returns the state of a leader whose first record is committed and replicated to the other voters. */
 function elected(voterCount: number): RaftState {
   const voters = Array.from({ length: voterCount }, (_, index): Voter => {
     const { endpoints, self } = replicaOf(index + 1)
@@ -64,7 +64,10 @@ function elected(voterCount: number): RaftState {
   return state
 }
 
-/** Takes a heartbeat in, and answers the fetches that have waited for long enough: how many. */
+/**
+ * Returns a function that delivers one heartbeat and responds to the expired fetches. It returns the number of
+ * effects.
+ */
 function heartbeats(
   voters: number,
   observers: number,

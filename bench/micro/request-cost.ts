@@ -3,29 +3,30 @@ import type { LoopbackSocket } from './loopback-net.ts'
 
 export interface RequestCost {
   readonly nanoseconds: number
-  /** Heap that one request allocates; contents of buffers are not in it. */
+  /** Heap bytes that one request allocates, excluding buffer contents. */
   readonly heapBytes: number
 }
 
-/** Synchronous work of one turn: beyond it a node sends reads and writes to its thread pool. */
+/** Limit on synchronous work per event loop turn. Beyond it, a node moves reads and writes to its thread pool. */
 const TURN_MS_MAX = 0.7
 const REQUESTS_PER_TURN_MAX = 16
 const WARM_TURNS = 400
 const TIMED_TURNS = 300
 const HEAP_TURNS = 60
-/** Turns without an immediate answer that are put up with, altogether. */
+/** Maximum total number of turns in which a response was not immediate. Beyond it, the benchmark fails. */
 const SPOILED_TURNS_MAX = 2000
 
-/** One full turn of I/O, with timers. */
+/** Waits for one full event loop turn, including I/O and timers. */
 function turnPassed(): Promise<void> {
   return new Promise((resolve) => setImmediate(() => setImmediate(resolve)))
 }
 
 /**
- * What a request costs that is answered in the turn that brings it. `send` ends that turn for the node's
- * appends. As in a running node a turn of the
- * event loop has only a few of them. A turn in which an answer did not come at once, since the disk was
- * slow, does not count. The times are those of the quicker half of all turns.
+ * Measures the cost of a request that completes in the event loop turn in which it arrives. `send` must end that
+ * turn for the node's appends.
+ *
+ * As in a real node, each turn handles only a few requests. A turn in which a slow disk delayed a response is
+ * discarded. The time is the mean over the faster half of the turns.
  */
 export async function costOf(socket: LoopbackSocket, send: () => void): Promise<RequestCost> {
   const turn = new Turn(socket, send)
@@ -40,7 +41,7 @@ export async function costOf(socket: LoopbackSocket, send: () => void): Promise<
   return { nanoseconds: lowerHalf(times), heapBytes: await heapBytesOf(turn) }
 }
 
-/** Turns in which no collection ran; entries about them come between turns. */
+/** Returns the heap bytes per request, from turns without a garbage collection. GC entries arrive between turns. */
 async function heapBytesOf(turn: Turn): Promise<number> {
   let collections = 0
   const observer = new PerformanceObserver((list) => (collections += list.getEntries().length))
@@ -78,7 +79,7 @@ class Turn {
     await this.isAnswered()
   }
 
-  /** As many requests as a turn has; how many. */
+  /** Sends as many requests as fit into one event loop turn, and returns their number. */
   async send(): Promise<number> {
     const start = performance.now()
     this.#answersBefore = this.#socket.answerCount
@@ -86,7 +87,7 @@ class Turn {
     do {
       this.#send()
       this.#asked++
-      // Answers leave when what is running is over.
+      // Responses are written after the current synchronous code has finished.
       await Promise.resolve()
     } while (
       this.#asked < REQUESTS_PER_TURN_MAX &&
@@ -96,7 +97,7 @@ class Turn {
     return this.#asked
   }
 
-  /** Lets the turn end, and whatever is still missing come. */
+  /** Ends the turn and waits for outstanding responses. Returns whether all responses were immediate. */
   async isAnswered(): Promise<boolean> {
     const isAtOnce = this.#missing === 0
     do {
@@ -104,7 +105,8 @@ class Turn {
       this.#socket.drain()
     } while (this.#missing > 0)
     if (!isAtOnce) this.#spoiled++
-    if (this.#spoiled > SPOILED_TURNS_MAX) throw new Error('the disk is too slow to measure this')
+    if (this.#spoiled > SPOILED_TURNS_MAX)
+      throw new Error('the disk is too slow for this benchmark')
     return isAtOnce
   }
 

@@ -10,12 +10,12 @@ import type {
 
 export const SAMPLE_UUID = 'BIT8IaktQLymf1wE4Mp8dw'
 
-/** Elements of arrays by depth: a few topics with some partitions each. */
+/** Array lengths by nesting depth: a few topics with several partitions each. */
 const ELEMENTS: readonly number[] = [5, 8, 2, 1]
 
 /**
- * A lifelike message of a version, the same each time: five topics of eight partitions, texts of a
- * dozen characters, no errors, no records, no tagged fields.
+ * Builds a realistic, deterministic message: five topics of eight partitions, strings of about 12 characters, and
+ * no errors, records or tagged fields.
  */
 export function sampleMessage(schema: MessageSchema, version: number): object {
   return messageFromJson(schema, structOf(schema.fields, version, 0))

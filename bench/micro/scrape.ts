@@ -1,6 +1,6 @@
 /**
- * `node bench/micro/scrape.ts`: a page of metrics of a node with thousands of partitions: its size, how long
- * it takes, and the longest that the event loop had no time for others meanwhile.
+ * `node bench/micro/scrape.ts`: scrapes the metrics of a node with thousands of partitions. Reports the response
+ * size, the duration, and the longest time for which the event loop was blocked.
  */
 import { BenchNode } from './bench-node.ts'
 import { printTable } from './measure.ts'

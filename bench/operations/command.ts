@@ -12,16 +12,19 @@ import { moveThrottled } from './throttle.ts'
 import type { Trial } from './trial.ts'
 
 const USAGE = `usage: pnpm bench compare-operations [empty] [throttle] [roll] [idle] [fail-over]   (needs SAMSA_PEERS_KIT)
-Three nodes of Apache Kafka, then of Samsa. Needs twice --gigabytes on the disk.
-  --side NAME            only samsa (needs no kit) or only apache
-  --gigabytes N          on the broker that is emptied (10)
-  --seconds N            of each throttled move, and of each look at idle nodes (15)
-  --idle-partitions N,N  of each idle node (1000,4000)
-  --partitions N         that fail over; at least those of the idle nodes (10000)
-  --profile DIR          Samsa writes a .cpuprofile for each thread there when it stops
-  --markdown FILE        where the table goes: between the markers "operations", or as a new file`
+Measures a three-node Apache Kafka cluster, then a Samsa cluster. Needs twice --gigabytes of free disk space.
+  --side NAME            measure only samsa (needs no kit) or only apache
+  --gigabytes N          data on the broker that is emptied (10)
+  --seconds N            duration of each throttled reassignment and each idle measurement (15)
+  --idle-partitions N,N  partition counts for the idle measurement (1000,4000)
+  --partitions N         partitions that fail over; at least the largest idle count (10000)
+  --profile DIR          Samsa writes one .cpuprofile per thread to DIR on shutdown
+  --markdown FILE        write the table between the "operations" markers in FILE, or create FILE`
 
-/** The cases share a cluster. The first warm it up; the last two leave their partitions there. */
+/**
+ * The cases share one cluster, so their order matters: the first ones warm it up, and the last two keep their
+ * partitions.
+ */
 const cases = new Map<string, (trial: Trial) => Promise<void>>([
   ['roll', roll],
   ['throttle', moveThrottled],
@@ -30,7 +33,7 @@ const cases = new Map<string, (trial: Trial) => Promise<void>>([
   ['fail-over', failOver],
 ])
 
-/** `pnpm bench compare-operations`: one table, each figure with its goal. */
+/** `pnpm bench compare-operations`: prints one table with each measurement and its goal. */
 export async function compareOperations(args: readonly string[]): Promise<void> {
   const { positionals, values } = parseArgs({
     args: [...args],
@@ -62,7 +65,7 @@ export async function compareOperations(args: readonly string[]): Promise<void> 
     failOverPartitions: numberOf('--partitions', values.partitions, 1),
   }
   const figures = new Figures()
-  // Data is removed at the end: ext4 makes files slowly for a while after many were deleted.
+  // Data is removed only at the end, because ext4 creates files slowly for a while after many were deleted.
   await withCleanUp(async (clusters) => {
     for (const [, start] of starts) {
       await clusters.at(-1)?.kill()

@@ -4,10 +4,10 @@ import { produceDuring } from './steady-producer.ts'
 import type { Trial } from './trial.ts'
 
 const PARTITIONS = 100
-/** So much of the size is moved beforehand, to warm up. */
+/** Fraction of the data size that is reassigned first as a warm-up. */
 const WARM_UP_SHARE = 0.1
 
-/** All partitions leave one broker, without a throttle, while a producer writes to them. */
+/** Measures an unthrottled reassignment of all partitions off one broker while a producer writes to them. */
 export async function emptyBroker({ cluster, gigabytes, note }: Trial): Promise<void> {
   const measure = async (filled: FilledTopic) => {
     let [seconds, cpuSeconds] = [0, 0]
@@ -23,8 +23,8 @@ export async function emptyBroker({ cluster, gigabytes, note }: Trial): Promise<
   const { cpuSeconds, failed, latencies, seconds } = await empty(gigabytes * 1e9)
   const what = `emptying ${gigabytes} GB`
   note(`${what}: s`, seconds, { of: 'ratio', max: 1 })
-  note(`${what}: CPU s of all nodes`, cpuSeconds, { of: 'ratio', max: 0.6 })
+  note(`${what}: CPU s, all nodes`, cpuSeconds, { of: 'ratio', max: 0.6 })
   note(`${what}: producer's p99 ms`, latencies.quantile(0.99), { of: 'ratio', max: 1 })
-  note(`${what}: producer's longest ms`, latencies.quantile(1))
-  note(`${what}: records that failed`, failed, { of: 'value', max: 0 })
+  note(`${what}: producer's max ms`, latencies.quantile(1))
+  note(`${what}: failed records`, failed, { of: 'value', max: 0 })
 }

@@ -12,14 +12,20 @@ import { growTo, leadAllBy, whenServed } from './many-partitions.ts'
 import type { Trial } from './trial.ts'
 
 const METADATA_VERSION = 9
-/** Before the signal, and after it once all have leaders: followers turn to them, and checkpoints are written. */
+/**
+ * Settling time before the signal and after all partitions have leaders, for followers to switch and checkpoints to
+ * be written.
+ */
 const SETTLE_MS = 3000
 const ENDS = [
   ['controlled shutdown', 'SIGTERM'],
   ['kill', 'SIGKILL'],
 ] as const
 
-/** A node that leads every partition and is not the active controller ends: in order, and then by a kill. */
+/**
+ * Measures failover from a node that leads every partition and is not the active controller: first after a
+ * controlled shutdown, then after a kill.
+ */
 export async function failOver({ cluster, failOverPartitions, note }: Trial): Promise<void> {
   const names = await withAdmin(cluster.bootstrap, (admin) => growTo(admin, failOverPartitions))
   let ended: number | undefined
@@ -74,7 +80,10 @@ async function endLeader(
   }
 }
 
-/** Asks for one topic at a time: answers about all would be much of the load. */
+/**
+ * Waits until all partitions have new leaders. Polls one topic at a time, because full metadata would add
+ * significant load.
+ */
 async function whenReplaced(
   witness: ClientConnection,
   names: readonly string[],

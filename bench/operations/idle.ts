@@ -4,12 +4,15 @@ import { cpuSecondsDuring } from '../cluster/clusters.ts'
 import { growTo } from './many-partitions.ts'
 import type { Trial } from './trial.ts'
 
-/** Followers make their logs, and compilers finish their work. */
+/** Time for followers to create their logs and for JIT compilation to finish. */
 const SETTLE_MS = 10_000
-/** The goal is for nodes of this size. */
+/** The CPU goal applies up to this number of partitions per node. */
 const GOAL_PARTITIONS = 1000
 
-/** What the busiest node uses while no client is connected. Each leads a third of the partitions and follows the rest. */
+/**
+ * Measures the CPU use of the busiest node while no client is connected. Each node leads a third of the partitions
+ * and follows the rest.
+ */
 export async function idle({ cluster, idlePartitions, note, seconds }: Trial): Promise<void> {
   for (const count of idlePartitions) {
     await withAdmin(cluster.bootstrap, (admin) => growTo(admin, count))

@@ -4,13 +4,13 @@ import { PATIENCE_MS, spreadOver } from '../cluster/clients.ts'
 import { NODE_IDS } from '../cluster/clusters.ts'
 
 const PARTITIONS_A_TOPIC = 100
-/** Apache Kafka limits the records that one request may make, and the elections. */
+/** Apache Kafka limits the number of metadata records and of elections per request. */
 const TOPICS_A_REQUEST = 10
 const POLL_MS = 250
 
 /**
- * Adds topics of 100 partitions with a replica on every node until there are `count` partitions of them, or
- * up to 99 more. Resolves with their names once all leaders serve.
+ * Creates topics of 100 partitions, replicated to every node, until they have at least `count` partitions in total.
+ * Resolves with the topic names once all leaders are ready.
  */
 export async function growTo(admin: Admin, count: number): Promise<readonly string[]> {
   const names = Array.from(
@@ -27,7 +27,7 @@ export async function growTo(admin: Admin, count: number): Promise<readonly stri
   return names
 }
 
-/** Resolves once the leader of every partition answers ListOffsets. */
+/** Resolves once the leader of every partition responds to ListOffsets. */
 export async function whenServed(admin: Admin, names: readonly string[]): Promise<void> {
   for (const some of inRequests(names)) {
     const partitions = await partitionsOf(admin, some)
@@ -38,7 +38,7 @@ export async function whenServed(admin: Admin, names: readonly string[]): Promis
   }
 }
 
-/** Resolves once the node leads all partitions; the other two come second in turn. */
+/** Makes node `id` the leader of all partitions. The other two nodes alternate as the second replica. */
 export async function leadAllBy(admin: Admin, names: readonly string[], id: number): Promise<void> {
   const others = NODE_IDS.filter((other) => other !== id)
   for (const some of inRequests(names)) {
@@ -53,8 +53,8 @@ export async function leadAllBy(admin: Admin, names: readonly string[], id: numb
 }
 
 /**
- * Resolves once all replicas are in sync and each partition is led by its first one. Where that is to be `firstId`,
- * a broker that still names another is behind.
+ * Elects preferred leaders and resolves once all ISRs are full and each partition is led by its first replica. Pass
+ * the expected leader as `firstId` to guard against stale metadata that still lists another first replica.
  */
 export async function givePreferredLeaders(
   admin: Admin,
@@ -64,7 +64,8 @@ export async function givePreferredLeaders(
   const deadlineMs = performance.now() + PATIENCE_MS
   for (const some of inRequests(names)) {
     for (; ; await delay(POLL_MS)) {
-      if (performance.now() > deadlineMs) throw new Error('the preferred leaders do not lead')
+      if (performance.now() > deadlineMs)
+        throw new Error('timed out waiting for the preferred leaders to be elected')
       const partitions = await partitionsOf(admin, some)
       if (partitions.some((one) => one.inSyncReplicas.length < one.replicas.length)) continue
       const misled = partitions.filter(

@@ -10,7 +10,7 @@ import { produceFrame, ProduceLoad } from '../saturate/produce-load.ts'
 import { SHAPES } from '../saturate/shapes.ts'
 import { Tally } from '../saturate/tally.ts'
 
-/** The broker that partitions leave. */
+/** The broker that partitions are reassigned from. */
 export const SOURCE_ID = 3
 const SHAPE = SHAPES.find(({ name }) => name === 'produce 1KiB p12')!
 const IN_FLIGHT = 4
@@ -19,11 +19,14 @@ const POLL_MS = 100
 export interface FilledTopic {
   readonly topic: KnownTopic
   readonly admin: Admin
-  /** Of all batches in it. */
+  /** Total size of the topic's batches. */
   readonly bytes: number
 }
 
-/** A topic of one replica on the source, with about `bytes` in it, all on the disk; it is deleted afterwards. */
+/**
+ * Creates a single-replica topic on the source broker with about `bytes` of synced data, runs `use`, and deletes
+ * the topic.
+ */
 export function withFilledTopic<Result>(
   { bootstrap }: Cluster,
   size: { readonly partitions: number; readonly bytes: number },
@@ -52,11 +55,15 @@ export function withFilledTopic<Result>(
     await runTool('sync', [])
     return use({ topic, admin, bytes: requests * requestBytes })
   }
-  // The new replica counts from the start of a move: with 2, acks=all would wait for its end.
+  // The new replica counts from the start of a reassignment, so with min.insync.replicas=2, acks=all would wait for
+  // its end.
   return withTopic(bootstrap, assignment, fillAndUse, { 'min.insync.replicas': '1' })
 }
 
-/** Moves the partitions to the other two brokers at once; seconds until no move is listed any more. */
+/**
+ * Reassigns all partitions to the other two brokers concurrently. Returns the seconds until no reassignment is in
+ * progress.
+ */
 export async function moveAway({ admin, topic }: FilledTopic): Promise<number> {
   const moves = topic.partitions.map(({ partition }) => ({
     topic: topic.name,
@@ -66,7 +73,8 @@ export async function moveAway({ admin, topic }: FilledTopic): Promise<number> {
   const beganMs = performance.now()
   for (const outcome of await admin.alterPartitionReassignments(moves)) valueOf(outcome)
   while ((await admin.listPartitionReassignments()).length > 0) {
-    if (performance.now() - beganMs > PATIENCE_MS) throw new Error('the moves do not end')
+    if (performance.now() - beganMs > PATIENCE_MS)
+      throw new Error('timed out waiting for the reassignments to complete')
     await delay(POLL_MS)
   }
   return (performance.now() - beganMs) / 1000

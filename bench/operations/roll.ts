@@ -7,7 +7,10 @@ import type { Trial } from './trial.ts'
 
 const PARTITIONS = 30
 
-/** Each node in turn stops, starts, gets in sync and leads its partitions again, while a producer writes. */
+/**
+ * Measures a rolling restart while a producer writes. Each node stops, starts, rejoins the ISR and regains its
+ * leadership.
+ */
 export function roll({ cluster, note }: Trial): Promise<void> {
   const { bootstrap } = cluster
   let isStopping = false
@@ -34,10 +37,10 @@ export function roll({ cluster, note }: Trial): Promise<void> {
       { of: 'value', max: 0 },
       { of: 'value', max: 200 },
     ] as const
-    note('rolling restart: records that failed', failed, none)
-    note('rolling restart: records missing or doubled', Math.abs(stored - acknowledged), none)
+    note('rolling restart: failed records', failed, none)
+    note('rolling restart: lost or duplicated records', Math.abs(stored - acknowledged), none)
     note("rolling restart: producer's p99 ms", latencies.quantile(0.99), pause)
-    note('rolling restart: the same while a node stops', criticalLatencies.quantile(0.99))
-    note("rolling restart: producer's longest ms", latencies.quantile(1))
+    note("rolling restart: producer's p99 ms during a shutdown", criticalLatencies.quantile(0.99))
+    note("rolling restart: producer's max ms", latencies.quantile(1))
   })
 }

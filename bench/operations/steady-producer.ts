@@ -9,16 +9,19 @@ const RECORD_BYTES = 1024
 const WARM_UP_SECONDS = 2
 
 export interface Produced {
-  /** From `send` to the acknowledgement. */
+  /** Latencies from `send` to the acknowledgement. */
   readonly latencies: Tally
-  /** Of the records that were sent while `isCritical` said so. */
+  /** Latencies of the records that were sent while `isCritical` returned true. */
   readonly criticalLatencies: Tally
-  /** Those of the warm-up too. */
+  /** Number of acknowledged records, including the warm-up. */
   readonly acknowledged: number
   readonly failed: number
 }
 
-/** Sends 1,000 records a second to the partitions in turn while `work` runs, so that a pause of any one shows. */
+/**
+ * Produces 1,000 records per second while `work` runs, round-robin, so that a pause of any partition shows in the
+ * latencies.
+ */
 export async function produceDuring(
   bootstrap: string,
   { name: topic, partitions }: KnownTopic,

@@ -11,7 +11,7 @@ const REPLICAS_KEYS = [
   'follower.replication.throttled.replicas',
 ]
 
-/** Moves with a throttle on leaders and followers, as `kafka-reassign-partitions --throttle` sets it. */
+/** Measures reassignments with leader and follower throttles, set as `kafka-reassign-partitions --throttle` does. */
 export async function moveThrottled({ cluster, note, seconds }: Trial): Promise<void> {
   for (const megabytes of MEGABYTES_PER_SECOND) {
     const rate = megabytes * 1e6
@@ -22,7 +22,7 @@ export async function moveThrottled({ cluster, note, seconds }: Trial): Promise<
   }
 }
 
-/** Bytes a second. */
+/** Runs a throttled reassignment and returns the achieved rate in bytes per second. */
 async function rateReached(filled: FilledTopic, rate: number): Promise<number> {
   const { admin, bytes, topic } = filled
   const alter = async (changes: readonly ConfigChange[]): Promise<void> => {

@@ -1,14 +1,14 @@
 import type { Cluster } from '../cluster/clusters.ts'
 import type { Goal } from '../cluster/figures.ts'
 
-/** One side's cluster, the sizes of the cases, and where their figures go. */
+/** The inputs of a benchmark case: the cluster, the size parameters, and the callback that records results. */
 export interface Trial {
   readonly cluster: Cluster
-  /** On the broker that is emptied. */
+  /** Amount of data on the broker that is emptied. */
   readonly gigabytes: number
-  /** Of each throttled move, and of each look at idle nodes. */
+  /** Duration of each throttled reassignment and each idle measurement. */
   readonly seconds: number
-  /** Partitions of each idle node, ascending. */
+  /** Partition counts per node for the idle measurement, in ascending order. */
   readonly idlePartitions: readonly number[]
   readonly failOverPartitions: number
   readonly note: (figure: string, value: number, goal?: Goal) => void

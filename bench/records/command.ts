@@ -10,9 +10,9 @@ import { loneNodeConfig } from '@samsa/broker'
 import { formatStorage, startRealNode } from '@samsa/broker/server'
 
 const USAGE = `usage: pnpm bench records
-How long short records take through samsa produce and samsa consume, and through kcat where it is installed.
-  --count N   records, of 1 to 7 bytes each (1000000)
-  --runs N    of each, in turns, of which the lowest is told (5)`
+Times small records through samsa produce and samsa consume, and through kcat if it is installed.
+  --count N   number of records, of 1 to 7 bytes each (1000000)
+  --runs N    interleaved runs per tool; the fastest is reported (5)`
 
 const samsa = fileURLToPath(new URL('../../packages/cli/bin/start.mjs', import.meta.url))
 
@@ -23,7 +23,7 @@ interface Way {
   readonly consume: (topic: string) => readonly string[]
 }
 
-/** `pnpm bench records`. */
+/** `pnpm bench records`: measures the throughput of `samsa produce` and `samsa consume`. */
 export async function records(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({
     args: [...args],
@@ -76,7 +76,7 @@ function waysTo(bootstrap: string): readonly Way[] {
   return spawnSync('kcat', ['-V']).status === 0 ? [ours, kcat] : [ours]
 }
 
-/** Milliseconds of a whole process, its start included. */
+/** Runs a process and returns its duration in milliseconds, including startup. */
 async function timed(program: string, args: readonly string[], input?: string): Promise<number> {
   const stdin = input === undefined ? 'ignore' : openSync(input, 'r')
   const begun = performance.now()

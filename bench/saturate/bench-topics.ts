@@ -27,12 +27,12 @@ const RESPONSE_BYTES_MAX = 16 * 1024 * 1024
 const TOPIC_RESOURCE = 2
 const SET = 0
 
-/** Makes and drops the topics that loads go to, on the one broker that is measured. */
+/** Creates and deletes the benchmark topics on the measured broker. */
 export class BenchTopics {
   readonly #connection: ClientConnection
   readonly #closeDoors: () => void
 
-  /** Tries until the broker is there. */
+  /** Connects to the broker, retrying until it has started. */
   static async openOnceStarted(address: Target): Promise<BenchTopics> {
     const deadline = performance.now() + START_MS_MAX
     for (;;) {
@@ -63,7 +63,10 @@ export class BenchTopics {
     this.#closeDoors = closeDoors
   }
 
-  /** Resolves when every partition is served. Deleted files go at once, not after a minute. */
+  /**
+   * Creates a topic and resolves when all partitions are online. The topic's files are deleted without the default
+   * one-minute delay.
+   */
   async create(
     name: string,
     numPartitions: number,
@@ -80,14 +83,15 @@ export class BenchTopics {
       (await this.#connection.send(createTopicsApi, version, request)).topics[0]?.errorCode
     const deadline = performance.now() + LEADERS_MS_MAX
     let errorCode = await create()
-    // A broker answers a moment before it takes partitions.
+    // A new broker accepts requests shortly before partitions can be assigned to it.
     while (errorCode === ErrorCode.INVALID_REPLICATION_FACTOR && performance.now() < deadline) {
       await new Promise((resolve) => setTimeout(resolve, 50))
       errorCode = await create()
     }
-    if (errorCode !== 0) throw new Error(`${name} was not created: error ${errorCode}`)
+    if (errorCode !== 0) throw new Error(`failed to create topic ${name}: error code ${errorCode}`)
     while ((await this.endOffsets(name, numPartitions)) === undefined) {
-      if (performance.now() > deadline) throw new Error(`${name} has no leaders`)
+      if (performance.now() > deadline)
+        throw new Error(`timed out waiting for the leaders of topic ${name}`)
       await new Promise((resolve) => setTimeout(resolve, 50))
     }
   }
@@ -103,10 +107,11 @@ export class BenchTopics {
     const request = incrementalAlterConfigsRequest({ resources: [resource] })
     const response = await this.#connection.send(incrementalAlterConfigsApi, version, request)
     const errorCode = response.responses[0]?.errorCode
-    if (errorCode !== 0) throw new Error(`${topic} was not configured: error ${errorCode}`)
+    if (errorCode !== 0)
+      throw new Error(`failed to configure topic ${topic}: error code ${errorCode}`)
   }
 
-  /** Log end offset of each partition; undefined while one of them is not served. */
+  /** Returns the log end offset of each partition, or undefined if any partition is not online. */
   async endOffsets(name: string, partitions: number): Promise<readonly number[] | undefined> {
     const asked = Array.from({ length: partitions }, (_, partitionIndex) =>
       listOffsetsRequestTopicPartition({ partitionIndex, timestamp: -1n }),

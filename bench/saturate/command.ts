@@ -9,8 +9,8 @@ import { readTarget } from './target.ts'
 const STALLS_SHOWN = 10
 
 /**
- * `pnpm bench saturate`: replays encoded requests as fast as a broker takes them. Batches carry no
- * producer id, so that they can be sent again.
+ * `pnpm bench saturate`: replays pre-encoded requests as fast as a broker accepts them. The batches have no
+ * producer ID, so resending them is not detected as a duplicate.
  */
 export async function saturate(args: readonly string[]): Promise<void> {
   const command = parseSaturate(args)
@@ -36,13 +36,13 @@ function stallLines({ longestWaitMs, loopTime, shape, stalls }: ShapeResult): re
   const longest = stalls.toSorted((one, other) => other.tookMs - one.tookMs).slice(0, STALLS_SHOWN)
   return [
     `${shape}: ${stalls.length} stalls over ${STALL_MS_MIN} ms, longest wait ${longestWaitMs.toFixed(0)} ms`,
-    ...(loopTime === null ? [] : [`  all the time: ${loopTimeText(loopTime)}`]),
+    ...(loopTime === null ? [] : [`  overall: ${loopTimeText(loopTime)}`]),
     ...longest.map((stall) => {
       const parts = [
         `  ${stall.tookMs.toFixed(0)} ms at ${(stall.atMs / 1000).toFixed(1)} s`,
         ...(stall.loopTime === null ? [] : [loopTimeText(stall.loopTime)]),
-        ...(stall.sleptIn === undefined ? [] : [`in ${stall.sleptIn}`]),
-        `this client stood still for ${stall.ownPauseMs.toFixed(0)} ms`,
+        ...(stall.sleptIn === undefined ? [] : [`sleeping in ${stall.sleptIn}`]),
+        `the probe itself paused for ${stall.ownPauseMs.toFixed(0)} ms`,
       ]
       return parts.join('; ')
     }),

@@ -11,30 +11,30 @@ import { rawSocket } from './raw-socket.ts'
 import type { Tally } from './tally.ts'
 import type { Target } from './target.ts'
 
-/** The newest version of plain layout: every field at a fixed place. */
+/** The newest non-flexible Fetch version, in which every field has a fixed position. */
 const VERSION = 11
-/** Defaults of Java consumers. */
+/** Default fetch sizes of the Java consumer. */
 const PARTITION_BYTES_MAX = 1_048_576
 const RESPONSE_BYTES_MAX = 52_428_800
 
 export interface FetchTarget {
   readonly topic: string
   readonly partitions: number
-  /** Of every batch in the topic: all are alike. */
+  /** Size of each batch. All batches in the topic have the same size. */
   readonly batchBytes: number
   readonly batchRecords: number
 }
 
 /**
- * One connection that reads all partitions of a topic from front to back, and again from the front, as
- * a consumer without a session would: the next Fetch leaves when the answer is there.
+ * One connection that repeatedly reads all partitions of a topic from beginning to end, like a consumer without a
+ * fetch session. It sends the next Fetch when the previous response has arrived.
  */
 export class FetchLoad {
   readonly #target: FetchTarget
   readonly #tally: Tally
   readonly #socket: Socket
   readonly #frame: Buffer
-  /** Where each partition's fetch offset stands in the frame. */
+  /** Position of each partition's fetch offset in the frame. */
   readonly #offsetAt: readonly number[]
   readonly #offsets: number[]
   readonly #onFailure: (error: Error) => void
@@ -93,7 +93,7 @@ export class FetchLoad {
       this.#frame.writeBigInt64BE(offset, this.#offsetAt[partition]!)
     }
     this.#sentAtMs = performance.now()
-    // The socket may hold on to what it was given: the frame is changed again for the next request.
+    // Write a copy, because the socket may retain the buffer and the frame is modified for the next request.
     this.#socket.write(Buffer.from(this.#frame))
   }
 
@@ -101,11 +101,14 @@ export class FetchLoad {
     if (baseOffset < 0) return
     const expected = this.#offsets[partition]!
     if (baseOffset !== expected) {
-      throw new Error(`Fetch of partition ${partition} at ${expected} answered ${baseOffset}`)
+      throw new Error(
+        `Fetch of partition ${partition} at offset ${expected} returned base offset ${baseOffset}`,
+      )
     }
     const { batchBytes, batchRecords } = this.#target
     const next = expected + Math.floor(bytes / batchBytes) * batchRecords
-    if (next === expected) throw new Error(`Fetch of partition ${partition}: no whole batch`)
+    if (next === expected)
+      throw new Error(`Fetch of partition ${partition} returned no complete batch`)
     this.#offsets[partition] = next >= highWatermark ? 0 : next
   }
 
@@ -144,7 +147,7 @@ function requestFrame(target: FetchTarget, firstOffset: number = 0): Buffer {
   return frameOf(fetchApi, VERSION, request)
 }
 
-/** Found by encoding offsets that stand nowhere else. */
+/** Finds the position of each fetch offset in the frame by encoding unique marker offsets. */
 function offsetPlaces(target: FetchTarget): readonly number[] {
   const marker = 0x5a5a_5a5a_0000
   const frame = requestFrame(target, marker)

@@ -1,13 +1,16 @@
-/** Size, correlation id, throttle time, error, session id, count of topics. */
+/** Size, correlation ID, throttle time, error code, session ID, topic count. */
 const RESPONSE_HEAD_BYTES = 4 + 4 + 4 + 2 + 4 + 4
-/** Index, error, high watermark, stable offset, start offset, aborted count, read replica, size. */
+/**
+ * Partition index, error code, high watermark, last stable offset, log start offset, aborted transaction count,
+ * preferred read replica, records size.
+ */
 const PARTITION_HEAD_BYTES = 4 + 2 + 8 + 8 + 8 + 4 + 4 + 4
 const BATCH_START_BYTES = 8
 
 export interface FetchScanHandler {
-  /** Records of one partition begin with the batch at `baseOffset`; −1 where there are none. */
+  /** Called for each partition. `baseOffset` is that of its first batch, or −1 if it has no records. */
   onPartition(partition: number, baseOffset: number, highWatermark: number, bytes: number): void
-  /** Bytes of records that arrived. */
+  /** Called with the number of record bytes that have arrived. */
   onRecordBytes(bytes: number): void
   onResponse(): void
 }
@@ -15,9 +18,8 @@ export interface FetchScanHandler {
 type Part = 'response' | 'topic' | 'partition' | 'batchStart' | 'records'
 
 /**
- * Reads Fetch responses of version 11 with one topic as they arrive, looks at every error code and at
- * where each partition's records begin, and skips the records without copying them. Throws `Error` for
- * anything that is not a whole, faultless answer.
+ * Streaming parser for single-topic Fetch v11 responses. Checks every error code, reports each partition's base
+ * offset, and skips the records without copying them. Throws on an error code or a malformed response.
  */
 export class FetchScanner {
   readonly #handler: FetchScanHandler
@@ -84,8 +86,9 @@ export class FetchScanner {
     switch (this.#part) {
       case 'response': {
         const errorCode = head.readInt16BE(12)
-        if (errorCode !== 0) throw new Error(`Fetch: error ${errorCode}`)
-        if (head.readInt32BE(18) !== 1) throw new Error(`Fetch: ${head.readInt32BE(18)} topics`)
+        if (errorCode !== 0) throw new Error(`Fetch failed with error code ${errorCode}`)
+        if (head.readInt32BE(18) !== 1)
+          throw new Error(`Fetch response has ${head.readInt32BE(18)} topics, expected 1`)
         this.#part = 'topic'
         return
       }
@@ -105,7 +108,7 @@ export class FetchScanner {
         return
       }
       case 'records':
-        throw new Error('records have no head')
+        throw new Error('unreachable: the records part has no header to parse')
     }
   }
 
@@ -113,8 +116,10 @@ export class FetchScanner {
     const head = this.#head
     this.#partition = head.readInt32BE(0)
     const errorCode = head.readInt16BE(4)
-    if (errorCode !== 0) throw new Error(`Fetch of partition ${this.#partition}: ${errorCode}`)
-    if (head.readInt32BE(30) > 0) throw new Error('Fetch: aborted transactions in a plain topic')
+    if (errorCode !== 0)
+      throw new Error(`Fetch of partition ${this.#partition} failed with error code ${errorCode}`)
+    if (head.readInt32BE(30) > 0)
+      throw new Error('Fetch returned aborted transactions for a non-transactional topic')
     this.#highWatermark = Number(head.readBigInt64BE(6))
     this.#recordBytesLeft = Math.max(0, head.readInt32BE(38))
     if (this.#recordBytesLeft > BATCH_START_BYTES) {

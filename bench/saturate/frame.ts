@@ -1,6 +1,6 @@
 import { type Api, Writer } from '@samsa/protocol'
 
-/** A request with its size and header. All requests of a load carry the same correlation id. */
+/** Encodes a request with its size prefix and header. All requests use the same correlation ID. */
 export function frameOf<Request>(
   api: Api<Request, unknown>,
   version: number,

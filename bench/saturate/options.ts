@@ -4,13 +4,13 @@ import { SHAPES, type Shape } from './shapes.ts'
 import type { SaturateOptions } from './run-shape.ts'
 
 export const SATURATE_USAGE: string = `usage: pnpm bench saturate --bootstrap HOST:PORT [--pid PID]
-  --shape REGEX     only shapes whose name matches: ${SHAPES.map(({ name }) => name).join(', ')}
-  --seconds N       measured time of each shape (5)
-  --warm-up N       seconds of load before it (1)
-  --connections N   connections (4)
-  --in-flight N     Produce requests under way on each (4)
-  --command-config FILE   Kafka's client properties, for an SSL listener
-  --json            one JSON line instead of a table`
+  --shape REGEX     run only the workload shapes whose name matches: ${SHAPES.map(({ name }) => name).join(', ')}
+  --seconds N       measured time per shape (5)
+  --warm-up N       seconds of load before each measurement (1)
+  --connections N   number of connections (4)
+  --in-flight N     Produce requests in flight per connection (4)
+  --command-config FILE   Kafka client properties, for an SSL listener
+  --json            print one JSON line instead of a table`
 
 export interface SaturateCommand {
   readonly options: SaturateOptions
@@ -19,7 +19,7 @@ export interface SaturateCommand {
   readonly isJson: boolean
 }
 
-/** Undefined when only help is wanted. Throws the usage for what cannot be run. */
+/** Parses the arguments. Returns undefined for `--help`, and throws the usage text for invalid arguments. */
 export function parseSaturate(args: readonly string[]): SaturateCommand | undefined {
   const { values } = parseArgs({
     args: [...args],

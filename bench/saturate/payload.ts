@@ -10,7 +10,7 @@ const WORDS = [
   .join(' ')
   .split(' ')
 
-/** The same numbers in every run. */
+/** Creates a deterministic generator of pseudo-random integers below a given limit. */
 export function numbers(seed: number): (below: number) => number {
   let state = seed | 1
   return (below) => {
@@ -21,7 +21,7 @@ export function numbers(seed: number): (below: number) => number {
   }
 }
 
-/** A line of made-up JSON, exactly that long, which compresses as such lines do. */
+/** Generates a JSON-like line of exactly `bytes` characters that compresses like real JSON. */
 function lineOf(bytes: number, next: (below: number) => number): string {
   const word = (): string => WORDS[next(WORDS.length)]!
   let line = `{"id":"${next(2 ** 31).toString(16)}${next(2 ** 31).toString(16)}"`
@@ -31,7 +31,7 @@ function lineOf(bytes: number, next: (below: number) => number): string {
   return `${line.slice(0, bytes - 1)}}`
 }
 
-/** One batch of the shape, without a producer id, so that a broker takes it any number of times. */
+/** Builds one batch for the shape. It has no producer ID, so a broker accepts it any number of times. */
 export function batchOf(shape: Shape, partition: number): Uint8Array {
   const next = numbers(0x9e37 + partition)
   const timestamp = Date.now()

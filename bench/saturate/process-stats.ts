@@ -10,7 +10,7 @@ export function cpuSecondsOf(pid: number): number {
   return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond
 }
 
-/** False also for a process that has ended and waits for its parent. */
+/** Whether the process is running. A zombie process counts as not running. */
 export function isRunning(pid: number): boolean {
   try {
     return !/^State:\s+Z/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'))
@@ -25,21 +25,21 @@ export function residentMegabytesOf(pid: number): number {
   return (Number(match?.[1]) * 1024) / 1e6
 }
 
-/** CPU seconds of this very process. */
+/** CPU seconds used by this process. */
 export function ownCpuSeconds(): number {
   const { user, system } = process.cpuUsage()
   return (user + system) / 1e6
 }
 
-/** Where the time of a process's main thread went; for the rest of it the thread slept. */
+/** Scheduler times of a process's main thread. The thread slept for the rest of `wallMs`. */
 export interface LoopTime {
   readonly wallMs: number
   readonly runningMs: number
-  /** Ready to run while others had the cores. */
+  /** Time that the thread was runnable but waiting for a core. */
   readonly queuedMs: number
 }
 
-/** Counters that only mean something to `loopTimeBetween`. */
+/** Reads the cumulative scheduler counters. Pass two readings to `loopTimeBetween`. */
 export function loopTimeOf(pid: number): LoopTime {
   const [runningNs, queuedNs] = readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ')
   return {
@@ -57,7 +57,7 @@ export function loopTimeBetween(before: LoopTime, after: LoopTime): LoopTime {
   }
 }
 
-/** The function of the kernel in which the main thread sleeps; undefined while it runs. */
+/** Returns the kernel function in which the main thread sleeps (wchan), or undefined if it is running. */
 export function sleepingPlaceOf(pid: number): string | undefined {
   const name = readFileSync(`/proc/${pid}/wchan`, 'utf8')
   return name === '0' ? undefined : name

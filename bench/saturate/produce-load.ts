@@ -12,11 +12,11 @@ import { rawSocket } from './raw-socket.ts'
 import type { Tally } from './tally.ts'
 import type { Target } from './target.ts'
 
-/** The newest version that names topics. */
+/** The newest Produce version that identifies topics by name. */
 const VERSION = 12
 const RESPONSE_BYTES_MAX = 1024 * 1024
 
-/** One Produce request that carries these batches, by their partitions. */
+/** Encodes one Produce request from pairs of partition and batch. */
 export function produceFrame(
   topic: string,
   batches: Iterable<readonly [number, Uint8Array]>,
@@ -30,11 +30,11 @@ export function produceFrame(
 }
 
 /**
- * One connection that keeps `inFlight` copies of one Produce request under way until `stop`. Each answer
- * is decoded and every partition's error code looked at: one refusal fails the load.
+ * One connection that keeps `inFlight` copies of a Produce request in flight until `stop`. Every response is
+ * decoded, and an error code for any partition fails the load.
  */
 export class ProduceLoad {
-  /** Answers that said every batch was taken, warming up included. */
+  /** Number of successful responses, including the warm-up. */
   accepted: number
   readonly #frame: Buffer
   readonly #payloadBytes: number
@@ -77,18 +77,18 @@ export class ProduceLoad {
     for (let index = 0; index < inFlight; index++) this.#send()
   }
 
-  /** As `start`, but sends exactly `count` requests. */
+  /** Like `start`, but sends exactly `count` requests. */
   startCounted(count: number, inFlight: number): void {
     this.#sendsLeft = count
     this.start(Math.min(count, inFlight))
   }
 
-  /** In place of `start`: one request, which no other follows by itself. */
+  /** Sends a single request. Use it instead of `start` to control the rate from outside. */
   sendOne(): void {
     this.startCounted(1, 1)
   }
 
-  /** Sends no more; resolves once everything under way is answered and the connection is closed. */
+  /** Stops sending. Resolves once all in-flight requests have completed and the connection is closed. */
   async stop(): Promise<void> {
     this.#isStopping = true
     if (this.#sentAtMs.length > 0) {
@@ -130,7 +130,9 @@ export class ProduceLoad {
     for (const { name, partitionResponses } of responses) {
       for (const { index, errorCode } of partitionResponses) {
         if (errorCode !== 0) {
-          return this.#onFailure(new Error(`Produce to ${name}-${index}: error ${errorCode}`))
+          return this.#onFailure(
+            new Error(`Produce to ${name}-${index} failed with error code ${errorCode}`),
+          )
         }
       }
     }

@@ -5,7 +5,7 @@ import type { Target } from './target.ts'
 
 const READ_BYTES = 1024 * 1024
 
-/** A connection that reads into one buffer of its own; `onData` must take what it wants at once. */
+/** Opens a connection that reads into one reused buffer. `onData` must copy any bytes that it keeps. */
 export function rawSocket(
   address: Target,
   onData: (bytes: Buffer) => void,

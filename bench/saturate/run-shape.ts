@@ -17,18 +17,18 @@ import type { Target } from './target.ts'
 
 export interface SaturateOptions {
   readonly address: Target
-  /** Of the broker, for its CPU time; without one that is not reported. */
+  /** The broker's process ID. Without it, the broker's CPU time is not reported. */
   readonly pid: number | undefined
   readonly seconds: number
   readonly warmUpSeconds: number
   readonly connections: number
-  /** Produce requests under way on each connection. */
+  /** Produce requests in flight per connection. */
   readonly inFlight: number
-  /** What a consume shape reads again and again. */
+  /** Amount of data that a consume shape reads repeatedly. */
   readonly consumeBytes: number
 }
 
-/** One shape measured. MB and GB are 10^6 and 10^9 bytes of record batches as they cross the wire. */
+/** The result of one workload shape. MB and GB are 10^6 and 10^9 bytes of record batches on the wire. */
 export interface ShapeResult extends Waits {
   readonly shape: string
   readonly seconds: number
@@ -41,7 +41,7 @@ export interface ShapeResult extends Waits {
   readonly latencyP50Ms: number
   readonly latencyP99Ms: number
   readonly serverResidentMegabytes: number | null
-  /** What the broker's main thread did meanwhile. */
+  /** Scheduler times of the broker's main thread during the measurement. */
   readonly loopTime: LoopTime | null
 }
 
@@ -51,7 +51,7 @@ interface Load {
   destroy(): void
 }
 
-/** Runs one shape against a topic of its own, which is gone afterwards. Rejects if a request fails. */
+/** Runs one workload shape against a temporary topic. Rejects if a request fails. */
 export async function runShape(
   shape: Shape,
   options: SaturateOptions,
@@ -101,7 +101,7 @@ function produceLoads(
   )
 }
 
-/** An answer without an error code counts only if the records are in the log. */
+/** Verifies that the logs contain exactly the acknowledged records. */
 async function checkEndOffsets(
   shape: Shape,
   topics: BenchTopics,
@@ -136,7 +136,7 @@ async function runConsume(
   )
 }
 
-/** Exactly `rounds` requests of one batch for each partition. */
+/** Fills the topic with exactly `rounds` requests, each with one batch per partition. */
 async function fill(
   options: SaturateOptions,
   topic: string,

@@ -1,19 +1,19 @@
 import { CODEC_LZ4, CODEC_NONE, CODEC_ZSTD } from '@samsa/protocol'
 
-/** What one load sends or asks for, again and again. */
+/** A workload shape: the request that a load generator sends repeatedly. */
 export interface Shape {
   readonly name: string
   readonly kind: 'produce' | 'consume'
   readonly recordBytes: number
   readonly partitions: number
   readonly codec: number
-  /** Records of each batch; a request carries one batch for each partition. */
+  /** Records per batch. A request has one batch per partition. */
   readonly recordsPerBatch: number
 }
 
 /**
- * As Java producers with the default `batch.size` of 16 KiB send them: full batches, one for each
- * partition in a request.
+ * Workloads modeled on a Java producer with the default `batch.size` of 16 KiB: each request has one full batch per
+ * partition.
  */
 export const SHAPES: readonly Shape[] = [
   shape('produce 1KiB p12', 'produce', 1024, 12, CODEC_NONE, 15),

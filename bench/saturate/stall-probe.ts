@@ -8,16 +8,16 @@ import { securityOf, type Target } from './target.ts'
 export const STALL_MS_MIN = 50
 const INTERVAL_MS = 10
 
-/** One answer that took longer than `STALL_MS_MIN`. */
+/** A probe request that took longer than `STALL_MS_MIN`. */
 export interface Stall {
-  /** Since the measurement began. */
+  /** Time since the start of the measurement. */
   readonly atMs: number
   readonly tookMs: number
-  /** Null without the broker's pid. */
+  /** Scheduler times of the broker's main thread during the stall; null if the broker's process ID is unknown. */
   readonly loopTime: LoopTime | null
-  /** The function of the kernel in which the broker's main thread was last seen asleep. */
+  /** The kernel function in which the broker's main thread was last seen sleeping. */
   readonly sleptIn: string | undefined
-  /** The longest pause of the probe itself meanwhile: where that is as long, the whole machine stood still. */
+  /** The probe's own longest pause during the stall. If it is as long as the stall, the whole machine was paused. */
   readonly ownPauseMs: number
 }
 
@@ -26,7 +26,7 @@ export interface Waits {
   readonly longestWaitMs: number
 }
 
-/** A bystander that asks for ApiVersions every 10 ms. It needs no disk, so it waits as a heartbeat would. */
+/** Detects broker stalls by sending ApiVersions every 10 ms. Like a heartbeat, that request needs no disk I/O. */
 export class StallProbe {
   readonly #connection: ClientConnection
   readonly #pid: number | undefined
@@ -40,7 +40,7 @@ export class StallProbe {
     return new StallProbe(await connectTo(target.port, target.host, securityOf(target)), pid)
   }
 
-  /** Asks until `work` is done, and rejects if that does. */
+  /** Probes the broker until `work` settles. Rejects if `work` rejects. */
   async during(work: Promise<unknown>): Promise<Waits> {
     const state = { isDone: false }
     const done = (): void => void (state.isDone = true)

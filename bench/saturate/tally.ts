@@ -1,6 +1,6 @@
 const LATENCIES_MAX = 1_000_000
 
-/** What a load has got done between `begin` and `end`; outside of them it counts nothing. */
+/** Counts a load's requests, bytes and latencies. Only those between `begin` and `end` are counted. */
 export class Tally {
   payloadBytes: number
   requests: number
@@ -24,7 +24,7 @@ export class Tally {
     this.#isCounting = false
   }
 
-  /** An answer came: so many bytes of batches, so long after its request was written. */
+  /** Records one completed request with its batch bytes and its latency. */
   add(payloadBytes: number, latencyMs: number): void {
     if (!this.#isCounting) return
     this.payloadBytes += payloadBytes
@@ -32,7 +32,7 @@ export class Tally {
     if (this.#latencyCount < LATENCIES_MAX) this.#latencies[this.#latencyCount++] = latencyMs
   }
 
-  /** Bytes that belong to an answer still under way. */
+  /** Records bytes of a response that is still arriving. */
   addBytes(payloadBytes: number): void {
     if (this.#isCounting) this.payloadBytes += payloadBytes
   }
@@ -41,7 +41,7 @@ export class Tally {
     this.add(0, latencyMs)
   }
 
-  /** Milliseconds; NaN when nothing was counted. */
+  /** Returns a latency quantile in milliseconds, or NaN if there are no samples. */
   quantile(fraction: number): number {
     const sorted = this.#latencies.slice(0, this.#latencyCount).sort()
     return sorted[Math.floor(fraction * (sorted.length - 1))] ?? Number.NaN

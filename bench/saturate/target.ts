@@ -3,12 +3,12 @@ import { type Address, parseProperties, type TlsSettings } from '@samsa/base'
 import { createNodeDoors } from '@samsa/base/node'
 import { type ClientSecurity, readClientSecurity } from '@samsa/security'
 
-/** The listener under load. */
+/** The address and TLS settings of the listener under load. */
 export interface Target extends Address {
   readonly tls?: TlsSettings | undefined
 }
 
-/** `commandConfig` is a file of Kafka's client properties. */
+/** Adds the TLS settings from `commandConfig`, a file of Kafka client properties, to the address. */
 export async function readTarget(
   address: Address,
   commandConfig: string | undefined,
@@ -18,7 +18,9 @@ export async function readTarget(
   if (!parsed.ok) throw new Error(`${commandConfig}: ${parsed.failure}`)
   const { login, tls } = await readClientSecurity(parsed.value, { ...createNodeDoors(), readFile })
   if (login !== undefined)
-    throw new Error(`${commandConfig}: the load does not log in; use SSL without SASL`)
+    throw new Error(
+      `${commandConfig}: the load generator does not support SASL; use SSL without SASL`,
+    )
   return { ...address, tls: tls?.() }
 }
 

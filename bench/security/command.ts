@@ -13,25 +13,25 @@ import { compareStorm } from './storm.ts'
 import { compareTraffic } from './traffic.ts'
 
 const USAGE = `usage: pnpm bench compare-security [traffic] [login] [storm]   (needs SAMSA_PEERS_KIT)
-One node of Samsa and of Apache Kafka with the same RSA-2048 certificate; all cases take about 7 minutes.
-  --side NAME         only samsa (needs no kit) or only apache
-  --rounds N          of traffic and logins (3)
-  --round-seconds N   of traffic in each round; logins get half (4)
-  --seconds N         of the storm; the quiet phase and the control get a sixth each (60)
-  --rate N            connections a second in the storm (1000)
-  --warm-seconds N    of traffic for the JVM; the other warm-ups are shares of it (60)
-  -o KEY=VALUE        a server property for both sides; repeatable
-  --profile DIR       Samsa writes a .cpuprofile for each thread there when it stops
-  --markdown FILE     where the tables go: between the markers "security", or as a new file`
+Compares one Samsa and one Apache Kafka node with the same RSA-2048 certificate. All cases take about 7 minutes.
+  --side NAME         measure only samsa (needs no kit) or only apache
+  --rounds N          rounds of traffic and of logins (3)
+  --round-seconds N   duration of each traffic round; a login round takes half as long (4)
+  --seconds N         duration of the handshake storm; the quiet and control phases take a sixth each (60)
+  --rate N            connections per second during the storm (1000)
+  --warm-seconds N    traffic warm-up for the JVM; the other warm-ups are fractions of it (60)
+  -o KEY=VALUE        a server property for both brokers; repeatable
+  --profile DIR       Samsa writes one .cpuprofile per thread to DIR on shutdown
+  --markdown FILE     write the tables between the "security" markers in FILE, or create FILE`
 
-/** The storm is last: the others warm up its code, and it leaves the system many sockets to clear away. */
+/** The storm runs last: the other cases warm up its code paths, and it leaves many sockets for the OS to clean up. */
 const cases = new Map([
   ['traffic', compareTraffic],
   ['login', compareLogin],
   ['storm', compareStorm],
 ])
 
-/** `pnpm bench compare-security`: a table for each case. */
+/** `pnpm bench compare-security`: prints one table for each selected case. */
 export async function compareSecurity(args: readonly string[]): Promise<void> {
   const { positionals, values } = parseArgs({
     args: [...args],
@@ -59,7 +59,8 @@ export async function compareSecurity(args: readonly string[]): Promise<void> {
     stormSeconds: numberOf('--seconds', values.seconds, 1),
     stormPerSecond: numberOf('--rate', values.rate, 1),
   }
-  // As Java clients prefer. With Node's default offer, each side would choose a key exchange of another cost.
+  // Offer only X25519, which Java clients prefer. With Node's default list, the brokers would choose key exchanges
+  // of different cost.
   tls.DEFAULT_ECDH_CURVE = 'X25519'
   const texts: string[] = []
   const report = (text: string): void => {
@@ -84,7 +85,10 @@ export async function compareSecurity(args: readonly string[]): Promise<void> {
   if (values.markdown !== undefined) writeSection(values.markdown, 'security', texts.join('\n\n'))
 }
 
-/** What the side agrees on with the client of the logins; the traffic gets the same cipher. */
+/**
+ * Describes the TLS parameters that the broker negotiates with the login client. The traffic case gets the same
+ * cipher.
+ */
 async function negotiatedText({ name, ssl }: SecuredSide): Promise<string> {
   const socket = tls.connect({ host: ssl.host, port: ssl.port, ...tlsClientOptions(ssl.tls!) })
   const signal = AbortSignal.timeout(30_000)
@@ -94,9 +98,9 @@ async function negotiatedText({ name, ssl }: SecuredSide): Promise<string> {
     const parts = [
       socket.getProtocol(),
       socket.getCipher().standardName,
-      group ?? 'a key exchange that Node does not name',
+      group ?? 'a key exchange that Node.js does not report',
     ]
-    // With an answer the server has finished its handshake too, and logs no failure.
+    // Wait for a response, so that the server also finishes its handshake and does not log a failure.
     socket.write(frameOf(apiVersionsApi, 0, apiVersionsRequest()))
     await once(socket, 'data', { signal })
     return `${name} negotiates ${parts.join(', ')}.`

@@ -1,7 +1,7 @@
 /**
- * The least that a client must do for a server to complete a full TLS 1.3 handshake (RFC 8446). It has one key
- * for all connections and verifies nothing: it makes load, and secures nothing. Node's client costs about as much
- * as the server, and would take from it the cores that are being measured.
+ * A minimal TLS 1.3 client (RFC 8446) that makes a server complete a full handshake. It only generates load and is
+ * not secure: it reuses one key and verifies nothing. Node's TLS client costs about as much CPU as the server and
+ * would compete for the measured cores.
  */
 import {
   createCipheriv,
@@ -27,7 +27,7 @@ const RSA_PKCS1_SHA256 = 0x0401
 const HEADER_BYTES = 5
 const TAG_BYTES = 16
 const HASH_BYTES = 32
-/** Where the extensions of a ServerHello without a session id begin. */
+/** Byte offset of the extensions in a ServerHello without a session ID. */
 const SERVER_EXTENSIONS_AT = 44
 
 const uint16 = (value: number): Buffer => Buffer.of(value >> 8, value & 0xff)
@@ -35,7 +35,7 @@ const sha256 = (...parts: Buffer[]): Buffer => hash('sha256', Buffer.concat(part
 const hmac = (key: Buffer, data: Buffer): Buffer => createHmac('sha256', key).update(data).digest()
 
 export class LightHandshake {
-  /** What each connection sends first. */
+  /** The ClientHello record, which is the same for all connections. */
   readonly hello: Buffer
   readonly #privateKey: KeyObject
   readonly #salt: Buffer
@@ -49,8 +49,8 @@ export class LightHandshake {
   }
 
   /**
-   * One connection's side: it is resumed with the server's bytes, and returns the record with the client's
-   * Finished. Throws where the server sends an alert.
+   * Runs the client side of one handshake. Resume the generator with the server's bytes; it returns the record with
+   * the client's Finished message. Throws if the server sends an alert.
    */
   *exchange(): Generator<undefined, Buffer, Buffer> {
     const input = { bytes: Buffer.alloc(0) }
@@ -104,7 +104,7 @@ function helloOf(keyShare: Buffer): Buffer {
   ])
 }
 
-/** Skips records of other types: servers may send ChangeCipherSpec. */
+/** Reads the next TLS record of `type`. Skips other types, because servers may send ChangeCipherSpec. */
 function* nextRecord(input: { bytes: Buffer }, type: number): Generator<undefined, Buffer, Buffer> {
   for (;;) {
     const { bytes } = input
@@ -116,7 +116,7 @@ function* nextRecord(input: { bytes: Buffer }, type: number): Generator<undefine
     input.bytes = bytes.subarray(end)
     if (bytes[0] === type) return bytes.subarray(0, end)
     if (bytes[0] === records.alert)
-      throw new Error(`the server refuses the storm's hello with TLS alert ${bytes[end - 1]}`)
+      throw new Error(`the server rejected the ClientHello with TLS alert ${bytes[end - 1]}`)
   }
 }
 
@@ -164,7 +164,7 @@ function decrypt(record: Buffer, { iv, key }: TrafficKeys, sequence: number): Bu
   )
 }
 
-/** As the first record under these keys. */
+/** Encrypts a handshake message as the first record (sequence number 0) under these keys. */
 function encrypt(message: Buffer, { iv, key }: TrafficKeys): Buffer {
   const plain = Buffer.concat([message, Buffer.of(records.handshake)])
   const header = headerOf(records.encrypted, plain.length + TAG_BYTES)

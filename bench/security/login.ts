@@ -19,10 +19,10 @@ const LISTENERS = [
   ['SASL_SSL', 'saslSsl'],
 ] as const
 
-/** Resolves with the milliseconds from connecting to being authenticated. */
+/** Connects and authenticates, and resolves with the elapsed milliseconds. */
 type LogIn = (target: Target) => Promise<number>
 
-/** Logs in again and again, without and with TLS. Resolves with the table's caption. */
+/** Measures repeated SCRAM logins, without and with TLS. Resolves with the table's caption. */
 export async function compareLogin(plan: Plan, figures: Figures): Promise<string> {
   const password = randomUUID()
   const logIn = await newClient(password)
@@ -30,7 +30,7 @@ export async function compareLogin(plan: Plan, figures: Figures): Promise<string
     await withAdmin(side.bootstrap, (admin) =>
       admin.alterScramCredentials([{ user: USER, mechanism: MECHANISM, password }]),
     )
-    await eventually(`${side.name} lets the new user in`, () =>
+    await eventually(`${side.name} authenticates the new user`, () =>
       logIn(side.saslPlaintext).catch(() => undefined),
     )
   }
@@ -49,10 +49,10 @@ export async function compareLogin(plan: Plan, figures: Figures): Promise<string
       const cpuMs = (cpuSecondsOf(side.pid) - cpuBefore) * 1000
       figures.add(side.name, `${protocol}: p50 ms`, tally.quantile(0.5))
       figures.add(side.name, `${protocol}: p99 ms`, tally.quantile(0.99))
-      figures.add(side.name, `${protocol}: server CPU ms a login`, cpuMs / tally.requests)
+      figures.add(side.name, `${protocol}: server CPU ms per login`, cpuMs / tally.requests)
     }
   }
-  return `${MECHANISM} logins, one at a time, from connecting to authenticated; the client salts its password once.`
+  return `Sequential ${MECHANISM} logins, timed from connect to authentication. The client computes its salted password once.`
 }
 
 async function newClient(password: string): Promise<LogIn> {

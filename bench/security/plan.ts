@@ -9,7 +9,7 @@ export interface Plan {
   readonly stormPerSecond: number
 }
 
-/** The sides round by round, each round in the opposite order of the last. */
+/** Returns the brokers in run order. The order is reversed in every other round. */
 export function turnsOf({ rounds, sides }: Plan): readonly SecuredSide[] {
   return Array.from({ length: rounds }, (_, round) =>
     round % 2 === 0 ? sides : sides.toReversed(),

@@ -12,30 +12,33 @@ import { readTarget, type Target } from '../saturate/target.ts'
 export const HOST = '127.0.0.1'
 export const MECHANISM = 'SCRAM-SHA-512'
 export const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule'
-/** On consecutive ports; the kit expects the first two in this order. */
+/** The listeners get consecutive ports. The kit expects the first two in this order. */
 const LISTENERS = ['PLAINTEXT', 'CONTROLLER', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
-/** Below the ports of outgoing connections, which a storm leaves taken for a minute. */
+/** A range below the ephemeral ports, which stay in use for a minute after a handshake storm. */
 const PORTS = { first: 21_000, last: 22_000 }
 
-/** `bootstrap` is its PLAINTEXT listener. */
+/** A broker with TLS and SASL listeners. `bootstrap` is its PLAINTEXT listener. */
 export interface SecuredSide extends Side {
   readonly isJvm: boolean
   readonly ssl: Target
   readonly saslPlaintext: Target
   readonly saslSsl: Target
-  /** File of client properties for `ssl`. */
+  /** Path of a client properties file for the `ssl` listener. */
   readonly commandConfig: string
 }
 
 export interface SidesOptions {
   readonly kinds: readonly ('apache' | 'samsa')[]
-  /** `KEY=VALUE`, for every side. */
+  /** Server properties for every broker, as `KEY=VALUE`. */
   readonly overrides: readonly string[]
-  /** Where Samsa writes CPU profiles when it stops. */
+  /** Directory to which Samsa writes CPU profiles on shutdown. */
   readonly profileFolder: string | undefined
 }
 
-/** One node a side, with one certificate. They are removed also when `use` fails or the process is interrupted. */
+/**
+ * Starts one node of each kind with the same certificate and runs `use`. Removes the nodes afterwards, even if
+ * `use` fails or the process is interrupted.
+ */
 export async function withSecuredSides(
   options: SidesOptions,
   use: (sides: readonly SecuredSide[]) => Promise<void>,
@@ -66,7 +69,7 @@ export async function withSecuredSides(
 
 function writeCertificates(folder: string): void {
   const common = { nowMs: Date.now(), keyType: 'rsa' } as const
-  const authority = createAuthority({ ...common, subject: { CN: 'bench authority' } })
+  const authority = createAuthority({ ...common, subject: { CN: 'bench CA' } })
   const { chain, key } = issueCertificate(authority, {
     ...common,
     subject: { CN: 'bench' },
@@ -165,7 +168,9 @@ async function firstOfFreePorts(): Promise<number> {
     const free = await Promise.all(LISTENERS.map((_, index) => canListenOn(first + index)))
     if (!free.includes(false)) return first
   }
-  throw new Error(`no ${LISTENERS.length} free ports in a row from ${PORTS.first} to ${PORTS.last}`)
+  throw new Error(
+    `found no ${LISTENERS.length} consecutive free ports between ${PORTS.first} and ${PORTS.last}`,
+  )
 }
 
 function canListenOn(port: number): Promise<boolean> {

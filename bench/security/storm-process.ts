@@ -1,4 +1,7 @@
-/** The process that makes a storm: it gets a `StormOrder`, says that it begins, and sends a `StormResult`. */
+/**
+ * Child process that generates a TLS handshake storm. It receives a `StormOptions` message, reports that it has
+ * started, and finally sends a `StormResult`.
+ */
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { paced } from '../cluster/paced.ts'
@@ -8,20 +11,20 @@ import { LightHandshake } from './light-handshake.ts'
 const HOST = '127.0.0.1'
 
 export interface StormOrder {
-  /** On loopback. The sink is a server in this process that hangs up on each hello. */
+  /** A loopback port, or 'sink' for a server in this process that closes each connection after the ClientHello. */
   readonly port: number | 'sink'
   readonly perSecond: number
   readonly seconds: number
-  /** A handshake is abandoned after this. */
+  /** A handshake that takes longer than this is abandoned. */
   readonly patienceMs: number
 }
 
 type Outcome = 'completed' | 'closed' | 'abandoned'
 
-/** Each offered connection has one outcome. */
+/** Results of a storm. Each attempted connection is counted under exactly one outcome. */
 export interface StormResult extends Readonly<Record<Outcome, number>> {
   readonly offered: number
-  /** The most that a connection was opened behind its time. */
+  /** The longest delay of a connection attempt relative to its schedule. */
   readonly lateMs: number
   readonly cores: number
 }
@@ -54,7 +57,8 @@ function shakeHands(port: number, patienceMs: number): Promise<Outcome> {
       socket.end(finished)
     })
     socket.on('error', (error: NodeJS.ErrnoException) => {
-      // Running out of ports or descriptors here must not count as the server's doing.
+      // Fail on local errors, such as running out of ports or file descriptors, so that they are not blamed on the
+      // server.
       if (error.code !== 'ECONNRESET' && error.code !== 'EPIPE') reject(error)
     })
     socket.on('close', () => {

@@ -19,7 +19,7 @@ const REQUESTS_PER_SECOND = 500
 const PATIENCE_MS = 5000
 const ANSWERS_MS_MAX = 120_000
 
-/** Times a healthy client without and during a storm of handshakes. Resolves with the table's caption. */
+/** Measures a normal client's latency before and during a TLS handshake storm. Resolves with the table's caption. */
 export async function compareStorm(plan: Plan, figures: Figures): Promise<string> {
   for (const side of plan.sides) {
     const topics = await BenchTopics.open(side.ssl)
@@ -27,9 +27,10 @@ export async function compareStorm(plan: Plan, figures: Figures): Promise<string
     await measureSide(side, plan, (figure, value) => figures.add(side.name, figure, value))
   }
   return [
-    `A storm of ${plan.stormPerSecond} TLS 1.3 connections (X25519, AES-128-GCM) a second for ${plan.stormSeconds} s; a handshake is abandoned after ${PATIENCE_MS / 1000} s.`,
-    `The times are round trips of a client that sends ${REQUESTS_PER_SECOND} Produce requests of 1 KiB a second to the same listener.`,
-    'In the control the storm goes to a sink that hangs up on each hello.',
+    `A storm of ${plan.stormPerSecond} TLS 1.3 connections (X25519, AES-128-GCM) per second for ` +
+      `${plan.stormSeconds} s; a handshake is abandoned after ${PATIENCE_MS / 1000} s.`,
+    `The times are round trips of a client that sends ${REQUESTS_PER_SECOND} Produce requests of 1 KiB per second to the same listener.`,
+    'In the control phase, the storm targets a dummy server that closes each connection after the ClientHello.',
   ].join('\n')
 }
 
@@ -43,11 +44,12 @@ async function measureSide(
   const addTimes = (phase: string, tally: Tally): void => {
     add(`${phase}: p50 ms`, tally.quantile(0.5))
     add(`${phase}: p99 ms`, tally.quantile(0.99))
-    add(`${phase}: longest ms`, tally.quantile(1))
+    add(`${phase}: max ms`, tally.quantile(1))
   }
   if (warmSeconds > 0) {
     progress(`${side.name}: warming up with a light storm`)
-    // Light, so that the compilers get CPU time and no backlog reaches into the quiet phase.
+    // Warm up at a low rate, so that the JIT compilers get CPU time and no backlog carries over into the quiet
+    // phase.
     await underStorm(side, {
       ...order,
       perSecond: perSecond / 10,
@@ -67,8 +69,8 @@ async function measureSide(
     add(`handshakes ${count}`, result[count])
   add('server: cores', result.serverCores)
   add('server: resident MB afterwards', residentMegabytesOf(side.pid))
-  add('generator: offered a second', result.offered / seconds)
-  add('generator: most behind its schedule, ms', result.lateMs)
+  add('generator: connections per second', result.offered / seconds)
+  add('generator: max delay behind schedule, ms', result.lateMs)
   add('generator: cores', result.cores)
 }
 
@@ -86,7 +88,7 @@ function underStorm(
     const messages = on(child, 'message', { close: ['exit'] })
     const next = async (): Promise<unknown> => {
       const message = await messages.next()
-      if (message.done === true) throw new Error("the storm's process has ended early")
+      if (message.done === true) throw new Error('the storm process exited early')
       return message.value[0]
     }
     try {
@@ -102,7 +104,10 @@ function underStorm(
   })
 }
 
-/** Connects the healthy client, and times all that `use` has it send, however late the answers come. */
+/**
+ * Connects the normal client and measures the round trip of every request that `use` sends, including late
+ * responses.
+ */
 async function roundTrips<Result>(
   side: SecuredSide,
   use: (send: (seconds: number) => Promise<void>) => Promise<Result>,
@@ -128,10 +133,10 @@ async function roundTrips<Result>(
   }
   try {
     sendOne()
-    await eventually(`${side.name} answers a first request`, isAnswered)
+    await eventually(`${side.name} responds to the first request`, isAnswered)
     tally.begin()
     const result = await use((seconds) => paced(REQUESTS_PER_SECOND, seconds, sendOne))
-    await eventually(`${side.name} answers all requests`, isAnswered, ANSWERS_MS_MAX)
+    await eventually(`${side.name} responds to all requests`, isAnswered, ANSWERS_MS_MAX)
     return { tally, result }
   } finally {
     load.destroy()

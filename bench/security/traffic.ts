@@ -6,7 +6,7 @@ import { type Plan, turnsOf } from './plan.ts'
 import type { SecuredSide } from './secured-sides.ts'
 
 const KINDS = ['produce', 'consume'] as const
-/** Each load has a topic that is deleted after it, so short loads keep the disk from filling. */
+/** Each load's topic is deleted afterwards, so short warm-up loads keep the disk from filling up. */
 const WARM_LOAD_SECONDS_MAX = 7.5
 
 /** Saturates the SSL listeners. Resolves with the table's caption. */
@@ -16,13 +16,13 @@ export async function compareTraffic(plan: Plan, figures: Figures): Promise<stri
   for (const kind of KINDS) {
     for (const side of turnsOf(plan)) {
       const result = await load(side, kind, roundSeconds, roundSeconds / 4)
-      // Null also stands for the NaN of a round without answers, which JSON cannot carry.
+      // A round without responses yields NaN, which arrives as null in JSON.
       const add = (figure: string, value: number | null): void =>
         figures.add(side.name, `${kind}: ${figure}`, value ?? Number.NaN)
       add('MB/s', result.megabytesPerSecond)
       add('server CPU s/GB', result.serverCpuSecondsPerGigabyte)
       add('p99 ms', result.latencyP99Ms)
-      add('longest wait of another client, ms', result.longestWaitMs)
+      add('max latency of another client, ms', result.longestWaitMs)
     }
   }
   return `TLS traffic at saturation: records of 1 KiB, 12 partitions, interleaved rounds of ${roundSeconds} s.`

@@ -10,19 +10,19 @@ import { createTopic, fill, freePort } from './served-topic.ts'
 import { type BrokerName, type DataDirectory, StartedBroker } from './started-broker.ts'
 
 const USAGE = `usage: pnpm bench starts   (needs SAMSA_PEERS_KIT)
-How long both brokers take from the start of the process until they serve every partition, in turns on
-the same directory, and what an idle partition costs.
-  --rounds N          (3)
-  --gigabytes N       of the logs that are checked after a kill (10)
-  --partitions N      that they are in (100)
-  --idle N            partitions of the clean start (2000)
-  --folder DIR        where the data goes meanwhile (the system's temporary folder)
-  --markdown FILE     where the table goes: between its markers, or as a new file`
+Measures the time from process start until all partitions are online, and the memory per idle partition.
+Samsa and Apache Kafka run alternately on the same data directory.
+  --rounds N          number of rounds (3)
+  --gigabytes N       size of the logs that are recovered after a kill (10)
+  --partitions N      partitions that are recovered after a kill (100)
+  --idle N            partitions for the start after a clean shutdown (2000)
+  --folder DIR        directory for temporary data (the system's temporary directory)
+  --markdown FILE     write the table between its markers in FILE, or create FILE`
 
 const TOPIC = 'starts'
 const BATCH_RECORDS = 16
 const RECORD_BYTES = 1000
-/** What runs after a start has had its time. */
+/** Time for background work after startup to finish. */
 const SETTLE_MS = 10_000
 const SIDES: readonly BrokerName[] = ['apache', 'samsa']
 
@@ -30,13 +30,13 @@ type Figures = Record<BrokerName, number[]>
 
 const none = (): Figures => ({ samsa: [], apache: [] })
 
-/** Milliseconds. */
+/** Startup and log loading times in milliseconds. */
 interface StartFigures {
   readonly start: Figures
   readonly load: Figures
 }
 
-/** `pnpm bench starts`. */
+/** `pnpm bench starts`: compares startup times and the memory per idle partition. */
 export async function starts(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({
     args: [...args],
@@ -69,11 +69,11 @@ export async function starts(args: readonly string[]): Promise<void> {
         killed.start,
         seconds,
       ),
-      row('of that, loading logs, s', killed.load, seconds),
+      row('of which loading logs, s', killed.load, seconds),
       row(`start after a clean stop, ${idle} partitions, s`, clean.start, seconds),
-      row('of that, loading logs, s', clean.load, seconds),
-      row('resident memory of each of these, KB', resident, kilobytes),
-      ['heap and buffers of each of these, KB', '', kilobytes(held), ''],
+      row('of which loading logs, s', clean.load, seconds),
+      row('resident memory per idle partition, KB', resident, kilobytes),
+      ['heap and buffers per idle partition, KB', '', kilobytes(held), ''],
     ]
     const text = `Medians of ${rounds} rounds. ${machineText()}.\n\n${markdownTable(rows)}`
     process.stdout.write(`${text}\n`)
@@ -83,7 +83,7 @@ export async function starts(args: readonly string[]): Promise<void> {
   }
 }
 
-/** Both read all batches: nothing says how far they were synced. */
+/** Measures starts after a kill. There is no recovery point, so both brokers must read all batches. */
 async function afterKills(
   folder: string,
   rounds: number,
@@ -113,7 +113,7 @@ async function afterKills(
 
 interface CleanFigures {
   readonly clean: StartFigures
-  /** MB that the partitions make a difference of. */
+  /** Additional memory in MB that the idle partitions use. */
   readonly resident: Figures
   readonly held: number
 }
@@ -168,7 +168,7 @@ async function format(folder: string, name: string): Promise<DataDirectory> {
   return { path, port: await freePort() }
 }
 
-/** Samsa on a new directory, with the topic and nothing in it. */
+/** Starts Samsa on a new directory and creates the empty topic. */
 async function makeTopic(directory: DataDirectory, partitions: number): Promise<StartedBroker> {
   const broker = await StartedBroker.start('samsa', directory, TOPIC, 0)
   await createTopic(directory.port, TOPIC, partitions)
@@ -185,5 +185,7 @@ function tell(
   side: BrokerName,
   { startMs, loadMs }: Pick<StartedBroker, 'startMs' | 'loadMs'>,
 ): void {
-  process.stderr.write(`${what}: ${side} ${Math.round(startMs)} ms, ${loadMs} of them for logs\n`)
+  process.stderr.write(
+    `${what}: ${side} ${Math.round(startMs)} ms, of which ${loadMs} ms loading logs\n`,
+  )
 }

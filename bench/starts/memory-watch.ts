@@ -1,6 +1,6 @@
 /**
- * Loaded into the node under measurement (`node --expose-gc --import`): on SIGUSR2 it collects what is
- * garbage and writes what is left, as JSON, to the file that `SAMSA_MEMORY_FILE` names.
+ * Preloaded into the measured node with `node --expose-gc --import`. On SIGUSR2, runs a garbage collection and
+ * writes the memory usage as JSON to the file named by `SAMSA_MEMORY_FILE`.
  */
 import { renameSync, writeFileSync } from 'node:fs'
 import { isMainThread } from 'node:worker_threads'

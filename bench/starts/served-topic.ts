@@ -22,7 +22,7 @@ import type { ClientSecurity } from '@samsa/security'
 
 const POLL_MS = 10
 const SERVING_MS_MAX = 600_000
-/** Version of Metadata that both know, and of Produce that names topics. */
+/** API versions that both brokers support and that identify topics by name. */
 const METADATA_VERSION = 9
 const PRODUCE_VERSION = 9
 const REQUESTS_IN_FLIGHT = 4
@@ -46,7 +46,7 @@ export function connectTo(
   )
 }
 
-/** Resolves once clients are told a leader for all partitions; `isAlive` is asked meanwhile. */
+/** Resolves once Metadata reports a leader for every partition. Rejects if `isAlive` returns false first. */
 export async function whenServing(
   port: number,
   topic: string,
@@ -55,8 +55,9 @@ export async function whenServing(
 ): Promise<void> {
   const deadline = performance.now() + SERVING_MS_MAX
   while (!(await isServing(port, topic, partitions))) {
-    if (!isAlive()) throw new Error('the broker has ended before it served')
-    if (performance.now() > deadline) throw new Error('the broker does not serve')
+    if (!isAlive()) throw new Error('the broker exited before its partitions were online')
+    if (performance.now() > deadline)
+      throw new Error("timed out waiting for the broker's partitions to come online")
     await new Promise((resolve) => setTimeout(resolve, POLL_MS))
   }
 }
@@ -83,7 +84,7 @@ export async function createTopic(port: number, name: string, partitions: number
   const request = createTopicsRequest({ topics: [topic], timeoutMs: 60_000 })
   const create = async (): Promise<number | undefined> =>
     (await connection.send(createTopicsApi, 7, request)).topics[0]?.errorCode
-  // It answers a moment before it takes partitions.
+  // A new broker accepts requests shortly before partitions can be assigned to it.
   while ((await create()) === ErrorCode.INVALID_REPLICATION_FACTOR) {
     await new Promise((resolve) => setTimeout(resolve, POLL_MS))
   }
@@ -91,7 +92,7 @@ export async function createTopic(port: number, name: string, partitions: number
   await whenServing(port, name, partitions, () => true)
 }
 
-/** Writes batches of 16 records of `recordBytes`, the same number to every partition. */
+/** Writes `batchesEach` batches to every partition. Each batch has 16 records of `recordBytes`. */
 export async function fill(
   port: number,
   topic: string,
@@ -116,14 +117,15 @@ export async function fill(
       left -= 1
       const { responses } = await connection.send(produceApi, PRODUCE_VERSION, request)
       const failed = responses[0]!.partitionResponses.find(({ errorCode }) => errorCode !== 0)
-      if (failed !== undefined) throw new Error(`a write was answered ${failed.errorCode}`)
+      if (failed !== undefined)
+        throw new Error(`Produce failed with error code ${failed.errorCode}`)
     }
   }
   await Promise.all(Array.from({ length: REQUESTS_IN_FLIGHT }, write))
   connection.close()
 }
 
-/** A port that was free a moment ago; its successor is for the controller. */
+/** Returns a port that was just free. The controller uses the next port, which is not checked. */
 export async function freePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')

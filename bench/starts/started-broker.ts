@@ -14,13 +14,13 @@ const memoryWatch = new URL('memory-watch.ts', import.meta.url).href
 const POLL_MS = 20
 const STOP_MS_MAX = 120_000
 
-/** A formatted directory and the port that its node is known by. */
+/** A formatted data directory and its node's client port. */
 export interface DataDirectory {
   readonly path: string
   readonly port: number
 }
 
-/** One configuration for both. */
+/** Returns the server properties, which are the same for both brokers. */
 function propertiesOf({ path, port }: DataDirectory): string {
   return [
     'process.roles=broker,controller',
@@ -30,20 +30,21 @@ function propertiesOf({ path, port }: DataDirectory): string {
     `controller.quorum.bootstrap.servers=127.0.0.1:${port + 1}`,
     `log.dirs=${path}`,
     'offsets.topic.replication.factor=1',
-    // Else Apache's controller waits nine seconds for the broker that was killed.
+    // With the default timeout, Apache Kafka's controller would wait nine seconds for the killed broker's session
+    // to expire.
     'broker.session.timeout.ms=1000',
     'broker.heartbeat.interval.ms=200',
   ].join('\n')
 }
 
-/** What a broker's own log says of the time that its logs took. */
+/** Matches the log line in which Apache Kafka or Samsa reports its log loading time. */
 const LOADED = /Loaded \d+ logs in (\d+)ms|"tookMs":(\d+)[^\n]*"msg":"logs loaded"/
 
-/** A broker that was started on a directory, and serves all of it. */
+/** A broker process that has started on a data directory and has all partitions online. */
 export class StartedBroker {
-  /** From the start of the process until every partition had a leader. */
+  /** Time from process start until every partition had a leader. */
   readonly startMs: number
-  /** Of that, what the broker says that it took to load its logs. */
+  /** The part of `startMs` spent loading logs, as logged by the broker. */
   readonly loadMs: number
   readonly #child: ChildProcess
   readonly #memoryFile: string
@@ -56,7 +57,7 @@ export class StartedBroker {
     this.#memoryFile = memoryFile
   }
 
-  /** Resolves once `topic` is served, by so many partitions. */
+  /** Starts the broker and resolves once the given number of partitions of `topic` are online. */
   static async start(
     name: BrokerName,
     directory: DataDirectory,
@@ -72,7 +73,7 @@ export class StartedBroker {
         : [join(peersKit(), 'kafka'), ['tool', 'kafka-server-start', file]]
     const startMs = performance.now()
     const child = spawn(command, args, {
-      // A group of its own: what the kit starts ends with it.
+      // Use a new process group, so that the processes that the kit starts are killed with it.
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
       env: {
@@ -92,7 +93,9 @@ export class StartedBroker {
     try {
       await whenServing(directory.port, topic, partitions, () => child.exitCode === null)
     } catch (error) {
-      throw new Error(`${name} has said: ${said.slice(-2000)}`, { cause: error })
+      throw new Error(`${name} failed to start. Its last output: ${said.slice(-2000)}`, {
+        cause: error,
+      })
     }
     return new StartedBroker(performance.now() - startMs, said, child, memoryFile)
   }
@@ -101,7 +104,7 @@ export class StartedBroker {
     return residentMegabytesOf(this.#child.pid!)
   }
 
-  /** Of Samsa alone: what its heap and buffers hold once nothing in them is garbage. */
+  /** Returns the size of the heap and buffers after a garbage collection. Works only for Samsa. */
   async heldMegabytes(): Promise<number> {
     rmSync(this.#memoryFile, { force: true })
     this.#child.kill('SIGUSR2')
@@ -112,7 +115,7 @@ export class StartedBroker {
     return (used.heapUsed + used.external) / 1e6
   }
 
-  /** SIGTERM; resolves when it has stopped by itself. */
+  /** Sends SIGTERM and resolves when the broker has exited. Kills it after `STOP_MS_MAX`. */
   async stop(): Promise<void> {
     const timer = setTimeout(() => endGroup(this.#child, 'SIGKILL'), STOP_MS_MAX)
     await this.#end('SIGTERM')
@@ -136,6 +139,6 @@ function endGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
   try {
     process.kill(-pid!, signal)
   } catch {
-    // It has ended already.
+    // The process group has already exited.
   }
 }

@@ -1,4 +1,7 @@
-/** Loaded into every thread of the process under measurement (`node --import`): SIGUSR2 keeps node 1 busy for 200 ms. */
+/**
+ * Preloaded into every thread of the measured process with `node --import`. SIGUSR2 blocks node 1's thread for 200
+ * ms.
+ */
 import { BroadcastChannel, isMainThread, workerData } from 'node:worker_threads'
 
 const BLOCK_MS = 200

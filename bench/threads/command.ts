@@ -9,10 +9,10 @@ import { StallProbe } from '../saturate/stall-probe.ts'
 import { type DevProcess, withDevProcess } from './dev-process.ts'
 
 const USAGE = `usage: pnpm bench threads
-Several nodes in one process, as samsa dev --brokers N runs them; about 3 minutes.
-  --rounds N        (3)
-  --rate N          MB/s at which one node and two are compared (200)
-  --markdown FILE   where the table goes: between its markers, or as a new file`
+Measures several nodes in one process, as run by samsa dev --brokers N. Takes about 3 minutes.
+  --rounds N        number of rounds (3)
+  --rate N          load in MB/s for comparing one node with two (200)
+  --markdown FILE   write the table between its markers in FILE, or create FILE`
 
 const IDLE_MS = 5000
 const LOAD_SECONDS = 10
@@ -21,7 +21,7 @@ const blocker = new URL('blocker.ts', import.meta.url).href
 
 type Add = (figure: string, value: number) => void
 
-/** `pnpm bench threads` */
+/** `pnpm bench threads`: measures several nodes that run as threads of one process. */
 export async function threads(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({
     args: [...args],
@@ -35,7 +35,7 @@ export async function threads(args: readonly string[]): Promise<void> {
   if (values.help) return void process.stdout.write(`${USAGE}\n`)
   const figures = new Figures()
   const add: Add = (figure, value) => figures.add('Samsa', figure, value)
-  // The first start may have to make the bundle, and leaves compiled code behind.
+  // An unmeasured first start builds the bundle if necessary and fills the code cache.
   await withDevProcess(3, () => delay(IDLE_MS))
   for (let round = 0; round < Number(values.rounds); round++) {
     await withDevProcess(3, async ({ pid, startupMs }) => {
@@ -59,7 +59,7 @@ export async function threads(args: readonly string[]): Promise<void> {
   if (values.markdown !== undefined) writeSection(values.markdown, 'threads', text)
 }
 
-/** CPU seconds for a GB, of the second of two loads. */
+/** Runs the load twice and returns the CPU seconds per GB of the second run. */
 async function warmCost(
   { bootstrap, pid }: DevProcess,
   ids: readonly number[],
@@ -81,6 +81,6 @@ async function blockOne({ bootstrap, pid }: DevProcess, add: Add): Promise<void>
   process.kill(pid, 'SIGUSR2')
   const [blocked, other] = await Promise.all(watching)
   for (const probe of probes) probe.close()
-  add('a node is blocked for 200 ms: its longest answer, ms', blocked!.longestWaitMs)
-  add('the longest answer of the other node meanwhile, ms', other!.longestWaitMs)
+  add('max latency of a node that is blocked for 200 ms, ms', blocked!.longestWaitMs)
+  add('max latency of the other node at the same time, ms', other!.longestWaitMs)
 }

@@ -11,11 +11,11 @@ const entry = fileURLToPath(new URL('../../packages/cli/bin/start.mjs', import.m
 export interface DevProcess {
   readonly pid: number
   readonly bootstrap: string
-  /** From the start of the process until all nodes serve. */
+  /** Time from process start until all nodes are ready. */
   readonly startupMs: number
 }
 
-/** `samsa dev --brokers N` on a new folder, for as long as `use` takes. */
+/** Runs `samsa dev --brokers N` on a new directory until `use` completes. */
 export async function withDevProcess(
   brokers: number,
   use: (dev: DevProcess) => Promise<void>,

@@ -4,19 +4,22 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { apis, type AnyApi } from '@samsa/protocol'
 
-/** One direction of a peer's codec for one version, ready to run on the same content as ours. */
+/** A third-party client's request encoder or response decoder for one API version, bound to the sample content. */
 export interface PeerCodec {
   readonly peer: string
   readonly api: AnyApi
   readonly version: number
   readonly side: 'request' | 'response'
-  /** Encodes the request, or decodes the response. Some answer with a promise. */
+  /** Encodes the request or decodes the response. May return a promise. */
   run(): unknown
   /** The bytes of the encoded request; null for responses. */
   bytes(): Uint8Array | null | Promise<Uint8Array>
 }
 
-/** Requests as plain values: by the names of the fields, int64 as bigint where the peer wants it. */
+/**
+ * Sample content for a peer: the request as plain values by field name (int64 as bigint if the peer expects that),
+ * and the encoded response.
+ */
 export interface Content {
   readonly request: Readonly<Record<string, unknown>>
   readonly response: Uint8Array
@@ -33,7 +36,7 @@ interface PlatformaticModule {
   readonly parseResponse: (id: number, key: number, version: number, reader: unknown) => unknown
 }
 
-/** All versions that @platformatic/kafka has, read from the files of its package. */
+/** Loads all API versions that @platformatic/kafka implements from the files of its package. */
 export async function platformaticCodecs(
   contentOf: (api: AnyApi, version: number) => Content,
 ): Promise<readonly PeerCodec[]> {
@@ -73,7 +76,7 @@ export async function platformaticCodecs(
   return codecs
 }
 
-/** Positional values for a function by the names of its parameters; null when one is not known. */
+/** Builds a function's positional arguments from its parameter names. Returns null if a name is unknown. */
 function valuesFor(
   source: string,
   request: Readonly<Record<string, unknown>>,
@@ -93,7 +96,7 @@ interface KafkajsRequest {
   encode(): Promise<{ readonly buffer: Uint8Array }>
 }
 
-/** kafkajs calls fields by names of its own; here are those of its main requests. */
+/** Maps the fields of the main requests to the different names that kafkajs uses. */
 function kafkajsValues(name: string, request: Readonly<Record<string, unknown>>): object {
   const topicsOf = (topics: unknown, partitionOf: (partition: Values) => Values): Values[] =>
     ((topics ?? []) as Values[]).map((topic) => ({
@@ -154,7 +157,7 @@ function kafkajsValues(name: string, request: Readonly<Record<string, unknown>>)
 
 type Values = Record<string, unknown>
 
-/** All versions that kafkajs has, read from the files of its package. */
+/** Loads all API versions that kafkajs implements from the files of its package. */
 export function kafkajsCodecs(
   contentOf: (api: AnyApi, version: number) => Content,
 ): readonly PeerCodec[] {
