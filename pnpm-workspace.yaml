@@ -4,14 +4,14 @@ packages:
   - test
   - scripts
 verifyDepsBeforeRun: install
-# What commands run with (the package `node`): a machine's older one is no reason for warnings.
+# Scripts run on the Node.js of the `node` package. Setting its version avoids warnings if the system's is older.
 nodeVersion: 24.21.0
 allowBuilds:
   node: true
   esbuild: false
   koffi: false
-# The root is what npm installs from git, so it lists only what its package is built with. All other tools are
-# dependencies of scripts/, and lie at the root all the same.
+# An npm install from git installs the root package, so the root lists only the tools that build the published
+# package. All other tools are dependencies of scripts/ and are hoisted to the root.
 publicHoistPattern:
   - '@platformatic/kafka'
   - '@types/node'

@@ -1,7 +1,9 @@
 /**
- * `pnpm bundle`: every binary as one file, and one for each kind of its threads, that need only Node and
- * its native extras. Beside it lies a source map, and `NAME.inputs`: the files it was made from, by which the launcher knows that it is
- * stale. Files appear whole, so that two runs at once do no harm.
+ * `pnpm bundle`: builds each binary into one file, plus one file per kind of worker thread. The bundles need only
+ * Node.js and the optional native packages.
+ *
+ * Each bundle comes with a source map. `NAME.inputs` lists the source files, so that the launcher can detect a
+ * stale bundle. Files are written atomically, so concurrent runs are safe.
  */
 import { mkdirSync, renameSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -12,7 +14,7 @@ import { scriptOptions } from './bundle/options.ts'
 interface Binary {
   readonly entry: string
   readonly bundle: string
-  /** Programs that lie beside it, by their names there: those of its threads, and the container's operator. */
+  /** Additional entry points by output name: the worker threads, and the operator for the container image. */
   readonly companions: Readonly<Record<string, string>>
 }
 
@@ -28,12 +30,12 @@ const binaries: readonly Binary[] = [
   },
 ]
 
-/** What decides which versions and entries the bundle holds, besides its sources. */
+/** Files other than sources that affect the bundle: dependency versions and build settings. */
 const settings = ['pnpm-lock.yaml', 'scripts/bundle.ts', 'scripts/bundle/options.ts']
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 
-/** Bytes under the file's name all at once; `modified` is when its inputs were read. */
+/** Writes a file atomically. `modified` becomes its mtime and is the time when the inputs were read. */
 function put(path: string, contents: string | Uint8Array, modified: Date): void {
   const draft = join(dirname(path), `.${basename(path)}.${process.pid}`)
   writeFileSync(draft, contents)
@@ -67,7 +69,7 @@ async function bundleOne({ entry, bundle, companions }: Binary): Promise<void> {
   })
   mkdirSync(dirname(out), { recursive: true })
   put(out.replace(/\.cjs$/, '.inputs'), inputsOf(Object.keys(metafile.inputs)), started)
-  // Maps first, the program last: once it is there, so is all that it needs.
+  // Write the source maps first and the main bundle last, so that all files it needs exist once it does.
   const rank = ({ path }: OutputFile) => (path === out ? 2 : path.endsWith('.map') ? 0 : 1)
   for (const file of outputFiles.toSorted((one, other) => rank(one) - rank(other))) {
     put(file.path, file.contents, started)
@@ -78,7 +80,7 @@ async function bundleOne({ entry, bundle, companions }: Binary): Promise<void> {
 try {
   for (const binary of binaries) await bundleOne(binary)
 } catch (error) {
-  // A failed build: esbuild has said what and where.
+  // esbuild has already printed the errors of a failed build.
   if (!(error instanceof Error && 'errors' in error)) throw error
   process.exitCode = 1
 }

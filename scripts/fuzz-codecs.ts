@@ -1,7 +1,9 @@
 /**
- * `pnpm fuzz:codecs [RUNS] [SEED]`: feeds mutated golden bodies and noise to every decoder, a million
- * times unless told otherwise. A decoder may throw DecodeError or give a message that can be written
- * and read back as the same; anything else, or a run that takes long, is a failure with its bytes.
+ * `pnpm fuzz:codecs [RUNS] [SEED]`: feeds mutated golden messages and random bytes to every decoder, a million
+ * times by default.
+ *
+ * A decoder must either throw DecodeError or return a message that survives an encode/decode round trip. Any other
+ * result, or a slow run, is reported as a failure together with the input bytes.
  */
 import { checkHostile, goldenSamples, mutate, mutationKinds } from '@samsa/protocol/vectors'
 import type { Mutation, Sample } from '@samsa/protocol/vectors'
@@ -11,15 +13,15 @@ const runs = Number(runsText)
 const seed = Number(seedText)
 if (!(Number.isSafeInteger(runs) && runs > 0 && Number.isSafeInteger(seed))) {
   process.stderr.write(
-    `RUNS is a whole number above 0 and SEED a whole number, not ${runsText} and ${seedText}: ` +
-      'pnpm fuzz:codecs [RUNS] [SEED]\n',
+    `RUNS must be a positive integer and SEED an integer, got ${runsText} and ${seedText}. Usage: pnpm ` +
+      'fuzz:codecs [RUNS] [SEED]\n',
   )
   process.exit(2)
 }
 const RUN_MS_MAX = 1_000
 const FAILURES_MAX = 5
 
-/** Mulberry32: enough for choosing bytes, and the same everywhere. */
+/** Mulberry32 PRNG: good enough for choosing bytes, and deterministic across platforms. */
 function generator(seed: number): () => number {
   let state = seed
   return () => {
@@ -45,7 +47,7 @@ function mutations(): readonly Mutation[] {
   }))
 }
 
-/** One in sixteen is noise, one in sixteen the front of one body with the back of another. */
+/** Returns a fuzz input: random bytes (1 in 16), two messages spliced together (1 in 16), or a mutated message. */
 function bytesFor({ bytes }: Sample): Uint8Array {
   const kind = next() & 15
   if (kind === 0) return Uint8Array.from({ length: next() % 200 }, () => next())
@@ -76,7 +78,7 @@ for (let run = 0; run < runs && failures < FAILURES_MAX; run++) {
 }
 const seconds = (performance.now() - start) / 1_000
 process.stdout.write(
-  `${runs} runs on ${samples.length} bodies in ${seconds.toFixed(1)} s, slowest ` +
+  `${runs} runs on ${samples.length} sample messages in ${seconds.toFixed(1)} s, slowest ` +
     `${slowestMs.toFixed(1)} ms, ${failures} failures\n`,
 )
 process.exitCode = failures === 0 ? 0 : 1

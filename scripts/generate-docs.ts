@@ -1,6 +1,6 @@
 /**
- * Pages of docs/ that are made from tables in the sources. Writes them, or with `--check` says which
- * are stale and exits 1.
+ * Generates the pages of docs/ that derive from tables in the sources. With `--check`, only lists the stale pages
+ * and exits with 1 if there are any.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'

@@ -1,6 +1,6 @@
 /**
- * `pnpm pack:samsa [FOLDER]`: the package that people install, as `samsa-VERSION.tgz` in the folder, by
- * default where the command was called. Prints its path.
+ * `pnpm pack:samsa [DIR]`: builds the npm package as `samsa-VERSION.tgz` in DIR, by default the directory in which
+ * the command was run, and prints the tarball's path.
  */
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'

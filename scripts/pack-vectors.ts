@@ -1,6 +1,6 @@
 /**
- * `node scripts/pack-vectors.ts DIR`: makes the repository's own copy of a folder of golden vectors,
- * one compressed JSON object from path to text, which the tests of packages/protocol run.
+ * `node scripts/pack-vectors.ts DIR`: packs a directory of golden vectors into the repository's copy, which the
+ * tests of packages/protocol use. The copy is one compressed JSON object that maps each path to its text.
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, sep } from 'node:path'
@@ -9,7 +9,7 @@ import { constants, zstdCompressSync } from 'node:zlib'
 
 const [folder] = process.argv.slice(2)
 if (folder === undefined) {
-  process.stderr.write('Which folder? node scripts/pack-vectors.ts DIR\n')
+  process.stderr.write('Missing directory. Usage: node scripts/pack-vectors.ts DIR\n')
   process.exit(2)
 }
 const files = readdirSync(folder, { recursive: true, withFileTypes: true })

@@ -1,7 +1,9 @@
 /**
- * `pnpm test`: all that has to hold. The checks first, then the tests in groups, lightest first, each
- * bounded in time. The last line is `N passed, N failed, N skipped`, a check counting as one; exits 1
- * when anything failed. `pnpm test check unit e2e` runs only those.
+ * `pnpm test`: runs the static checks, then the test groups, lightest first, each with a time limit. `pnpm test
+ * check unit e2e` runs only the named groups.
+ *
+ * The last line is `N passed, N failed, N skipped`, in which a check counts as one test. Exits with 1 if anything
+ * failed.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -26,12 +28,15 @@ async function runCheck({ name, command }: Check): Promise<Outcome> {
   return { ...noOutcome, passed: passed ? 1 : 0, failed: passed ? 0 : 1 }
 }
 
-/** The outcome that the group's reporter left; a group that left none, or none that explains its exit, failed. */
+/**
+ * Reads the outcome file that the group's reporter wrote. A non-zero exit code without a reported failure counts as
+ * one failure.
+ */
 function outcomeOf(group: Group, file: string, exitCode: number): Outcome {
   const left = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Outcome) : noOutcome
   if (exitCode === 0 || left.failed > 0) return left
   const why =
-    exitCode === TIMED_OUT ? `did not end in ${group.minutesMax} minutes` : `exit ${exitCode}`
+    exitCode === TIMED_OUT ? `timed out after ${group.minutesMax} minutes` : `exit ${exitCode}`
   say(`FAIL ${group.name}: ${why}`)
   return { ...left, failed: 1 }
 }
@@ -71,7 +76,7 @@ async function main(wanted: readonly string[]): Promise<void> {
   const known = ['check', ...groups(root).map(({ name }) => name)]
   const unknown = wanted.find((name) => !known.includes(name))
   if (unknown !== undefined) {
-    process.stderr.write(`No group named ${unknown}: there are ${known.join(', ')}.\n`)
+    process.stderr.write(`Unknown test group ${unknown}. The groups are: ${known.join(', ')}.\n`)
     process.exit(2)
   }
   const isWanted = (name: string) => wanted.length === 0 || wanted.includes(name)

@@ -1,6 +1,6 @@
 /**
- * `pnpm tidy [ROOT]`: what neither the compiler nor the linter sees. Prints `path:line: what (rule)`
- * and exits 1 when there is anything.
+ * `pnpm tidy [ROOT]`: repository checks that neither the compiler nor the linter covers. Prints `path:line: message
+ * (rule)` for each problem, and exits with 1 if there are any.
  */
 import { fileURLToPath } from 'node:url'
 import { deadFileRule } from './tidy/dead-files.ts'

@@ -1,7 +1,7 @@
 /**
- * `pnpm verify:vectors DIR`: runs every golden vector in a folder, both ways, through the codecs. The
- * first failures are told in detail; the last line is `N passed, N failed, N not built`, and the exit
- * code is 0 only when nothing failed and something passed.
+ * `pnpm verify:vectors DIR`: decodes and encodes every golden vector in DIR and prints the first failures in
+ * detail. The last line is `N passed, N failed, N not built`. Exits with 0 only if no vector failed and at least
+ * one passed.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, sep } from 'node:path'
@@ -12,11 +12,11 @@ const WHY_LENGTH_MAX = 1_500
 
 const [folder] = process.argv.slice(2).filter((word) => word !== '--')
 if (folder === undefined) {
-  process.stderr.write('Which folder? pnpm verify:vectors DIR\n')
+  process.stderr.write('Missing directory. Usage: pnpm verify:vectors DIR\n')
   process.exit(2)
 }
 if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
-  process.stderr.write(`${folder} is not a folder: pnpm verify:vectors DIR\n`)
+  process.stderr.write(`${folder} is not a directory. Usage: pnpm verify:vectors DIR\n`)
   process.exit(2)
 }
 const files = readdirSync(folder, { recursive: true, withFileTypes: true })

@@ -1,27 +1,27 @@
 import type { BuildOptions } from 'esbuild'
 
 /**
- * Modules are strict by themselves, and know their own URL, which they find the files beside them by. What stands
- * here comes before all that esbuild writes.
+ * Prepended to each bundle. Restores two features of ES modules in CommonJS: strict mode, and `import.meta.url`,
+ * which the code uses to find neighboring files.
  */
 const banner = `'use strict';const bundleUrl = require('node:url').pathToFileURL(__filename).href`
 
-/** How sources become one script, whatever it is for. */
+/** esbuild options shared by all bundles. */
 export const scriptOptions: BuildOptions = {
   bundle: true,
   platform: 'node',
-  // V8 keeps for a script, not for a module, what it compiled while it ran.
+  // V8's code cache includes lazily compiled functions for a CommonJS script, but not for an ES module.
   format: 'cjs',
   outExtension: { '.js': '.cjs' },
   define: { 'import.meta.url': 'bundleUrl' },
   supported: { 'dynamic-import': false },
   legalComments: 'none',
-  // Without comments it is all ASCII, of which V8 keeps a byte for each character instead of two. A line
-  // stays short enough to be shown with an error.
+  // Without comments the bundle is pure ASCII, which V8 stores in one byte per character instead of two. The line
+  // limit keeps source lines short enough to print with an error.
   minifyWhitespace: true,
   lineLimit: 120,
   banner: { js: banner },
-  // Found at run time where installed: native code cannot be bundled.
+  // Native packages cannot be bundled. They are loaded at run time if installed.
   external: ['@node-rs/crc32', 'koffi'],
   logLevel: 'warning',
 }

@@ -1,22 +1,22 @@
 /**
- * Who may import whom. One row per kind of file; the first row whose `files` matches decides, and a
- * file that no row matches is an error: whoever adds a package or a folder with rights of its own
- * adds its row. Modules are matched as written; relative imports are judged by `within`.
+ * One row of the import allow-list. The first row whose `files` matches a file applies. A file that matches no row
+ * is an error, so a new package, or a directory with different import rights, needs a new row. Module names are
+ * matched as written; relative imports are checked against `within`.
  */
 export interface ImportRow {
-  /** Paths from the root of the repository, `/` between the parts. */
+  /** Matches paths relative to the repository root, with `/` as the separator. */
   readonly files: RegExp
   /** Modules that may be imported as values and as types. */
   readonly may: RegExp
   /** Modules that may be imported as types only (`import type`, `import('…')` in a type). */
   readonly mayTypes?: RegExp
-  /** Where relative imports may lead; the file's own package where absent. */
+  /** Allowed targets of relative imports. Defaults to the file's own package. */
   readonly within?: RegExp
-  /** The same for relative imports of types; like `within` where absent. */
+  /** Allowed targets of relative type-only imports. Defaults to `within`. */
   readonly withinTypes?: RegExp
 }
 
-/** Clients of other projects: judges in tests, never a part of what we ship or measure with. */
+/** Third-party Kafka clients. Only tests may import them, not shipped code or benchmark load generators. */
 export const foreignClients: RegExp =
   /^(kafkajs|kafka-node|node-rdkafka|franz|no-kafka|@platformatic\/(kafka|wasm-utils)|@confluentinc\/[^/]+|@redpanda-data\/[^/]+)(\/|$)/
 
@@ -26,8 +26,8 @@ const anything = /./
 const anythingButForeignClients = new RegExp(`^(?!${foreignClients.source.slice(1)})`)
 
 /**
- * The listed packages of ours, by index or named subpath, and the listed other modules. The real
- * doors are not among them: whoever opens them names `@samsa/base/node`.
+ * Matches the listed Samsa packages, including their subpaths, and the listed other modules. The real doors
+ * (`@samsa/base/node`) match only if they are listed explicitly in `modules`.
  */
 function only(packages: string, modules: string = ''): RegExp {
   const ours = [`(?!${realDoors}$)@samsa/(${packages.replaceAll(' ', '|')})(/.+)?`]
@@ -36,13 +36,13 @@ function only(packages: string, modules: string = ''): RegExp {
 }
 
 const connection = '@samsa/client/connection'
-/** All that a broker is made of. */
+/** The packages that the broker is built from. */
 const layers = 'base protocol security log raft config network metadata replica coordinator'
 
 export const importRows: readonly ImportRow[] = [
-  // Whatever is below a `test` folder, in a package, in bench or at the root.
+  // Files under any `test` directory: in a package, in bench or at the root.
   { files: /^((packages\/[^/]+|bench)\/(.+\/)?)?test\//, may: anything },
-  // Projects of somebody else, who has the published package and a client.
+  // The examples are standalone projects that use the published package and a third-party client.
   { files: /^examples\//, may: anything },
   { files: /^(scripts|bench)\/|^[^/]+\.config\.ts$/, may: anythingButForeignClients },
 
@@ -78,7 +78,7 @@ export const importRows: readonly ImportRow[] = [
 
   { files: /^packages\/client\/src\//, may: only('base protocol security') },
 
-  // The node, from the bottom up; `replica` and `coordinator` know nothing of each other.
+  // The broker's layers, from the bottom up. `replica` and `coordinator` must not import each other.
   { files: /^packages\/config\/src\//, may: only('base security'), mayTypes: only('log raft') },
   { files: /^packages\/network\/src\//, may: only('base protocol'), mayTypes: only('security') },
   { files: /^packages\/metadata\/src\//, may: only('base protocol security log raft config') },
@@ -125,7 +125,7 @@ export const importRows: readonly ImportRow[] = [
   },
   { files: /^packages\/console\/src\//, may: only('base client') },
 
-  // Makes the published package where there is no workspace yet.
+  // This script builds the published package before the workspace is installed.
   { files: /^packages\/samsa\/bin\/prepare-package\.mjs$/, may: /^(node:.+|esbuild)$/ },
   { files: /^packages\/[^/]+\/bin\//, may: /^node:/ },
   {
@@ -136,11 +136,11 @@ export const importRows: readonly ImportRow[] = [
     ),
   },
 
-  // What a simulation takes from the real machine, and how it closes the ways round the doors.
+  // These files give simulations access to the real machine, and block I/O that bypasses the doors.
   { files: /^packages\/testkit\/src\/doors\/node-[^/]+$/, may: /^node:/ },
-  // Base alone: the tests of all packages above it stand on the testkit.
+  // The testkit may import only `base`, because the tests of all higher packages depend on the testkit.
   { files: /^packages\/testkit\/src\//, may: only('base', 'vitest fast-check') },
-  // What the published package looks like from outside.
+  // The type declarations of the published package must be self-contained.
   { files: /^packages\/samsa\/types\//, may: nothing },
   {
     files: /^packages\/samsa\/src\//,

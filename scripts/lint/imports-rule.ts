@@ -2,7 +2,7 @@ import { posix } from 'node:path'
 import type { Rule } from './oxlint.ts'
 import { foreignClients, importRows, type ImportRow } from './import-rows.ts'
 
-/** Something that brings in a module, as far as this rule looks at it. */
+/** An AST node that imports a module, reduced to the fields that this rule reads. */
 interface Importing {
   readonly type: string
   readonly importKind?: string
@@ -11,7 +11,7 @@ interface Importing {
   readonly expression?: { readonly type: string; readonly value?: unknown }
 }
 
-/** Packages, and the top folders beside them: code reaches from one to another by name only. */
+/** Returns the package or top-level directory that contains `path`. Imports between these must use package names. */
 function unitOf(path: string): string {
   return /^packages\/[^/]+\//.exec(path)?.[0] ?? /^[^/]+\//.exec(path)?.[0] ?? ''
 }
@@ -23,32 +23,34 @@ function isTypeOnly(node: Importing): boolean {
 function complaintAboutPath(file: string, source: string, row: ImportRow, types: boolean) {
   const target = posix.join(posix.dirname(file), source)
   if (unitOf(target) !== unitOf(file)) {
-    return `${file} reaches into another package by path (${source}). Import the package by name, or a subpath that its package.json exports.`
+    return `${file} imports from another package by path (${source}). Import the package by name, or a subpath that its package.json exports.`
   }
   const within = types ? (row.withinTypes ?? row.within) : row.within
   if (within === undefined || within.test(target)) return undefined
-  return `${file} may not import ${source}: it leads out of ${within.source}.`
+  return `${file} may not import ${source}: relative imports must stay within ${within.source}.`
 }
 
 function complaintAboutModule(file: string, source: string, row: ImportRow, types: boolean) {
   if (/^@samsa\/[^/]+\/(src|test)(\/|$)/.test(source)) {
-    return `${source}: across packages only through the package's name or a subpath that its package.json exports.`
+    return `${source} is internal to another package. Import the package by name, or a subpath that its package.json exports.`
   }
   if (row.may.test(source) || (types && row.mayTypes?.test(source) === true)) return undefined
   if (row.mayTypes?.test(source) === true) {
     return `${file} may import only types from ${source}: write "import type".`
   }
   if (foreignClients.test(source)) {
-    return `${file} may not import ${source}: other people's clients only below a test folder (comparisons of the bench: bench/micro/test/).`
+    return (
+      `${file} may not import ${source}: third-party clients are allowed only under a test directory (for ` +
+      'benchmark comparisons, bench/micro/test/).'
+    )
   }
-  const why = source.startsWith('node:') ? 'The world is reached through the doors: ' : ''
-  return `${file} may not import ${source}. ${why}scripts/lint/import-rows.ts says what this file may import.`
+  const why = source.startsWith('node:') ? 'Use a door (an injected I/O interface) instead. ' : ''
+  return `${file} may not import ${source}. ${why}See scripts/lint/import-rows.ts for the imports allowed in this file.`
 }
 
 /**
- * The import allow-list. Sees `import`, `export … from`, `import()`, `import('…')` in types and
- * `import x = require()`; a module name that is not a literal cannot be judged and is refused where
- * the row does not allow everything.
+ * Enforces the import allow-list on `import`, `export … from`, `import()`, `import('…')` in types and `import x =
+ * require()`. A computed module name cannot be checked, so it is rejected unless the row allows everything.
  */
 export const importsRule: Rule = {
   create(context) {
@@ -74,7 +76,7 @@ export const importsRule: Rule = {
     return {
       Program(node) {
         if (row !== undefined) return
-        const message = `No row of scripts/lint/import-rows.ts covers ${file}: add one that says what it may import.`
+        const message = `No row of scripts/lint/import-rows.ts covers ${file}. Add a row that lists its allowed imports.`
         context.report({ node, message })
       },
       ImportDeclaration: check,

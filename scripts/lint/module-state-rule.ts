@@ -26,7 +26,7 @@ interface Declaration {
 
 const containers = new Set(['Map', 'Set', 'WeakMap', 'WeakSet'])
 
-/** An empty container that is not declared `Readonly…` is there to be filled. */
+/** Whether the variable is an empty Map or Set that is not declared `Readonly…`, and so is meant to be mutated. */
 function isToBeFilled(id: Named, init: Initial | null): boolean {
   if (init?.type !== 'NewExpression' || init.arguments?.length !== 0) return false
   if (!containers.has(init.callee?.name ?? '')) return false
@@ -34,7 +34,7 @@ function isToBeFilled(id: Named, init: Initial | null): boolean {
   return !declared.startsWith('Readonly')
 }
 
-/** No state in modules: two nodes live in one process, and neither may see the other's. */
+/** Forbids mutable module-level state, which would be shared by all nodes that run in one process. */
 export const moduleStateRule: Rule = {
   create(context) {
     return {
@@ -44,7 +44,9 @@ export const moduleStateRule: Rule = {
           if (declared.type !== 'VariableDeclaration' || declared.declare === true) continue
           for (const { id, init } of declared.declarations ?? []) {
             if (declared.kind === 'const' && !isToBeFilled(id, init)) continue
-            const message = `${id.name ?? 'This'} is state of a module: two nodes in one process would share it. Keep it in an object that a node owns.`
+            const message =
+              `${id.name ?? 'This'} is module-level state, which all nodes in one process would share. Keep ` +
+              'it in an object that a node owns.'
             context.report({ node: id, message })
           }
         }

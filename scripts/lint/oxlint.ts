@@ -1,13 +1,13 @@
 /** The part of oxlint's plugin interface (ESLint's) that our rules use. */
 export interface RuleContext {
-  /** Absolute. */
+  /** Absolute path of the linted file. */
   readonly filename: string
   readonly cwd: string
   report(problem: { readonly node: object; readonly message: string }): void
 }
 
 export interface Rule {
-  /** Visitors by type of node; a node is an ESTree or TS-ESTree object. */
+  /** Returns visitors keyed by AST node type. Nodes are ESTree or TS-ESTree objects. */
   create(context: RuleContext): Record<string, (node: never) => void>
 }
 

@@ -8,16 +8,16 @@ import { type Manifest, publishedManifest } from './manifest.ts'
 import { handOver, nodeCommandsIn } from './node-commands.ts'
 import { workspaceModules } from './workspace-modules.ts'
 
-/** What `import` and `require` find, and where its types are. */
+/** Entry points of the package. Each gets an ES module, a CommonJS module and type declarations. */
 const entries: readonly string[] = ['index', 'testing']
 
-/** The oldest Node that has all that is used. */
+/** The oldest Node.js version that has all the APIs that Samsa uses. */
 const target = 'node22.15'
 
-/** Files by their names in the package. */
+/** File contents by path within the package. */
 export type PackageFiles = ReadonlyMap<string, string | Uint8Array>
 
-/** Makes the published package of the repository at `root`. */
+/** Builds the published package from the repository at `root`. */
 export async function buildPackage(root: string): Promise<PackageFiles> {
   const folder = join(root, 'packages/samsa')
   const read = (path: string): string => readFileSync(join(folder, path), 'utf8')
@@ -40,8 +40,8 @@ export async function buildPackage(root: string): Promise<PackageFiles> {
 }
 
 /**
- * `samsa.cjs` holds everything; `client.cjs` what talks to a broker, so that such a command starts at once;
- * `samsa.mjs` chooses.
+ * Builds the package's scripts. `samsa.cjs` contains everything. `client.cjs` contains only the client commands, so
+ * that they start quickly. The launcher `samsa.mjs` chooses between the two.
  */
 async function scripts(root: string): Promise<readonly OutputFile[]> {
   const common = {
@@ -83,7 +83,7 @@ async function scripts(root: string): Promise<readonly OutputFile[]> {
   return [whole, client, launcher, library].flatMap(({ outputFiles }) => outputFiles)
 }
 
-/** Thin modules around the one script, which export its names one by one, so that tools see them. */
+/** Builds the CommonJS and ES module wrappers of an entry point. They list each export by name, for static analysis. */
 async function entryModules(
   folder: string,
   name: string,

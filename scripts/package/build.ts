@@ -2,7 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buildPackage } from './build-package.ts'
 
-/** The package as a folder of the repository, which is the current folder: for who installs that from git. */
+/** Builds the package into packages/samsa/dist, for installs from git. Must run in the repository root. */
 const folder = 'packages/samsa/dist'
 
 const files = await buildPackage(process.cwd())

@@ -1,4 +1,4 @@
-/** The same declarations for `require` as for `import`: only what they import is called otherwise. */
+/** Converts ES module type declarations to CommonJS by changing `.js` to `.cjs` in relative imports. */
 export function forRequire(declarations: string): string {
   return declarations.replaceAll(/(from '\.\/[^']+)\.js'/g, "$1.cjs'")
 }

@@ -1,4 +1,4 @@
-/** What we read of `packages/samsa/package.json`, and what of it is published as it stands. */
+/** The contents of `packages/samsa/package.json`. The fields listed in `published` are published unchanged. */
 export interface Manifest {
   readonly name: string
   readonly version: string
@@ -17,13 +17,13 @@ const published = [
   'peerDependenciesMeta',
 ] as const
 
-/** How an entry is found by `import` and by `require`, with its types. */
+/** The conditional exports of one entry point, for `import` and `require`. */
 export interface EntryExports {
   readonly import: { readonly types: string; readonly default: string }
   readonly require: { readonly types: string; readonly default: string }
 }
 
-/** By subpath, with the files below `folder`. */
+/** Builds the `exports` field of package.json for entry point files in the given directory. */
 export function exportsOf(
   entries: readonly string[],
   folder: string,
@@ -38,7 +38,7 @@ export function exportsOf(
   return { ...Object.fromEntries(subpaths), './package.json': './package.json' }
 }
 
-/** The `package.json` that people get: without scripts, dependencies and siblings. */
+/** Builds the published `package.json`, which has no scripts, dependencies or workspace references. */
 export function publishedManifest(manifest: Manifest, entries: readonly string[]): Manifest {
   const { name, version, ...fields } = Object.fromEntries(
     published.map((field) => [field, manifest[field]]),

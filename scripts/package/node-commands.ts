@@ -1,10 +1,10 @@
 import type { Metafile, Plugin } from 'esbuild'
 
 const commandTables = ['packages/cli/src/command-tree.ts', 'packages/cli/src/operator-processes.ts']
-/** Whatever starts a node or reads the files of one reaches the log. */
+/** Sources that client-only commands never import. Any command that starts a node or reads its files imports `log`. */
 const beyondClient = /^packages\/(log|operator)\/src\//
 
-/** Files of commands that need more than a client, by what they import. */
+/** Returns the files of the commands that need more than a client, based on their transitive imports. */
 export function nodeCommandsIn({ inputs }: Metafile): ReadonlySet<string> {
   const reaches = (from: string): boolean => {
     const seen = new Set([from])
@@ -20,8 +20,8 @@ export function nodeCommandsIn({ inputs }: Metafile): ReadonlySet<string> {
 }
 
 /**
- * Puts in place of these commands what starts the whole program instead, with the same arguments: it takes
- * over, and the command never comes.
+ * An esbuild plugin that replaces each of `commands` with a stub. The stub runs the full `program` with the same
+ * arguments, and its own import never resolves.
  */
 export function handOver(commands: ReadonlySet<string>, program: string): Plugin {
   const namespace = 'whole program'
@@ -33,7 +33,7 @@ export function handOver(commands: ReadonlySet<string>, program: string): Plugin
       )
       build.onResolve({ filter: /./, namespace }, ({ path }) => ({ path, external: true }))
       build.onLoad({ filter: /./, namespace }, () => ({
-        // The import of something that can be waited for, and never comes, never ends.
+        // The stub exports a thenable that never settles, so the dynamic import of the command never resolves.
         contents: `require('./${program}').runCommandLine()
 module.exports = Object.create({ then() {} })`,
       }))

@@ -2,10 +2,10 @@ import { gzipSync } from 'node:zlib'
 import type { PackageFiles } from './build-package.ts'
 
 const BLOCK_BYTES = 512
-/** 1985-10-26T08:15:00Z, as npm says of every file: the same files make the same tarball. */
+/** The fixed mtime that npm gives every file (1985-10-26T08:15:00Z), which makes the tarball reproducible. */
 const modifiedSeconds = 499_162_500
 
-/** What `npm pack` makes: the files in a folder `package`, as a compressed tar (ustar). */
+/** Builds the same format as `npm pack`: a gzipped ustar archive with the files in a `package` directory. */
 export function tarball(files: PackageFiles): Uint8Array {
   const pieces: Uint8Array[] = []
   for (const [path, contents] of [...files].toSorted(([one], [other]) => (one < other ? -1 : 1))) {
@@ -18,7 +18,7 @@ export function tarball(files: PackageFiles): Uint8Array {
   return gzipSync(Buffer.concat(pieces), { level: 9 })
 }
 
-/** Names stay below 100 bytes. */
+/** Builds a ustar header block. `path` must be shorter than 100 bytes. */
 function header(path: string, mode: number, sizeBytes: number): Uint8Array {
   const block = Buffer.alloc(BLOCK_BYTES)
   const octal = (value: number, at: number, digits: number): void =>

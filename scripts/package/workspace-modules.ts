@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import type { Plugin } from 'esbuild'
 
 /**
- * Finds packages of the workspace by their folders: npm, which installs the repository from git, links none
- * of them.
+ * An esbuild plugin that resolves `@samsa/*` imports by directory, because npm does not link workspace packages
+ * when it installs the repository from git.
  */
 export function workspaceModules(root: string): Plugin {
   return {

@@ -1,6 +1,6 @@
 import type { Reporter, TestCase, TestModule } from 'vitest/node'
 
-/** What a test that sends a broker something odd leaves in its `meta.input`. */
+/** A bad input sent to a broker and the expected and actual results, as a test records them in `meta.input`. */
 export interface ToldInput {
   readonly sent: string
   readonly expected: string
@@ -11,8 +11,8 @@ const NAME_LETTERS = 72
 const SENT_LETTERS = 44
 
 /**
- * Closes a run that sent bad input with a table of it, a group at a time: name, what was sent, what
- * was expected and what came. What came is told by itself only where it differs.
+ * Prints a table of the bad inputs that the tests sent, grouped by suite: test name, input, expected result and
+ * actual result. The actual result is spelled out only if it differs.
  */
 export default class InputReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
@@ -45,10 +45,12 @@ function tableOf(
     for (const [name, { sent, expected, got }] of rows) {
       count++
       if (got === expected) asExpected++
-      lines.push(lineOf(name, sent, expected, got === expected ? 'the same' : `NOT SO: ${got}`))
+      lines.push(
+        lineOf(name, sent, expected, got === expected ? 'as expected' : `UNEXPECTED: ${got}`),
+      )
     }
   }
-  lines.push('', `${count} inputs, ${asExpected} answered as expected, ${count - asExpected} not`)
+  lines.push('', `${count} inputs, ${asExpected} handled as expected, ${count - asExpected} not`)
   return `\n${lines.join('\n')}\n`
 }
 

@@ -9,7 +9,7 @@ export interface LongSuite {
   /** A script of the root package.json, then its arguments. */
   readonly script: readonly [string, ...string[]]
   readonly requires?: readonly Requirement[]
-  /** It runs in virtual time, so it can use the CPU that the other suites leave while they wait. */
+  /** The suite runs in virtual time, so it can use the CPU while the other suites wait. */
   readonly isSimulated?: true
 }
 

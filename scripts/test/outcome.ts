@@ -1,4 +1,4 @@
-/** What a group of tests came to. */
+/** Test counts of one group or of a whole run. */
 export interface Outcome {
   readonly passed: number
   readonly failed: number
@@ -7,7 +7,7 @@ export interface Outcome {
   readonly skips: readonly string[]
 }
 
-/** Where a group started by `pnpm test` leaves its outcome, as JSON. */
+/** Environment variable that names the file to which a group started by `pnpm test` writes its outcome as JSON. */
 export const OUTCOME_FILE = 'SAMSA_TEST_OUTCOME_FILE'
 
 export const noOutcome: Outcome = { passed: 0, failed: 0, skipped: 0, skips: [] }
@@ -21,7 +21,7 @@ export function sum(one: Outcome, other: Outcome): Outcome {
   }
 }
 
-/** The end of a run: every skip by name and reason, then the numbers alone on the last line. */
+/** Formats the end of a run: each skipped test with its reason, then the counts alone on the last line. */
 export function closing(outcome: Outcome): string {
   const skips = outcome.skips.map((skip) => `skipped: ${skip}\n`).join('')
   const { passed, failed, skipped } = outcome

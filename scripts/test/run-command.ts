@@ -40,7 +40,7 @@ function lowerPriority(pid: number): void {
     // Linux divides CPU time among sessions first, and the command has a session of its own.
     writeFileSync(`/proc/${pid}/autogroup`, String(lowest))
   } catch {
-    // Other systems have no such file.
+    // The autogroup file exists only on Linux.
   }
 }
 

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { LongSuite } from './long-suites.ts'
 import { runCommand, TIMED_OUT } from './run-command.ts'
 
-/** A suite that runs longer than this hangs. */
+/** A suite that runs longer than this is considered hung and is killed. */
 const SUITE_MINUTES_MAX = 120
 
 export interface SuiteResult {
@@ -17,7 +17,7 @@ export interface SuiteResult {
 export interface RunOptions {
   /** The directory of the package.json that has the suites' scripts. */
   readonly root: string
-  /** Gets one file with the output of each suite. */
+  /** Directory that receives one output file per suite. */
   readonly logDirectory: string
   readonly report: (line: string) => void
 }
@@ -35,8 +35,8 @@ export function reasonToSkip({ requires = [] }: LongSuite): string | undefined {
 }
 
 /**
- * Runs the suites with real processes one at a time, and beside them the simulated ones at the lowest priority.
- * Returns the results in the order of `suites`.
+ * Runs the suites that use real processes one at a time, and the simulated suites in parallel with them at the
+ * lowest priority. Returns the results in the order of `suites`.
  */
 export async function runLongSuites(
   suites: readonly LongSuite[],

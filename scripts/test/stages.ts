@@ -6,14 +6,14 @@ export interface Check {
   readonly command: readonly [string, ...string[]]
 }
 
-/** A project of vitest.config.ts, run by itself so that it can be timed and ended. */
+/** A project of vitest.config.ts. Each group runs in its own process, so that it can be timed and killed. */
 export interface Group {
   readonly name: string
-  /** Where its tests lie; a group without tests is not run. */
+  /** Glob of the group's test files. A group without tests is not run. */
   readonly tests: string
-  /** Beyond this the group hangs and is ended. Budgets are much less: see CONTRIBUTING.md. */
+  /** After this time the group is considered hung and is killed. The time budgets in CONTRIBUTING.md are much lower. */
   readonly minutesMax: number
-  /** It runs in virtual time, so it can use the CPU that the other groups leave while they wait. */
+  /** The group runs in virtual time, so it can use the CPU while the other groups wait. */
   readonly isSimulated?: true
 }
 
@@ -35,7 +35,7 @@ const allGroups: readonly Group[] = [
   { name: 'compat', tests: 'test/compat/**/*.test.ts', minutesMax: 40 },
 ]
 
-/** Scripts that are not there are no check. */
+/** Returns the checks to run, omitting any whose script does not exist under `root`. */
 export function checks(root: string): readonly Check[] {
   return allChecks.filter(({ command }) =>
     command.every((word) => !word.endsWith('.ts') || globSync(word, { cwd: root }).length > 0),

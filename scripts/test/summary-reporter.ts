@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import type { Reporter, TestCase, TestModule } from 'vitest/node'
 import { closing, OUTCOME_FILE, type Outcome } from './outcome.ts'
 
-/** Errors outside any test: a file that does not load, a hook of a suite that throws. */
+/** Counts the errors outside any test, such as a file that fails to load or a suite hook that throws. */
 function failuresAround(module: TestModule): number {
   let failures = module.errors().length
   for (const suite of module.children.allSuites()) failures += suite.errors().length
@@ -10,8 +10,8 @@ function failuresAround(module: TestModule): number {
 }
 
 /**
- * Closes a run with `N passed, N failed, N skipped` alone on a line, or leaves the outcome to the
- * test command. A skip is loud: one without a reason (`context.skip(condition, reason)`) is a failure.
+ * Prints `N passed, N failed, N skipped` on the last line of a run, or writes the outcome to a file for `pnpm
+ * test`. A test that is skipped without a reason (`context.skip(condition, reason)`) counts as a failure.
  */
 export default class SummaryReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly unknown[]): void {

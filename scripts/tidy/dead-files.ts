@@ -2,10 +2,10 @@ import { posix } from 'node:path'
 import { manifestsOf, type Manifest } from './packages.ts'
 import type { TextFile, TidyRule, Tree } from './tree.ts'
 
-/** Files that a program finds by listing their folder. */
+/** Files that are loaded by listing their directory instead of by an import. */
 const foundByListing = /^packages\/protocol\/src\/schema\//
 
-/** Where life begins besides the entries of packages: whatever is started by its own path. */
+/** Files that are run directly. They are entry points, in addition to the exports of packages. */
 const started = /^(packages\/[^/]+\/bin\/|scripts\/[^/]+\.ts$|bench\/|[^/]+\.config\.ts$)/
 
 /** Module names in `import`, `export … from`, `import()` and files in `new URL('…', import.meta.url)`. */
@@ -43,7 +43,7 @@ function living(tree: Tree): ReadonlySet<string> {
   return seen
 }
 
-/** A source file that no entry leads to is not part of the product; tests alone keep nothing alive. */
+/** Reports source files that are unreachable from every entry point. Imports from tests do not count. */
 export const deadFileRule: TidyRule = {
   name: 'dead files',
   check(tree) {
@@ -54,7 +54,7 @@ export const deadFileRule: TidyRule = {
       .map(({ path }) => ({
         path,
         line: 0,
-        message: 'no entry leads here: export it, use it, or delete it',
+        message: 'unreachable from any entry point: export it, use it, or delete it',
       }))
   },
 }

@@ -9,7 +9,7 @@ interface ErrorClass {
   readonly line: number
   readonly name: string
   readonly parent: string
-  /** Of `readonly code`: its type and its value as written; undefined where it is inherited. */
+  /** Source text of the type and value of the `readonly code` field; undefined if the class inherits the field. */
   readonly code: { readonly type: string; readonly value: string } | undefined
 }
 
@@ -33,7 +33,7 @@ function classesOf({ path, text }: TextFile): ErrorClass[] {
   })
 }
 
-/** Literals of a union written out, or of the one that a `type` of that name declares. */
+/** Returns the string literals of a union type, which is either written inline or the name of a type alias. */
 function literalsOf(type: string, sources: readonly TextFile[]): string[] {
   const declared = new RegExp(
     `^(?:export )?type ${/^\w+$/.test(type) ? type : '(?!)'} =([^]*?)(?:\\n\\n|\\n(?=[^ ]))`,
@@ -55,7 +55,7 @@ function isError(one: ErrorClass, classes: readonly ErrorClass[]): boolean {
   return parent !== undefined && isError(parent, classes)
 }
 
-/** Every code that a class of ours carries, with where; classes whose code is not literal as problems. */
+/** Collects each error code with the class that declares it. A code that is not an upper-case literal is a problem. */
 function codesIn(tree: Tree): {
   readonly codes: ReadonlyMap<string, ErrorClass>
   readonly problems: Problem[]
@@ -71,7 +71,7 @@ function codesIn(tree: Tree): {
     for (const literal of literals) codes.set(literal, one)
     if (literals.length > 0 && literals.every((literal) => /^[A-Z][A-Z0-9_]*$/.test(literal)))
       continue
-    const message = `the code of ${one.name} is a literal in upper case, or a union of such`
+    const message = `the code of ${one.name} must be an upper-case string literal or a union of such literals`
     problems.push({ path: one.path, line: one.line, message })
   }
   return { codes, problems }
@@ -85,11 +85,15 @@ async function check(tree: Tree): Promise<Problem[]> {
     : {}
   for (const [code, { path, line, name }] of codes) {
     if (Object.hasOwn(table, code)) continue
-    problems.push({ path, line, message: `${code} (${name}) is missing in ${ERRORS_TABLE}` })
+    problems.push({ path, line, message: `${code} (${name}) is missing from ${ERRORS_TABLE}` })
   }
   for (const code of Object.keys(table)) {
     if (codes.has(code)) continue
-    problems.push({ path: ERRORS_TABLE, line: 0, message: `${code} is no error's code` })
+    problems.push({
+      path: ERRORS_TABLE,
+      line: 0,
+      message: `${code} is not used by any error class`,
+    })
   }
   const page = tree.files.find(({ path }) => path === ERRORS_PAGE)?.text ?? ''
   if (page !== errorsPage(table) && (codes.size > 0 || page !== '')) {
@@ -98,5 +102,5 @@ async function check(tree: Tree): Promise<Problem[]> {
   return problems
 }
 
-/** The codes in the sources, the table of codes and its page say the same. */
+/** Checks that the error codes in the sources, the error code table and its documentation page agree. */
 export const errorCodeRule: TidyRule = { name: 'error codes', check }

@@ -1,9 +1,9 @@
 import type { Problem, TidyRule } from './tree.ts'
 
-/** Pages whose commands test/e2e/documents.test.ts types. */
+/** The pages whose commands are run by test/e2e/documents.test.ts. */
 const pages = /^(README|docs\/[^/]+)\.md$/
 
-/** What a block holds is named, so that no command escapes the test that runs it. */
+/** Requires a language on every code block, so that the documentation test does not miss any command. */
 export const fenceRule: TidyRule = {
   name: 'fences',
   check(tree) {
@@ -15,7 +15,8 @@ export const fenceRule: TidyRule = {
         if (!line.trimStart().startsWith('```')) continue
         isOpen = !isOpen
         if (!isOpen || line.trim() !== '```') continue
-        const message = 'name what the block holds: ```sh for commands, ```text for what they print'
+        const message =
+          'code block without a language: use ```sh for commands, ```text for their output'
         problems.push({ path, line: index + 1, message })
       }
     }

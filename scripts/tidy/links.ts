@@ -6,7 +6,7 @@ interface Link {
   readonly target: string
 }
 
-/** Markdown links and images, outside of code. */
+/** Finds the Markdown links and images outside code blocks and code spans. */
 function linksOf(text: string): Link[] {
   const links: Link[] = []
   let isInFence = false
@@ -21,7 +21,7 @@ function linksOf(text: string): Link[] {
   return links
 }
 
-/** Ids that a forge gives to headings. */
+/** Returns the anchors that GitHub generates for the headings. */
 function anchorsOf(text: string): ReadonlySet<string> {
   const anchors = new Set<string>()
   for (const [, heading] of text.matchAll(/^#{1,6}\s+(.+?)\s*#*$/gm)) {
@@ -36,7 +36,7 @@ function complaint(tree: Tree, from: string, target: string): string | undefined
   const [place = '', anchor] = target.split('#')
   const path = place === '' ? from : posix.join(posix.dirname(from), decodeURIComponent(place))
   const found = path.replace(/\/$/, '')
-  if (found !== '.' && !tree.paths.has(found)) return `${target} leads nowhere`
+  if (found !== '.' && !tree.paths.has(found)) return `broken link: ${target} does not exist`
   if (anchor === undefined) return undefined
   const text = tree.files.find((file) => file.path === found)?.text ?? ''
   return anchorsOf(text).has(anchor) ? undefined : `${found} has no heading #${anchor}`

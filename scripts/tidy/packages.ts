@@ -1,15 +1,15 @@
 import type { Problem, TidyRule, Tree } from './tree.ts'
 
-/** What we read of a package.json. */
+/** The fields of a package.json that the tidy rules use. */
 export interface Manifest {
-  /** `packages/log`. */
+  /** The package's directory, such as `packages/log`. */
   readonly folder: string
   readonly name: string
-  /** Files by subpath, both as written (`./inspect` and `./src/inspect/index.ts`). */
+  /** The `exports` field as written, such as `./inspect` mapped to `./src/inspect/index.ts`. */
   readonly exports: Readonly<Record<string, string>>
 }
 
-/** Packages of ours: `packages/*`, and the folders beside them that are packages too. */
+/** Returns the manifests of all workspace packages: `packages/*` and top-level directories with a package.json. */
 export function manifestsOf(tree: Tree): readonly Manifest[] {
   return tree.files
     .filter(({ path }) => /^(packages\/)?[^/]+\/package\.json$/.test(path))
@@ -26,7 +26,7 @@ function complaintsAbout({ folder }: Manifest, tree: Tree): Problem[] {
   const readme = tree.files.find(({ path }) => path === `${folder}/README.md`)
   const lines = readme?.text.trim().split('\n').length ?? 0
   if (lines < readmeLines.min || lines > readmeLines.max) {
-    const message = `a package has a README.md of ${readmeLines.min} to ${readmeLines.max} lines: what it is, its entry points, a map`
+    const message = `a package needs a README.md of ${readmeLines.min} to ${readmeLines.max} lines that covers its purpose, entry points and file layout`
     problems.push({ path: `${folder}/README.md`, line: 0, message })
   }
   const sources = tree.files.filter(({ path }) => path.startsWith(`${folder}/src/`))
@@ -34,13 +34,13 @@ function complaintsAbout({ folder }: Manifest, tree: Tree): Problem[] {
     problems.push({
       path: folder,
       line: 0,
-      message: 'a package appears when its first real code does',
+      message: 'the package has no code: add it together with its first code',
     })
   }
   return problems
 }
 
-/** Anything but comments, imports and re-exports. */
+/** Whether the source declares anything, apart from comments, imports and re-exports. */
 function hasCode(text: string): boolean {
   const bare = text.replaceAll(/\/\*[^]*?\*\/|\/\/.*$/gm, '')
   return /^\s*(export\s+)?(abstract\s+)?(async\s+)?(const|function|class|interface|type|declare)\s/m.test(

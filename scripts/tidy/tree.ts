@@ -1,28 +1,28 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** Paths are from the root, `/` between the parts. */
+/** A text file of the repository. `path` is relative to the root, with `/` as the separator. */
 export interface TextFile {
   readonly path: string
   readonly text: string
 }
 
-/** The repository as the rules see it: what is committed or about to be, without what tools make. */
+/** The working tree that the tidy rules check, without dependencies and build output. */
 export interface Tree {
   readonly root: string
-  /** Every file and every folder. */
+  /** The paths of all files and directories. */
   readonly paths: ReadonlySet<string>
   readonly files: readonly TextFile[]
 }
 
 export interface Problem {
   readonly path: string
-  /** From 1; 0 means the file as a whole. */
+  /** 1-based line number; 0 refers to the whole file. */
   readonly line: number
   readonly message: string
 }
 
-/** One thing that tidy refuses. Pure but for reading a table of the tree. */
+/** One tidy check. A rule depends only on the tree, although it may import a table module from it. */
 export interface TidyRule {
   readonly name: string
   check(tree: Tree): readonly Problem[] | Promise<readonly Problem[]>
@@ -55,7 +55,7 @@ export function readTree(root: string): Tree {
   return { root, paths, files }
 }
 
-/** Lines that match, with their numbers. */
+/** Yields the line number and the matched text for each line that matches `pattern`. */
 export function* linesMatching(
   text: string,
   pattern: RegExp,

@@ -2,10 +2,10 @@ import { linesMatching, type Problem, type TextFile, type TidyRule, type Tree } 
 
 interface WordRule {
   readonly name: string
-  /** Where it is looked for; everywhere when absent. */
+  /** The files to search; all files by default. */
   readonly files?: RegExp
   readonly except?: RegExp
-  /** Written so that it does not match its own text here. */
+  /** The forbidden text. Write the pattern so that it does not match its own source in this file. */
   readonly pattern: RegExp
   readonly message: string
 }
@@ -17,53 +17,56 @@ const words: readonly WordRule[] = [
     name: 'suppressions',
     files: code,
     pattern: /(oxlint|eslint|tslint|biome)-(disable|ignore)|(oxfmt|prettier)-(ignore)/,
-    message: 'the linter has no exceptions: change the code, or the rule for everybody',
+    message:
+      'lint suppressions are not allowed: fix the code, or change the rule for the whole repository',
   },
   {
     name: 'type suppressions',
     files: code,
     pattern: /@ts-(ignore|expect-error|nocheck)/,
-    message: 'the compiler has no exceptions: give it the type',
+    message: 'type error suppressions are not allowed: fix the types',
   },
   {
     name: 'unfinished work',
     pattern: /\b(TO[D]O|FIX[M]E|X[X]X|HA[C]K)\b/,
-    message: 'finish it, or file it where work is planned',
+    message: 'finish the work, or file it in the issue tracker',
   },
   {
     name: 'focused and silent tests',
     files: /(^|\/)test\/.*\.ts$/,
     pattern: /\b(test|it|describe|suite|bench)(\.\w+)*\.(only|skip|todo|fails|skipIf|runIf)\b/,
-    message: 'skip inside the test and say why: context.skip(condition, reason)',
+    message: 'skip inside the test and give a reason: context.skip(condition, reason)',
   },
   {
-    name: 'paths of one machine',
+    name: 'machine-specific paths',
     pattern: /(^|[\s"'`(=:,[])\/(work|root|home|Users)\/|[A-Z]:\\Users\\/,
     message: 'the path exists on one machine only',
   },
   {
-    name: 'folders outside the repository',
+    name: 'paths outside the repository',
     except: /^\.ci\/run$/,
     pattern: /\.\.\/shared\b/,
-    message: 'nothing names a folder outside the repository: SAMSA_PEERS_KIT says where the kit is',
+    message:
+      'do not refer to a directory outside the repository: use SAMSA_PEERS_KIT to locate the Apache Kafka kit',
   },
   {
     name: 'registry hosts',
     pattern:
       /\b(registry\.(npmjs|yarnpkg|npmmirror)|proxy\.golang|pypi|files\.pythonhosted|repo1?\.maven|repo\.maven\.apache|static\.crates)\.(org|com|io)\b/,
-    message: 'a registry is a setting of the machine, not of the repository',
+    message: 'configure package registries on the machine, not in the repository',
   },
   {
     name: 'registry addresses in the lockfile',
     files: /^pnpm-lock\.yaml$/,
     pattern: /\btarball:|https?:\/\//,
-    message: 'the lockfile was made against a private registry: make it anew without',
+    message:
+      'the lockfile was generated against a private registry: regenerate it without that registry',
   },
   {
     name: 'ASCII in generated code',
     files: /^packages\/[^/]+\/src\/generated\//,
     pattern: /[^ -~\t\r]/,
-    message: 'generated code is ASCII',
+    message: 'generated code must be ASCII',
   },
 ]
 

@@ -1,8 +1,10 @@
 /**
- * `pnpm check:history FILE… [--transactional TOPIC] [--compacted TOPIC]`: holds what clients were told
- * against each other. Each file has the operations of a process as lines of JSON (`lineOf` of
- * @samsa/testkit/history, which lists them). Prints what is wrong with the operations that prove it, then
- * `N operations, N kept records read, N not read, N anomalies`; exits 1 when there are any.
+ * `pnpm check:history FILE… [--transactional TOPIC] [--compacted TOPIC]`: checks that the results that clients
+ * received are consistent with each other. Each file holds the operations of one process as JSON lines, in the
+ * format defined by @samsa/testkit/history.
+ *
+ * Prints each anomaly with the operations that prove it, then `N operations, N kept records read, N not read, N
+ * anomalies`. Exits with 1 if there are anomalies.
  */
 import { parseArgs } from 'node:util'
 import {
@@ -33,7 +35,7 @@ async function check(): Promise<HistoryReport> {
   return checker.finish()
 }
 
-/** They are looked up when it is known which ones are needed: a history may be larger than memory. */
+/** Reads the operations that prove the anomalies in a second pass, because a history may not fit in memory. */
 async function proofsOf(report: HistoryReport): Promise<ReadonlyMap<number, Operation>> {
   const places = placesIn(report)
   const found = new Map<number, Operation>()
@@ -48,7 +50,7 @@ async function proofsOf(report: HistoryReport): Promise<ReadonlyMap<number, Oper
 
 async function main(): Promise<number> {
   if (paths.length === 0) {
-    process.stderr.write('Which files? pnpm check:history FILE…\n')
+    process.stderr.write('Missing history files. Usage: pnpm check:history FILE…\n')
     return 2
   }
   try {

@@ -1,14 +1,14 @@
 import { open } from 'node:fs/promises'
 import { type Operation, operationOf } from '@samsa/testkit/history'
 
-/** A file cannot be read as a history. */
+/** Thrown if a file is not a valid history. */
 export class BadHistoryError extends Error {
   override readonly name = 'BadHistoryError'
 }
 
 /**
- * The operations of a file, a line each. The last line of a process that was killed may be cut off: it
- * ends with nothing, and is left out. Throws `BadHistoryError` for any other that is no operation.
+ * Reads the operations of a file, one per line. A last line without a newline is ignored, because a killed process
+ * may have written only part of it. Throws `BadHistoryError` for any other invalid line.
  */
 async function* operationsOf(path: string): AsyncGenerator<Operation> {
   await using file = await open(path)
@@ -27,7 +27,7 @@ async function* operationsOf(path: string): AsyncGenerator<Operation> {
   }
 }
 
-/** One history out of the files of several processes, by `atMs`; each file keeps its own order. */
+/** Merges the history files of several processes by `atMs`, preserving the order within each file. */
 export async function* mergedHistory(paths: readonly string[]): AsyncGenerator<Operation> {
   const files = await Promise.all(
     paths.map(async (path) => {
@@ -47,7 +47,7 @@ export async function* mergedHistory(paths: readonly string[]): AsyncGenerator<O
   }
 }
 
-/** What has no time comes as soon as what is before it in its file. */
+/** An operation without a timestamp directly follows the previous operation of its file. */
 function timeOf({ atMs }: Operation): number {
   return atMs ?? -Infinity
 }

@@ -23,7 +23,7 @@ process.stdout.write(JSON.stringify([greeting, ...process.argv.slice(2)]))
 
 interface Start {
   readonly said: unknown
-  /** Whether the bundle was made in this start. */
+  /** Whether this start rebuilt the bundle. */
   readonly isBundled: boolean
 }
 
@@ -40,12 +40,12 @@ function start(...args: readonly string[]): Start {
   return { said: JSON.parse(stdout.toString()), isBundled: bundledMs() !== before }
 }
 
-/** When the bundle got its name; undefined before there is one. */
+/** Returns the time when the bundle was renamed into place, or undefined if there is no bundle. */
 function bundledMs(): number | undefined {
   return statSync(path('packages/cli/dist/samsa.cjs'), { throwIfNoEntry: false })?.ctimeMs
 }
 
-/** Later than any clock tick of the file system since the last start. */
+/** Sets a file's mtime to a second after the bundle's, which is beyond the file system's timestamp granularity. */
 function touch(name: string): void {
   const later = new Date(statSync(path('packages/cli/dist/samsa.cjs')).mtimeMs + 1000)
   utimesSync(path(name), later, later)
@@ -75,12 +75,12 @@ beforeEach(() => {
 
 afterEach(() => planted.remove())
 
-test('the first start makes the bundle, the next one uses it', () => {
+test('the first start builds the bundle, and the next start reuses it', () => {
   expect(start('dev')).toEqual({ said: ['one', 'dev'], isBundled: true })
   expect(start('dev')).toEqual({ said: ['one', 'dev'], isBundled: false })
 })
 
-test('a changed source makes the bundle anew, a file that is not in it does not', () => {
+test('a changed source triggers a rebuild, but a file outside the bundle does not', () => {
   start('dev')
   touch('packages/cli/src/unused.ts')
   expect(start('dev').isBundled).toBe(false)
@@ -89,26 +89,26 @@ test('a changed source makes the bundle anew, a file that is not in it does not'
   expect(start('dev')).toEqual({ said: ['three', 'dev'], isBundled: true })
 })
 
-test('nodes that start together find a bundle at every moment, while one of them makes it anew', () => {
+test('the bundle exists at every moment of a rebuild, so concurrent starts always find one', () => {
   start('dev')
   const before = bundledMs()
   const child = spawn('node', [path('scripts/bundle.ts')], { stdio: 'ignore' })
   const deadlineMs = performance.now() + 120_000
   let seen = before
-  // Without a pause: a gap would last for less than a millisecond.
+  // Poll in a busy loop, because the file would be missing for less than a millisecond.
   while (seen === before && performance.now() < deadlineMs) seen = bundledMs()
   expect(seen).toBeGreaterThan(before!)
   return once(child, 'close')
 })
 
-test('programs of threads lie beside the bundle, which is made anew when they change', () => {
+test('worker scripts are written next to the bundle, and changing them triggers a rebuild', () => {
   start('dev')
   expect(readFileSync(path('packages/cli/dist/compute-worker.cjs'), 'utf8')).toContain('tasks')
   touch('packages/broker/src/node/compute-worker.ts')
   expect(start('dev').isBundled).toBe(true)
 })
 
-test('changed dependencies and a source that went make the bundle anew', () => {
+test('a changed lockfile or a deleted source triggers a rebuild', () => {
   start('dev')
   touch('pnpm-lock.yaml')
   expect(start('dev').isBundled).toBe(true)
@@ -120,12 +120,12 @@ test('changed dependencies and a source that went make the bundle anew', () => {
   expect(start('dev')).toEqual({ said: ['two', 'dev'], isBundled: true })
 })
 
-test('arguments pass as they are, without the separator of a package manager', () => {
+test("arguments are passed unchanged, except for the package manager's -- separator", () => {
   expect(start('dev', '--', '--port', '0').said).toEqual(['one', 'dev', '--port', '0'])
   expect(start('dev', '-o', 'a=b', '--', 'c').said).toEqual(['one', 'dev', '-o', 'a=b', '--', 'c'])
 })
 
-test('the bundle carries a source map that leads to the sources', () => {
+test('the bundle has a source map that points to the sources', () => {
   start('dev')
   const map = JSON.parse(readFileSync(path('packages/cli/dist/samsa.cjs.map'), 'utf8')) as {
     sources: readonly string[]
@@ -133,7 +133,7 @@ test('the bundle carries a source map that leads to the sources', () => {
   expect(map.sources).toContain('../src/main.ts')
 })
 
-test('a source that does not parse is told, and nothing stale is started', () => {
+test('a syntax error is reported, and the stale bundle is not started', () => {
   start('dev')
   writeFileSync(path('packages/cli/src/greeting.ts'), 'export const = 1\n')
   touch('packages/cli/src/greeting.ts')
@@ -143,14 +143,14 @@ test('a source that does not parse is told, and nothing stale is started', () =>
   expect(stderr.toString()).toMatch(/greeting\.ts:1/)
 })
 
-test('the bundle is as strict as its sources', () => {
+test('the bundle runs in strict mode, like its sources', () => {
   const strict = 'function isStrict(this: unknown): boolean { return this === undefined }'
   const say = 'process.stdout.write(String(isStrict()))'
   writeFileSync(path('packages/cli/src/main.ts'), `${strict}\n${say}\n`)
   expect(start('dev').said).toBe(true)
 })
 
-test('a run that is killed leaves its compiled code for the next, if that has the same bundle', async () => {
+test('the code cache of a killed run is kept, and is used only for the same bundle', async () => {
   const lasting = `${main}if (process.argv[3] === 'on') setInterval(() => {}, 1000)\n`
   writeFileSync(path('packages/cli/src/main.ts'), lasting)
   const args = [path('packages/cli/bin/start.mjs'), 'dev', 'on']
@@ -170,13 +170,13 @@ test('a run that is killed leaves its compiled code for the next, if that has th
   damaged.fill(0, damaged.length / 2)
   writeFileSync(code, damaged)
   expect(start('dev').said).toEqual(['one', 'dev'])
-  // As long as before, which is all that V8 looks at.
+  // Keep the source length unchanged, because that is all that V8 checks before it accepts cached code.
   writeFileSync(path('packages/cli/src/greeting.ts'), "export const greeting: string = 'two'\n")
   touch('packages/cli/src/greeting.ts')
   expect(start('dev')).toEqual({ said: ['two', 'dev'], isBundled: true })
 })
 
-test('a run of the sources that is killed leaves its compiled code, too', async () => {
+test('a killed run from the sources also keeps its code cache', async () => {
   writeFileSync(path('packages/cli/src/main.ts'), 'setInterval(() => {}, 1000)\n')
   const { NODE_COMPILE_CACHE: _, ...env } = process.env
   const child = spawn('node', [path('packages/cli/bin/samsa.mjs')], { stdio: 'ignore', env })
@@ -192,7 +192,7 @@ test('a run of the sources that is killed leaves its compiled code, too', async 
   expect(isKept()).toBe(true)
 })
 
-/** Files below a folder. */
+/** Counts the files in a directory tree. */
 function compiled(folder: string): number {
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true })
   return entries.filter((entry) => entry.isFile()).length

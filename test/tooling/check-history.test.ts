@@ -36,7 +36,7 @@ function check(...histories: readonly string[]): { status: number | null; text: 
 
 const linesOf = (operations: readonly Operation[]): string => operations.map(lineOf).join('')
 
-test('histories of several processes are one, though the last line of a killed one is cut off', () => {
+test('the histories of several processes are merged, and a truncated last line is ignored', () => {
   const cut = linesOf(producer) + lineOf(producer[0]!).slice(0, 20)
   expect(check(cut, linesOf(reader))).toEqual({
     status: 0,
@@ -44,7 +44,7 @@ test('histories of several processes are one, though the last line of a killed o
   })
 })
 
-test('an anomaly is told with the operations that prove it, numbered as they happened', () => {
+test('an anomaly is reported with the operations that prove it, numbered in time order', () => {
   const { status, text } = check(
     linesOf(producer),
     linesOf([{ ...reader[0]!, value: 'b' } as Operation]),
@@ -55,7 +55,7 @@ test('an anomaly is told with the operations that prove it, numbered as they hap
   expect(text).toMatch(/3 operations, 0 kept records read, 1 not read, 2 anomalies\n$/)
 })
 
-test('a line that is no operation is told with its place', () => {
+test('an invalid line is reported with its file and line number', () => {
   const { status, text } = check(`${lineOf(reader[0]!)}nonsense\n`)
   expect(status).toBe(2)
   expect(text).toMatch(/0\.jsonl, line 2: .*JSON/)

@@ -13,14 +13,14 @@ describe('the lint command', () => {
     expect(run.exitCode).not.toBe(0)
   })
 
-  test.each(violations)('refuses $promise', ({ path, rule, says }) => {
+  test.each(violations)('rejects $promise', ({ path, rule, says }) => {
     expect(run.findings.filter((finding) => finding.startsWith(`${path} `))).toEqual([
       `${path} ${rule}`,
     ])
     expect(run.messages.get(path)).toMatch(says)
   })
 
-  test('finds nothing in files that keep the rules', async () => {
+  test('reports nothing for files that follow the rules', async () => {
     const clean = await lint(allowed)
     expect(clean.findings).toEqual([])
     expect(clean.exitCode).toBe(0)

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { planted } from '../mutants/mutant.ts'
 import { mutants } from '../mutants/mutants.ts'
 
-test('every planted bug still finds the text that it replaces, once', () => {
+test('the text that each mutant replaces occurs exactly once in the source', () => {
   for (const mutant of mutants) expect(planted(mutant)).toContain(mutant.replace)
   const names = new Set(mutants.map(({ name }) => name))
   expect(names.size).toBe(mutants.length)

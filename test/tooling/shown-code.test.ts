@@ -8,7 +8,7 @@ test.each([
   ['docs/embedding.md', 'ts', 'test/e2e/embedding.test.ts'],
   ['docs/embedding.md', 'ts', 'test/sim/embedding.test.ts'],
   ['docs/testing.md', 'js', 'examples/node-test/test/fail-over.test.js'],
-])('%s shows as %s how %s runs', (page, language, path) => {
+])('%s has a %s code block that matches %s', (page, language, path) => {
   const [, ...lines] = read(path).split('\n')
   expect(read(page)).toContain(`\`\`\`${language}\n${lines.join('\n')}\`\`\`\n`)
 })

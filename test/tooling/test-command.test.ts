@@ -7,7 +7,7 @@ interface TestRun {
   readonly lines: readonly string[]
 }
 
-/** Runs the real test command in a tree with these tests. */
+/** Runs the real `pnpm test` script in a temporary tree with `files`. */
 function runTests(files: Files, ...groups: readonly string[]): TestRun {
   const { root, remove } = plant(files)
   try {
@@ -29,9 +29,9 @@ function testFile(...bodies: readonly string[]): string {
 
 const passing = '() => expect(1).toBe(1)'
 const failing = '() => expect(1).toBe(2)'
-const skipping = "({ skip }) => { skip(true, 'the judge is not here') }"
+const skipping = "({ skip }) => { skip(true, 'the client is not installed') }"
 
-test('the last line sums all groups, and a skip is told by name and reason', () => {
+test('the last line sums all groups, and a skipped test is listed with its name and reason', () => {
   const run = runTests(
     {
       'packages/one/test/a.test.ts': testFile(passing, passing),
@@ -41,11 +41,11 @@ test('the last line sums all groups, and a skip is told by name and reason', () 
     'e2e',
   )
   expect(run.lines.at(-1)).toBe('3 passed, 0 failed, 1 skipped')
-  expect(run.lines).toContain('skipped: number 1: the judge is not here')
+  expect(run.lines).toContain('skipped: number 1: the client is not installed')
   expect(run.exitCode).toBe(0)
 })
 
-test('a test that fails, a file that does not load and a hook that throws are failures', () => {
+test('a failing test, a file that fails to load and a hook that throws all count as failures', () => {
   const run = runTests(
     {
       'packages/one/test/fails.test.ts': testFile(passing, failing),
@@ -61,7 +61,7 @@ test('a test that fails, a file that does not load and a hook that throws are fa
   expect(run.exitCode).toBe(1)
 })
 
-test('the simulation runs beside the next group, and its failures are counted and shown', () => {
+test('the sim group runs in parallel with the next group, and its failures are counted and shown', () => {
   const run = runTests(
     {
       'test/sim/a.test.ts': testFile(passing, failing),

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { plant, repository } from './support/planted-tree.ts'
 
-/** Runs the real command in a tree whose package.json has only these scripts. */
+/** Runs the real `pnpm test:full` script in a temporary tree whose package.json has only `scripts`. */
 function runFull(scripts: Readonly<Record<string, string>>, ...args: readonly string[]) {
   const { root, remove } = plant({ 'package.json': JSON.stringify({ type: 'module', scripts }) })
   try {

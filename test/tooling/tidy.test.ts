@@ -9,7 +9,7 @@ interface TidyRun {
   readonly lines: readonly string[]
 }
 
-/** Runs the real script on a tree of these files. */
+/** Runs the real tidy script on a temporary tree with `files`. */
 function tidy(files: Files): TidyRun {
   const { root, remove } = plantFiles(files)
   try {
@@ -34,20 +34,20 @@ describe('tidy', () => {
     run = tidy({ ...tidyTree, ...Object.fromEntries(planted) })
   })
 
-  test('finds nothing in a tree that is tidy', () => {
+  test('reports nothing for a clean tree', () => {
     expect(tidy(tidyTree)).toEqual({
       exitCode: 0,
       lines: [expect.stringMatching(/files are tidy/)],
     })
   })
 
-  test('fails on a tree with problems, and finds no others than those planted', () => {
+  test('fails on a tree with problems, and reports only the planted ones', () => {
     const expected = violations.reduce((sum, { finds }) => sum + finds.length, 0)
     expect(run.lines.slice(0, -1)).toHaveLength(expected)
     expect(run.exitCode).toBe(1)
   })
 
-  test.each(violations)('refuses $promise', ({ finds }) => {
+  test.each(violations)('rejects $promise', ({ finds }) => {
     for (const line of finds) expect(run.lines).toContainEqual(expect.stringMatching(line))
   })
 })

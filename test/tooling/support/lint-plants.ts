@@ -1,7 +1,7 @@
 import type { Files } from './planted-tree.ts'
 
 export interface Violation {
-  /** Completes "the lint command refuses …". */
+  /** Completes the test name "the lint command rejects …". */
   readonly promise: string
   readonly path: string
   readonly text: string
@@ -25,14 +25,14 @@ function importing(promise: string, path: string, text: string, says: RegExp): V
   return { promise, path, text: `${text}\n`, rule: imports, says }
 }
 
-/** `statement` uses a global in the middle of a package that has to go through the doors. */
+/** Builds a violation that uses a global in a package that must use the doors instead. */
 function reaching(what: string, file: string, expression: string): Violation {
   return {
     promise: `${what} outside the doors`,
     path: `packages/log/src/${file}.ts`,
     text: `export function reach(): unknown {\n  return ${expression}\n}\n`,
     rule: globals,
-    says: /through the doors|Logger/,
+    says: /Use the \w+ door|Use a door|Pass the value in|Logger/,
   }
 }
 
@@ -44,82 +44,82 @@ const importViolations: readonly Violation[] = [
     /No row .* covers packages\/novelty/,
   ),
   importing(
-    'a package above in the order',
+    'an import of a higher-level package',
     'packages/log/src/upwards.ts',
     "export { start } from '@samsa/broker'",
     /may not import @samsa\/broker/,
   ),
   importing(
-    'a coordinator among replicas',
+    'an import of coordinator from replica',
     'packages/replica/src/sideways.ts',
     "import type { GroupCoordinator } from '@samsa/coordinator'\nexport type Groups = GroupCoordinator",
     /may not import @samsa\/coordinator/,
   ),
   importing(
-    'more than types where only types may come in',
+    'a value import if only types are allowed',
     'packages/coordinator/src/logs.ts',
     "import { openLogManager } from '@samsa/log'\nexport const open = openLogManager",
     /only types from @samsa\/log/,
   ),
   importing(
-    'any package of ours in base',
+    'an import of any Samsa package from base',
     'packages/base/src/upwards.ts',
     "import type { Reader } from '@samsa/protocol'\nexport type Own = Reader",
     /may not import @samsa\/protocol/,
   ),
   importing(
-    'a package of others that no row names',
+    'a third-party package that no row allows',
     'packages/protocol/src/other.ts',
     "import { Map } from 'immutable'\nexport const empty = Map()",
     /may not import immutable/,
   ),
   importing(
-    'all of the client in the broker',
+    'the whole client package in the broker',
     'packages/broker/src/client.ts',
     "import { Producer } from '@samsa/client'\nexport const made = Producer",
     /may not import @samsa\/client/,
   ),
   importing(
-    "Node's files outside the doors",
+    'node:fs outside the doors',
     'packages/log/src/files.ts',
     "import { readFileSync } from 'node:fs'\nexport const text = readFileSync",
-    /may not import node:fs.*doors/,
+    /may not import node:fs.*Use a door/,
   ),
   importing(
-    "Node's modules by their old names",
+    'Node.js modules without the node: prefix',
     'packages/log/src/old-names.ts',
     "import { readFileSync } from 'fs'\nexport const text = readFileSync",
     /may not import fs/,
   ),
   importing(
-    "Node's compression outside protocol's compression folder",
+    "node:zlib outside protocol's compression directory",
     'packages/protocol/src/record/compress.ts',
     "import { zstdCompressSync } from 'node:zlib'\nexport const compress = zstdCompressSync",
     /may not import node:zlib/,
   ),
   importing(
-    'more than compression in the compression folder',
+    'other Node.js modules in the compression directory',
     'packages/protocol/src/compression/more.ts',
     "import { connect } from 'node:net'\nexport const open = connect",
     /may not import node:net/,
   ),
   importing(
-    'hashing outside the security folder',
+    'node:crypto outside the security directory',
     'packages/broker/src/handlers/hash.ts',
     "import { createHash } from 'node:crypto'\nexport const hash = createHash",
     /may not import node:crypto/,
   ),
   importing(
-    'TLS outside the TLS folder',
+    'node:tls outside the doors',
     'packages/network/src/connection/secure.ts',
     "import { connect } from 'node:tls'\nexport const open = connect",
     /may not import node:tls/,
   ),
   importing(
-    'another package through its source folder',
+    "an import from another package's src directory",
     'packages/log/src/inner.ts',
     "export { Reader } from '@samsa/protocol/src/codec/reader.ts'",
-    /only through the package's name/,
+    /is internal to another package/,
   ),
   importing(
     'another package by path',
@@ -143,46 +143,46 @@ const importViolations: readonly Violation[] = [
     "raft's driver in raft's core",
     'packages/raft/src/core/driver.ts',
     "export { drive } from '../driver/driver.ts'",
-    /leads out of/,
+    /must stay within/,
   ),
   importing(
-    'an import() of what is not allowed',
+    'an import() of a forbidden module',
     'packages/log/src/dynamic.ts',
     "export const later = (): Promise<unknown> => import('node:os')",
     /may not import node:os/,
   ),
   importing(
-    'an import() whose module is computed',
+    'an import() of a computed module name',
     'packages/log/src/computed.ts',
     'export const later = (name: string): Promise<unknown> => import(name)',
     /computed/,
   ),
   importing(
-    "an import('…') type of what is not allowed",
+    "an import('…') type from a forbidden module",
     'packages/log/src/type.ts',
     "export type Server = import('node:net').Server",
     /may not import node:net/,
   ),
   importing(
-    'export * of what is not allowed',
+    'export * from a forbidden module',
     'packages/log/src/everything.ts',
     "export * from '@samsa/raft'",
     /may not import @samsa\/raft/,
   ),
   importing(
-    'clients of other projects in the bench',
+    'third-party clients in bench',
     'bench/micro/peers.ts',
     "import { Kafka } from 'kafkajs'\nexport const kafka = Kafka",
-    /only below a test folder/,
+    /only under a test directory/,
   ),
   importing(
-    'clients of other projects in scripts',
+    'third-party clients in scripts',
     'scripts/peers.ts',
     "import { Producer } from '@platformatic/kafka'\nexport const producer = Producer",
-    /only below a test folder/,
+    /only under a test directory/,
   ),
   importing(
-    'the real doors where doors are passed in',
+    'the real doors in a package that gets its doors injected',
     'packages/log/src/real-doors.ts',
     "import { nodeDoors } from '@samsa/base/node'\nexport const doors = nodeDoors",
     /may not import @samsa\/base\/node/,
@@ -191,10 +191,10 @@ const importViolations: readonly Violation[] = [
     'the real doors in the rest of base',
     'packages/base/src/real-doors.ts',
     "export { nodeClock } from './doors/node-clock.ts'",
-    /leads out of/,
+    /must stay within/,
   ),
   importing(
-    'the testkit in what we ship',
+    'the testkit in shipped code',
     'packages/broker/src/testing.ts',
     "import { simulate } from '@samsa/testkit'\nexport const run = simulate",
     /may not import @samsa\/testkit/,
@@ -205,13 +205,13 @@ const doorViolations: readonly Violation[] = [
   reaching('the wall clock', 'date', 'Date.now()'),
   reaching('the monotonic clock', 'performance', 'performance.now()'),
   reaching('timers', 'timer', 'setTimeout(() => {}, 1)'),
-  reaching('turns of the event loop', 'immediate', 'setImmediate(() => {})'),
-  reaching('the process', 'process', 'process.pid'),
-  reaching('a way around through globalThis', 'global-this', 'globalThis.setTimeout'),
-  reaching('a way around through global', 'global', 'global.setTimeout'),
-  reaching('randomness of the system', 'crypto', 'crypto.randomUUID()'),
+  reaching('setImmediate', 'immediate', 'setImmediate(() => {})'),
+  reaching('the process global', 'process', 'process.pid'),
+  reaching('access through globalThis', 'global-this', 'globalThis.setTimeout'),
+  reaching('access through global', 'global', 'global.setTimeout'),
+  reaching('system randomness', 'crypto', 'crypto.randomUUID()'),
   reaching('the network', 'fetch', "fetch('http://localhost')"),
-  reaching('the machine', 'navigator', 'navigator.hardwareConcurrency'),
+  reaching('the navigator global', 'navigator', 'navigator.hardwareConcurrency'),
   reaching('the console', 'console', "console.log('one')"),
   {
     promise: 'Math.random',
@@ -259,60 +259,60 @@ const shapeViolations: readonly Violation[] = [
     says: /[Pp]romise/,
   },
   {
-    promise: 'a promise where nobody waits for one',
+    promise: 'an async callback whose promise is ignored',
     path: 'packages/log/src/misused.ts',
     text: 'export function all(items: number[], work: (item: number) => Promise<void>): void {\n  items.forEach(work)\n}\n',
     rule: 'typescript(no-misused-promises)',
     says: /[Pp]romise/,
   },
   {
-    promise: 'a switch that forgets a member of its union',
+    promise: 'a switch that misses a member of its union',
     path: 'packages/log/src/switch.ts',
     text: "export function one(kind: 'a' | 'b'): number {\n  switch (kind) {\n    case 'a':\n      return 1\n  }\n  return 2\n}\n",
     rule: 'typescript(switch-exhaustiveness-check)',
     says: /exhaustive/,
   },
   {
-    promise: 'modules that import each other',
+    promise: 'an import cycle',
     path: 'packages/log/src/cycle.ts',
     text: "import { other } from './cycle-back.ts'\nexport const one = (): number => other()\n",
     rule: 'import(no-cycle)',
     says: /[Cc]ycle/,
   },
   {
-    promise: 'modules that import each other, seen from the other',
+    promise: 'an import cycle, in its second module',
     path: 'packages/log/src/cycle-back.ts',
     text: "import { one } from './cycle.ts'\nexport const other = (): number => one()\n",
     rule: 'import(no-cycle)',
     says: /[Cc]ycle/,
   },
   {
-    promise: 'modules that know each other, if only by a type',
+    promise: 'a type-only import cycle',
     path: 'packages/log/src/type-cycle.ts',
     text: "import type { Back } from './type-cycle-back.ts'\nexport interface Forth {\n  readonly back: Back\n}\n",
     rule: 'import(no-cycle)',
     says: /[Cc]ycle/,
   },
   {
-    promise: 'modules that know each other, seen from the other',
+    promise: 'a type-only import cycle, in its second module',
     path: 'packages/log/src/type-cycle-back.ts',
     text: "import type { Forth } from './type-cycle.ts'\nexport interface Back {\n  readonly forth: Forth\n}\n",
     rule: 'import(no-cycle)',
     says: /[Cc]ycle/,
   },
   {
-    promise: 'a variable of a module',
+    promise: 'a mutable module-level variable',
     path: 'packages/log/src/variable.ts',
     text: 'let count = 0\nexport const next = (): number => ++count\n',
     rule: 'samsa(module-state)',
-    says: /count is state of a module/,
+    says: /count is module-level state/,
   },
   {
-    promise: 'a map of a module that is there to be filled',
+    promise: 'a mutable module-level map',
     path: 'packages/log/src/map.ts',
     text: 'export const open = new Map<string, number>()\n',
     rule: 'samsa(module-state)',
-    says: /open is state of a module/,
+    says: /open is module-level state/,
   },
   {
     promise: 'any',
@@ -333,7 +333,7 @@ const everyDoor = `import { createServer } from 'node:net'
 export const doors = [createServer, Date.now(), setTimeout, process.pid, Math.random()]
 `
 
-/** Files that use every exception the rules make. */
+/** Files that use every exception that the rules allow. */
 export const allowed: Files = {
   'packages/base/src/doors/node-net.ts': everyDoor,
   'packages/base/src/pino-logger.ts': "import { pino } from 'pino'\nexport const make = pino\n",

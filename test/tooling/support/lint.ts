@@ -5,7 +5,7 @@ import { plant, repository, type Files } from './planted-tree.ts'
 
 export interface LintRun {
   readonly exitCode: number
-  /** `path rule`, sorted, each once. */
+  /** The findings as `path rule`, sorted and deduplicated. */
   readonly findings: readonly string[]
   /** All messages by path. */
   readonly messages: ReadonlyMap<string, string>
@@ -19,7 +19,7 @@ interface Report {
   }[]
 }
 
-/** `pnpm lint` as package.json has it. */
+/** Returns the `lint` script of package.json. */
 function lintCommand(): string {
   const { scripts } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8')) as {
     scripts: Record<string, string>
@@ -45,7 +45,7 @@ function understand(exitCode: number, stdout: string): LintRun {
   return { exitCode, findings: [...findings].toSorted(), messages }
 }
 
-/** Runs the real lint command, with the real rules, on a tree that holds these files only. */
+/** Runs the real lint command and rules on a temporary tree that contains only `files`. */
 export async function lint(files: Files): Promise<LintRun> {
   const projects = Object.fromEntries(
     Object.keys(files)

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** Root of the repository that the tests stand in. */
+/** The root directory of this repository. */
 export const repository: string = fileURLToPath(new URL('../../..', import.meta.url))
 
-/** What the tools need of the real workspace to run on another tree. */
+/** The files that the tools need from the real workspace to run in another tree. */
 const tooling = [
   '.gitignore',
   'vitest.config.ts',
@@ -23,7 +23,7 @@ const tooling = [
   'scripts/docs',
 ]
 
-/** Files by path from the root. */
+/** File contents by path relative to the root. */
 export type Files = Readonly<Record<string, string>>
 
 export interface Planted {
@@ -38,14 +38,17 @@ function write(root: string, files: Files): void {
   }
 }
 
-/** A folder with these files. `remove` it afterwards. */
+/** Creates a temporary directory with `files`. The caller must call `remove`. */
 export function plantFiles(files: Files): Planted {
   const root = mkdtempSync(join(tmpdir(), 'samsa-planted-'))
   write(root, files)
   return { root, remove: () => rmSync(root, { recursive: true, force: true }) }
 }
 
-/** A folder with the workspace's real tools and these files, which come over the tools. */
+/**
+ * Creates a temporary directory with the workspace's real tools and `files`, which overwrite tool files of the same
+ * path.
+ */
 export function plant(files: Files): Planted {
   const planted = plantFiles({})
   for (const name of tooling) {

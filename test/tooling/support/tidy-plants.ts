@@ -1,15 +1,15 @@
 import type { Files } from './planted-tree.ts'
 
 export interface Violation {
-  /** Completes "tidy refuses …". */
+  /** Completes the test name "tidy rejects …". */
   readonly promise: string
   readonly path: string
   readonly text: string
-  /** Lines of the output. */
+  /** Patterns of the expected output lines. */
   readonly finds: readonly RegExp[]
 }
 
-/** Puts words together, since tidy reads this file too. */
+/** Joins fragments into forbidden text, which cannot appear literally because tidy also checks this file. */
 function word(...parts: readonly string[]): string {
   return parts.join('')
 }
@@ -24,16 +24,23 @@ const errorsHead = `| code | what it means | what to do |
 | --- | --- | --- |
 `
 
-/** Every rule has something to look at here, and finds nothing. */
+/** A tree that exercises every rule and has no problems. */
 export const tidyTree: Files = {
   'README.md': `# A workspace\n\n## Two words\n\nSee [log](packages/log/README.md), [here](#two-words), [there](docs/page.md#deep--down) and [far](https://localhost/x).\n\n\`\`\`text\n[code](nowhere.md)\n\`\`\`\n`,
   'docs/page.md': '# Page\n\n### Deep & down\n\nBack [home](../README.md).\n',
   'docs/errors.md': `# Errors
 
-Every error that Samsa logs or prints carries one of these codes; they are stable. The message says what
-happened and where. Codes that clients see on the wire are Kafka's own and are not listed here.
+This page lists Samsa's own error codes, with their cause and what to do. The codes are stable, so you can search logs
+and match errors by them.
 
-This page is made from \`packages/base/src/error-codes.table.ts\` by \`pnpm generate\`.
+- **In logs,** the code precedes the message, as in \`DISK_FULL: cannot write …\`. Some lines have only the message.
+- **In Node.js,** the code is the \`code\` property of the thrown error.
+- **On the command line,** errors are usually printed as a message only, without the code.
+
+Kafka protocol errors that clients receive, such as \`NOT_LEADER_OR_FOLLOWER\`, are the same as Apache Kafka's and are not
+listed here.
+
+This page is generated from \`packages/base/src/error-codes.table.ts\` by \`pnpm generate\`.
 
 ${errorsHead}| \`LOG_CORRUPT\` | Bad bytes. | Fetch them again. |
 | \`LOG_FULL\` | No room. | Make room. |
@@ -81,7 +88,7 @@ export class CorruptError extends LogError {
     "export const start = (): URL => new URL('./worker.ts', import.meta.url)\n",
   'packages/log/src/worker.ts': 'export const work = 1\n',
   'packages/log/test/start.test.ts':
-    "test('starts', ({ skip }) => {\n  skip(true, 'the judge is not here')\n})\n",
+    "test('starts', ({ skip }) => {\n  skip(true, 'the client is not installed')\n})\n",
 }
 
 function inLog(
@@ -103,73 +110,73 @@ const wordViolations: readonly Violation[] = [
     /avoided\.ts:2: me\w+: write repair/,
   ),
   inLog(
-    'comments that switch the linter off',
+    'comments that disable the linter',
     'lint',
     word('// oxlint-', 'disable'),
-    /lint\.ts:2: .*linter has no exceptions.*\(suppressions\)/,
+    /lint\.ts:2: .*lint suppressions are not allowed.*\(suppressions\)/,
   ),
   inLog(
-    'comments that switch the compiler off',
+    'comments that expect a type error',
     'types',
     word('// @ts-', 'expect-error'),
     /types\.ts:2: .*\(type suppressions\)/,
   ),
   inLog(
-    'comments that skip type checks',
+    'comments that ignore a type error',
     'ignore',
     word('// @ts-', 'ignore'),
     /ignore\.ts:2: .*\(type suppressions\)/,
   ),
   inLog(
-    'marks of unfinished work',
+    'markers of unfinished work',
     'todo',
     word('// TO', 'DO more'),
     /todo\.ts:2: .*\(unfinished work\)/,
   ),
   inLog(
-    'marks of broken work',
+    'markers of broken code',
     'fixme',
     word('// FIX', 'ME'),
     /fixme\.ts:2: .*\(unfinished work\)/,
   ),
   inLog(
-    'paths of one machine',
+    'machine-specific paths',
     'path',
     word("const path = '/", "root/x'"),
-    /path\.ts:2: .*one machine/,
+    /path\.ts:2: .*\(machine-specific paths\)/,
   ),
   inLog(
-    'folders outside the repository',
+    'paths outside the repository',
     'kit',
     word("const kit = '..", "/shared/peers'"),
     /kit\.ts:2: .*outside the repository/,
   ),
   inLog(
-    'names of registry hosts',
+    'registry host names',
     'registry',
     word('// https://registry.', 'npmjs.org/'),
     /registry\.ts:2: .*\(registry hosts\)/,
   ),
   {
-    promise: 'a lockfile with addresses of a registry',
+    promise: 'a lockfile with registry addresses',
     path: 'pnpm-lock.yaml',
     text: 'resolution: {tarball: http://localhost/one.tgz}\n',
     finds: [/pnpm-lock\.yaml:1: .*\(registry addresses in the lockfile\)/],
   },
   {
-    promise: 'tests that run alone',
+    promise: 'focused tests',
     path: 'packages/log/test/only.test.ts',
     text: word('test.on', "ly('runs', () => {})\n"),
     finds: [/only\.test\.ts:1: .*\(focused and silent tests\)/],
   },
   {
-    promise: 'tests that never run',
+    promise: 'statically skipped tests',
     path: 'packages/log/test/skip.test.ts',
     text: word('describe.sk', "ip('runs', () => {})\n"),
     finds: [/skip\.test\.ts:1: .*\(focused and silent tests\)/],
   },
   {
-    promise: 'tests that skip without saying so',
+    promise: 'tests that are skipped without a reason',
     path: 'packages/log/test/skip-if.test.ts',
     text: word('test.sk', "ipIf(true)('runs', () => {})\n"),
     finds: [/skip-if\.test\.ts:1: .*\(focused and silent tests\)/],
@@ -178,54 +185,56 @@ const wordViolations: readonly Violation[] = [
 
 const treeViolations: readonly Violation[] = [
   {
-    promise:
-      'a block of a page that does not say what it holds, since its commands would not be run',
+    promise: 'a code block without a language, whose commands would not be tested',
     path: 'docs/blocks.md',
     text: '# Blocks\n\n```sh\ntrue\n```\n\n```\nfalse\n```\n',
-    finds: [/^docs\/blocks\.md:7: name what the block holds/],
+    finds: [/^docs\/blocks\.md:7: code block without a language/],
   },
   {
-    promise: 'links that lead nowhere',
+    promise: 'broken links',
     path: 'docs/broken.md',
     text: '# Broken\n\nSee [that](absent.md), [this](page.md#nothing) and [him](#nobody).\n',
     finds: [
-      /docs\/broken\.md:3: absent\.md leads nowhere \(links\)/,
+      /docs\/broken\.md:3: broken link: absent\.md does not exist \(links\)/,
       /docs\/broken\.md:3: docs\/page\.md has no heading #nothing/,
       /docs\/broken\.md:3: docs\/broken\.md has no heading #nobody/,
     ],
   },
   {
-    promise: 'a source file that no entry leads to',
+    promise: 'a source file that is unreachable from any entry point',
     path: 'packages/log/src/lonely.ts',
     text: 'export const lonely = 1\n',
-    finds: [/packages\/log\/src\/lonely\.ts: no entry leads here/],
+    finds: [/packages\/log\/src\/lonely\.ts: unreachable from any entry point/],
   },
   {
     promise: 'generated code that is not ASCII',
     path: 'packages/log/src/generated/one.ts',
     text: "export const one = '\u00e9'\n",
-    finds: [/generated\/one\.ts:1: .*ASCII/, /generated\/one\.ts: no entry leads here/],
+    finds: [
+      /generated\/one\.ts:1: .*ASCII/,
+      /generated\/one\.ts: unreachable from any entry point/,
+    ],
   },
   {
     promise: 'a package without code and without a README',
     path: 'packages/shell/package.json',
     text: manifest('shell', { '.': './src/index.ts' }),
     finds: [
-      /packages\/shell\/README\.md: a package has a README/,
-      /packages\/shell: a package appears when/,
+      /packages\/shell\/README\.md: a package needs a README/,
+      /packages\/shell: the package has no code/,
     ],
   },
   {
-    promise: 'an error code that the table does not have',
+    promise: 'an error code that is missing from the table',
     path: 'packages/log/src/index.ts',
     text: "export { start } from './start.ts'\nexport { LogError } from './errors.ts'\nexport class NewError extends BrokerError {\n  readonly code = 'LOG_NEW'\n}\nexport class VagueError extends NewError {\n  override readonly code: string\n}\n",
     finds: [
       /packages\/log\/src\/index\.ts:3: LOG_NEW \(NewError\) is missing/,
-      /packages\/log\/src\/index\.ts:6: the code of VagueError is a literal/,
+      /packages\/log\/src\/index\.ts:6: the code of VagueError must be an upper-case string literal/,
     ],
   },
   {
-    promise: 'a code in the table that no error has, and a page that is stale',
+    promise: 'an unused code in the table, and a stale errors page',
     path: 'packages/base/src/error-codes.table.ts',
     text: `export const errorCodes = {
   LOG_FULL: { meaning: 'No room.', remedy: 'Make room.' },
@@ -234,7 +243,10 @@ const treeViolations: readonly Violation[] = [
   LOG_OLD: { meaning: 'Nothing.', remedy: 'Nothing.' },
 }
 `,
-    finds: [/error-codes\.table\.ts: LOG_OLD is no error's code/, /docs\/errors\.md: stale/],
+    finds: [
+      /error-codes\.table\.ts: LOG_OLD is not used by any error class/,
+      /docs\/errors\.md: stale/,
+    ],
   },
 ]
 
