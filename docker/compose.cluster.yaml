@@ -1,19 +1,20 @@
 # docker compose -f docker/compose.cluster.yaml up
 #
-# Three nodes, each broker and controller: the cluster goes on while one of them is away. On this machine
-# clients use localhost:9092,localhost:9093,localhost:9094, in other services of the same network
+# Three nodes, each a combined broker and controller. The cluster stays available if one node is down.
+# Clients on the host use localhost:9092,localhost:9093,localhost:9094. Containers on the same network use
 # samsa-1:29092,samsa-2:29092,samsa-3:29092.
 name: samsa-cluster
-x-environment: &environment # Any 16 bytes in base64: `samsa storage random-uuid` prints others.
+x-environment:
+  &environment # CLUSTER_ID is 16 bytes in base64. `samsa storage random-uuid` generates one.
   CLUSTER_ID: ${CLUSTER_ID:-c2Ftc2EtY2x1c3Rlci0xMw}
   KAFKA_LISTENERS: PLAINTEXT://:9092,NETWORK://:29092,CONTROLLER://:9093
   KAFKA_INTER_BROKER_LISTENER_NAME: NETWORK
   KAFKA_CONTROLLER_QUORUM_VOTERS: 1@samsa-1:9093,2@samsa-2:9093,3@samsa-3:9093
-  # Three copies of every record, two of which are in place before it is acknowledged.
+  # Three replicas per partition. A write with acks=all needs at least two of them in the ISR.
   KAFKA_DEFAULT_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
-  # For the command line in these containers: `docker compose … exec samsa-1 samsa status`.
+  # Default servers for the CLI in these containers: `docker compose … exec samsa-1 samsa status`.
   SAMSA_BOOTSTRAP_SERVERS: samsa-1:29092,samsa-2:29092,samsa-3:29092
 services:
   samsa-1:
@@ -23,7 +24,7 @@ services:
       dockerfile: docker/Dockerfile
     ports:
       - '${SAMSA_HOST:-127.0.0.1}:${SAMSA_PORT_1:-9092}:9092'
-      # http://localhost:9404/metrics, from this machine alone.
+      # Serves http://localhost:9404/metrics, reachable only from the host.
       - '127.0.0.1:${SAMSA_HTTP_PORT_1:-9404}:9404'
     environment:
       <<: *environment

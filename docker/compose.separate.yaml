@@ -1,18 +1,19 @@
 # docker compose -f docker/compose.separate.yaml up
 #
-# Three controllers and three brokers, as large clusters have them. On this machine clients use
-# localhost:9092,localhost:9093,localhost:9094, in other services of the same network
+# Three dedicated controllers and three brokers, the usual layout of a large cluster.
+# Clients on the host use localhost:9092,localhost:9093,localhost:9094. Containers on the same network use
 # broker-1:29092,broker-2:29092,broker-3:29092.
 name: samsa-separate
-x-environment: &environment # Any 16 bytes in base64: `samsa storage random-uuid` prints others.
+x-environment:
+  &environment # CLUSTER_ID is 16 bytes in base64. `samsa storage random-uuid` generates one.
   CLUSTER_ID: ${CLUSTER_ID:-c2Ftc2Etc2VwYXJhdGUxMw}
   KAFKA_CONTROLLER_QUORUM_VOTERS: 1@controller-1:9093,2@controller-2:9093,3@controller-3:9093
-  # Three copies of every record, two of which are in place before it is acknowledged. Controllers make
-  # topics, brokers hold them: both read these.
+  # Three replicas per partition. A write with acks=all needs at least two of them in the ISR.
+  # Both roles read these settings: controllers create topics and brokers host them.
   KAFKA_DEFAULT_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
-  # For the command line in these containers: `docker compose … exec broker-1 samsa status`.
+  # Default servers for the CLI in these containers: `docker compose … exec broker-1 samsa status`.
   SAMSA_BOOTSTRAP_SERVERS: broker-1:29092,broker-2:29092,broker-3:29092
 x-controller-environment: &controller-environment
   <<: *environment
@@ -20,7 +21,7 @@ x-controller-environment: &controller-environment
   KAFKA_LISTENERS: CONTROLLER://:9093
 x-broker: &broker
   image: samsa
-  # Brokers stop first: they hand their partitions over to the controllers.
+  # Brokers stop first, because controlled shutdown needs the controllers to move partition leadership.
   depends_on: [controller-1, controller-2, controller-3]
 x-broker-environment: &broker-environment
   <<: *environment
@@ -56,7 +57,7 @@ services:
     <<: *broker
     ports:
       - '${SAMSA_HOST:-127.0.0.1}:${SAMSA_PORT_1:-9092}:9092'
-      # http://localhost:9404/metrics, from this machine alone.
+      # Serves http://localhost:9404/metrics, reachable only from the host.
       - '127.0.0.1:${SAMSA_HTTP_PORT_1:-9404}:9404'
     environment:
       <<: *broker-environment

@@ -1,6 +1,6 @@
 const { Kafka, logLevel } = require('kafkajs')
 
-/** Reads orders and writes an invoice for each: what the test is about. */
+/** The application under test: consumes orders and produces an invoice for each. */
 exports.startBilling = async function startBilling(brokers) {
   const kafka = new Kafka({ clientId: 'billing', brokers, logLevel: logLevel.NOTHING })
   const producer = kafka.producer()

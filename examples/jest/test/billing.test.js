@@ -20,7 +20,7 @@ test('each order gets an invoice', async () => {
   expect(JSON.parse(invoice.value)).toStrictEqual({ order: 'a', total: 12 })
 })
 
-test('billing keeps up', async () => {
+test('billing consumes all orders', async () => {
   await kafka.produce('orders', [
     { key: 'x', value: JSON.stringify({ id: 'b', amount: 5 }) },
     { key: 'y', value: JSON.stringify({ id: 'c', amount: 6 }) },

@@ -1,6 +1,6 @@
 import { Kafka, logLevel } from 'kafkajs'
 
-/** Reads orders and writes an invoice for each: what the test is about. */
+/** The application under test: consumes orders and produces an invoice for each. */
 export async function startBilling(brokers) {
   const kafka = new Kafka({ clientId: 'billing', brokers, logLevel: logLevel.NOTHING })
   const producer = kafka.producer()

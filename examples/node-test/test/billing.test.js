@@ -22,7 +22,7 @@ test('each order gets an invoice', async () => {
   assert.deepEqual(JSON.parse(invoice.value), { order: 'a', total: 12 })
 })
 
-test('an order that was being written when the broker went away is billed once it is back', async () => {
+test('an order is billed after the broker is killed and restarted', async () => {
   await kafka.kill()
   await kafka.start()
   await kafka.produce('orders', JSON.stringify({ id: 'b', amount: 5 }))

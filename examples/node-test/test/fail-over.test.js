@@ -1,10 +1,10 @@
-// docs/testing.md shows these lines.
+// docs/testing.md quotes this test. Keep the two in sync.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { startKafka } from 'samsa/testing'
 import { startBilling } from '../src/billing.js'
 
-test('an order is billed although the broker dies that leads its partition', async () => {
+test('an order is billed after the leader of its partition is killed', async () => {
   const kafka = await startKafka({ brokers: 3, topics: { orders: 3, invoices: 1 } })
   const billing = await startBilling(kafka.brokers)
   await kafka.produce('orders', JSON.stringify({ id: 'a', amount: 10 }))

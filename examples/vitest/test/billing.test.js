@@ -3,7 +3,7 @@ import { startKafka } from 'samsa/testing'
 import { expect, inject, test } from 'vitest'
 import { startBilling } from '../src/billing.js'
 
-test('each order gets an invoice, on the node that all files share', async () => {
+test('each order gets an invoice, using the broker shared by all test files', async () => {
   const billing = await startBilling(inject('brokers'))
   const kafka = new Kafka({ brokers: inject('brokers'), logLevel: logLevel.NOTHING })
   const producer = kafka.producer()
@@ -21,7 +21,7 @@ test('each order gets an invoice, on the node that all files share', async () =>
   await Promise.all([billing.stop(), producer.disconnect(), consumer.disconnect()])
 })
 
-test('an invoice is written although the first tries fail, on a node of its own', async () => {
+test('an invoice is written after two failed Produce requests, using a dedicated broker', async () => {
   const kafka = await startKafka({ topics: { orders: 1, invoices: 1 } })
   const billing = await startBilling(kafka.brokers)
   const fault = kafka.fail('Produce', 'NOT_LEADER_OR_FOLLOWER', { topic: 'invoices', times: 2 })

@@ -1,5 +1,5 @@
 def adapt(KafkaService):
-    """The suite starts a Kerberos server for every SASL mechanism; only GSSAPI asks it anything."""
+    """Starts the Kerberos server only for GSSAPI. By default the suite starts it for every SASL mechanism."""
     start = KafkaService.start_minikdc_if_necessary
 
     def start_for_kerberos(self, add_principals=""):
